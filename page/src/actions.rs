@@ -4,9 +4,9 @@ use leptos::prelude::*;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, MouseEvent};
 
+use orrery_ui_model::actions::{self, MenuGroup};
 use orrery_view::stage::Rect;
 use orrery_view::subject::Subject;
-use orrery_widgets::actions::{self, MenuGroup};
 
 use super::dom;
 use super::page::Page;

@@ -14,10 +14,10 @@ use leptos::prelude::*;
 use web_sys::Element;
 
 use orrery_protocol::remote::Remote;
+use orrery_ui_model::intent::Intent;
 use orrery_view::pod::PodView;
 use orrery_view::raft::SandboxMembers;
 use orrery_view::subject::ObjectId;
-use orrery_widgets::intent::Intent;
 
 use super::page::{Centre, Page};
 use super::{dom, keystrokes};

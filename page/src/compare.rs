@@ -12,12 +12,12 @@ use crate::page::{Page, page};
 use crate::text::t;
 use crate::widgets::{Button, ButtonKind, IconButton};
 use orrery_i18n::Lang;
+use orrery_ui_model::drawing::{DrawStyle, badge, pair};
+use orrery_ui_model::intent::Intent;
 use orrery_view::clock::BranchId;
 use orrery_view::clock::SeekTo;
 use orrery_view::compare::{Comparison, DiffMark, Difference};
 use orrery_view::format::instant;
-use orrery_widgets::drawing::{DrawStyle, badge, pair};
-use orrery_widgets::intent::Intent;
 
 /// Minimum width of each map for a side-by-side layout.
 const MAP_MIN_WIDTH_PX: f64 = 360.0;

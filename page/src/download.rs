@@ -14,8 +14,8 @@ use crate::page::page;
 use crate::text::t;
 use crate::widgets::{Button, ButtonKind, Modal};
 use orrery_i18n::Lang;
+use orrery_ui_model::intent::Intent;
 use orrery_view::download::{DownloadFailure, DownloadRequest};
-use orrery_widgets::intent::Intent;
 
 /// The time after which a download is given up.
 const TIMEOUT: Duration = Duration::from_secs(60);

@@ -4,8 +4,8 @@ use leptos::prelude::*;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, KeyboardEvent};
 
+use orrery_ui_model::keys::{Area, KeyAction, Press, action, latin_key};
 use orrery_view::stage::roving::Direction;
-use orrery_widgets::keys::{Area, KeyAction, Press, action, latin_key};
 
 use super::page::{Dialog, Page};
 
@@ -82,6 +82,6 @@ pub fn press(page: Page, area: Area, event: &KeyboardEvent, local: impl FnOnce(L
         KeyAction::Pan(right) => {
             page.window.update(|window| *window = window.panned(right, extent))
         }
-        KeyAction::Deselect => page.send(orrery_widgets::intent::Intent::Select(None)),
+        KeyAction::Deselect => page.send(orrery_ui_model::intent::Intent::Select(None)),
     }
 }

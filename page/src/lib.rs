@@ -78,9 +78,9 @@ use web_sys::HtmlElement;
 
 use orrery_protocol::remote::DEFAULT_SEED;
 use orrery_protocol::worker::Router;
+use orrery_ui_model::intent::Intent;
 use orrery_view::library::Library;
 use orrery_view::raft::SandboxMembers;
-use orrery_widgets::intent::Intent;
 
 use page::Page;
 

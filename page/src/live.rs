@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 
-use orrery_widgets::announce::{Announcer, PAUSE, pods_sentence};
+use orrery_ui_model::announce::{Announcer, PAUSE, pods_sentence};
 use std::time::Duration;
 
 use super::page::page;

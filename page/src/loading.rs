@@ -10,7 +10,7 @@ use crate::player::button;
 use crate::text::t;
 use crate::widgets::Button;
 use orrery_i18n::{Lang, player as texts};
-use orrery_widgets::intent::Intent;
+use orrery_ui_model::intent::Intent;
 
 /// The time after which a lesson's download can be started again.
 const PATIENCE: Duration = Duration::from_secs(8);

@@ -9,7 +9,7 @@ use crate::dom;
 use crate::page::{Centre, Page, Toast, ToastAction};
 use orrery_i18n::Lang;
 use orrery_protocol::host::Notice;
-use orrery_widgets::intent::Intent;
+use orrery_ui_model::intent::Intent;
 
 const OFFER_TIMEOUT: Duration = Duration::from_secs(20);
 

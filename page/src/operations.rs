@@ -10,10 +10,10 @@ use crate::page::{Page, page};
 use crate::text::{Message, label, t};
 use crate::widgets::{Button, ButtonKind, Modal, Number, number};
 use orrery_i18n::{Lang, application};
+use orrery_ui_model::actions::{MenuAction, MenuItem, scale_command};
+use orrery_ui_model::intent::Intent;
+use orrery_ui_model::operations::{self, set_image_command};
 use orrery_view::subject::ObjectId;
-use orrery_widgets::actions::{MenuAction, MenuItem, scale_command};
-use orrery_widgets::intent::Intent;
-use orrery_widgets::operations::{self, set_image_command};
 
 /// Maximum number of replicas in the scale dialog.
 const REPLICAS_MAX: u32 = 1000;

@@ -8,12 +8,12 @@ use crate::store::set_if_changed;
 use crate::url;
 use crate::widgets::Button;
 use orrery_i18n::focus as texts;
+use orrery_ui_model::intent::Intent;
 use orrery_view::citation::{self, Citation};
 use orrery_view::focus::{Focus, Part, SETTINGS};
 use orrery_view::pod::PodView;
 use orrery_view::pod_detail::PodDetail;
 use orrery_view::subject::ObjectId;
-use orrery_widgets::intent::Intent;
 
 /// Keeps the store's choice and citations up to date, and opens the chosen close-up.
 pub fn follow(page: Page) {

@@ -6,10 +6,10 @@ use leptos::prelude::*;
 
 use crate::page::{Centre, Page};
 use crate::storage::TAB;
+use orrery_ui_model::intent::Intent;
 use orrery_view::clock::SeekTo;
 use orrery_view::player::{Phase, PlayerView};
 use orrery_view::subject::Subject;
-use orrery_widgets::intent::Intent;
 
 /// The name of the user's pause in the tab's storage.
 const STORED: &str = "paused";

@@ -17,6 +17,8 @@ use leptos::prelude::*;
 use smol_str::SmolStr;
 
 use orrery_protocol::host::Change;
+use orrery_ui_model::console::Line;
+use orrery_ui_model::shells::FIRST_SHELL;
 use orrery_view::app::AppView;
 use orrery_view::citation::Citation;
 use orrery_view::clock::{BranchView, ClockView, StepSize};
@@ -43,8 +45,6 @@ use orrery_view::story::ActivityEvent;
 use orrery_view::stream::StreamWindow;
 use orrery_view::subject::{ObjectId, Subject};
 use orrery_view::walkthrough::current_step;
-use orrery_widgets::console::Line;
-use orrery_widgets::shells::FIRST_SHELL;
 
 pub use keyed::Keyed;
 pub use pod_details::PodDetails;

@@ -4,8 +4,8 @@
 //! copy of `examples/`.
 
 pub use orrery_protocol::{pace, remote, worker};
+pub use orrery_ui_model::{actions, announce, console, drawing, keys, share};
 pub use orrery_view::*;
-pub use orrery_widgets::{actions, announce, console, drawing, keys, share};
 
 pub use orrery_i18n as i18n;
 
@@ -25,19 +25,19 @@ pub mod host {
 }
 
 pub mod intent {
+    pub use orrery_ui_model::intent::*;
     pub use orrery_view::clock::SeekTo;
-    pub use orrery_widgets::intent::*;
 }
 
 pub mod overview {
+    pub use orrery_ui_model::{overview_paint as paint, overview_table as table};
     pub use orrery_view::overview::*;
-    pub use orrery_widgets::{overview_paint as paint, overview_table as table};
 }
 
 pub mod panel {
     pub use orrery_i18n::ProblemKind;
+    pub use orrery_ui_model::panel::*;
     pub use orrery_view::editor::is_on_machine;
-    pub use orrery_widgets::panel::*;
 }
 
 /// Implements `Host` for a wrapper by forwarding to its field.
@@ -174,10 +174,10 @@ pub mod float {
 
 #[deprecated(note = "renamed to `actions`")]
 pub mod hands {
-    pub use orrery_widgets::actions::*;
+    pub use orrery_ui_model::actions::*;
 
     #[deprecated(note = "renamed to `MenuAction`")]
-    pub use orrery_widgets::actions::MenuAction as Act;
+    pub use orrery_ui_model::actions::MenuAction as Act;
 
     #[deprecated(note = "renamed to `MenuItem`")]
     pub type Hand = MenuItem;
@@ -186,7 +186,7 @@ pub mod hands {
     pub type HandGroup = MenuGroup;
 
     #[deprecated(note = "renamed to `actions_for`")]
-    pub use orrery_widgets::actions::actions_for as hands_for;
+    pub use orrery_ui_model::actions::actions_for as hands_for;
 }
 
 #[deprecated(note = "renamed to `editor`")]
@@ -239,8 +239,8 @@ pub mod raft {
 }
 
 pub mod stage {
+    pub use orrery_ui_model::component_status as status;
     pub use orrery_view::stage::*;
-    pub use orrery_widgets::component_status as status;
 
     pub mod layout {
         pub use orrery_view::stage::layout::*;

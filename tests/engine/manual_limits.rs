@@ -106,7 +106,7 @@ page/src/workspace/address.rs HASH_MAX characters
     Session in the address bar | The address only names the stored session; **Share** has a link
 page/src/storage/sessions.rs UNEDITED_MAX count
     Stored sessions without an edit, for Back and Reload | The oldest is deleted
-crates/widgets/src/share.rs SAFE_LINK_CHARS characters
+crates/ui-model/src/share.rs SAFE_LINK_CHARS characters
     Shared link | **Share** warns that chat apps may truncate it
 page/src/workspace/files.rs FILES_MAX count
     Files opened at once | The rest are skipped
@@ -178,7 +178,7 @@ crates/images/src/one_liners.rs PI_DIGITS_MAX count
 const FILES: &str = "\
 crates/machines/src/tools/journal.rs ENTRIES_MAX count
     Entries in a machine's journal | The oldest are dropped
-crates/widgets/src/console.rs LINES_MAX lines
+crates/ui-model/src/console.rs LINES_MAX lines
     Terminal scrollback in the page | The oldest are dropped
 crates/cli-runtime/src/screen.rs LINES_MAX lines
     Terminal scrollback in a script | The oldest are dropped

@@ -12,10 +12,10 @@ use orrery_diagnosis::hints::{self, RunHint};
 use orrery_i18n::Lang;
 use orrery_protocol::host::Change;
 use orrery_terminal::{self as terminal, Run, RunStart, RunState, ShellView, Stream, Terminal};
+use orrery_ui_model::console::{Completion, ConsoleChange, LINES_MAX, Line, LineKind, Piece};
+use orrery_ui_model::shells::{FIRST_SHELL, SHELL_COUNT, ShellList, ShellTab};
 use orrery_view::editor::FileView;
 use orrery_view::subject::Subject;
-use orrery_widgets::console::{Completion, ConsoleChange, LINES_MAX, Line, LineKind, Piece};
-use orrery_widgets::shells::{FIRST_SHELL, SHELL_COUNT, ShellList, ShellTab};
 
 use super::activity;
 use super::command_events::brief_line;

@@ -8,8 +8,8 @@ use orrery_cluster::Session;
 use orrery_player::Player;
 use orrery_protocol::host::Change;
 use orrery_sim::RecordId;
+use orrery_ui_model::intent::Intent;
 use orrery_view::tutorial::TutorialChange;
-use orrery_widgets::intent::Intent;
 
 use super::app::AppCache;
 use super::compare::BranchComparison;

@@ -10,11 +10,11 @@ use orrery_protocol::worker::Snapshot;
 use orrery_scenario::user_file;
 use orrery_scenario::{self as scenario, OpenPosition, link};
 use orrery_terminal::ShellAction;
+use orrery_ui_model::intent::Intent;
 use orrery_view::document::{OpenAt, SavedSession, Workspace};
 use orrery_view::editor::FileView;
 use orrery_view::editor::is_on_machine;
 use orrery_view::subject::Subject;
-use orrery_widgets::intent::Intent;
 
 use super::faults;
 use super::presenter::Presenter;

@@ -96,9 +96,9 @@ mod tests {
     use orrery_cluster::Config;
     use orrery_protocol::host::Host;
     use orrery_sim::Duration;
+    use orrery_ui_model::intent::Intent;
     use orrery_view::clock::SeekTo;
     use orrery_view::document::{OpenAt, Workspace};
-    use orrery_widgets::intent::Intent;
 
     const URL: &str = "https://example.org/dev.yaml";
     const MANIFEST: &str = "apiVersion: v1\nkind: Namespace\nmetadata: {name: dev}\n";

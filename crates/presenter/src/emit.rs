@@ -1,10 +1,10 @@
 //! The view changes of one frame: which views are updated, and in which order.
 
 use orrery_protocol::host::Change;
+use orrery_ui_model::intent::Intent;
 use orrery_view::clock::{SeekTo, Speed, StepSize};
 use orrery_view::flight::StepView;
 use orrery_view::picture::PictureChange;
-use orrery_widgets::intent::Intent;
 
 use super::presenter::{Presenter, UpdateSlot};
 use super::raft_steps::{self, RaftStep};

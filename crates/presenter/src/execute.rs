@@ -5,8 +5,8 @@
 use orrery_cluster::{Cluster, Command};
 use orrery_protocol::host::{Change, Notice};
 use orrery_terminal::ShellAction;
+use orrery_ui_model::shells::ShellInput;
 use orrery_view::clock;
-use orrery_widgets::shells::ShellInput;
 
 use super::console;
 use super::presenter::Presenter;

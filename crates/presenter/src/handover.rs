@@ -2,8 +2,8 @@
 
 use orrery_protocol::host::Change;
 use orrery_protocol::worker::Handover;
+use orrery_ui_model::intent::Intent;
 use orrery_view::picture::PictureChange;
-use orrery_widgets::intent::Intent;
 
 use super::presenter::Presenter;
 

@@ -8,9 +8,9 @@ use orrery_cluster::Command;
 use orrery_cluster::portable::Import;
 use orrery_protocol::host::{Change, Notice};
 use orrery_scenario as scenario;
+use orrery_ui_model::intent::Intent;
 use orrery_view::document::Imported;
 use orrery_view::editor::FileView;
-use orrery_widgets::intent::Intent;
 
 impl Presenter {
     /// Imports a real cluster: its nodes, if the text lists any, then its objects.

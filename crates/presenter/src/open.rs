@@ -13,13 +13,13 @@ use orrery_scenario::{
     self as scenario, Action, Reader, Script, ScriptError, ScriptRunner, Verdict, link, unescape,
 };
 use orrery_sim::{Duration, VecSet};
+use orrery_ui_model::intent::Intent;
 use orrery_view::document::Imported;
 use orrery_view::document::{OpenError, OpenResult, ScriptDiagnostic};
 use orrery_view::editor::{Caret, FileView};
 use orrery_view::library::{Library, SCRIPT, example_name};
 use orrery_view::player::PlayerAction;
 use orrery_view::subject::Subject;
-use orrery_widgets::intent::Intent;
 
 use super::document;
 use super::history::History;
@@ -486,11 +486,11 @@ mod tests {
     use crate::library_tests::library;
     use orrery_protocol::host::Host;
     use orrery_protocol::relay::Relay;
+    use orrery_ui_model::intent::Intent;
     use orrery_view::clock::SeekTo;
     use orrery_view::document::{NewCluster, OpenAt, SavedSession, Workspace};
     use orrery_view::raft::SandboxMembers;
     use orrery_view::subject::{ObjectId, Subject};
-    use orrery_widgets::intent::Intent;
 
     /// Returns a relay connected to a default cluster that has not booted yet.
     fn page() -> Relay {

@@ -5,10 +5,10 @@ use orrery_cluster::Session;
 use orrery_player::{Effect, Player};
 use orrery_protocol::host::{Change, Host, Notice, Slice};
 use orrery_sim::Duration;
+use orrery_ui_model::intent::Intent;
+use orrery_ui_model::shells::ShellInput;
 use orrery_view::clock::Speed;
 use orrery_view::player::PlayerAction;
-use orrery_widgets::intent::Intent;
-use orrery_widgets::shells::ShellInput;
 
 use super::history::History;
 use super::presenter::Presenter;

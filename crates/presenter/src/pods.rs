@@ -6,10 +6,10 @@ use orrery_api::types::{OwnerReference, Pod};
 use orrery_api::{Key, Object, Resource};
 use orrery_apiserver::{key_of, printers};
 use orrery_sim::Time;
+use orrery_ui_model::app_faults::{CRASH_CODE, CRASH_KEY};
 use orrery_view::owners::{Owners, SYSTEM_COLOUR};
 use orrery_view::pod::{Owner, PodDisplayState, PodId, PodView};
 use orrery_view::subject::ObjectId;
-use orrery_widgets::app_faults::{CRASH_CODE, CRASH_KEY};
 
 use super::picture::Keys;
 

@@ -6,6 +6,8 @@ use orrery_i18n::Lang;
 use orrery_protocol::host::{Change, Host, Slice};
 use orrery_scenario as scenario;
 use orrery_sim::Duration;
+use orrery_ui_model::intent::Intent;
+use orrery_ui_model::panel::{Panel, Topic};
 use orrery_view::clock::SeekTo;
 use orrery_view::clock::{self, ClockView, Speed, StepSize};
 use orrery_view::document::{NewCluster, OpenAt, SavedSession, Workspace};
@@ -13,8 +15,6 @@ use orrery_view::download::DownloadRequest;
 use orrery_view::editor::{Caret, FileView, Suggestions};
 use orrery_view::library::Library;
 use orrery_view::subject::Subject;
-use orrery_widgets::intent::Intent;
-use orrery_widgets::panel::{Panel, Topic};
 
 use super::activity::ActivityLog;
 use super::app::AppState;

@@ -8,9 +8,9 @@ use orrery_cluster::{Command, Session, run_of};
 use orrery_i18n::shells as texts;
 use orrery_protocol::host::{Change, Notice};
 use orrery_terminal::{Run, RunState};
+use orrery_ui_model::console::ConsoleChange;
+use orrery_ui_model::shells::ShellInput;
 use orrery_view::story::ActivityEvent;
-use orrery_widgets::console::ConsoleChange;
-use orrery_widgets::shells::ShellInput;
 
 use super::command_events::{applied_file, brief_line, run_event};
 use super::console;

@@ -8,6 +8,8 @@ use orrery_cluster::Config;
 use orrery_i18n::Lang;
 use orrery_protocol::host::{Change, Host};
 use orrery_sim::Duration;
+use orrery_ui_model::console::{ConsoleChange, Line};
+use orrery_ui_model::intent::Intent;
 use orrery_view::clock::{ClockView, StepSize};
 use orrery_view::inspector::InspectorView;
 use orrery_view::library::RAFT;
@@ -16,8 +18,6 @@ use orrery_view::picture::PictureChange;
 use orrery_view::raft::{MemberAction, RaftAction, RaftMember, RaftView, SandboxMembers};
 use orrery_view::story::plain;
 use orrery_view::subject::Subject;
-use orrery_widgets::console::{ConsoleChange, Line};
-use orrery_widgets::intent::Intent;
 
 /// A fake page with the Raft view open.
 struct SandboxPage {

@@ -4,10 +4,10 @@ use orrery_cluster::Config;
 use orrery_protocol::host::{Change, Host};
 use orrery_protocol::relay::Relay;
 use orrery_sim::Duration;
+use orrery_ui_model::intent::Intent;
 use orrery_view::clock::{ClockView, Speed};
 use orrery_view::picture::{Picture, PictureChange};
 use orrery_view::raft::SandboxMembers;
-use orrery_widgets::intent::Intent;
 
 use crate::{Presenter, preview};
 

@@ -8,9 +8,9 @@ use orrery_protocol::remote::{Benchmarks, DEFAULT_SEED, Request, decode, encode}
 use orrery_protocol::worker::{Batch, BatchResult, Snapshot};
 use orrery_sim::{Duration, percentile};
 use orrery_stress::pool::SharedTest;
+use orrery_ui_model::intent::Intent;
 use orrery_view::library::Library;
 use orrery_view::picture::PictureChange;
-use orrery_widgets::intent::Intent;
 
 use crate::teaching::Teaching;
 use crate::{Presenter, document, editor, stress};

@@ -3,10 +3,10 @@
 use std::sync::Mutex;
 
 use orrery_protocol::remote::Remote;
+use orrery_ui_model::intent::Intent;
 use orrery_view::document::{OpenAt, Workspace};
 use orrery_view::editor::{Caret, FileView};
 use orrery_view::subject::Subject;
-use orrery_widgets::intent::Intent;
 
 use super::*;
 use crate::library_tests::{bundle, library};

@@ -35,6 +35,9 @@ use orrery_cluster::Config;
 use orrery_i18n::Lang;
 use orrery_protocol::host::{Change, Host, Notice};
 use orrery_sim::Duration;
+use orrery_ui_model::console::ConsoleChange;
+use orrery_ui_model::intent::Intent;
+use orrery_ui_model::panel::{Block, Headline, Topic};
 use orrery_view::clock::SeekTo;
 use orrery_view::clock::{BranchId, ClockView, Speed, StepSize};
 use orrery_view::compare::{Comparison, SubjectState};
@@ -47,9 +50,6 @@ use orrery_view::story::{ActivityEvent, Explanation, Fault, plain};
 use orrery_view::stream::{StreamQuery, StreamWindow};
 use orrery_view::subject::{Location, ObjectId, Part, Subject};
 use orrery_view::walkthrough::Step;
-use orrery_widgets::console::ConsoleChange;
-use orrery_widgets::intent::Intent;
-use orrery_widgets::panel::{Block, Headline, Topic};
 
 /// A fake page that stores the changes it receives.
 struct Page {
@@ -153,7 +153,7 @@ impl Page {
                 Change::Step(step) => self.step = step,
                 Change::Notice(Notice::AppliedWhilePaused) => self.paused_notices += 1,
                 Change::Console(ConsoleChange::Lines(lines)) => {
-                    self.output.extend(lines.iter().map(orrery_widgets::console::Line::text));
+                    self.output.extend(lines.iter().map(orrery_ui_model::console::Line::text));
                 }
                 Change::Console(ConsoleChange::InContainer(prompt)) => {
                     self.in_container = prompt.is_some();

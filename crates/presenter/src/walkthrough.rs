@@ -5,11 +5,11 @@
 
 use orrery_protocol::host::{Change, Notice, Slice};
 use orrery_sim::{Duration, Time};
+use orrery_ui_model::intent::Intent;
 use orrery_view::clock::StepSize;
 use orrery_view::flight::{Flight, StepView};
 use orrery_view::subject::Subject;
 use orrery_view::walkthrough::{Step, StepContent, StepCursor, adjacent_step, current_step};
-use orrery_widgets::intent::Intent;
 
 use super::presenter::Presenter;
 use super::work::Work;

@@ -11,6 +11,8 @@ use orrery_protocol::relay::Relay;
 use orrery_protocol::remote::Remote;
 use orrery_protocol::worker::{Port, Router};
 use orrery_sim::Duration;
+use orrery_ui_model::console::ConsoleChange;
+use orrery_ui_model::intent::Intent;
 use orrery_view::clock::SeekTo;
 use orrery_view::clock::{ClockView, Speed};
 use orrery_view::document::{NewCluster, OpenAt, OpenError, OpenResult, Workspace};
@@ -18,8 +20,6 @@ use orrery_view::editor::FileView;
 use orrery_view::overview::Overview;
 use orrery_view::picture::Picture;
 use orrery_view::story::Fault;
-use orrery_widgets::console::ConsoleChange;
-use orrery_widgets::intent::Intent;
 
 use crate::{Presenter, Server};
 

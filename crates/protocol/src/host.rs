@@ -11,6 +11,9 @@ use smol_str::SmolStr;
 
 use crate::worker::WorkerStatus;
 use orrery_i18n::Lang;
+use orrery_ui_model::console::ConsoleChange;
+use orrery_ui_model::intent::Intent;
+use orrery_ui_model::panel::{Panel, Topic};
 use orrery_view::app::AppView;
 use orrery_view::clock::{BranchId, BranchView, ClockView, Speed};
 use orrery_view::compare::Comparison;
@@ -35,9 +38,6 @@ use orrery_view::subject::Subject;
 use orrery_view::traffic::failure::FailureView;
 use orrery_view::traffic::{RequestsView, TrafficView};
 use orrery_view::tutorial::TutorialChange;
-use orrery_widgets::console::ConsoleChange;
-use orrery_widgets::intent::Intent;
-use orrery_widgets::panel::{Panel, Topic};
 
 /// The result of one time slice of work.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]

@@ -11,6 +11,9 @@ use std::time::Duration;
 use crate::host::{Change, Host, Slice};
 use crate::worker::WorkerStatus;
 use orrery_i18n::Lang;
+use orrery_ui_model::console::ConsoleChange;
+use orrery_ui_model::intent::Intent;
+use orrery_ui_model::panel::{Panel, Topic};
 use orrery_view::clock::{ClockView, Speed};
 use orrery_view::document::{OpenAt, SavedSession, Workspace};
 use orrery_view::editor::{Caret, Suggestions};
@@ -18,9 +21,6 @@ use orrery_view::library::Library;
 use orrery_view::picture::PictureChange;
 use orrery_view::player::PlayerAction;
 use orrery_view::subject::Subject;
-use orrery_widgets::console::ConsoleChange;
-use orrery_widgets::intent::Intent;
-use orrery_widgets::panel::{Panel, Topic};
 
 /// Maximum number of queued intents.
 const QUEUE_MAX: usize = 1000;

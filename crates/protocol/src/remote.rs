@@ -15,12 +15,12 @@ use serde::{Deserialize, Serialize};
 use crate::host::{Change, Host, Slice};
 use crate::worker::{Batch, Snapshot};
 use orrery_i18n::Lang;
+use orrery_ui_model::intent::Intent;
+use orrery_ui_model::panel::{Panel, Topic};
 use orrery_view::clock::Speed;
 use orrery_view::document::{OpenAt, SavedSession, Workspace};
 use orrery_view::editor::{Caret, Suggestions};
 use orrery_view::subject::Subject;
-use orrery_widgets::intent::Intent;
-use orrery_widgets::panel::{Panel, Topic};
 
 /// The seed of the cluster that a first visit starts with.
 pub const DEFAULT_SEED: u64 = 7;

@@ -14,6 +14,7 @@ use crate::store::set_if_changed;
 use crate::text::label;
 use crate::widgets::IconButton;
 use orrery_i18n::{Lang, Texts, app as texts};
+use orrery_ui_model::intent::Intent;
 use orrery_view::app::geometry::popover_style;
 use orrery_view::app::{AppQuery, CallChoice, CallNeed, CallView, CardView, Words};
 use orrery_view::editor::{Caret, FileView};
@@ -21,7 +22,6 @@ use orrery_view::highlight::yaml_line;
 use orrery_view::source_line::SourceLine;
 use orrery_view::stage::Rect;
 use orrery_view::subject::{ObjectId, Subject};
-use orrery_widgets::intent::Intent;
 
 const POPOVER: &str = "app-popover";
 const NEW_CALL: &str = "app-new-call";

@@ -15,9 +15,9 @@ use crate::page::{Page, page};
 use crate::panel::blocks::prose;
 use crate::text::StateIcon;
 use orrery_i18n::{Lang, app as texts};
+use orrery_ui_model::keys::Area;
 use orrery_view::app::{CardKind, CardView, Chip, ChipKind, Tile};
 use orrery_view::subject::Subject;
-use orrery_widgets::keys::Area;
 
 /// Returns the `id` of a card's name.
 pub(super) fn name_id(key: &str) -> String {

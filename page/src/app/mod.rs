@@ -22,8 +22,8 @@ use crate::traffic::{UsersBar, UsersSwitch};
 use crate::widgets::Empty;
 use calls::{Popover, PopoverState};
 use orrery_i18n::{Lang, Texts, app as texts};
+use orrery_ui_model::intent::Intent;
 use orrery_view::app::{AppQuery, CardKind, CardView};
-use orrery_widgets::intent::Intent;
 
 #[component]
 pub fn AppPanel() -> impl IntoView {

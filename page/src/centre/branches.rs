@@ -8,9 +8,9 @@ use crate::icons::Icon;
 use crate::page::{Centre, page};
 use crate::widgets::menu::{Group, Item};
 use orrery_i18n::Lang;
+use orrery_ui_model::intent::Intent;
 use orrery_view::clock::BranchView;
 use orrery_view::format::instant;
-use orrery_widgets::intent::Intent;
 
 /// Returns the display name of a branch.
 pub fn name_of(branch: &BranchView, lang: Lang) -> String {

@@ -8,13 +8,13 @@ use crate::panel::{blocks, panel_memo};
 use crate::text::{RichText, t};
 use crate::widgets::{Button, ButtonKind};
 use orrery_i18n::Lang;
+use orrery_ui_model::intent::Intent;
+use orrery_ui_model::panel::Topic;
 use orrery_view::clock::SeekTo;
 use orrery_view::pod::PodDisplayState;
 use orrery_view::rollout::Rollout;
 use orrery_view::story::TextSpan;
 use orrery_view::subject::Subject;
-use orrery_widgets::intent::Intent;
-use orrery_widgets::panel::Topic;
 
 #[component]
 pub fn Caption() -> impl IntoView {

@@ -8,7 +8,7 @@ use crate::panel::{blocks, panel_memo};
 use crate::text::t;
 use crate::widgets::IconButton;
 use orrery_i18n::Lang;
-use orrery_widgets::panel::Topic;
+use orrery_ui_model::panel::Topic;
 
 #[component]
 pub fn MachinePanels() -> impl IntoView {

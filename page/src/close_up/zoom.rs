@@ -8,10 +8,10 @@ use crate::icons::Icon;
 use crate::page::{Centre, LayoutPanel, Page};
 use crate::widgets::menu::{Group, Item};
 use orrery_i18n::pod_card as texts;
+use orrery_ui_model::intent::Intent;
+use orrery_ui_model::keys::latin_key;
 use orrery_view::stage::roving::MapKey;
 use orrery_view::subject::{ObjectId, Subject};
-use orrery_widgets::intent::Intent;
-use orrery_widgets::keys::latin_key;
 
 /// Returns the pod that `subject` is, if it is one.
 fn as_pod(subject: &Subject) -> Option<ObjectId> {

@@ -11,11 +11,11 @@ use crate::text::{PlainText, t};
 use crate::widgets::menu::{Group, Item};
 use crate::widgets::{Button, Empty};
 use orrery_i18n::Lang;
+use orrery_ui_model::intent::Intent;
 use orrery_view::clock::SeekTo;
 use orrery_view::format::instant;
 use orrery_view::story::plain;
 use orrery_view::stream::{HOSTS_MAX, RecordKind, StreamFilter, StreamQuery, StreamRow, Viewport};
-use orrery_widgets::intent::Intent;
 
 /// The kinds shown by default; network and Raft messages are too noisy.
 const DEFAULT_KINDS: [RecordKind; 3] = [RecordKind::Command, RecordKind::Action, RecordKind::Write];

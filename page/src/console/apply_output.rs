@@ -8,8 +8,8 @@ use crate::derived::memo;
 use crate::page::{LayoutPanel, Page, page};
 use crate::text::t;
 use orrery_i18n::Lang;
+use orrery_ui_model::console::{ApplyOutput, last_apply};
 use orrery_view::layout::LayoutMode;
-use orrery_widgets::console::{ApplyOutput, last_apply};
 
 /// Returns a memo of the last command's output, if that command applied a manifest.
 pub fn apply_output(page: Page) -> Memo<Option<ApplyOutput>> {

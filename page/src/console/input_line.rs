@@ -8,8 +8,8 @@ use super::shells::intent;
 use crate::dom::{call, get};
 use crate::page::Page;
 use crate::storage::TAB;
-use orrery_widgets::console::{History, edit_line};
-use orrery_widgets::shells::ShellInput;
+use orrery_ui_model::console::{History, edit_line};
+use orrery_ui_model::shells::ShellInput;
 
 /// The name of the history in the tab's storage.
 pub const HISTORY: &str = "history";

@@ -11,9 +11,9 @@ use crate::storage::TAB;
 use crate::text::{label, t};
 use crate::widgets::IconButton;
 use orrery_i18n::shells as texts;
-use orrery_widgets::console::History;
-use orrery_widgets::intent::Intent;
-use orrery_widgets::shells::{ShellInput, ShellList};
+use orrery_ui_model::console::History;
+use orrery_ui_model::intent::Intent;
+use orrery_ui_model::shells::{ShellInput, ShellList};
 
 /// Returns the intent for input to a shell. An only shell is not named, so that its input also
 /// suits a session that is still loading.

@@ -18,13 +18,13 @@ use crate::page::{Page, page};
 use crate::store::Shell;
 use crate::text::t;
 use orrery_i18n::{Lang, shells as texts, shorten};
+use orrery_ui_model::console::{Completion, History, Line, LineKind, Piece};
+use orrery_ui_model::intent::Intent;
+use orrery_ui_model::keys::latin_key;
+use orrery_ui_model::shells::ShellInput;
 use orrery_view::citation;
 use orrery_view::object::app_namespace;
 use orrery_view::subject::{ObjectId, Subject};
-use orrery_widgets::console::{Completion, History, Line, LineKind, Piece};
-use orrery_widgets::intent::Intent;
-use orrery_widgets::keys::latin_key;
-use orrery_widgets::shells::ShellInput;
 
 /// The `id` of the focused shell's input element.
 pub const INPUT: &str = "terminal-input";

@@ -8,8 +8,8 @@ use web_sys::KeyboardEvent;
 use crate::page::{Page, page};
 use crate::text::t;
 use orrery_i18n::Lang;
-use orrery_widgets::intent::Intent;
-use orrery_widgets::keys::latin_key;
+use orrery_ui_model::intent::Intent;
+use orrery_ui_model::keys::latin_key;
 
 use super::codemirror::{self, CodeMirror};
 use super::undo::FixHistory;

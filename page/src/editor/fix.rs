@@ -8,9 +8,9 @@ use crate::page::Page;
 use crate::panel::prose;
 use crate::widgets::{Button, Modal, diff};
 use orrery_i18n::{Lang, editor as texts};
+use orrery_ui_model::intent::Intent;
 use orrery_view::editor::{Diagnostic, FileView};
 use orrery_view::review::{FixChoice, FixPreview, FixRequest, FixView};
-use orrery_widgets::intent::Intent;
 
 /// What the dialog is open for.
 #[derive(Clone)]

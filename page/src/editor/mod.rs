@@ -18,10 +18,10 @@ use super::derived::memo;
 use super::page::{Centre, page};
 use super::stress::{ChangeBar, StepGuide};
 use super::text::t;
+use orrery_ui_model::intent::Intent;
 use orrery_view::layout::LayoutMode;
 use orrery_view::library::is_tutorial;
 use orrery_view::review::Review;
-use orrery_widgets::intent::Intent;
 
 pub use files::{Files, UNTITLED};
 

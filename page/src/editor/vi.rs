@@ -9,12 +9,12 @@ use crate::page::{Page, page};
 use crate::text::{Message, t};
 use crate::widgets::Button;
 use orrery_i18n::Lang;
+use orrery_ui_model::intent::Intent;
+use orrery_ui_model::keys::latin_key;
 use orrery_view::editor::is_on_machine;
 use orrery_view::editor::{Caret, FileView};
 use orrery_view::library::script_of;
 use orrery_view::vi::{ViCommand, ViState};
-use orrery_widgets::intent::Intent;
-use orrery_widgets::keys::latin_key;
 
 /// The `id` of the input after `:`.
 const COMMAND_LINE: &str = "vi-command";

@@ -19,13 +19,13 @@ use crate::dom::get;
 use crate::page::Page;
 use crate::tutorial::Tutorial;
 use crate::workspace::{Driver, Workspace};
+use orrery_ui_model::console::Line;
+use orrery_ui_model::intent::Intent;
 use orrery_view::clock::SeekTo;
 use orrery_view::clock::Speed;
 use orrery_view::embed::Pane;
 use orrery_view::player::Outcome;
 use orrery_view::pod::PodId;
-use orrery_widgets::console::Line;
-use orrery_widgets::intent::Intent;
 
 /// The editor file that `apply` requests write to.
 const FILE: &str = "page.yaml";

@@ -32,8 +32,8 @@ use crate::widgets::tooltip::TooltipHost;
 use crate::workspace::Workspace;
 use chrome::OpenFull;
 use orrery_i18n::Lang;
+use orrery_ui_model::intent::Intent;
 use orrery_view::embed::Pane;
-use orrery_widgets::intent::Intent;
 use side_panel::SidePanel;
 
 /// Starts the embed API and renders the embed.

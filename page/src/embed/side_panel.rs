@@ -11,8 +11,8 @@ use crate::page::{Centre, Page, page};
 use crate::player::Player;
 use crate::text::t;
 use orrery_i18n::Lang;
+use orrery_ui_model::intent::Intent;
 use orrery_view::embed::Pane;
-use orrery_widgets::intent::Intent;
 
 #[component]
 pub fn SidePanel(

@@ -3,8 +3,8 @@
 use leptos::prelude::*;
 
 use orrery_i18n::app_faults::APPLICATION;
-use orrery_widgets::actions::{break_menu, large_break_menu};
-use orrery_widgets::app_faults;
+use orrery_ui_model::actions::{break_menu, large_break_menu};
+use orrery_ui_model::app_faults;
 
 use crate::dom;
 use crate::page::Page;

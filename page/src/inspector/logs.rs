@@ -7,8 +7,8 @@ use leptos::prelude::*;
 use crate::derived::memo;
 use crate::page::page;
 use crate::panel::TopicPanel;
+use orrery_ui_model::panel::Topic;
 use orrery_view::inspector::InspectorView;
-use orrery_widgets::panel::Topic;
 
 /// The tail of the logs, or the reason that there are none.
 #[component]

@@ -26,10 +26,10 @@ use crate::panel::application::{application, back_button, overview};
 use crate::panel::{TopicPanel, behavior};
 use crate::walkthrough::WalkthroughFooter;
 use orrery_i18n::Lang;
+use orrery_ui_model::intent::Intent;
+use orrery_ui_model::panel::Topic;
 use orrery_view::inspector::InspectorView;
 use orrery_view::subject::Subject;
-use orrery_widgets::intent::Intent;
-use orrery_widgets::panel::Topic;
 
 /// The element ID prefix of these tabs.
 const NAME: &str = "inspect";

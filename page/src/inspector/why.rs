@@ -10,8 +10,8 @@ use crate::panel::{TopicPanel, blocks, panel_memo};
 use crate::text::{RichText, t};
 use crate::walkthrough::Walkthrough;
 use orrery_i18n::Lang;
+use orrery_ui_model::panel::{Block, Panel, Topic};
 use orrery_view::inspector::{InspectorView, StageView, WriteView};
-use orrery_widgets::panel::{Block, Panel, Topic};
 
 use super::decision::DecisionTable;
 use super::message::MessageFields;

@@ -7,9 +7,9 @@ use crate::icons::Icon;
 use crate::page::{Centre, Page, page};
 use crate::text::{Message, t};
 use orrery_i18n::Lang;
+use orrery_ui_model::intent::Intent;
 use orrery_view::editor::Caret;
 use orrery_view::raft::SandboxMembers;
-use orrery_widgets::intent::Intent;
 
 /// A way to start: its icon, title, hint and action.
 type Start = (&'static str, Message, Message, fn(Page));

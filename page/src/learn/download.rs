@@ -9,9 +9,9 @@ use super::entries;
 use crate::derived::memo;
 use crate::engine;
 use crate::page::Page;
+use orrery_ui_model::intent::Intent;
 use orrery_view::editor::ExampleView;
 use orrery_view::library::{LANGUAGES, SCRIPT, example_name, with_translations};
-use orrery_widgets::intent::Intent;
 
 /// Returns the files of the lesson `name` in these languages, beginning with its script.
 fn files_of(name: &str, languages: &[&str]) -> Vec<String> {

@@ -15,12 +15,12 @@ use crate::storage::{DEVICE, EXAM};
 use crate::teaching::background::Background;
 use orrery_i18n::exam as texts;
 use orrery_sessions::{Entry, attempt_id};
+use orrery_ui_model::intent::Intent;
 use orrery_view::course::Path;
 use orrery_view::exam::{ExamWork, Style};
 use orrery_view::grading::{Grade, GradeError, GradedTask, HandIn, TaskState};
 use orrery_view::player::{Outcome, PlayerAction};
 use orrery_view::progress::{Exam, Progress};
-use orrery_widgets::intent::Intent;
 
 /// The exam's state. It holds only handles, so it is cheap to copy.
 #[derive(Clone, Copy)]

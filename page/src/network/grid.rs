@@ -10,12 +10,12 @@ use crate::page::{Page, page};
 use crate::text::t;
 use crate::walkthrough::{StepBadge, now};
 use orrery_i18n::Lang;
+use orrery_ui_model::intent::Intent;
 use orrery_view::network::{
     Column, Direction, GridPosition, NetworkView, PathHop, RequestPath, RulesSync, adjacent,
     tab_stop,
 };
 use orrery_view::node::Power;
-use orrery_widgets::intent::Intent;
 
 use super::card::{Cell, dom_id, position_of};
 use super::rules::RulesPanel;

@@ -17,8 +17,8 @@ use super::page::{Page, page};
 use super::text::t;
 use super::widgets::{Button, ButtonKind, Empty};
 use orrery_i18n::Lang;
-use orrery_widgets::intent::Intent;
-use orrery_widgets::keys::Area;
+use orrery_ui_model::intent::Intent;
+use orrery_ui_model::keys::Area;
 
 pub use rules::MatchedRules;
 

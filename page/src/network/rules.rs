@@ -6,9 +6,9 @@ use crate::page::{Centre, page};
 use crate::text::t;
 use crate::widgets::IconButton;
 use orrery_i18n::Lang;
+use orrery_ui_model::intent::Intent;
 use orrery_view::network::{Chain, NodeRules, Rule};
 use orrery_view::walkthrough::{StepContent, TraceStep};
-use orrery_widgets::intent::Intent;
 
 use super::grid::network_memo;
 

@@ -8,11 +8,11 @@ use crate::page::{Page, page};
 use crate::panel::TopicPanel;
 use crate::text::t;
 use orrery_i18n::{Lang, traffic};
+use orrery_ui_model::actions::MenuAction;
+use orrery_ui_model::intent::Intent;
+use orrery_ui_model::panel::Topic;
 use orrery_view::network::{IngressPolicy, REQUEST_COUNT, ServiceRow};
 use orrery_view::subject::ObjectId;
-use orrery_widgets::actions::MenuAction;
-use orrery_widgets::intent::Intent;
-use orrery_widgets::panel::Topic;
 
 use super::card::Cell;
 use super::grid::{GridContext, network_memo};

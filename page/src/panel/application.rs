@@ -10,8 +10,8 @@ use crate::page::{Centre, LayoutPanel, Page, page};
 use crate::text::label;
 use crate::widgets::IconButton;
 use orrery_i18n::{Lang, application as texts};
-use orrery_widgets::intent::Intent;
-use orrery_widgets::panel::{Panel, Topic};
+use orrery_ui_model::intent::Intent;
+use orrery_ui_model::panel::{Panel, Topic};
 
 /// The element ID of the overview.
 const ID: &str = "application";

@@ -7,12 +7,12 @@ use leptos::prelude::*;
 
 use crate::page::{LayoutPanel, Page};
 use crate::text::StateIcon;
+use orrery_ui_model::actions::MenuAction;
+use orrery_ui_model::intent::Intent;
+use orrery_ui_model::panel::{Block, ButtonAction, Cell, Gauge, Headline};
 use orrery_view::editor::{Caret, FileView, replace_image};
 use orrery_view::layout::LayoutMode;
 use orrery_view::subject::Subject;
-use orrery_widgets::actions::MenuAction;
-use orrery_widgets::intent::Intent;
-use orrery_widgets::panel::{Block, ButtonAction, Cell, Gauge, Headline};
 
 /// Maximum number of characters of a command in a tooltip.
 const TIP_MAX: usize = 400;

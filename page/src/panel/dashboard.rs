@@ -11,7 +11,7 @@ use crate::url;
 use crate::widgets::Segmented;
 use crate::widgets::segmented;
 use orrery_i18n::Lang;
-use orrery_widgets::panel::{Dropdown, Filter, Topic};
+use orrery_ui_model::panel::{Dropdown, Filter, Topic};
 
 /// A dashboard tab: its `tab` query value, its label, and its panel topic (`None` for the tree).
 type DashboardTab = (&'static str, fn(Lang) -> &'static str, Option<fn(Filter) -> Topic>);

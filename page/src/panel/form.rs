@@ -5,9 +5,9 @@ use leptos::prelude::*;
 use super::blocks::{self, cell};
 use super::panel_memo;
 use crate::page::{LayoutPanel, Page, page};
-use orrery_widgets::actions::MenuAction;
-use orrery_widgets::intent::Intent;
-use orrery_widgets::panel::{Block, Form, FormField, Topic};
+use orrery_ui_model::actions::MenuAction;
+use orrery_ui_model::intent::Intent;
+use orrery_ui_model::panel::{Block, Form, FormField, Topic};
 
 /// Renders the panel of the selection on the inspector's Summary tab, and on its Why tab if
 /// anything is assumed or overridden. `tab` is the selected tab.

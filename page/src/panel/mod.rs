@@ -12,7 +12,7 @@ use leptos::prelude::*;
 
 use crate::derived::memo;
 use crate::page::{Page, page};
-use orrery_widgets::panel::{Panel, Topic};
+use orrery_ui_model::panel::{Panel, Topic};
 
 pub use blocks::prose;
 pub use dashboard::Dashboard;

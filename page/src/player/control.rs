@@ -5,7 +5,7 @@ use leptos::prelude::*;
 use super::part;
 use crate::derived::memo;
 use crate::page::{LayoutPanel, Page};
-use orrery_widgets::intent::Intent;
+use orrery_ui_model::intent::Intent;
 
 /// Renders the slider, which stands outside the text that scrolls.
 pub fn control(page: Page) -> impl IntoView {

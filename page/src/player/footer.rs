@@ -6,11 +6,11 @@ use super::{PlayerState, act, navigate};
 use crate::learn::{entries, open_lesson};
 use crate::page::Page;
 use crate::walkthrough::PlayButton;
+use orrery_ui_model::intent::Intent;
 use orrery_view::course::Path;
 use orrery_view::editor::ExampleView;
 use orrery_view::library::SCRIPT;
 use orrery_view::player::{Phase, PlayerAction};
-use orrery_widgets::intent::Intent;
 
 /// The classes of a button that appears where *Skip ahead* was.
 const AFTER_SKIP: &str = "button player__after-skip";

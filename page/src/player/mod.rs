@@ -15,10 +15,10 @@ use crate::dom;
 use crate::page::{Centre, LayoutPanel, Page, page};
 use crate::text::t;
 use orrery_i18n::Lang;
+use orrery_ui_model::intent::Intent;
 use orrery_view::clock::SeekTo;
 use orrery_view::player::{CheckView, Phase, PlayerAction, PlayerStep, PlayerView};
 use orrery_view::subject::Subject;
-use orrery_widgets::intent::Intent;
 
 pub use footer::button;
 pub use prose::{label, quoted_prose};

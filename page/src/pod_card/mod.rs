@@ -12,11 +12,11 @@ use crate::page::{Page, page};
 use crate::stage::more::MoreButton;
 use crate::stage::scene::{changed, is_selected, tab_stop};
 use orrery_i18n::pod_card as texts;
+use orrery_ui_model::pod_picture::{Context, card, probe};
 use orrery_view::pod::{PodId, PodView};
 use orrery_view::pod_card::{CardSize, Needs, PodTraffic};
 use orrery_view::rollout::Revision;
 use orrery_view::stage::roving::MapKey;
-use orrery_widgets::pod_picture::{Context, card, probe};
 use render::{picture, ticks};
 
 /// What the pieces of a card read.

@@ -9,9 +9,9 @@ use crate::page::{Page, page};
 use crate::text::t;
 use crate::widgets::menu::{Group, Item};
 use orrery_i18n::Lang;
+use orrery_ui_model::intent::Intent;
 use orrery_view::raft::{MemberAction, MessageAction, RaftAction, RaftMember};
 use orrery_view::subject::{Location, MessageId, Part, Subject};
-use orrery_widgets::intent::Intent;
 
 use super::partitions::open_links_menu;
 

@@ -19,8 +19,8 @@ use super::derived::distinct;
 use super::dom;
 use super::keys::press;
 use super::page::page;
-use orrery_widgets::intent::Intent;
-use orrery_widgets::keys::Area;
+use orrery_ui_model::intent::Intent;
+use orrery_ui_model::keys::Area;
 
 #[component]
 pub fn RaftSandbox() -> impl IntoView {

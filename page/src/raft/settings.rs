@@ -8,8 +8,8 @@ use crate::text::t;
 use crate::widgets::Slider;
 use orrery_i18n::Lang;
 use orrery_i18n::raft_labels::FOLD_REPEATS;
+use orrery_ui_model::intent::Intent;
 use orrery_view::raft::{Cables, RaftAction, RaftView, Timing};
-use orrery_widgets::intent::Intent;
 
 /// A slider's definition: its label, its values, and how it reads and updates the sandbox.
 #[derive(Clone, Copy)]

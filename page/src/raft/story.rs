@@ -8,10 +8,10 @@ use crate::icons::Icon;
 use crate::page::page;
 use crate::text::{Message, t};
 use orrery_i18n::Lang;
+use orrery_ui_model::console::LineKind;
+use orrery_ui_model::intent::Intent;
 use orrery_view::raft::{MemberAction, RaftAction, RaftView};
 use orrery_view::story::{ActivityEvent, Fault, WriteStage};
-use orrery_widgets::console::LineKind;
-use orrery_widgets::intent::Intent;
 
 /// A thing to try: its element ID, icon and label, and its intent if it is possible now.
 type Experiment = (&'static str, &'static str, Message, fn(&RaftView) -> Option<Intent>);

@@ -11,10 +11,10 @@ use crate::text::{label, t};
 use crate::widgets::Segmented;
 use crate::widgets::segmented::Choice;
 use orrery_i18n::Lang;
+use orrery_ui_model::intent::Intent;
 use orrery_view::editor::ExampleView;
 use orrery_view::library::RAFT;
 use orrery_view::raft::SandboxMembers;
-use orrery_widgets::intent::Intent;
 
 /// The name of the section that is unfolded below the toolbar: `lessons` or `settings`.
 type Unfolded = RwSignal<Option<&'static str>>;

@@ -16,11 +16,11 @@ use crate::widgets::tabs::{panel_id, tab_id};
 use crate::widgets::{Button, Modal, Segmented, Tab, Tabs};
 use crate::workspace::{Workspace, save_script};
 use orrery_i18n::Lang;
+use orrery_ui_model::share::{DisplayOptions, EmbedTarget, SAFE_LINK_CHARS, placeholder};
 use orrery_view::document::{OpenAt, SavedSession};
 use orrery_view::embed::Pane;
 use orrery_view::format::instant;
 use orrery_view::picture::Picture;
-use orrery_widgets::share::{DisplayOptions, EmbedTarget, SAFE_LINK_CHARS, placeholder};
 
 use super::base_url;
 use super::image_buttons::ImageButtons;

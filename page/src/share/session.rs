@@ -15,12 +15,12 @@ use crate::page::{Centre, LayoutPanel, Page};
 use crate::playback::Playback;
 use crate::store::set_if_changed;
 use crate::workspace::Workspace;
+use orrery_ui_model::intent::Intent;
+use orrery_ui_model::share::DisplayOptions;
 use orrery_view::clock::{ClockView, SeekTo};
 use orrery_view::document::OpenAt;
 use orrery_view::format::instant;
 use orrery_view::subject::{ObjectId, Subject};
-use orrery_widgets::intent::Intent;
-use orrery_widgets::share::DisplayOptions;
 
 /// The frames that a view takes to measure itself and draw.
 const FRAMES_TO_DRAW: u32 = 2;

@@ -13,11 +13,11 @@ use crate::page::{Page, page};
 use crate::text::t;
 use crate::widgets::{Button, ButtonKind};
 use orrery_i18n::Lang;
+use orrery_ui_model::intent::Intent;
+use orrery_ui_model::keys::Area;
 use orrery_view::object::ObjectView;
 use orrery_view::pod::{PodId, PodView};
 use orrery_view::subject::ObjectId;
-use orrery_widgets::intent::Intent;
-use orrery_widgets::keys::Area;
 
 use super::balancer::{Balancer, TerminalMark};
 use super::lane::UnscheduledLane;

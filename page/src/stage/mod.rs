@@ -32,9 +32,9 @@ use super::page::page;
 use super::text::t;
 use super::traffic::UsersBar;
 use orrery_i18n::{Lang, traffic as texts};
+use orrery_ui_model::intent::Intent;
 use orrery_view::focus::Part;
 use orrery_view::subject::Subject;
-use orrery_widgets::intent::Intent;
 
 #[component]
 pub fn Stage() -> impl IntoView {

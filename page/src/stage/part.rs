@@ -9,11 +9,11 @@ use crate::icons::Icon;
 use crate::page::{Centre, Page, page};
 use crate::widgets::menu::{Group, Item};
 use orrery_i18n::traffic as texts;
+use orrery_ui_model::component_status::{PartStatus, Tone, counters};
 use orrery_view::stage::Rect;
 use orrery_view::stage::density::STACKED_H;
 use orrery_view::stage::roving::MapKey;
 use orrery_view::subject::{Location, Part, Subject};
-use orrery_widgets::component_status::{PartStatus, Tone, counters};
 
 use super::scene::{changed, is_acting, is_selected, scene, tab_stop};
 use super::shown::focus_part;

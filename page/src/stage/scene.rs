@@ -9,6 +9,7 @@ use super::shown::{self, Choices, NeedsDetails};
 use crate::derived::{distinct, memo};
 use crate::page::Page;
 use crate::store::set_if_changed;
+use orrery_ui_model::component_status::notable_part;
 use orrery_view::object::ObjectView;
 use orrery_view::pod::{PodId, PodView};
 use orrery_view::stage::Rect;
@@ -19,7 +20,6 @@ use orrery_view::stage::roving::{MapKey, Roving};
 use orrery_view::stage::tiles::TileSize;
 use orrery_view::stage::workers::PART_H;
 use orrery_view::subject::{Location, Part, Subject};
-use orrery_widgets::component_status::notable_part;
 
 /// The map's layout, as memos.
 #[derive(Clone, Copy)]

@@ -12,11 +12,11 @@ use crate::text::{StateIcon, t};
 use crate::widgets::TreeGrid;
 use crate::widgets::treegrid::{Cells, RowDelegate};
 use orrery_i18n::Lang;
+use orrery_ui_model::component_status::{PartStatus, Tone};
 use orrery_view::node::{Bar, Power, WorkerView, bytes, bytes_of, cores, cores_of};
 use orrery_view::pod::{PodDisplayState, PodId};
 use orrery_view::subject::{Part, Subject};
 use orrery_view::treegrid::Row;
-use orrery_widgets::component_status::{PartStatus, Tone};
 
 /// The key of a table row.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]

@@ -3,8 +3,8 @@
 use leptos::prelude::*;
 
 use super::{ViewStore, set_if_changed};
-use orrery_widgets::console::{Completion, ConsoleChange, LINES_MAX, Line};
-use orrery_widgets::shells::{FIRST_SHELL, SHELL_COUNT, ShellLayout, ShellList};
+use orrery_ui_model::console::{Completion, ConsoleChange, LINES_MAX, Line};
+use orrery_ui_model::shells::{FIRST_SHELL, SHELL_COUNT, ShellLayout, ShellList};
 
 /// The signals of one shell.
 #[derive(Clone, Copy, Default)]

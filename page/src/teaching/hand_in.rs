@@ -9,8 +9,8 @@ use crate::storage::TAB;
 use crate::widgets::{Button, ButtonKind};
 use crate::workspace::Workspace;
 use orrery_i18n::teaching as texts;
+use orrery_ui_model::share::SAFE_LINK_CHARS;
 use orrery_view::grading::{NAME_MAX, clean_name};
-use orrery_widgets::share::SAFE_LINK_CHARS;
 
 /// The key in the tab's storage for the name that was typed last.
 const LAST_NAME: &str = "learner";

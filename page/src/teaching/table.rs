@@ -10,10 +10,10 @@ use crate::player::button;
 use crate::widgets::{Button, ButtonKind};
 use crate::workspace::{Workspace, pick};
 use orrery_i18n::{Lang, teaching as texts};
+use orrery_ui_model::grades::{column_heading, csv, task_headings};
 use orrery_view::course::Path;
 use orrery_view::editor::ExampleGroup;
 use orrery_view::grading::{Grade, GradeRow, GradedLesson, HAND_INS_MAX, Submission, TaskState};
-use orrery_widgets::grades::{column_heading, csv, task_headings};
 
 pub fn grades_dialog(workspace: Workspace) -> AnyView {
     let page = workspace.page;

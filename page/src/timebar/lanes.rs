@@ -16,11 +16,11 @@ use crate::traffic::FailureSteps;
 use crate::walkthrough::now;
 use crate::widgets::IconButton;
 use orrery_i18n::Lang;
+use orrery_ui_model::intent::Intent;
 use orrery_view::clock::StepSize;
 use orrery_view::focus::Part;
 use orrery_view::lanes::{AxisTick, BandShape, LanesView, MarkerKind, MarkerShape, Scale, Window};
 use orrery_view::walkthrough::Step;
-use orrery_widgets::intent::Intent;
 
 use super::scrubber::Scrubber;
 

@@ -13,10 +13,10 @@ use crate::page::page;
 use crate::text::t;
 use crate::widgets::drag;
 use orrery_i18n::Lang;
+use orrery_ui_model::intent::Intent;
+use orrery_ui_model::keys::Area;
 use orrery_view::clock::SeekTo;
 use orrery_view::format::instant;
-use orrery_widgets::intent::Intent;
-use orrery_widgets::keys::Area;
 
 use super::lanes::LaneContext;
 use super::preview::Preview;

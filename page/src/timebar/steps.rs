@@ -11,12 +11,12 @@ use crate::page::{Page, page};
 use crate::text::t;
 use crate::walkthrough::{StepBadge, now};
 use orrery_i18n::Lang;
+use orrery_ui_model::intent::Intent;
+use orrery_ui_model::keys::Area;
 use orrery_view::clock::SeekTo;
 use orrery_view::inspector::WalkthroughView;
 use orrery_view::story::plain;
 use orrery_view::walkthrough::Step;
-use orrery_widgets::intent::Intent;
-use orrery_widgets::keys::Area;
 
 /// The steps lane. It is one tab stop; the arrow keys move between steps.
 #[component]

@@ -8,10 +8,10 @@ use crate::text::t;
 use crate::widgets::segmented::Choice;
 use crate::widgets::{IconButton, Segmented, Slider};
 use orrery_i18n::Lang;
+use orrery_ui_model::intent::Intent;
 use orrery_view::clock::SeekTo;
 use orrery_view::clock::{Speed, StepSize};
 use orrery_view::format::instant;
-use orrery_widgets::intent::Intent;
 
 /// The left half of the time bar.
 #[component]

@@ -14,11 +14,11 @@ use crate::panel::blocks::prose;
 use crate::text::{StateIcon, label, t};
 use crate::widgets::{Button, ButtonKind, IconButton};
 use orrery_i18n::{Lang, application, traffic as texts};
+use orrery_ui_model::actions::MenuAction;
+use orrery_ui_model::intent::Intent;
 use orrery_view::editor::FileView;
 use orrery_view::pod::PodDisplayState;
 use orrery_view::traffic::failure::{FailureView, Repair, RepairAction};
-use orrery_widgets::actions::MenuAction;
-use orrery_widgets::intent::Intent;
 
 #[component]
 pub fn FailureDetails() -> impl IntoView {

@@ -20,9 +20,9 @@ use crate::page::{Page, page};
 use crate::text::{Message, label};
 use crate::widgets::IconButton;
 use orrery_i18n::Lang;
+use orrery_ui_model::intent::Intent;
 use orrery_view::clock::SeekTo;
 use orrery_view::subject::Subject;
-use orrery_widgets::intent::Intent;
 
 impl Page {
     /// Selects a failure, and pauses at its moment.

@@ -9,9 +9,9 @@ use crate::page::Page;
 use crate::text::{Message, t};
 use crate::widgets::menu::Group;
 use orrery_i18n::{Lang, traffic as texts};
+use orrery_ui_model::actions::{MenuGroup, MenuItem};
+use orrery_ui_model::operations;
 use orrery_view::subject::ObjectId;
-use orrery_widgets::actions::{MenuGroup, MenuItem};
-use orrery_widgets::operations;
 
 #[derive(Clone, Copy)]
 struct Operation {

@@ -10,12 +10,12 @@ use crate::page::{Page, page};
 use crate::text::{StateIcon, t};
 use crate::widgets::menu::{Group, Item};
 use orrery_i18n::{Lang, traffic as texts};
+use orrery_ui_model::actions::MenuAction;
+use orrery_ui_model::intent::Intent;
 use orrery_view::focus::Part;
 use orrery_view::format::grouped;
 use orrery_view::pod::PodDisplayState;
 use orrery_view::traffic::{CONNECTIONS, RATES, Target};
-use orrery_widgets::actions::MenuAction;
-use orrery_widgets::intent::Intent;
 
 const SWITCH: &str = "users-switch";
 

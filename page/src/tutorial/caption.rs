@@ -7,7 +7,7 @@ use crate::centre::caption::{ready_pods, with_names};
 use crate::derived::memo;
 use crate::text::PlainText;
 use orrery_i18n::dock as texts;
-use orrery_widgets::dock;
+use orrery_ui_model::dock;
 
 pub fn caption(tutorial: Tutorial) -> AnyView {
     let page = tutorial.page();

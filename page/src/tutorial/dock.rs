@@ -19,8 +19,8 @@ use crate::widgets::toast::Toasts;
 use crate::widgets::tooltip::TooltipHost;
 use crate::widgets::{Button, ButtonKind, IconButton};
 use orrery_i18n::dock as texts;
+use orrery_ui_model::intent::Intent;
 use orrery_view::subject::Subject;
-use orrery_widgets::intent::Intent;
 
 pub fn dock(tutorial: Tutorial) -> AnyView {
     let page = tutorial.page();

@@ -27,10 +27,10 @@ use crate::page::Page;
 use crate::workspace::Workspace;
 use orrery_i18n::Texts;
 use orrery_protocol::host::Notice;
+use orrery_ui_model::dock::caption::Replicas;
+use orrery_ui_model::intent::Intent;
 use orrery_view::clock::StepSize;
 use orrery_view::tutorial::{BlockState, BlockView};
-use orrery_widgets::dock::caption::Replicas;
-use orrery_widgets::intent::Intent;
 
 /// The values of `data-dock`. The host page chooses one, because it sizes the frame.
 const LAYOUTS: [&str; 3] = ["side", "sheet", FOLDED];

@@ -13,11 +13,11 @@ use crate::page::Page;
 use crate::stage::{lane, uncreated};
 use crate::text::{StateIcon, t};
 use orrery_i18n::{Lang, dock as texts};
+use orrery_ui_model::dock::grid::Grid;
+use orrery_ui_model::intent::Intent;
 use orrery_view::node::Power;
 use orrery_view::pod::PodDisplayState;
 use orrery_view::pod_card::CardSize;
-use orrery_widgets::dock::grid::Grid;
-use orrery_widgets::intent::Intent;
 
 /// How long pods wait for a node before they are shown. Every pod does so for a moment, which
 /// must not move the nodes.

@@ -6,7 +6,7 @@ use super::Tutorial;
 use crate::console::shells::ShellPanes;
 use crate::icons::Icon;
 use orrery_i18n::dock as texts;
-use orrery_widgets::shells::ShellLayout;
+use orrery_ui_model::shells::ShellLayout;
 
 pub fn prompt(tutorial: Tutorial) -> AnyView {
     let is_open = tutorial.has_terminal;

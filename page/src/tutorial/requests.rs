@@ -9,9 +9,9 @@ use wasm_bindgen::{JsCast, JsValue};
 use super::{LAYOUTS, Tutorial};
 use crate::dom::get;
 use crate::embed::api::{number, text};
+use orrery_ui_model::dock::caption::Replicas;
+use orrery_ui_model::intent::Intent;
 use orrery_view::tutorial::{Block, TutorialAction, TutorialPage};
-use orrery_widgets::dock::caption::Replicas;
-use orrery_widgets::intent::Intent;
 
 /// Maximum number of code blocks on a page, and of the bytes in all of them.
 const BLOCKS_MAX: u32 = 2000;

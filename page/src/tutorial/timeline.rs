@@ -10,10 +10,10 @@ use crate::text::label;
 use crate::timebar::Buttons;
 use crate::widgets::Slider;
 use orrery_i18n::Lang;
+use orrery_ui_model::dock::marks::{Mark, marks, percent};
+use orrery_ui_model::intent::Intent;
 use orrery_view::clock::SeekTo;
 use orrery_view::{format, order};
-use orrery_widgets::dock::marks::{Mark, marks, percent};
-use orrery_widgets::intent::Intent;
 
 pub fn timeline(tutorial: Tutorial) -> AnyView {
     let store = tutorial.page().store;

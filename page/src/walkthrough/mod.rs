@@ -17,11 +17,11 @@ use super::page::{Page, page};
 use super::text::{PlainText, t};
 use super::widgets::{Button, ButtonKind, IconButton};
 use orrery_i18n::Lang;
+use orrery_ui_model::intent::Intent;
 use orrery_view::clock::SeekTo;
 use orrery_view::clock::StepSize;
 use orrery_view::format::instant;
 use orrery_view::walkthrough::{Step, StepMessage, adjacent_step, current_step};
-use orrery_widgets::intent::Intent;
 
 /// The list of steps, with the current one expanded.
 #[component]

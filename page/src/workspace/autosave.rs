@@ -15,9 +15,9 @@ use crate::dom;
 use crate::page::Page;
 use crate::storage::{StorageError, new_session, random};
 use orrery_sessions::{Entry, Session};
+use orrery_ui_model::intent::Intent;
+use orrery_ui_model::shells::ShellInput;
 use orrery_view::player::PlayerAction;
-use orrery_widgets::intent::Intent;
-use orrery_widgets::shells::ShellInput;
 
 /// The delay between the last change and saving it.
 const DEBOUNCE: Duration = Duration::from_secs(1);

@@ -15,11 +15,11 @@ use wasm_bindgen::prelude::Closure;
 use super::Workspace;
 use crate::dom::{self, await_promise, call, get};
 use crate::page::{Dialog, LayoutPanel, Page};
+use orrery_ui_model::intent::Intent;
 use orrery_view::editor::{Caret, to_text};
 use orrery_view::grading::{HandIn, legacy_encodings};
 use orrery_view::library;
 use orrery_view::progress::{self, Progress};
-use orrery_widgets::intent::Intent;
 
 /// The file extension of scripts.
 const SCRIPT: &str = ".orrery";

@@ -13,13 +13,13 @@ use crate::text::Message;
 use orrery_i18n::Lang;
 use orrery_protocol::host::Notice;
 use orrery_sessions::Session;
+use orrery_ui_model::intent::Intent;
 use orrery_view::document::{NewCluster, OpenError, Provisioning};
 use orrery_view::editor::FileView;
 use orrery_view::library::example_name;
 use orrery_view::overview::CARDS_MAX;
 use orrery_view::player::PlayerAction;
 use orrery_view::subject::Subject;
-use orrery_widgets::intent::Intent;
 
 /// A callback to run once a document has opened.
 pub type OnOpened = Box<dyn FnOnce() + Send + Sync>;

@@ -10,11 +10,11 @@ use orrery::sim::SharedSort;
 use orrery::view::library::{SCRIPT, built_in};
 use orrery_i18n::{Lang, teaching as texts};
 use orrery_player::{Grader, describe};
+use orrery_ui_model::grades;
 use orrery_view::grading::{
     GradeRow, GradedLesson, Submission, clean_name, has_link, legacy_encodings,
 };
 use orrery_view::order::natural;
-use orrery_widgets::grades;
 use unicode_width::UnicodeWidthStr;
 
 use crate::CommandResult;

@@ -8,11 +8,11 @@ use orrery_diagnosis::{Context, Severity, is_drill_unsolved, local_image};
 use orrery_i18n::{Lang, Texts, application as texts, diagnosis};
 use orrery_protocol::host::Change;
 use orrery_sim::Duration;
+use orrery_ui_model::intent::Intent;
+use orrery_ui_model::panel::{Block, ButtonAction, Cell, Headline, Panel, Topic};
 use orrery_view::editor::FileView;
 use orrery_view::pod::PodDisplayState;
 use orrery_view::subject::{Subject, is_system_namespace};
-use orrery_widgets::intent::Intent;
-use orrery_widgets::panel::{Block, ButtonAction, Cell, Headline, Panel, Topic};
 
 use super::why;
 use crate::presenter::Presenter;

@@ -10,10 +10,10 @@ use orrery_images::behavior::{Behavior, Origin};
 use orrery_images::{overrides, profile};
 use orrery_protocol::host::Change;
 use orrery_scenario::user_file;
+use orrery_ui_model::intent::Intent;
+use orrery_ui_model::panel::{Block, ButtonAction, Cell, Form, FormField, run_button};
 use orrery_view::editor::FileView;
 use orrery_view::subject::{ObjectId, Subject};
-use orrery_widgets::intent::Intent;
-use orrery_widgets::panel::{Block, ButtonAction, Cell, Form, FormField, run_button};
 
 use super::facts;
 use crate::Presenter;

@@ -4,11 +4,11 @@ use orrery_cloud::tool::{AUTOSCALER, MANAGER};
 use orrery_cloud::{Balancer, CallKind, Cloud};
 use orrery_cluster::Cluster;
 use orrery_i18n::Lang;
+use orrery_ui_model::intent::Intent;
+use orrery_ui_model::panel::{Block, ButtonAction, Cell, Headline, run_button};
 use orrery_view::document::{NewCluster, Provisioning};
 use orrery_view::pod::PodDisplayState;
 use orrery_view::subject::{ObjectId, Subject};
-use orrery_widgets::intent::Intent;
-use orrery_widgets::panel::{Block, ButtonAction, Cell, Headline, run_button};
 
 const ROWS_MAX: usize = 100;
 

@@ -4,7 +4,7 @@ use orrery_api::Str;
 use orrery_api::types::Container;
 use orrery_i18n::{Lang, behavior as texts, shorten};
 use orrery_images::behavior::{Behavior, Fact, Origin};
-use orrery_widgets::panel::{Block, Cell};
+use orrery_ui_model::panel::{Block, Cell};
 
 /// The most characters of a value that are shown.
 const VALUE_MAX: usize = 120;

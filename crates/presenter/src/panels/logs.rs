@@ -10,11 +10,11 @@ use orrery_api::{Key, Resource};
 use orrery_cluster::{Cluster, Component, Record, Search, Session, Time};
 use orrery_i18n::Lang;
 use orrery_sim::{Duration, RecordId, SharedSort};
+use orrery_ui_model::intent::Intent;
+use orrery_ui_model::panel::{Block, ButtonAction, Cell, Dropdown, Filter, Headline, Panel};
 use orrery_view::clock::SeekTo;
 use orrery_view::format;
 use orrery_view::subject::{ObjectId, Subject};
-use orrery_widgets::intent::Intent;
-use orrery_widgets::panel::{Block, ButtonAction, Cell, Dropdown, Filter, Headline, Panel};
 
 const LINES_MAX: usize = 150;
 /// Maximum number of recent records searched for component lines.

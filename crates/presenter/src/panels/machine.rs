@@ -8,11 +8,11 @@ use orrery_kubelet::Kubelet;
 use orrery_machines::diagnosis::{Finding, ProblemKind};
 use orrery_machines::tools::{MachineContext, Service, Unit, journal};
 use orrery_sim::{HostId, SharedSort};
+use orrery_ui_model::intent::Intent;
+use orrery_ui_model::panel::{Block, ButtonAction, Cell, Headline};
+use orrery_ui_model::shells::ShellInput;
 use orrery_view::pod::PodDisplayState;
 use orrery_view::subject::{Location, ObjectId, Subject};
-use orrery_widgets::intent::Intent;
-use orrery_widgets::panel::{Block, ButtonAction, Cell, Headline};
-use orrery_widgets::shells::ShellInput;
 
 use super::why;
 

@@ -16,7 +16,7 @@ mod worker;
 
 use orrery_cluster::{Session, Time};
 use orrery_i18n::Lang;
-use orrery_widgets::panel::{Panel, Topic};
+use orrery_ui_model::panel::{Panel, Topic};
 
 use orrery_diagnosis::{Context, applied};
 

@@ -5,14 +5,14 @@ use orrery_cluster::Command;
 use orrery_diagnosis::applied::creates_objects;
 use orrery_i18n::{Lang, Texts, application as texts, shorten};
 use orrery_sim::Duration;
+use orrery_ui_model::actions::MenuAction;
+use orrery_ui_model::intent::Intent;
+use orrery_ui_model::operations;
+use orrery_ui_model::panel::{Block, ButtonAction};
 use orrery_view::pod::{PodDisplayState, PodView};
 use orrery_view::story::Fault;
 use orrery_view::subject::{ObjectId, Subject, is_system_namespace};
 use orrery_view::traffic::Target;
-use orrery_widgets::actions::MenuAction;
-use orrery_widgets::intent::Intent;
-use orrery_widgets::operations;
-use orrery_widgets::panel::{Block, ButtonAction};
 
 use super::application::show_failure;
 use crate::names::resource_of;

@@ -5,9 +5,9 @@ use orrery_api::{Clock, Object, Resource};
 use orrery_cluster::{Cluster, Search};
 use orrery_i18n::Lang;
 use orrery_sim::SharedSort;
+use orrery_ui_model::panel::{Block, Cell, Dropdown, Filter, Panel, run_button};
 use orrery_view::object::app_namespace;
 use orrery_view::subject::ObjectId;
-use orrery_widgets::panel::{Block, Cell, Dropdown, Filter, Panel, run_button};
 use smol_str::SmolStr;
 
 const ROWS_MAX: usize = 100;

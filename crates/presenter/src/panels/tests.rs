@@ -3,8 +3,8 @@
 use super::*;
 use orrery_cluster::Command;
 use orrery_scenario::{Script, ScriptRunner};
+use orrery_ui_model::panel::Filter;
 use orrery_view::subject::{ObjectId, Subject};
-use orrery_widgets::panel::Filter;
 
 fn run_script(text: &str) -> Session {
     let (script, errors) = Script::parse(text);

@@ -11,10 +11,10 @@ use orrery_cluster::{Cluster, Search, Session, Time};
 use orrery_i18n::{Lang, Texts, usage as texts};
 use orrery_kubelet::Used;
 use orrery_sim::{Duration, HostId, VecMap};
+use orrery_ui_model::panel::{Block, Filter, Gauge, Headline};
 use orrery_view::format;
 use orrery_view::pod::PodDisplayState;
 use orrery_view::subject::Subject;
-use orrery_widgets::panel::{Block, Filter, Gauge, Headline};
 
 const NODES_MAX: usize = 12;
 const POINTS_MAX: usize = 40;

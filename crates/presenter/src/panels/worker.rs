@@ -3,10 +3,10 @@
 
 use orrery_cluster::Cluster;
 use orrery_i18n::{Lang, Texts};
+use orrery_ui_model::actions::{MenuAction, component_action};
+use orrery_ui_model::panel::{Block, ButtonAction, Headline, run_button};
 use orrery_view::node::ComponentState;
 use orrery_view::subject::{Location, Part, Subject};
-use orrery_widgets::actions::{MenuAction, component_action};
-use orrery_widgets::panel::{Block, ButtonAction, Headline, run_button};
 
 use crate::nodes;
 

@@ -4,12 +4,12 @@ use std::sync::Arc;
 
 use super::Page;
 use orrery_protocol::host::{Change, Notice};
+use orrery_ui_model::intent::Intent;
 use orrery_view::app::geometry::{Form, Plan, foldable};
 use orrery_view::app::{AppQuery, AppView, CallChoice, CallNeed, CardKind, CardView, EdgeView};
 use orrery_view::clock::SeekTo;
 use orrery_view::editor::FileView;
 use orrery_view::story::Fault;
-use orrery_widgets::intent::Intent;
 
 /// What the page has received about the application.
 #[derive(Default)]

@@ -1,7 +1,7 @@
 //! Breaks and repairs the three-tier example from the Break something menu.
 
-use orrery_widgets::app_faults::{faults, repairs};
-use orrery_widgets::panel::Filter;
+use orrery_ui_model::app_faults::{faults, repairs};
+use orrery_ui_model::panel::Filter;
 
 use super::*;
 

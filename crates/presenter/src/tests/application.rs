@@ -3,9 +3,9 @@
 use std::collections::BTreeSet;
 
 use orrery_sim::Rng;
+use orrery_ui_model::panel::{ButtonAction, Panel};
 use orrery_view::editor::FileView;
 use orrery_view::node::Power;
-use orrery_widgets::panel::{ButtonAction, Panel};
 
 use super::*;
 

@@ -1,8 +1,8 @@
 //! What a first-time visitor does: steps a write and an election, and presses the remedies.
 
+use orrery_ui_model::panel::ButtonAction;
 use orrery_view::lanes::MarkerKind;
 use orrery_view::raft::{MemberAction, RaftAction};
-use orrery_widgets::panel::ButtonAction;
 
 use super::*;
 

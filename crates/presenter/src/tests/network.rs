@@ -2,10 +2,10 @@
 
 use super::Page;
 use orrery_i18n::Lang;
+use orrery_ui_model::intent::Intent;
 use orrery_view::network::{NoEndpoints, PathHop, RequestOutcome, RuleMatch, RulesSync};
 use orrery_view::story::plain;
 use orrery_view::subject::Subject;
-use orrery_widgets::intent::Intent;
 
 /// Returns a page with the Network view open and an example's pods running.
 fn network_page(example: &str) -> Page {

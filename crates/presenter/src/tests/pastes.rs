@@ -7,10 +7,10 @@ use std::collections::BTreeSet;
 use std::path::PathBuf;
 
 use orrery_api::{Object, Resource};
+use orrery_ui_model::panel::ButtonAction;
 use orrery_view::editor::{Diagnostic, FileView, Severity, replace_image};
 use orrery_view::review::{FixChoice, Verdict};
 use orrery_view::subject::is_system_namespace;
-use orrery_widgets::panel::ButtonAction;
 
 use super::editing::FILE;
 use super::*;

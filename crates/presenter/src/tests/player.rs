@@ -5,11 +5,11 @@ mod checks;
 mod grading;
 
 use orrery_i18n::Lang;
+use orrery_ui_model::panel::Topic;
 use orrery_view::clock::SeekTo;
 use orrery_view::document::{OpenAt, Workspace};
 use orrery_view::library::{CHALLENGES, COURSE};
 use orrery_view::player::{Outcome, Phase, PlayerAction, PlayerStep};
-use orrery_widgets::panel::Topic;
 
 use super::*;
 

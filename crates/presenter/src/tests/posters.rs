@@ -3,12 +3,12 @@
 use std::fmt::Write;
 
 use orrery_api::Value;
+use orrery_ui_model::share::placeholder;
 use orrery_view::clock::SeekTo;
 use orrery_view::editor::ExampleView;
 use orrery_view::library::SCRIPT;
 use orrery_view::player::PlayerAction;
 use orrery_view::walkthrough::StepContent;
-use orrery_widgets::share::placeholder;
 
 use super::*;
 

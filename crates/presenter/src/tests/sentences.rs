@@ -1,10 +1,10 @@
 //! Single sentences of the page, each in a state where a simpler rule would make it false.
 
+use orrery_ui_model::panel::ButtonAction;
 use orrery_view::document::{OpenAt, Workspace};
 use orrery_view::node::ComponentState;
 use orrery_view::player::PlayerAction;
 use orrery_view::raft::{MemberAction, RaftAction};
-use orrery_widgets::panel::ButtonAction;
 
 use super::*;
 

@@ -5,10 +5,10 @@ use std::collections::BTreeSet;
 use orrery_api::Resource;
 use orrery_sim::Rng;
 use orrery_terminal::{SHELLS_MAX, Terminal};
+use orrery_ui_model::panel::ButtonAction;
+use orrery_ui_model::shells::ShellInput;
 use orrery_view::document::{OpenAt, Workspace};
 use orrery_view::stream::RecordKind;
-use orrery_widgets::panel::ButtonAction;
-use orrery_widgets::shells::ShellInput;
 
 use super::*;
 

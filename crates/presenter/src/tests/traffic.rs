@@ -5,14 +5,14 @@ use std::sync::Arc;
 use super::Page;
 use orrery_cluster::steady::Cause;
 use orrery_protocol::host::{Change, Notice};
+use orrery_ui_model::intent::Intent;
+use orrery_ui_model::panel::{Block, ButtonAction, Cell};
 use orrery_view::clock::SeekTo;
 use orrery_view::editor::FileView;
 use orrery_view::rollout::Rollouts;
 use orrery_view::subject::Subject;
 use orrery_view::traffic::failure::FailureView;
 use orrery_view::traffic::{RequestsView, TrafficView};
-use orrery_widgets::intent::Intent;
-use orrery_widgets::panel::{Block, ButtonAction, Cell};
 
 /// What the page has received about traffic.
 #[derive(Default)]

@@ -3,9 +3,9 @@
 use std::time::Duration;
 
 use super::Page;
+use orrery_ui_model::intent::Intent;
 use orrery_view::clock::SeekTo;
 use orrery_view::traffic::StreamView;
-use orrery_widgets::intent::Intent;
 
 /// Opens a session with a pod on each of two nodes, and runs `script`.
 fn open(seed: u64, script: &str) -> Page {

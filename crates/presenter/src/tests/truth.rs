@@ -4,9 +4,9 @@
 use std::collections::BTreeSet;
 
 use orrery_sim::Rng;
+use orrery_ui_model::panel::ButtonAction;
 use orrery_view::node::{NodeCondition, Power, RaftRole};
 use orrery_view::raft::{MemberAction, RaftAction, RaftMember, RaftView};
-use orrery_widgets::panel::ButtonAction;
 
 use super::*;
 

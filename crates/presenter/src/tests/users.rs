@@ -6,6 +6,7 @@ use super::Page;
 use crate::source_line;
 use orrery_api::{Key, Path, Resource};
 use orrery_i18n::Lang;
+use orrery_ui_model::intent::Intent;
 use orrery_view::clock::SeekTo;
 use orrery_view::network::{RequestOutcome, ServiceRow};
 use orrery_view::pod::PodDisplayState;
@@ -13,7 +14,6 @@ use orrery_view::story::Fault;
 use orrery_view::subject::Subject;
 use orrery_view::traffic::StreamView;
 use orrery_view::traffic::failure::{FailureView, HopState, Party, RepairAction};
-use orrery_widgets::intent::Intent;
 
 const INGRESS: &str = "addon ingress-nginx\n\
     $ kubectl create ingress shop --class=nginx \

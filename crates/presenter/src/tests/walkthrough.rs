@@ -3,12 +3,12 @@
 use super::Page;
 use orrery_protocol::host::Host;
 use orrery_sim::Duration;
+use orrery_ui_model::intent::Intent;
 use orrery_view::clock::SeekTo;
 use orrery_view::clock::StepSize;
 use orrery_view::document::{OpenAt, Workspace};
 use orrery_view::subject::{ObjectId, Subject};
 use orrery_view::walkthrough::current_step;
-use orrery_widgets::intent::Intent;
 
 #[test]
 fn command_is_traced_step_by_step() {

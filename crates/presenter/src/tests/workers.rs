@@ -3,12 +3,12 @@
 use super::Page;
 use orrery_i18n::Lang;
 use orrery_protocol::host::Host;
+use orrery_ui_model::intent::Intent;
+use orrery_ui_model::panel::{Block, ButtonAction, Topic};
 use orrery_view::node::ComponentState::{self, Failed, Hidden, Running, Starting, Stopped};
 use orrery_view::node::{NodeCondition, Power};
 use orrery_view::story::Fault;
 use orrery_view::subject::{Location, Part, Subject};
-use orrery_widgets::intent::Intent;
-use orrery_widgets::panel::{Block, ButtonAction, Topic};
 
 impl Page {
     fn states(&self, node: &str) -> [ComponentState; 3] {

@@ -8,8 +8,8 @@ use orrery_i18n::blocks as texts;
 use orrery_protocol::host::{Change, Slice};
 use orrery_sim::Duration;
 use orrery_tutorial::runner::{Runner, Setup, SetupError, in_both, setup_of};
+use orrery_ui_model::intent::Intent;
 use orrery_view::tutorial::{TutorialAction, TutorialChange, TutorialPage};
-use orrery_widgets::intent::Intent;
 
 use super::presenter::Presenter;
 use super::work::Work;

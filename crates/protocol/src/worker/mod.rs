@@ -15,9 +15,9 @@ use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
 
 use crate::host::{Change, Slice};
+use orrery_ui_model::intent::Intent;
 use orrery_view::clock::Speed;
 use orrery_view::editor::FileView;
-use orrery_widgets::intent::Intent;
 
 pub use router::Router;
 

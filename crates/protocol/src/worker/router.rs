@@ -10,12 +10,12 @@ use super::{Handover, Port, WorkerStatus};
 use crate::host::{Change, Host, Slice};
 use crate::remote::{Remote, Request, encode};
 use orrery_i18n::Lang;
+use orrery_ui_model::intent::Intent;
+use orrery_ui_model::panel::{Panel, Topic};
 use orrery_view::clock::Speed;
 use orrery_view::document::{OpenAt, SavedSession, Workspace};
 use orrery_view::editor::{Caret, Suggestions};
 use orrery_view::subject::Subject;
-use orrery_widgets::intent::Intent;
-use orrery_widgets::panel::{Panel, Topic};
 
 /// Starts a worker, or returns `None` if the browser refuses.
 type Spawn = Box<dyn Fn() -> Option<Box<dyn Port>>>;

@@ -1,7 +1,7 @@
 //! The large map: a cell for each worker, in a block for each zone.
 //!
 //! A cluster with more than [`CARDS_MAX`] workers is shown as an [`Overview`], which holds counts
-//! instead of pods. `grid` places the cells; `orrery_widgets` paints them and lists them.
+//! instead of pods. `grid` places the cells; `orrery_ui_model` paints them and lists them.
 //!
 //! Invariant: the size of an overview depends on the number of nodes, not on the number of pods.
 

@@ -4,7 +4,7 @@ use wasm_bindgen::prelude::*;
 use web_sys::{CanvasRenderingContext2d, HtmlCanvasElement, Path2d};
 
 use leptos::prelude::window;
-use orrery_widgets::overview_paint::ZoneDrawing;
+use orrery_ui_model::overview_paint::ZoneDrawing;
 
 /// Replaces the contents of `canvas`, whose size is in CSS pixels.
 pub fn draw(

@@ -6,7 +6,7 @@ use super::MapState;
 use crate::derived::memo;
 use crate::text::t;
 use orrery_i18n::Lang;
-use orrery_widgets::overview_paint::{LegendEntry, legend};
+use orrery_ui_model::overview_paint::{LegendEntry, legend};
 
 #[component]
 pub(super) fn Legend(map: MapState) -> impl IntoView {

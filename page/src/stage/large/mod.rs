@@ -21,10 +21,10 @@ use crate::derived::{distinct, memo};
 use crate::dom;
 use crate::page::{Page, page};
 use crate::store::set_if_changed;
+use orrery_ui_model::intent::Intent;
+use orrery_ui_model::overview_paint::Palette;
 use orrery_view::overview::grid::Grid;
 use orrery_view::overview::{Coloring, Overview, OverviewQuery};
-use orrery_widgets::intent::Intent;
-use orrery_widgets::overview_paint::Palette;
 
 /// The state that the parts of the large map share.
 #[derive(Clone, Copy)]

@@ -7,7 +7,7 @@ use crate::derived::memo;
 use crate::text::t;
 use crate::widgets::Button;
 use orrery_i18n::Lang;
-use orrery_widgets::overview_table::{Table, TableRow};
+use orrery_ui_model::overview_table::{Table, TableRow};
 
 #[component]
 pub(super) fn Tables(map: MapState) -> impl IntoView {

@@ -7,11 +7,11 @@ use crate::derived::memo;
 use crate::icons::Icon;
 use crate::text::{StateIcon, t};
 use orrery_i18n::Lang;
+use orrery_ui_model::component_status::{PartStatus, Tone};
 use orrery_view::format::grouped;
 use orrery_view::overview::PendingPods;
 use orrery_view::pod::PodDisplayState;
 use orrery_view::subject::{Location, Part};
-use orrery_widgets::component_status::{PartStatus, Tone};
 
 #[component]
 pub(super) fn Tray(map: MapState) -> impl IntoView {

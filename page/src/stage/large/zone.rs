@@ -12,11 +12,11 @@ use crate::keys::{LocalAction, press};
 use crate::store::set_if_changed;
 use crate::text::{StateIcon, t};
 use orrery_i18n::Lang;
+use orrery_ui_model::keys::Area;
+use orrery_ui_model::overview_paint::{Palette, ZoneDrawing};
 use orrery_view::overview::grid::{Grid, Placement};
 use orrery_view::overview::{Cell, Zone};
 use orrery_view::subject::Subject;
-use orrery_widgets::keys::Area;
-use orrery_widgets::overview_paint::{Palette, ZoneDrawing};
 
 /// A zone with the places of its cells.
 #[derive(Clone, Copy)]

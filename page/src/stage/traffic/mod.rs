@@ -22,6 +22,7 @@ use crate::store::set_if_changed;
 use crate::text::t;
 use orrery_i18n::Lang;
 use orrery_i18n::traffic::rules_title;
+use orrery_ui_model::keys::Area;
 use orrery_view::focus::Part;
 use orrery_view::pod::{PodId, PodView};
 use orrery_view::rollout::Revision;
@@ -30,7 +31,6 @@ use orrery_view::stage::roving::{MapKey, Roving};
 use orrery_view::subject::{Location, Subject};
 use orrery_view::traffic::RouteView;
 use orrery_view::traffic::layout::Layout;
-use orrery_widgets::keys::Area;
 
 /// The most workers that are drawn whether or not they have pods.
 const EMPTY_NODES_MAX: usize = 6;

@@ -4,7 +4,7 @@ use orrery_api::types::Service;
 use orrery_api::{Object, Resource};
 use orrery_diagnosis::{Context, call_notes};
 use orrery_i18n::diagnosis as texts;
-use orrery_widgets::panel::{Block, Cell, Headline};
+use orrery_ui_model::panel::{Block, Cell, Headline};
 
 use crate::inspect::trace::error_texts;
 use crate::names::{backend_label, object_id};

@@ -9,13 +9,13 @@ use orrery_diagnosis::outlook::{Outlook, Shortcut};
 use orrery_diagnosis::{self as diagnosis, Context, Diagnosis, LabelComparison, LabelRow};
 use orrery_diagnosis::{ObjectRef, Remedy, Severity};
 use orrery_i18n::diagnosis as texts;
+use orrery_ui_model::intent::Intent;
+use orrery_ui_model::panel::{Block, ButtonAction, Cell, Headline};
+use orrery_ui_model::shells::ShellInput;
 use orrery_view::editor::FileView;
 use orrery_view::pod::PodDisplayState;
 use orrery_view::story::Fault;
 use orrery_view::subject::{Location, ObjectId, Part, Subject};
-use orrery_widgets::intent::Intent;
-use orrery_widgets::panel::{Block, ButtonAction, Cell, Headline};
-use orrery_widgets::shells::ShellInput;
 
 use crate::names::{object_id, resource_in};
 

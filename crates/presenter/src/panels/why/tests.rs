@@ -12,7 +12,7 @@ use orrery_cluster::Session;
 use orrery_i18n::diagnosis::faults;
 use orrery_i18n::{Lang, Texts};
 use orrery_scenario::{Script, ScriptRunner};
-use orrery_widgets::panel::{Block, Topic};
+use orrery_ui_model::panel::{Block, Topic};
 
 use super::{Context, ObjectId, ObjectRef, id_of};
 use crate::names::resource_of;

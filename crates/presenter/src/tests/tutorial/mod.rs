@@ -11,11 +11,11 @@ use std::collections::BTreeMap;
 use orrery_cluster::Config;
 use orrery_protocol::host::{Change, Host};
 use orrery_sim::Duration;
+use orrery_ui_model::intent::Intent;
 use orrery_view::document::{OpenAt, Workspace};
 use orrery_view::download::DownloadRequest;
 use orrery_view::tutorial::BlockState::{self, *};
 use orrery_view::tutorial::{Block, BlockView, TutorialAction, TutorialChange, TutorialPage};
-use orrery_widgets::intent::Intent;
 
 use crate::Presenter;
 

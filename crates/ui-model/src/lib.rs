@@ -1,4 +1,4 @@
-//! Widgets: the view models that hold translated text or a user's action, computed and tested
+//! The view models that hold translated text or a user's action, computed and tested
 //! without a browser.
 //!
 //! - `intent`: everything that a user can ask of the engine. `actions` and `keys` are the menus and
