@@ -42,7 +42,7 @@ impl Page {
             (Centre::Raft, LayoutPanel::Terminal) => self.layout.raft_terminal.set(true),
             // Beside the Raft view, the column has no editor.
             (Centre::Raft, _) if !self.layout.has_tabs() && !self.embed => {
-                self.show_view(Centre::Placement)
+                self.show_view(Centre::Cluster)
             }
             (Centre::App, _) => self.layout.keeps_left.set(true),
             _ => {}

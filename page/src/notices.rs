@@ -24,8 +24,8 @@ impl Page {
         let left = self.store.clock.with_untracked(|clock| clock.branch);
         let compare: ToastAction =
             (Lang::compare_branches, Arc::new(move || self.send(Intent::Compare(Some(left)))));
-        let can_compare = matches!(notice, Notice::Branched(_))
-            && self.centre.get_untracked() == Centre::Placement;
+        let can_compare =
+            matches!(notice, Notice::Branched(_)) && self.centre.get_untracked() == Centre::Cluster;
         let action = match notice {
             Notice::AppliedWhilePaused => Some(self.play_action()),
             _ => can_compare.then_some(compare),
@@ -39,7 +39,7 @@ impl Page {
 
     fn offer_app_view(self, notice: Notice) {
         let is_guided = untrack(|| self.store.is_guided());
-        if self.embed || is_guided || self.centre.get_untracked() != Centre::Placement {
+        if self.embed || is_guided || self.centre.get_untracked() != Centre::Cluster {
             return;
         }
         let show = move || {

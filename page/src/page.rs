@@ -46,7 +46,7 @@ pub enum Centre {
     App,
     /// Pods on their nodes.
     #[default]
-    Placement,
+    Cluster,
     /// Services and requests.
     Network,
     /// Objects by owner.
@@ -57,14 +57,13 @@ pub enum Centre {
 
 impl Centre {
     /// All views, in header order.
-    pub const ALL: [Self; 5] =
-        [Self::App, Self::Placement, Self::Network, Self::Raft, Self::Objects];
+    pub const ALL: [Self; 5] = [Self::App, Self::Cluster, Self::Network, Self::Raft, Self::Objects];
 
     /// Returns the value of the `view` query parameter; `None` for the default view.
     pub const fn slug(self) -> Option<&'static str> {
         match self {
             Self::App => Some("app"),
-            Self::Placement => None,
+            Self::Cluster => None,
             Self::Network => Some("network"),
             Self::Objects => Some("objects"),
             Self::Raft => Some("raft"),

@@ -53,7 +53,7 @@ pub fn Branches() -> impl IntoView {
             let item = |branch: &BranchView| {
                 let id = branch.id;
                 let compare = move |()| {
-                    page.show_view(Centre::Placement);
+                    page.show_view(Centre::Cluster);
                     page.send(Intent::Compare(Some(id)));
                 };
                 Item { checked: false, on_choose: Callback::new(compare), ..item(branch) }

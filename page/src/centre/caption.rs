@@ -21,7 +21,7 @@ pub fn Caption() -> impl IntoView {
     let page = page();
     let rollout = distinct(move || {
         let first = page.store.rollouts.with(|it| it.in_progress.first().cloned());
-        first.filter(|_| page.centre.get() == Centre::Placement)
+        first.filter(|_| page.centre.get() == Centre::Cluster)
     });
     // Someone who steps wants the step's event instead.
     let is_watched = memo(move || page.store.playing.get() || page.store.traffic.is_on.get());

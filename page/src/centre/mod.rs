@@ -13,12 +13,12 @@ use super::close_up::CloseUp;
 use super::compare::Compare;
 use super::derived::distinct;
 use super::loading::LoadingProgress;
+use super::map::ClusterMap;
 use super::network::Network;
 use super::page::{Centre, page};
 use super::panel::Dashboard;
 use super::picture_choice::ShowEverything;
 use super::raft::RaftSandbox;
-use super::stage::Stage;
 use super::stress::{RunBar, is_watching};
 use super::text::{Message, t};
 use super::traffic::UsersSwitch;
@@ -34,7 +34,7 @@ pub fn CentrePanel() -> impl IntoView {
     let is_comparing = distinct(move || page.store.comparison.with(Option::is_some));
     let centre = distinct(move || page.centre.get());
     let is_zoomed = distinct(move || page.store.close_up.with(Option::is_some));
-    let placement = move || page.centre.get() == Centre::Placement && !is_comparing.get();
+    let placement = move || page.centre.get() == Centre::Cluster && !is_comparing.get();
     let is_app = move || centre.get() == Centre::App && !is_comparing.get();
     let is_sampled = distinct(move || page.store.overview.get().is_some_and(|it| it.is_sampled));
     let traffic = page.store.traffic;
@@ -74,11 +74,11 @@ pub fn CentrePanel() -> impl IntoView {
             {move || match centre.get() {
                 Centre::Raft => view! { <RaftSandbox/> }.into_any(),
                 _ if is_comparing.get() => view! { <Compare/> }.into_any(),
-                Centre::App | Centre::Placement if is_zoomed.get() => {
+                Centre::App | Centre::Cluster if is_zoomed.get() => {
                     view! { <CloseUp/> }.into_any()
                 }
                 Centre::App => has_engine().then(|| view! { <AppPanel/> }).into_any(),
-                Centre::Placement => view! { <Stage/> }.into_any(),
+                Centre::Cluster => view! { <ClusterMap/> }.into_any(),
                 Centre::Network => has_engine().then(|| view! { <Network/> }).into_any(),
                 Centre::Objects => has_engine().then(|| view! { <Dashboard/> }).into_any(),
             }}

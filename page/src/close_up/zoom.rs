@@ -52,8 +52,8 @@ impl Page {
             let opener = document().active_element().map(|it| it.id());
             self.zoom_opener.set_value(opener.unwrap_or_default());
         }
-        if !matches!(self.centre.get_untracked(), Centre::App | Centre::Placement) {
-            self.show_view(Centre::Placement);
+        if !matches!(self.centre.get_untracked(), Centre::App | Centre::Cluster) {
+            self.show_view(Centre::Cluster);
         }
         self.end_comparison();
         self.panel.set(LayoutPanel::Stage);

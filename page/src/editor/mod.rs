@@ -49,7 +49,7 @@ pub fn Editor() -> impl IntoView {
             && !page.store.workloads().is_empty()
     });
     let show_pods = move |_| {
-        page.show_view(Centre::Placement);
+        page.show_view(Centre::Cluster);
         super::dom::focus("stage");
     };
     let offers_tutorial = memo(move || {

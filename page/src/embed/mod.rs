@@ -231,7 +231,7 @@ fn current_pane(page: Page) -> Pane {
         (LayoutPanel::Activity, _) => Pane::Activity,
         (LayoutPanel::Inspector, _) => Pane::Inspector,
         (LayoutPanel::Stage, Centre::App) => Pane::App,
-        (LayoutPanel::Stage, Centre::Placement) => Pane::Placement,
+        (LayoutPanel::Stage, Centre::Cluster) => Pane::Placement,
         (LayoutPanel::Stage, Centre::Network) => Pane::Network,
         (LayoutPanel::Stage, Centre::Raft) => Pane::Raft,
         (LayoutPanel::Stage, Centre::Objects) => Pane::Objects,
@@ -257,7 +257,7 @@ fn switch_to(page: Page, pane: Pane) {
 pub fn show(page: Page, pane: Pane) {
     let centre = match pane {
         Pane::App => Some(Centre::App),
-        Pane::Placement => Some(Centre::Placement),
+        Pane::Placement => Some(Centre::Cluster),
         Pane::Network => Some(Centre::Network),
         Pane::Raft => Some(Centre::Raft),
         Pane::Objects => Some(Centre::Objects),

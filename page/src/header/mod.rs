@@ -16,7 +16,7 @@ use orrery_view::raft::{RaftView, SandboxMembers};
 /// The center views, each with its icon and label.
 const VIEWS: [(Centre, &str, Message); 5] = [
     (Centre::App, "app", orrery_i18n::app::title),
-    (Centre::Placement, "map", Lang::view_placement),
+    (Centre::Cluster, "map", Lang::view_placement),
     (Centre::Network, "network", Lang::view_network),
     (Centre::Raft, "crown", Lang::view_raft),
     (Centre::Objects, "tree", Lang::view_objects),

@@ -452,7 +452,7 @@ fn Panes(options: ShareOptions) -> impl IntoView {
 pub(super) fn shown_pane(page: Page) -> Pane {
     match page.centre.get_untracked() {
         Centre::App => Pane::App,
-        Centre::Placement => Pane::Placement,
+        Centre::Cluster => Pane::Placement,
         Centre::Objects => Pane::Objects,
         Centre::Raft => Pane::Raft,
         Centre::Network => Pane::Network,

@@ -67,7 +67,7 @@ pub(super) fn show(page: Page, script: String) {
     let is_map = !has(Pane::App) || needs_nodes && has(Pane::Placement);
     page.dialog.set(None);
     page.layout.keeps_left.set(false);
-    workspace.open_run(script, if is_map { Centre::Placement } else { Centre::App });
+    workspace.open_run(script, if is_map { Centre::Cluster } else { Centre::App });
 }
 
 /// Returns to the user's own cluster, if a run is open.

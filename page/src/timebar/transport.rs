@@ -138,9 +138,7 @@ fn StepSizeChoice() -> impl IntoView {
         Centre::Raft if page.store.has_walkthrough() => &StepSize::RAFT_WALKTHROUGH[..],
         _ if page.store.has_walkthrough() => &StepSize::WALKTHROUGH[..],
         Centre::Raft => &StepSize::RAFT[..],
-        Centre::App | Centre::Placement | Centre::Network | Centre::Objects => {
-            &StepSize::CLUSTER[..]
-        }
+        Centre::App | Centre::Cluster | Centre::Network | Centre::Objects => &StepSize::CLUSTER[..],
     });
     Effect::new(move || {
         if !offered.get().contains(&step_size.get_untracked()) {

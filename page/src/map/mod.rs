@@ -37,7 +37,7 @@ use orrery_view::focus::Part;
 use orrery_view::subject::Subject;
 
 #[component]
-pub fn Stage() -> impl IntoView {
+pub fn ClusterMap() -> impl IntoView {
     let page = page();
     system_pods::provide(page);
     let has_traffic = page.store.traffic.is_on;

@@ -56,7 +56,7 @@ pub(super) fn Tray(map: MapState) -> impl IntoView {
             >
                 <span class="tray__summary">{summary}</span>
                 {move || pending.get().into_iter().map(reason).collect_view()}
-                <crate::stage::uncreated::UncreatedList/>
+                <crate::map::uncreated::UncreatedList/>
             </section>
         </div>
     }

@@ -44,7 +44,7 @@ pub fn components_toggle(page: Page, subject: &Subject) -> Option<Group> {
     let store = page.store;
     let worker = store.workers.cell(&subject.object().filter(|it| it.kind == "Node")?.name)?;
     let is_drawn =
-        page.centre.get() == Centre::Placement && !page.as_table.get() && !store.is_large.get();
+        page.centre.get() == Centre::Cluster && !page.as_table.get() && !store.is_large.get();
     if !is_drawn || worker.with(|it| it.components.is_none()) {
         return None;
     }
