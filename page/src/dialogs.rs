@@ -77,7 +77,7 @@ const SHORTCUTS: [Shortcut; 17] = [
     (&["W", "A", "S", "D"], Lang::key_zoom),
     (&["←", "→", "↑", "↓"], Lang::key_map),
     (&["Enter"], Lang::key_details),
-    (&["Z"], |lang| orrery_i18n::pod_card::ZOOM[lang as usize]),
+    (&["Z"], |lang| orrery_i18n::pod_card::ZOOM[lang]),
     (&["Shift", "F10"], Lang::key_menu),
     (&["?"], Lang::key_help),
     (&["Ctrl", "`"], Lang::key_terminal),
@@ -108,7 +108,7 @@ fn HelpDialog() -> impl IntoView {
             on_close=move |()| page.dialog.set(None)
         >
             <Button on_click=move |_| crate::manual::open(page)>
-                {t(|lang| orrery_i18n::manual::OPEN[lang as usize])}
+                {t(|lang| orrery_i18n::manual::OPEN[lang])}
             </Button>
             <Switch id="large-text" label=Lang::large_text state=large/>
             <p class="keys__note">{t(Lang::keys_scope)}</p>

@@ -46,11 +46,11 @@ fn lesson_download(page: Page, name: String) -> AnyView {
             cancel();
             crate::learn::open_lesson(page, &name);
         };
-        is_slow.get().then(|| button(texts::TRY_AGAIN[lang as usize], false, retry))
+        is_slow.get().then(|| button(texts::TRY_AGAIN[lang], false, retry))
     };
     view! {
         <div class="loading">
-            <label for="lesson-download" role="status">{move || text()[lang as usize]}</label>
+            <label for="lesson-download" role="status">{move || text()[lang]}</label>
             <progress id="lesson-download"></progress>
             <div class="dialog__foot">{retry}{button(lang.cancel(), false, cancel)}</div>
         </div>

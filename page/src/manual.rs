@@ -33,7 +33,7 @@ pub fn run_as_tutorial(page: Page) {
 
 /// Opens the path for the page's language, or reports that this copy of the page lacks it.
 fn open_tab(page: Page, paths: Texts, missing: Texts) {
-    let path = paths[page.lang.get_untracked() as usize];
+    let path = paths[page.lang.get_untracked()];
     let theme = if page.dark.get_untracked() { "dark" } else { "light" };
     let request = call(&get(&window(), "orrery"), "open", &[&path.into()]).unwrap_or_default();
     leptos::task::spawn_local(async move {
@@ -49,5 +49,5 @@ fn open_tab(page: Page, paths: Texts, missing: Texts) {
 }
 
 fn report(page: Page, message: Texts) {
-    page.offer(message[page.lang.get_untracked() as usize], None);
+    page.offer(message[page.lang.get_untracked()], None);
 }

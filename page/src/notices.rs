@@ -46,7 +46,7 @@ impl Page {
             self.show_view(Centre::App);
             dom::focus_soon("stage");
         };
-        let open: ToastAction = (|lang| orrery_i18n::app::OPEN[lang as usize], Arc::new(show));
+        let open: ToastAction = (|lang| orrery_i18n::app::OPEN[lang], Arc::new(show));
         self.toast(notice, Some(open), OFFER_TIMEOUT);
     }
 

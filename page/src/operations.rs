@@ -81,7 +81,7 @@ pub fn SetImageDialog(
     let first: NodeRef<html::Input> = NodeRef::new();
     Effect::new(move || {
         let Some(field) = first.get() else { return };
-        let error = application::SAME_IMAGE[page.lang.get() as usize];
+        let error = application::SAME_IMAGE[page.lang.get()];
         field.set_custom_validity(if command.get() == unchanged { error } else { "" });
     });
     let on_key = move |event: web_sys::KeyboardEvent| {

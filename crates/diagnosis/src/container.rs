@@ -31,7 +31,7 @@ pub(crate) struct PodContainer<'a> {
 impl PodContainer<'_> {
     /// Returns "Container" or "Init container", to begin a sentence with.
     pub(crate) fn noun(self, ctx: Context<'_>) -> &'static str {
-        (if self.is_init { texts::INIT_CONTAINER } else { texts::CONTAINER })[ctx.lang as usize]
+        (if self.is_init { texts::INIT_CONTAINER } else { texts::CONTAINER })[ctx.lang]
     }
 
     pub(crate) fn behavior(self, ctx: Context<'_>) -> Behavior {

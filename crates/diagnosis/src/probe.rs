@@ -170,7 +170,7 @@ fn classify(
         None if has("failed to connect service") => (Failure::Refused, "gRPC timeout"),
         None if has("response to HTTPS client") => (Failure::Protocol, "HTTPS"),
         None if has("malformed HTTP response") => (Failure::Protocol, "HTTP"),
-        None if response.is_empty() => (Failure::Other, texts::NO_OUTPUT[ctx.lang as usize]),
+        None if response.is_empty() => (Failure::Other, texts::NO_OUTPUT[ctx.lang]),
         None => {
             // The runtime wraps its reason in several layers of context.
             let line = response.lines().last().and_then(|line| line.rsplit("exec: ").next());

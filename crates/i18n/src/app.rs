@@ -121,5 +121,5 @@ texts! {
 
 /// Returns the name of the view, for the lists that hold such a function for each view.
 pub fn title(lang: Lang) -> &'static str {
-    APP[lang as usize]
+    APP[lang]
 }

@@ -92,5 +92,5 @@ crate::texts! {
 
 /// Returns a number of problems in words.
 pub fn count(count: usize, lang: crate::Lang) -> String {
-    if count == 1 { ONE_PROBLEM[lang as usize].to_owned() } else { problems(count).text(lang) }
+    if count == 1 { ONE_PROBLEM[lang].to_owned() } else { problems(count).text(lang) }
 }

@@ -53,18 +53,18 @@ pub fn summary(review: &Review, has_failed: bool, lang: Lang) -> String {
     let count = review.diagnostics.iter().filter(|it| it.severity != Severity::Note).count();
     let verdict: &str = match review.verdict {
         Verdict::Accepted if count > 0 => "",
-        Verdict::Accepted if has_failed => LAST_APPLY_FAILED[lang as usize],
+        Verdict::Accepted if has_failed => LAST_APPLY_FAILED[lang],
         Verdict::Accepted => lang.no_problems(),
-        Verdict::Uncertain => UNCERTAIN[lang as usize],
-        Verdict::TooLarge => TOO_LARGE[lang as usize],
-        Verdict::NoServer => NO_SERVER[lang as usize],
+        Verdict::Uncertain => UNCERTAIN[lang],
+        Verdict::TooLarge => TOO_LARGE[lang],
+        Verdict::NoServer => NO_SERVER[lang],
         Verdict::Pending => lang.not_checked_yet(),
-        Verdict::NoObjects => NO_OBJECTS[lang as usize],
+        Verdict::NoObjects => NO_OBJECTS[lang],
         Verdict::Refused | Verdict::NotApplicable => "",
     };
     let count = match count {
         0 => return verdict.to_owned(),
-        1 => ONE_PROBLEM[lang as usize].to_owned(),
+        1 => ONE_PROBLEM[lang].to_owned(),
         _ => problems(count).text(lang),
     };
     if verdict.is_empty() { count } else { format!("{count}. {verdict}") }

@@ -118,6 +118,15 @@ impl Lang {
     }
 }
 
+impl<T> std::ops::Index<Lang> for [T] {
+    type Output = T;
+
+    /// Returns a language's entry of an English and Korean pair.
+    fn index(&self, lang: Lang) -> &T {
+        &self[lang as usize]
+    }
+}
+
 /// Returns an English count with its regular noun: `1 pod`, `2 pods`.
 fn counted(count: u64, noun: &str) -> String {
     format!("{count} {noun}{}", if count == 1 { "" } else { "s" })

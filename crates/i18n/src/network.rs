@@ -163,7 +163,7 @@ fn outcome_text(lang: Lang, outcome: &RequestOutcome) -> String {
         (Lang::Ko, RequestOutcome::Succeeded(took)) => format!("{} 만에 응답", span(*took)),
         (Lang::En, RequestOutcome::ErrorStatus(code)) => format!("HTTP {code}"),
         (Lang::Ko, RequestOutcome::ErrorStatus(code)) => format!("HTTP {code}"),
-        (_, RequestOutcome::Failed(reason)) => reason[lang as usize].to_string(),
+        (_, RequestOutcome::Failed(reason)) => reason[lang].to_string(),
         (_, RequestOutcome::Connected) => (*lang.pick(&traffic::CONNECTED)).to_owned(),
     }
 }

@@ -106,9 +106,9 @@ crate::texts! {
 /// Returns the text of a cell in the table of grades.
 pub fn grade(grade: &Grade, lang: Lang) -> String {
     match grade.state {
-        TaskState::NotReached => NOT_REACHED[lang as usize].to_owned(),
+        TaskState::NotReached => NOT_REACHED[lang].to_owned(),
         TaskState::Shown => lang.outcome_shown().to_owned(),
-        TaskState::Unsolved if grade.percent == 0 => NOT_SOLVED[lang as usize].to_owned(),
+        TaskState::Unsolved if grade.percent == 0 => NOT_SOLVED[lang].to_owned(),
         TaskState::Unsolved => partly_solved(grade.percent).text(lang),
         TaskState::Solved => lang.outcome_solved().to_owned(),
     }

@@ -31,7 +31,7 @@ pub(crate) fn korean_hint(hint: &Hint) -> String {
             "kubectl은 {file} 파일의 이미지 프로파일을 불러오지 않으며, 실제 클러스터는 이를 \
              거부합니다. 프로파일은 편집기의 적용 버튼이나 스크립트의 profile 지시어가 불러옵니다."
         ),
-        Hint::Detour(detour) => RunHint::of_detour(detour).text[Lang::Ko as usize].clone(),
+        Hint::Detour(detour) => RunHint::of_detour(detour).text[Lang::Ko].clone(),
         Hint::SavedCopy => "이 세션에 저장된 사본을 사용했습니다. 다시 다운로드하려면 끝에 ?2를 \
                             붙이는 식으로 주소를 바꾸세요."
             .into(),

@@ -61,6 +61,6 @@ fn status(test: &StressTest, open: Option<OpenTrial>) -> Status {
 
 fn results(test: &StressTest) -> Response {
     let reports = LANGUAGES.map(|lang| test.report(lang));
-    let texts = LANGUAGES.map(|lang| output::text(&reports[lang as usize], lang, &|_| None));
+    let texts = LANGUAGES.map(|lang| output::text(&reports[lang], lang, &|_| None));
     Response::Results(test.progress(), Box::new(Results { reports, texts }))
 }

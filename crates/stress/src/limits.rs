@@ -23,7 +23,7 @@ const REQUEST_CPU_MAX: Duration = Duration::from_secs(1);
 
 /// Returns an error about an option, whose name `message` is given in each language.
 fn error(option: Texts, message: &dyn Fn(&str) -> Message) -> Error {
-    Error(in_each(|lang| say(lang, message(option[lang as usize]))))
+    Error(in_each(|lang| say(lang, message(option[lang]))))
 }
 
 /// Checks options without an input.
@@ -53,7 +53,7 @@ pub fn check(options: &Options) -> Result<(), Error> {
         if range.max > max {
             return Err(Error(in_each(|lang| {
                 let max = texts::duration(lang, max);
-                say(lang, texts::out_of_range(name[lang as usize], "0", &max))
+                say(lang, texts::out_of_range(name[lang], "0", &max))
             })));
         }
         if range.min > range.max {

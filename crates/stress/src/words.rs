@@ -46,9 +46,7 @@ impl Error {
 
     /// Creates an error with a line for each sentence.
     pub(crate) fn lines<'a>(all: impl Iterator<Item = &'a Words> + Clone) -> Self {
-        Self(in_each(|lang| {
-            all.clone().map(|it| it[lang as usize].as_str()).collect::<Vec<_>>().join("\n")
-        }))
+        Self(in_each(|lang| all.clone().map(|it| it[lang].as_str()).collect::<Vec<_>>().join("\n")))
     }
 
     /// Puts the place of the error, such as `shop.yaml:12`, before its message.
@@ -58,7 +56,7 @@ impl Error {
 
     /// Returns the message in a language.
     pub fn message(&self, lang: Lang) -> &str {
-        &self.0[lang as usize]
+        &self.0[lang]
     }
 }
 

@@ -32,9 +32,9 @@ pub fn csv(
     lang: Lang,
 ) -> String {
     let columns = Submission::columns(submissions);
-    let mut head = vec![texts::LEARNER[lang as usize].to_owned()];
+    let mut head = vec![texts::LEARNER[lang].to_owned()];
     head.extend(task_headings(lesson, lang));
-    head.extend([texts::TOTAL, texts::NOTES, texts::SOURCE].map(|it| it[lang as usize].to_owned()));
+    head.extend([texts::TOTAL, texts::NOTES, texts::SOURCE].map(|it| it[lang].to_owned()));
     head.extend(columns.iter().map(|column| column_heading(column, lang)));
     // Without a byte order mark, Excel reads the file in the system's legacy encoding.
     let mut text = "\u{feff}".to_owned() + &line(&head);

@@ -182,7 +182,7 @@ fn call(page: Page, card: &CardView, call: &CallView) -> AnyView {
                     aria-pressed=(need == call.need).to_string()
                     on:click=move |_| choose(page, choice.clone())
                 >
-                    {text[lang as usize]}
+                    {text[lang]}
                 </button>
             }
         };
@@ -193,7 +193,7 @@ fn call(page: Page, card: &CardView, call: &CallView) -> AnyView {
         };
         view! {
             <div class="segmented">{NEEDS.into_iter().map(button).collect_view()}</div>
-            <p class="app-calls__note">{meaning[lang as usize]}</p>
+            <p class="app-calls__note">{meaning[lang]}</p>
         }
     });
     let note = |it: &Words| view! { <p>{prose(lang.pick(it).as_str())}</p> };

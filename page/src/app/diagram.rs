@@ -175,17 +175,17 @@ fn ZoomButtons(zoom: RwSignal<Zoom>, scale: Memo<f64>) -> impl IntoView {
     view! {
         <IconButton
             icon="zoom-out"
-            label=label(|lang| texts::ZOOM_OUT[lang as usize])
+            label=label(|lang| texts::ZOOM_OUT[lang])
             on_click=move |_| step(false)
         />
         <IconButton
             icon="zoom-in"
-            label=label(|lang| texts::ZOOM_IN[lang as usize])
+            label=label(|lang| texts::ZOOM_IN[lang])
             on_click=move |_| step(true)
         />
         <IconButton
             icon="fit"
-            label=label(|lang| texts::FIT[lang as usize])
+            label=label(|lang| texts::FIT[lang])
             on_click=move |_| zoom.set(Zoom::Whole)
         />
     }

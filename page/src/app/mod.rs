@@ -40,8 +40,8 @@ pub fn AppPanel() -> impl IntoView {
     };
     let body = move || {
         if is_empty.get() {
-            let title = label(|lang| texts::EMPTY[lang as usize]);
-            let hint = label(|lang| texts::EMPTY_HINT[lang as usize]);
+            let title = label(|lang| texts::EMPTY[lang]);
+            let hint = label(|lang| texts::EMPTY_HINT[lang]);
             view! { <Empty icon="app" title=title hint=hint/> }.into_any()
         } else if page.as_table.get() {
             view! { <table::AppTable popover=popover/> }.into_any()
@@ -116,7 +116,7 @@ fn show_cause(page: Page) {
 
 fn localized(page: Page, texts: Texts) -> impl Fn() -> &'static str + Copy + Send + Sync {
     let lang = page.lang;
-    move || texts[lang.get() as usize]
+    move || texts[lang.get()]
 }
 
 /// Returns a memo of a card. It is blank between the card's removal and that of its element.

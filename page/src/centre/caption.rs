@@ -45,7 +45,7 @@ pub fn Caption() -> impl IntoView {
         let by_events = page.centre.get() == Centre::Raft && !page.store.by_steps.get();
         let walkthrough_title = page.store.inspector.with(|view| {
             let view = view.as_ref().filter(|_| !by_events)?;
-            let title = view.walkthrough.as_ref()?.title[lang as usize].clone();
+            let title = view.walkthrough.as_ref()?.title[lang].clone();
             // The player has a lesson's title.
             Some(Vec::from_iter((view.subject != Subject::Script).then_some(TextSpan::Mono(title))))
         });

@@ -61,8 +61,8 @@ pub fn CentrePanel() -> impl IntoView {
                     <Show when=move || is_app() && !is_zoomed.get()>
                         <AppTools/>
                         <TableToggle
-                            title=|lang| app::DIAGRAM_OR_TABLE[lang as usize]
-                            picture=|lang| app::DIAGRAM[lang as usize]
+                            title=|lang| app::DIAGRAM_OR_TABLE[lang]
+                            picture=|lang| app::DIAGRAM[lang]
                         />
                     </Show>
                 </div>

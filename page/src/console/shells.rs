@@ -77,12 +77,12 @@ pub fn ShellPanes() -> impl IntoView {
     };
     view! {
         <div class="shells" class:shells--one=is_alone>
-            <div class="shells__bar" role="group" aria-label=t(|lang| texts::SHELLS[lang as usize])>
+            <div class="shells__bar" role="group" aria-label=t(|lang| texts::SHELLS[lang])>
                 {move || (!is_alone.get()).then(|| tabs(page, numbers.get()))}
                 <IconButton
                     icon="plus"
                     class="icon-button--small"
-                    label=label(|lang| texts::NEW[lang as usize])
+                    label=label(|lang| texts::NEW[lang])
                     disabled=Signal::derive(move || shells.list.with(ShellList::unused).is_none())
                     on_click=open
                 />
@@ -114,7 +114,7 @@ fn tabs(page: Page, numbers: Vec<u8>) -> AnyView {
         <IconButton
             icon="panel-right"
             class="icon-button--small"
-            label=label(|lang| texts::SIDE_BY_SIDE[lang as usize])
+            label=label(|lang| texts::SIDE_BY_SIDE[lang])
             pressed=Signal::derive(move || shells.layout.get().beside.is_some())
             on_click=toggle
         />

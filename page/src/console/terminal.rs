@@ -199,7 +199,7 @@ fn command_text(text: String) -> AnyView {
                 is_whole.set(!is_whole.get_untracked());
             }
         >
-            {t(|lang| texts::WHOLE_COMMAND[lang as usize])}
+            {t(|lang| texts::WHOLE_COMMAND[lang])}
         </button>
     }
     .into_any()
@@ -339,7 +339,7 @@ fn Prompt(
             />
             <Show when=move || shell.busy.get()>
                 <button type="button" class="terminal__stop" on:click=move |_| send(ShellInput::Interrupt)>
-                    {t(|lang| texts::INTERRUPT[lang as usize])}
+                    {t(|lang| texts::INTERRUPT[lang])}
                 </button>
             </Show>
         </div>

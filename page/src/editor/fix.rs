@@ -53,11 +53,11 @@ pub fn dialog(page: Page, open: RwSignal<Option<Fixing>>, history: FixHistory) -
     };
     let title = match &problem {
         Some(problem) => texts::fix_line(problem.from.line).text(lang),
-        None => texts::FIX_ALL[lang as usize].to_owned(),
+        None => texts::FIX_ALL[lang].to_owned(),
     };
     let question = match problem {
         Some(problem) => question(&problem, request, lang),
-        None => view! { <p>{texts::ONLY_CERTAIN[lang as usize]}</p> }.into_any(),
+        None => view! { <p>{texts::ONLY_CERTAIN[lang]}</p> }.into_any(),
     };
     let dialog = view! {
         <Modal title=title on_close=move |()| open.set(None)>
@@ -66,7 +66,7 @@ pub fn dialog(page: Page, open: RwSignal<Option<Fixing>>, history: FixHistory) -
                 {move || page.store.fix_preview.get().map(|it| preview(&it, lang))}
             </div>
             <div class="dialog__foot">
-                <Button on_click=move |_| open.set(None)>{texts::CANCEL[lang as usize]}</Button>
+                <Button on_click=move |_| open.set(None)>{texts::CANCEL[lang]}</Button>
                 <button
                     type="button"
                     class="button button--primary"
@@ -74,7 +74,7 @@ pub fn dialog(page: Page, open: RwSignal<Option<Fixing>>, history: FixHistory) -
                     aria-disabled=move || ready().is_none().to_string()
                     on:click=move |_| accept()
                 >
-                    {texts::CHANGE_FILE[lang as usize]}
+                    {texts::CHANGE_FILE[lang]}
                 </button>
             </div>
         </Modal>
@@ -87,7 +87,7 @@ fn question(problem: &Diagnostic, request: RwSignal<FixRequest>, lang: Lang) -> 
     let fields = RwSignal::new(problem.fixes.first().map_or_else(Vec::new, |it| it.fields.clone()));
     let at = problem.from;
     let option = |(index, fix): (usize, FixView)| {
-        let label = prose(&fix.label[lang as usize]);
+        let label = prose(&fix.label[lang]);
         if problem.fixes.len() == 1 {
             return view! { <p class="fix__label">{label}</p> }.into_any();
         }
@@ -138,7 +138,7 @@ fn question(problem: &Diagnostic, request: RwSignal<FixRequest>, lang: Lang) -> 
     };
     let options: Vec<AnyView> = problem.fixes.iter().cloned().enumerate().map(option).collect();
     view! {
-        <p id="fix-problem">{prose(&problem.message[lang as usize])}</p>
+        <p id="fix-problem">{prose(&problem.message[lang])}</p>
         <div class="dialog__stack" role="group" aria-labelledby="fix-problem">
             {options}
             {move || fields.get().into_iter().enumerate().map(field).collect_view()}
@@ -149,12 +149,12 @@ fn question(problem: &Diagnostic, request: RwSignal<FixRequest>, lang: Lang) -> 
 
 fn preview(fix: &FixPreview, lang: Lang) -> AnyView {
     if fix.text.is_none() {
-        let text = texts::DOES_NOT_FIT[lang as usize];
+        let text = texts::DOES_NOT_FIT[lang];
         return view! { <p class="dialog__error" role="alert">{text}</p> }.into_any();
     }
-    let label = |it: &[String; 2]| view! { <li>{prose(&it[lang as usize])}</li> }.into_any();
+    let label = |it: &[String; 2]| view! { <li>{prose(&it[lang])}</li> }.into_any();
     let omitted = (fix.omitted > 0).then(|| texts::more_lines(fix.omitted).text(lang));
-    let name = texts::PREVIEW[lang as usize];
+    let name = texts::PREVIEW[lang];
     view! {
         <div class="fix__preview" tabindex="0" role="group" aria-label=name>
             <ul hidden=fix.labels.is_empty()>{fix.labels.iter().map(label).collect_view()}</ul>

@@ -68,7 +68,7 @@ pub fn Editor() -> impl IntoView {
                     hidden=move || !offers_tutorial.get()
                     on:click=move |_| crate::manual::run_as_tutorial(page)
                 >
-                    {t(|lang| orrery_i18n::manual::RUN_AS_TUTORIAL[lang as usize])}
+                    {t(|lang| orrery_i18n::manual::RUN_AS_TUTORIAL[lang])}
                 </button>
                 <StepGuide/>
                 <ChangeBar/>

@@ -67,7 +67,7 @@ pub fn Problems(vi: Vi, history: FixHistory) -> impl IntoView {
                     hidden=move || !history.can_undo(page)
                     on:click=move |_| history.undo(page)
                 >
-                    {t(|lang| texts::UNDO[lang as usize])}
+                    {t(|lang| texts::UNDO[lang])}
                 </button>
                 <button
                     type="button"
@@ -77,7 +77,7 @@ pub fn Problems(vi: Vi, history: FixHistory) -> impl IntoView {
                     hidden=move || !active_review(page).is_some_and(|it| it.has_certain_fixes())
                     on:click=move |_| fixing.set(Some(Fixing::All))
                 >
-                    {t(|lang| texts::FIX_ALL[lang as usize])}
+                    {t(|lang| texts::FIX_ALL[lang])}
                 </button>
             </div>
             <div class="problems__list" aria-label=t(Lang::problems) role="group" hidden=is_clean>
@@ -93,7 +93,7 @@ pub fn Problems(vi: Vi, history: FixHistory) -> impl IntoView {
                         aria-haspopup="dialog"
                         on:click=move |_| page.dialog.set(Some(Dialog::CheckLesson))
                     >
-                        {t(|lang| orrery_i18n::teaching::CHECK[lang as usize])}
+                        {t(|lang| orrery_i18n::teaching::CHECK[lang])}
                     </button>
                 </span>
             </Show>
@@ -139,7 +139,7 @@ fn problem(
     let at = diagnostic.from;
     let position = lang.at_line(at.line, at.col);
     let class = format!("problems__one problems__one--{}", diagnostic.severity.slug());
-    let sentence = prose(&diagnostic.message[lang as usize]);
+    let sentence = prose(&diagnostic.message[lang]);
     let original = diagnostic.original.clone();
     let has_original = !original.is_empty();
     let has_fixes = !diagnostic.fixes.is_empty();
@@ -166,10 +166,10 @@ fn problem(
                 hidden=!has_fixes
                 on:click=fix
             >
-                {texts::FIX[lang as usize]}
+                {texts::FIX[lang]}
             </button>
             <details class="problems__original" hidden=!has_original>
-                <summary>{texts::ORIGINAL[lang as usize]}</summary>
+                <summary>{texts::ORIGINAL[lang]}</summary>
                 <code lang="en">{original}</code>
             </details>
         </div>

@@ -187,7 +187,7 @@ fn InspectorHeader() -> impl IntoView {
     view! {
         {move || inspected.get().map(|view| {
             let title = view.walkthrough.as_ref().map(|story| &story.title);
-            let name = title.map_or(&view.title, |title| &title[page.lang.get() as usize]);
+            let name = title.map_or(&view.title, |title| &title[page.lang.get()]);
             let name = name.to_string();
             let shown = view.clone();
             let zoom = crate::close_up::details_button(page, &view.subject);

@@ -43,28 +43,29 @@ fn running(page: Page, exam: Exam) -> AnyView {
     let all = tasks.with_untracked(Vec::len);
     let links = move || {
         let links = tasks.get().into_iter().map(|(entry, is_opened)| {
-            let state = is_opened.then_some(("learn__link--opened", texts::OPENED[lang as usize]));
+            let state = is_opened.then_some(("learn__link--opened", texts::OPENED[lang]));
             link(page, &entry, state, false)
         });
         links.collect::<Vec<AnyView>>()
     };
     let minutes = move || exam.ends.saturating_sub(page.course.now.get()).div_ceil(60_000);
     let is_asking = RwSignal::new(false);
-    let question =
-        move || {
-            is_asking.get().then(|| view! {
-            <Modal
-                title=texts::FINISH_TITLE[lang as usize].to_owned()
-                on_close=move |()| _ = is_asking.try_set(false)
-            >
-                <p>{move || texts::finish_warning(minutes(), all - opened()).text(lang)}</p>
-                <div class="dialog__foot">
-                    {button(texts::GO_ON[lang as usize], false, move || is_asking.set(false))}
-                    {button(texts::FINISH[lang as usize], true, move || page.finish_exam())}
-                </div>
-            </Modal>
+    let question = move || {
+        is_asking.get().then(|| {
+            view! {
+                <Modal
+                    title=texts::FINISH_TITLE[lang].to_owned()
+                    on_close=move |()| _ = is_asking.try_set(false)
+                >
+                    <p>{move || texts::finish_warning(minutes(), all - opened()).text(lang)}</p>
+                    <div class="dialog__foot">
+                        {button(texts::GO_ON[lang], false, move || is_asking.set(false))}
+                        {button(texts::FINISH[lang], true, move || page.finish_exam())}
+                    </div>
+                </Modal>
+            }
         })
-        };
+    };
     view! {
         <h3>{lang.exam()}</h3>
         <h4 class="learn__score">{move || lang.minutes_left(minutes())}</h4>

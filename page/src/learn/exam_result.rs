@@ -39,7 +39,7 @@ pub fn exam_result(page: Page) -> AnyView {
     let section = move |count: usize| {
         let lang = page.lang.get();
         let body = move || match state.results.get() {
-            None => button(texts::SHOW_RESULT[lang as usize], false, move || page.grade_exam()),
+            None => button(texts::SHOW_RESULT[lang], false, move || page.grade_exam()),
             Some(results) if results.len() < count => view! {
                 <label for="exam-grading">{texts::grading(results.len(), count).text(lang)}</label>
                 <progress id="exam-grading" max=count value=results.len()></progress>
@@ -49,7 +49,7 @@ pub fn exam_result(page: Page) -> AnyView {
         };
         view! {
             <section class="exam" aria-labelledby="exam-result">
-                <h2 id="exam-result" tabindex="-1">{texts::RESULT[lang as usize]}</h2>
+                <h2 id="exam-result" tabindex="-1">{texts::RESULT[lang]}</h2>
                 {body}
             </section>
         }
@@ -71,8 +71,7 @@ fn graded(page: Page, results: &[TaskResult], lang: Lang) -> AnyView {
         _ if is_whole => texts::failed(percent, PASS_PERCENT),
         _ => texts::incomplete(percent),
     };
-    let retry =
-        (!is_whole).then(|| button(TRY_AGAIN[lang as usize], false, move || page.grade_exam()));
+    let retry = (!is_whole).then(|| button(TRY_AGAIN[lang], false, move || page.grade_exam()));
     let tasks = results.iter().filter_map(|result| {
         let own = entry(&result.name)?;
         Some(task(page, result, own, domain(result), entry(&own.review)))
@@ -82,7 +81,7 @@ fn graded(page: Page, results: &[TaskResult], lang: Lang) -> AnyView {
             <p class="learn__score">{verdict.text(lang)}</p>
             {retry}
             {work.style.map(|style| domains(style, &credits, lang))}
-            <p>{texts::CREDIT_NOTE[lang as usize]}</p>
+            <p>{texts::CREDIT_NOTE[lang]}</p>
         </div>
         <div class="exam__tasks">{tasks.collect_view()}</div>
     }
@@ -91,9 +90,9 @@ fn graded(page: Page, results: &[TaskResult], lang: Lang) -> AnyView {
 
 fn domains(style: Style, credits: &[(Option<Domain>, u8)], lang: Lang) -> AnyView {
     let head = [texts::DOMAIN, texts::WEIGHT, texts::SCORE];
-    let head = head.map(|text| view! { <th scope="col">{text[lang as usize]}</th> });
+    let head = head.map(|text| view! { <th scope="col">{text[lang]}</th> });
     let row = |(domain, weight, percent): (Domain, usize, u8)| {
-        let name = texts::domain(domain)[lang as usize];
+        let name = texts::domain(domain)[lang];
         view! { <tr><th scope="row">{name}</th><td>{format!("{weight}%")}</td><td>{format!("{percent}%")}</td></tr> }
     };
     let rows = style.domain_scores(credits).into_iter().map(row).collect_view();
@@ -113,26 +112,24 @@ fn task(
     let grade = result.grade.as_ref().ok();
     let is_solved = grade.is_some_and(|it| it.state == TaskState::Solved);
     let credit = match grade {
-        None => texts::NOT_GRADED[lang as usize].to_owned(),
+        None => texts::NOT_GRADED[lang].to_owned(),
         Some(it) if it.state != TaskState::NotReached => teaching::grade(it, lang),
-        Some(_) if result.attempt.is_some() => teaching::NOT_SOLVED[lang as usize].to_owned(),
-        Some(_) => texts::NOT_OPENED[lang as usize].to_owned(),
+        Some(_) if result.attempt.is_some() => teaching::NOT_SOLVED[lang].to_owned(),
+        Some(_) => texts::NOT_OPENED[lang].to_owned(),
     };
     let error = result.grade.as_ref().err().map(|it| teaching::grade_error(it, lang));
     let found = grade.map_or(&[][..], |it| &it.checks);
     let open = result.attempt.clone().map(|attempt| {
-        button(texts::OPEN_ATTEMPT[lang as usize], false, move || {
-            open_document(page, attempt.clone())
-        })
+        button(texts::OPEN_ATTEMPT[lang], false, move || open_document(page, attempt.clone()))
     });
     let review = review.filter(|_| !is_solved).map(|lesson| {
-        view! { <h3>{texts::REVIEW[lang as usize]}</h3><ul>{link(page, lesson, None, false)}</ul> }
+        view! { <h3>{texts::REVIEW[lang]}</h3><ul>{link(page, lesson, None, false)}</ul> }
     });
     view! {
         <details class="exam__task" class:exam__task--solved=is_solved>
             <summary>
                 <span>{label(lang.pick(&entry.title).as_str())}</span>
-                <small>{domain.map(|it| texts::domain(it)[lang as usize])}</small>
+                <small>{domain.map(|it| texts::domain(it)[lang])}</small>
                 <b>{credit}</b>
             </summary>
             {error.map(|error| view! { <p class="teaching__error">{error}</p> })}
@@ -164,7 +161,7 @@ fn explanation(task: &GradedTask, found: &[Option<CheckView>], lang: Lang) -> An
     };
     view! {
         <ul class="player__checks">{goals.iter().take(count).enumerate().map(check).collect_view()}</ul>
-        <h3>{texts::SOLUTION[lang as usize]}</h3>
+        <h3>{texts::SOLUTION[lang]}</h3>
         <pre class="exam__solution" lang="en">{task.solution.clone()}</pre>
         {quoted_prose(lang.pick(&task.why).as_str())}
     }

@@ -157,8 +157,8 @@ impl Page {
             if state.running.with_untracked(Option::is_none) {
                 self.grade_exam();
                 let show = Arc::new(move || self.show_path(Path::ExamPractice));
-                let show: ToastAction = (|lang| texts::SHOW_RESULT[lang as usize], show);
-                self.offer(texts::TIME_IS_UP[self.lang.get_untracked() as usize], Some(show));
+                let show: ToastAction = (|lang| texts::SHOW_RESULT[lang], show);
+                self.offer(texts::TIME_IS_UP[self.lang.get_untracked()], Some(show));
             }
         };
         let timer = set_interval_with_handle(tick, Duration::from_secs(5));

@@ -82,7 +82,7 @@ impl Page {
         }
         let is_stored = is_safe && DEVICE.put(PROGRESS, &progress.to_text());
         if !is_stored && progress != before {
-            let text = sessions::PROGRESS_FAILED[self.lang.get_untracked() as usize];
+            let text = sessions::PROGRESS_FAILED[self.lang.get_untracked()];
             self.warn(text, (Lang::save_file, Arc::new(move || self.course.save_progress())));
         }
         self.course.progress.set(progress);

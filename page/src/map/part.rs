@@ -51,7 +51,7 @@ pub fn components_toggle(page: Page, subject: &Subject) -> Option<Group> {
     let is_on = store.wants_components.get();
     let label = if is_on { texts::HIDE_COMPONENTS } else { texts::SHOW_COMPONENTS };
     let item = Item {
-        label: label[page.lang.get() as usize].to_owned(),
+        label: label[page.lang.get()].to_owned(),
         detail: String::new(),
         harmful: false,
         checked: false,

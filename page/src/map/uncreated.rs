@@ -33,7 +33,7 @@ pub fn key(workload: &ObjectId) -> MapKey {
 
 /// Returns the reason that a workload's pods are not created.
 pub fn reason(workload: &ObjectView, lang: Lang) -> String {
-    workload.uncreated.as_ref().map_or("", |it| it.reason[lang as usize].as_str()).to_owned()
+    workload.uncreated.as_ref().map_or("", |it| it.reason[lang].as_str()).to_owned()
 }
 
 /// Renders one tile for all the uncreated pods of a workload.

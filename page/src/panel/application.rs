@@ -97,7 +97,7 @@ pub fn back_button() -> AnyView {
             on:click=move |_| open(page)
         >
             <Icon name="left"/>
-            <span>{move || texts::OVERVIEW[page.lang.get() as usize]}</span>
+            <span>{move || texts::OVERVIEW[page.lang.get()]}</span>
             <strong>{count}</strong>
         </button>
     }

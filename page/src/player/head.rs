@@ -60,9 +60,7 @@ pub fn learner(page: Page) -> impl IntoView {
         let lang = page.lang.get();
         let name = Some(name.get()).filter(|name| !name.is_empty())?;
         let back = page.grades.hand_ins.with(|all| !all.is_empty()).then(|| {
-            super::button(texts::BACK_TO_GRADES[lang as usize], false, move || {
-                page.open_grades(Vec::new())
-            })
+            super::button(texts::BACK_TO_GRADES[lang], false, move || page.open_grades(Vec::new()))
         });
         Some(
             view! { <div class="player__learner"><p>{texts::hand_in_of(&name).text(lang)}</p>{back}</div> },

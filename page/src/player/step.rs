@@ -43,13 +43,13 @@ pub fn step(page: Page, state: PlayerState) -> AnyView {
     let is_task = !step.is_action && !texts.goals.is_empty() && step.phase != Phase::Playing;
     let hand_in = (state.can_hand_in.get() && (is_task || is_last)).then(|| view! {
         <button type="button" class="player__hand-in" id="hand-in" on:click=move |_| page.dialog.set(Some(Dialog::HandIn))>
-            {teaching::HAND_IN[lang as usize]}
+            {teaching::HAND_IN[lang]}
         </button>
     });
     let skip = (step.phase == Phase::Working && !page.embed).then(|| {
         view! {
             <button type="button" class="skip" on:click=move |_| page.focus_terminal()>
-                {player::SKIP_TO_TERMINAL[lang as usize]}
+                {player::SKIP_TO_TERMINAL[lang]}
             </button>
         }
     });
@@ -173,8 +173,8 @@ fn checks(page: Page, state: PlayerState, texts: &StepTexts) -> AnyView {
     if state.in_exam.get() {
         let goal = |name: &String| view! { <p class="prose__item">{line(page, name)}</p> };
         let goals = texts.goals.iter().map(goal).collect_view();
-        let note = exam::GRADED_AT_THE_END[lang as usize];
-        let heading = exam::GRADED_ON[lang as usize];
+        let note = exam::GRADED_AT_THE_END[lang];
+        let heading = exam::GRADED_ON[lang];
         return view! { <div class="player__recap"><h4>{heading}</h4>{goals}</div><p class="player__note">{note}</p> }
             .into_any();
     }

@@ -40,7 +40,7 @@ pub fn download(page: Page) {
 
 impl Terms {
     pub fn new(page: Page) -> Self {
-        let glossary = page.course.glossaries[page.lang.get() as usize].get();
+        let glossary = page.course.glossaries[page.lang.get()].get();
         Self { glossary, marked: RefCell::default() }
     }
 

@@ -34,7 +34,7 @@ pub(super) fn receive(page: Page, files: Vec<Source>) {
     let Some(findings) = translations(page, &finding).filter(|_| !files.is_empty()) else {
         return accepting.set(Some(Accepting { finding, has_failed: true }));
     };
-    let summary = |lang: Lang| vec![labels::accepts(&findings[lang as usize].title).text(lang)];
+    let summary = |lang: Lang| vec![labels::accepts(&findings[lang].title).text(lang)];
     accepting.set(None);
     edits::make(page, Some(finding), LANGUAGES.map(summary), files);
     let is_open = |it: &Finding| !it.is_accepted && !edits::has_edit(page, it);
@@ -63,7 +63,7 @@ pub(super) fn AcceptForm() -> impl IntoView {
     let note = move || {
         let has_failed = accepting.get().is_some_and(|it| it.has_failed);
         let text = if has_failed { labels::CANNOT_ACCEPT } else { labels::ACCEPT_HINT };
-        prose(text[page.lang.get() as usize])
+        prose(text[page.lang.get()])
     };
     view! {
         <form class="finding__foot" on:submit=submit>

@@ -55,7 +55,7 @@ pub(super) fn Actions(finding: Memo<Option<Finding>>, row: Memo<Option<Row>>) ->
         false => "",
     };
     let advice = move || match step_count.get() {
-        Some(2..) => labels::START_STEPS[page.lang.get() as usize],
+        Some(2..) => labels::START_STEPS[page.lang.get()],
         _ => page.lang.get().stress_apply(),
     };
     let watch = move |_| worst.get_untracked().into_iter().for_each(|it| open_run(page, it));

@@ -41,10 +41,7 @@ pub(super) fn Assumptions() -> impl IntoView {
         Callback::new(set_cpu),
     );
     let pruning = untrack(|| page.stress.tests_change()).then(|| {
-        field(
-            labels::REMOVED_OBJECTS,
-            checkbox(|lang| labels::PRUNE[lang as usize], |it| &mut it.prunes),
-        )
+        field(labels::REMOVED_OBJECTS, checkbox(|lang| labels::PRUNE[lang], |it| &mut it.prunes))
     });
     view! {
         <details class="stress__card assumptions">

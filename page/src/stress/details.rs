@@ -78,9 +78,9 @@ pub(super) fn Details(selection: Selection) -> impl IntoView {
 fn subtitle(page: Page, workload: usize, disruptions: &[Disruption]) -> Option<String> {
     let lang = page.lang.get();
     let mut names: Vec<&str> =
-        disruptions.iter().map(|it| texts::disruption(*it)[0][lang as usize]).collect();
+        disruptions.iter().map(|it| texts::disruption(*it)[0][lang]).collect();
     if names.is_empty() {
-        names.push(texts::BEFORE_DISRUPTIONS[lang as usize]);
+        names.push(texts::BEFORE_DISRUPTIONS[lang]);
     }
     let workload = with_report(page, |it| it.workloads.get(workload).cloned())?;
     Some(format!("`{workload}` · {}", names.join(", ")))

@@ -100,10 +100,8 @@ fn Toolbar(is_stale: Memo<bool>) -> impl IntoView {
     let stress = page.stress;
     let copied = RwSignal::new(None::<bool>);
     let copy = move |_| {
-        let text = stress
-            .results
-            .get_untracked()
-            .map(|it| it.texts[page.lang.get_untracked() as usize].clone());
+        let text =
+            stress.results.get_untracked().map(|it| it.texts[page.lang.get_untracked()].clone());
         let done = dom::copy(&text.unwrap_or_default());
         leptos::task::spawn_local(async move { _ = copied.try_set(Some(done.await)) });
     };
@@ -116,7 +114,7 @@ fn Toolbar(is_stale: Memo<bool>) -> impl IntoView {
         }
     };
     let error = move || {
-        let message = stress.error.get()?[page.lang.get() as usize].clone();
+        let message = stress.error.get()?[page.lang.get()].clone();
         Some(view! { <p class="stress__error" role="alert">{prose(&message)}</p> })
     };
     let cannot_copy = move || stress.is_running.get() || stress.results.with(Option::is_none);

@@ -100,7 +100,7 @@ pub(super) fn apply_all(page: Page) {
             let total = combined.applied + combined.left;
             return vec![labels::some_applied(combined.applied, total).text(lang)];
         }
-        let report = &results.reports[lang as usize];
+        let report = &results.reports[lang];
         report.findings.iter().filter_map(|it| summary(report, it)).collect()
     };
     make(page, None, LANGUAGES.map(summaries), combined.files.clone());

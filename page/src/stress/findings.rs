@@ -26,13 +26,13 @@ pub(super) fn severity(finding: &Finding) -> AnyView {
 fn extent(page: Page, finding: &Finding) -> String {
     let lang = page.lang.get();
     if edits::has_edit(page, finding) {
-        return labels::EDITED_FOR[lang as usize].to_owned();
+        return labels::EDITED_FOR[lang].to_owned();
     }
     let names: Vec<&str> =
-        finding.disruptions.iter().map(|it| texts::disruption(*it)[0][lang as usize]).collect();
+        finding.disruptions.iter().map(|it| texts::disruption(*it)[0][lang]).collect();
     let runs = texts::count(lang, finding.runs as usize, texts::runs);
     match finding.runs {
-        0 => texts::BEFORE_DISRUPTIONS[lang as usize].to_owned(),
+        0 => texts::BEFORE_DISRUPTIONS[lang].to_owned(),
         _ => labels::seen_in(&runs, &names.join(", ")).text(lang),
     }
 }

@@ -123,13 +123,13 @@ fn translations(page: Page, name: &str) -> Option<[Finding; 2]> {
 
 /// Reads the report in the page's language.
 fn with_report<T>(page: Page, read: impl FnOnce(&Report) -> Option<T>) -> Option<T> {
-    read(&page.stress.results.get()?.reports[page.lang.get() as usize])
+    read(&page.stress.results.get()?.reports[page.lang.get()])
 }
 
 /// Returns a closure that yields one of the engine's labels in the page's language.
 fn word(label: Texts) -> impl Fn() -> &'static str + Copy + Send + Sync + 'static {
     let lang = page().lang;
-    move || label[lang.get() as usize]
+    move || label[lang.get()]
 }
 
 /// Returns a closure that yields one message while the test runs, and another once it has stopped.

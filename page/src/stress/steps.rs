@@ -116,7 +116,7 @@ pub fn StepGuide() -> impl IntoView {
         let Plan { steps, at, .. } = plan.get()?;
         let lang = page.lang.get();
         let number = labels::step_of(at + 1, steps[0].len()).text(lang);
-        Some(view! { <strong>{number}</strong> " " {prose(&steps[lang as usize][at].summary)} })
+        Some(view! { <strong>{number}</strong> " " {prose(&steps[lang][at].summary)} })
     };
     let instruction = memo(move || Some(plan.get()?.instruction(page).text(page.lang.get())));
     let next = move |_| {

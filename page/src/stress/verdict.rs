@@ -21,14 +21,14 @@ pub(super) fn title(page: Page) -> String {
     let is_partial = with_report(page, |it| Some(it.not_tested.is_empty())) == Some(false);
     let result = |count: usize| match count {
         _ if !is_change => lang.stress_result(count),
-        0 => labels::CHANGE_IS_CLEAN[lang as usize].to_owned(),
+        0 => labels::CHANGE_IS_CLEAN[lang].to_owned(),
         _ => labels::change_result(&texts::count(lang, count, labels::findings)).text(lang),
     };
     match with_report(page, |it| (!it.rows.is_empty()).then(|| it.open_findings())) {
         Some(count) if has_rows && is_partial => texts::partly_tested(&result(count)).text(lang),
         Some(count) if has_rows => result(count),
         Some(count) if !page.stress.is_running.get() => lang.stress_incomplete(count),
-        _ if is_change => labels::CHANGE_TEST[lang as usize].to_owned(),
+        _ if is_change => labels::CHANGE_TEST[lang].to_owned(),
         _ => lang.stress_test().to_owned(),
     }
 }
@@ -62,7 +62,7 @@ fn worst_mark(row: &Row) -> Option<Mark> {
 }
 
 fn describe(report: &Report, row: &Row, lang: Lang) -> String {
-    let disruption = texts::disruption(row.disruption)[0][lang as usize];
+    let disruption = texts::disruption(row.disruption)[0][lang];
     format!("`{}` · {disruption}: {}", report.workloads[row.workload], row.verdict)
 }
 
@@ -91,7 +91,7 @@ fn summarize(report: &Report, lang: Lang) -> Option<Summary> {
     let headline = match (worst, worst_row) {
         (_, Some(row)) => describe(report, row, lang),
         (Some(it), None) => format!("`{}` · {}", report.workloads[it.worst.workload], it.title),
-        (None, None) => without_findings(report)[lang as usize].to_owned(),
+        (None, None) => without_findings(report)[lang].to_owned(),
     };
     // A failure that the old version has too, or one of the rollback, makes no finding.
     let is_notable = |row: &&Row| {

@@ -42,7 +42,7 @@ pub(super) fn open_run(page: Page, run: RunId) {
     let Some(results) = page.stress.results.get_untracked() else { return };
     let Some(workload) = results.reports[0].workloads.get(run.workload) else { return };
     let name = texts::disruption(run.disruption)[0];
-    let title = |lang: Lang| labels::run_title(name[lang as usize], workload, run.seed).text(lang);
+    let title = |lang: Lang| labels::run_title(name[lang], workload, run.seed).text(lang);
     let centre = match untrack(|| is_watching(page)) {
         true => page.stress.watched.with_untracked(|it| it.centre),
         false => page.centre.get_untracked(),
@@ -82,7 +82,7 @@ pub(super) fn leave(page: Page) {
 #[component]
 pub fn RunBar() -> impl IntoView {
     let page = page();
-    let title = move || page.stress.watched.with(|it| prose(&it.title[page.lang.get() as usize]));
+    let title = move || page.stress.watched.with(|it| prose(&it.title[page.lang.get()]));
     let close = move |_| {
         leave(page);
         dom::focus("stage");

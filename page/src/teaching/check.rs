@@ -22,11 +22,11 @@ pub fn check_dialog(page: Page) -> Option<AnyView> {
         result.try_set(Some(checked));
     });
     let verdict = move || match result.get() {
-        None => texts::CHECKING[lang as usize].to_owned(),
-        Some(None) => texts::ENGINE_FAILED[lang as usize].to_owned(),
+        None => texts::CHECKING[lang].to_owned(),
+        Some(None) => texts::ENGINE_FAILED[lang].to_owned(),
         Some(Some(it)) if !it.errors.is_empty() => texts::check_failed(it.errors.len()).text(lang),
-        Some(Some(it)) if !it.has_steps => texts::NO_STEPS[lang as usize].to_owned(),
-        Some(Some(_)) => texts::CHECK_PASSED[lang as usize].to_owned(),
+        Some(Some(it)) if !it.has_steps => texts::NO_STEPS[lang].to_owned(),
+        Some(Some(_)) => texts::CHECK_PASSED[lang].to_owned(),
     };
     let details = move || match result.get() {
         None => view! { <progress aria-labelledby="check-verdict"></progress> }.into_any(),

@@ -53,26 +53,26 @@ pub fn hand_in_dialog(workspace: Workspace) -> AnyView {
     let body = view! {
         <div class="teaching">
             <label class="teaching__field">
-                {texts::YOUR_NAME[lang as usize]}
+                {texts::YOUR_NAME[lang]}
                 <input id="learner" autofocus=true autocomplete="name" maxlength=NAME_MAX prop:value=name on:input=rename/>
             </label>
-            <p class="keys__note">{texts::HAND_IN_NOTE[lang as usize]}</p>
+            <p class="keys__note">{texts::HAND_IN_NOTE[lang]}</p>
             <input
                 class="teaching__address"
                 readonly=true
-                aria-label=texts::LINK[lang as usize]
+                aria-label=texts::LINK[lang]
                 hidden=move || link.with(String::is_empty)
                 prop:value=link
                 on:focus=dom::select_text
             />
             <p role="status">{status}</p>
             <div class="dialog__foot">
-                <Button disabled=is_unnamed on_click=copy>{texts::COPY_LINK[lang as usize]}</Button>
+                <Button disabled=is_unnamed on_click=copy>{texts::COPY_LINK[lang]}</Button>
                 <Button kind=ButtonKind::Primary disabled=is_unnamed on_click=save>
                     {lang.save_file()}
                 </Button>
             </div>
         </div>
     };
-    modal(page, texts::HAND_IN[lang as usize].to_owned(), body.into_any())
+    modal(page, texts::HAND_IN[lang].to_owned(), body.into_any())
 }

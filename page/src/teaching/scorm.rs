@@ -27,7 +27,7 @@ pub fn scorm_dialog(page: Page) -> AnyView {
     let status = RwSignal::new(None);
     let is_packing = RwSignal::new(false);
     let files = own.iter().map(|it| (it.file.clone(), it.file.clone())).collect();
-    let mut groups = vec![group(texts::OWN_LESSONS[lang as usize], files, chosen, true)];
+    let mut groups = vec![group(texts::OWN_LESSONS[lang], files, chosen, true)];
     for path in Path::ALL {
         let lessons = untrack(|| entries(page, path.prefix())).into_iter();
         let lessons = lessons.map(|it| (it.id, lang.pick(&it.title).clone())).collect();
@@ -37,7 +37,7 @@ pub fn scorm_dialog(page: Page) -> AnyView {
         is_packing.set(true);
         let packed = pack(page, own.clone(), chosen.get_untracked(), status);
         leptos::task::spawn_local(async move {
-            let result = packed.await.err().unwrap_or(texts::PACKED[lang as usize].to_owned());
+            let result = packed.await.err().unwrap_or(texts::PACKED[lang].to_owned());
             status.try_set(Some(result));
             is_packing.try_set(false);
         });
@@ -47,19 +47,19 @@ pub fn scorm_dialog(page: Page) -> AnyView {
     Effect::new(move || chosen.with(|_| status.set(None)));
     let body = view! {
         <div class="teaching">
-            <p class="keys__note">{texts::SCORM_NOTE[lang as usize]}</p>
+            <p class="keys__note">{texts::SCORM_NOTE[lang]}</p>
             <div class="teaching__scroll">{groups}</div>
             <div class="dialog__foot">
                 <p class="dialog__label" role="status">
                     {move || status.get().unwrap_or_else(|| texts::chosen(count()).text(lang))}
                 </p>
                 <Button kind=ButtonKind::Primary disabled=cannot_pack on_click=pack>
-                    {texts::PACK[lang as usize]}
+                    {texts::PACK[lang]}
                 </Button>
             </div>
         </div>
     };
-    modal(page, texts::SCORM_TITLE[lang as usize].to_owned(), body.into_any())
+    modal(page, texts::SCORM_TITLE[lang].to_owned(), body.into_any())
 }
 
 /// Renders a checkbox for each lesson's key and title.
@@ -125,7 +125,7 @@ async fn settle(promise: Option<JsValue>) -> Result<JsValue, JsValue> {
 
 fn refusal(file: &str, error: &GradeError, lang: Lang) -> String {
     let reason = match error {
-        GradeError::NoTasks => texts::NOTHING_TO_SCORE[lang as usize].to_owned(),
+        GradeError::NoTasks => texts::NOTHING_TO_SCORE[lang].to_owned(),
         other => texts::grade_error(other, lang),
     };
     texts::cannot_pack(file, &reason).text(lang)

@@ -28,11 +28,7 @@ pub fn grades_dialog(workspace: Workspace) -> AnyView {
         _ if all() == 0 => String::new(),
         _ if is_finished() && grades.is_full.get() => texts::too_many(HAND_INS_MAX).text(lang),
         _ if is_finished() => {
-            format!(
-                "{}. {}",
-                texts::graded(done(), all()).text(lang),
-                texts::CELL_OPENS[lang as usize]
-            )
+            format!("{}. {}", texts::graded(done(), all()).text(lang), texts::CELL_OPENS[lang])
         }
         _ => texts::graded(done(), all()).text(lang),
     };
@@ -46,9 +42,9 @@ pub fn grades_dialog(workspace: Workspace) -> AnyView {
     };
     let body = view! {
         <div class="teaching teaching--wide">
-            <p class="keys__note">{texts::GRADE_NOTE[lang as usize]}</p>
+            <p class="keys__note">{texts::GRADE_NOTE[lang]}</p>
             {inputs(workspace, lang)}
-            <label class="teaching__field">{texts::YOUR_COPY[lang as usize]}{move || lessons(page, lang)}</label>
+            <label class="teaching__field">{texts::YOUR_COPY[lang]}{move || lessons(page, lang)}</label>
             <p id="grades-status" role="status">{status}</p>
             <progress
                 aria-labelledby="grades-status"
@@ -59,28 +55,26 @@ pub fn grades_dialog(workspace: Workspace) -> AnyView {
             {move || lesson().filter(|_| done() > 0).map(|lesson| table(page, &lesson, lang))}
             <div class="dialog__foot">
                 <Button disabled=is_empty on_click=move |_| grades.clear()>
-                    {texts::CLEAR[lang as usize]}
+                    {texts::CLEAR[lang]}
                 </Button>
                 <Button kind=ButtonKind::Primary disabled=is_unfinished on_click=save>
-                    {texts::SAVE_CSV[lang as usize]}
+                    {texts::SAVE_CSV[lang]}
                 </Button>
             </div>
         </div>
     };
-    modal(page, texts::GRADE_TITLE[lang as usize].to_owned(), body.into_any())
+    modal(page, texts::GRADE_TITLE[lang].to_owned(), body.into_any())
 }
 
 /// Renders the field for links, and the button that picks files.
 fn inputs(workspace: Workspace, lang: Lang) -> AnyView {
     let links = RwSignal::new(String::new());
     let add = move |_| {
-        workspace
-            .page
-            .open_grades(vec![(texts::PASTED[lang as usize].into(), links.get_untracked())]);
+        workspace.page.open_grades(vec![(texts::PASTED[lang].into(), links.get_untracked())]);
         links.set(String::new());
     };
     let is_blank = Signal::derive(move || links.with(|it| it.trim().is_empty()));
-    let name = texts::PASTE_LINKS[lang as usize];
+    let name = texts::PASTE_LINKS[lang];
     view! {
         <div class="teaching__row">
             <textarea
@@ -92,9 +86,9 @@ fn inputs(workspace: Workspace, lang: Lang) -> AnyView {
                 on:input=move |event| links.set(event_target_value(&event))
             ></textarea>
             <Button disabled=is_blank on_click=add>
-                {texts::ADD_LINKS[lang as usize]}
+                {texts::ADD_LINKS[lang]}
             </Button>
-            {button(texts::ADD_FILES[lang as usize], false, move || pick(workspace))}
+            {button(texts::ADD_FILES[lang], false, move || pick(workspace))}
         </div>
     }
     .into_any()
@@ -114,8 +108,8 @@ fn lessons(page: Page, lang: Lang) -> AnyView {
     };
     let own = grades.own.get().into_iter().map(|it| option(it.file.to_string(), it.file.into()));
     let mut groups = vec![
-        Some(option(String::new(), texts::CHOOSE_LESSON[lang as usize].to_owned())),
-        group(texts::OWN_LESSONS[lang as usize].to_owned(), own.collect()),
+        Some(option(String::new(), texts::CHOOSE_LESSON[lang].to_owned())),
+        group(texts::OWN_LESSONS[lang].to_owned(), own.collect()),
     ];
     let of_library = |it: &ExampleGroup| {
         let options = it.examples.iter().map(|entry| {
@@ -134,9 +128,9 @@ fn lessons(page: Page, lang: Lang) -> AnyView {
 }
 
 fn table(page: Page, lesson: &GradedLesson, lang: Lang) -> AnyView {
-    let mut head = vec![texts::LEARNER[lang as usize].to_owned()];
+    let mut head = vec![texts::LEARNER[lang].to_owned()];
     head.extend(task_headings(lesson, lang));
-    head.push(texts::TOTAL[lang as usize].to_owned());
+    head.push(texts::TOTAL[lang].to_owned());
     let columns = head.len() - 1;
     let head = head.into_iter().map(|text| view! { <th scope="col">{text}</th> }).collect_view();
     let form_columns = page.grades.hand_ins.with(|all| Submission::columns(all));
@@ -162,8 +156,7 @@ fn table(page: Page, lesson: &GradedLesson, lang: Lang) -> AnyView {
                 view! { <td class="teaching__error" colspan=columns>{text}</td> }.into_any()
             }
         };
-        let name =
-            if row.learner.is_empty() { texts::NO_NAME[lang as usize] } else { &row.learner };
+        let name = if row.learner.is_empty() { texts::NO_NAME[lang] } else { &row.learner };
         view! { <tr><th scope="row">{name.to_owned()}<small>{row.source.clone()}</small></th>{cells}{form_cells}</tr> }
     };
     let rows = page.grades.hand_ins.with(|submissions| {

@@ -57,8 +57,7 @@ fn offer(page: Page, rate: u32) -> AnyView {
     let lang = page.lang.get();
     let stream = page.store.traffic.stream;
     if stream.with_untracked(|it| it.as_ref().is_some_and(|it| rate > it.rate_max)) {
-        return view! { <span>{prose(texts::TARGET_OUT_OF_REACH[lang as usize])}</span> }
-            .into_any();
+        return view! { <span>{prose(texts::TARGET_OUT_OF_REACH[lang])}</span> }.into_any();
     }
     let restart = move |_| {
         if let Some(stream) = stream.get_untracked() {

@@ -102,7 +102,7 @@ fn explanation(page: Page, failure: &FailureView) -> AnyView {
         view! { <h3 class="section-title">{lang.failure_fix()}</h3><p>{prose(fix)}</p> }
     });
     let counter_note = (failure.number > 0).then(|| {
-        view! { <p class="failure__note">{application::COUNTED_SO_FAR[lang as usize]}</p> }
+        view! { <p class="failure__note">{application::COUNTED_SO_FAR[lang]}</p> }
     });
     let has_more = !failure.hops.is_empty() || failure.root_cause.is_some();
     let timing_title = failure.diagram.as_ref().filter(|_| has_more).map(|it| {

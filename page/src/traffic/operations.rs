@@ -41,14 +41,14 @@ impl Operation {
     }
 
     fn menu(self, page: Page) -> Vec<Group> {
-        let title = self.title[page.lang.get_untracked() as usize].trim_end_matches('…').to_owned();
+        let title = self.title[page.lang.get_untracked()].trim_end_matches('…').to_owned();
         page.menu_groups(vec![MenuGroup { title, hands: untrack(|| self.items(page)) }])
     }
 }
 
 pub fn buttons(page: Page) -> AnyView {
     let open = move |event: &MouseEvent, groups: Vec<Group>| {
-        let label = texts::OPERATIONS[page.lang.get_untracked() as usize];
+        let label = texts::OPERATIONS[page.lang.get_untracked()];
         page.open_menu_below(event, label.to_owned(), groups);
     };
     let button = move |operation: Operation| {
@@ -59,7 +59,7 @@ pub fn buttons(page: Page) -> AnyView {
         };
         view! {
             <button type="button" id=operation.id class="button" disabled=is_useless on:click=press>
-                {move || operation.title[page.lang.get() as usize]}
+                {move || operation.title[page.lang.get()]}
             </button>
         }
     };
@@ -74,7 +74,7 @@ pub fn buttons(page: Page) -> AnyView {
                 id="users-operations"
                 class="icon-button"
                 aria-haspopup="menu"
-                aria-label=t(|lang| texts::OPERATIONS[lang as usize])
+                aria-label=t(|lang| texts::OPERATIONS[lang])
                 on:click=open_all
             >
                 <Icon name="more"/>

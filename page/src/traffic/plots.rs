@@ -39,8 +39,8 @@ pub fn plots(page: Page) -> AnyView {
         let lang = page.lang.get();
         let Plot { value, alarm, line, area } = (kind.draw)(&samples.get().unwrap_or_default());
         view! {
-            <div class=kind.class data-tip=kind.hint[lang as usize]>
-                <span>{kind.title[lang as usize]}</span>" "
+            <div class=kind.class data-tip=kind.hint[lang]>
+                <span>{kind.title[lang]}</span>" "
                 <p>
                     <b>{value}</b>" "
                     {alarm.map(|it| view! { <small>{(kind.alarm)(&it).text(lang)}</small> })}

@@ -164,11 +164,11 @@ fn Counters() -> impl IntoView {
             <button
                 type="button"
                 class="users__count users__count--degraded"
-                data-tip=t(|lang| texts::SHOW_DEGRADED[lang as usize])
+                data-tip=t(|lang| texts::SHOW_DEGRADED[lang])
                 on:click=move |_| page.show_degraded()
             >
                 <Icon name="warning"/>
-                <b>{number(traffic.degraded)}</b>" "{t(|lang| texts::DEGRADED[lang as usize])}
+                <b>{number(traffic.degraded)}</b>" "{t(|lang| texts::DEGRADED[lang])}
             </button>
         })}
         <button

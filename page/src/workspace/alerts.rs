@@ -17,7 +17,7 @@ pub fn report_missing(page: Page) {
         Some(StorageError::Blocked) => texts::BLOCKED,
         _ => texts::NOT_ON_THIS_DEVICE,
     };
-    page.offer(text[page.lang.get_untracked() as usize], None);
+    page.offer(text[page.lang.get_untracked()], None);
 }
 
 impl Workspace {
@@ -32,8 +32,8 @@ impl Workspace {
         Effect::new(move || {
             let Some(conflict) = page.sessions.last_conflict.get() else { return };
             let swap = Arc::new(move || self.use_copy(conflict.clone()));
-            let swap: ToastAction = (|lang| texts::USE_COPY[lang as usize], swap);
-            page.warn(texts::CONFLICT[page.lang.get_untracked() as usize], swap);
+            let swap: ToastAction = (|lang| texts::USE_COPY[lang], swap);
+            page.warn(texts::CONFLICT[page.lang.get_untracked()], swap);
         });
     }
 
@@ -46,8 +46,8 @@ impl Workspace {
         let unsaved = sessions.unsaved();
         match error {
             _ if unsaved.is_empty() => None,
-            StorageError::Failed => Some((texts::WRITE_FAILED[lang as usize], unsaved.len())),
-            _ if unsaved.iter().all(address::fits) => Some((texts::BLOCKED[lang as usize], 0)),
+            StorageError::Failed => Some((texts::WRITE_FAILED[lang], unsaved.len())),
+            _ if unsaved.iter().all(address::fits) => Some((texts::BLOCKED[lang], 0)),
             _ => Some((lang.cannot_save(), 0)),
         }
     }
@@ -83,7 +83,7 @@ impl Workspace {
         self.read_stored(own.id, move |session| {
             let notify = move || {
                 if !has_conflict {
-                    page.offer(texts::CAUGHT_UP[page.lang.get_untracked() as usize], None);
+                    page.offer(texts::CAUGHT_UP[page.lang.get_untracked()], None);
                 }
             };
             self.open_in_place(session, Some(Box::new(notify)));

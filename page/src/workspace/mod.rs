@@ -119,12 +119,12 @@ pub fn menu(workspace: Workspace) -> Group {
     let items = vec![
         item(Lang::new_cluster_menu, dialog(Dialog::NewCluster)),
         item(Lang::open_files, Callback::new(move |()| files::pick(workspace))),
-        item(|lang| sessions::RECENT_MENU[lang as usize], dialog(Dialog::Recent)),
+        item(|lang| sessions::RECENT_MENU[lang], dialog(Dialog::Recent)),
         item(Lang::save_file, Callback::new(move |()| files::save(workspace))),
         item(Lang::portable, dialog(Dialog::ExportImport)),
         item(Lang::make_lesson, Callback::new(move |()| files::make_lesson(workspace))),
-        item(|lang| teaching::SCORM_MENU[lang as usize], dialog(Dialog::Scorm)),
-        item(|lang| teaching::GRADE_MENU[lang as usize], grade),
+        item(|lang| teaching::SCORM_MENU[lang], dialog(Dialog::Scorm)),
+        item(|lang| teaching::GRADE_MENU[lang], grade),
     ];
     Group { title: String::new(), items }
 }

@@ -48,19 +48,19 @@ pub fn recent_dialog(workspace: Workspace) -> AnyView {
         page.sessions.entries.with(|entries| listed_ids(entries, shown.map_or(&[], Vec::as_slice)))
     });
     let warning = move || match page.sessions.error.get() {
-        _ if recent.has_failed.get() => texts::CHANGE_FAILED[lang as usize],
-        Some(StorageError::Blocked) => texts::BLOCKED[lang as usize],
-        Some(StorageError::Failed) => texts::WRITE_FAILED[lang as usize],
+        _ if recent.has_failed.get() => texts::CHANGE_FAILED[lang],
+        Some(StorageError::Blocked) => texts::BLOCKED[lang],
+        Some(StorageError::Failed) => texts::WRITE_FAILED[lang],
         None => "",
     };
     let note = move || match ids.with(Vec::is_empty) {
         _ if page.sessions.error.get() == Some(StorageError::Blocked) => "",
-        true => texts::EMPTY[lang as usize],
-        false => texts::NOTE[lang as usize],
+        true => texts::EMPTY[lang],
+        false => texts::NOTE[lang],
     };
     view! {
         <Modal
-            title=texts::RECENT[lang as usize].to_owned()
+            title=texts::RECENT[lang].to_owned()
             on_close=move |()| page.dialog.set(None)
         >
             <p class="dialog__error" role="alert">{warning}</p>
@@ -115,7 +115,7 @@ impl Recent {
                     aria-describedby=row_id(&id())
                     on:click=move |_| self.ask(question(id()))
                 >
-                    {text[lang as usize]}
+                    {text[lang]}
                 </button>
             }
         };
@@ -140,7 +140,7 @@ impl Recent {
             (has_error && !entry.was_stored, texts::NOT_SAVED),
         ];
         let marks = marks.into_iter().filter(|(applies, _)| *applies);
-        let marks = marks.map(|(_, text)| text[self.lang as usize].to_owned());
+        let marks = marks.map(|(_, text)| text[self.lang].to_owned());
         date(entry.saved_at, self.lang).into_iter().chain(marks).collect::<Vec<_>>().join(" · ")
     }
 
@@ -161,15 +161,15 @@ impl Recent {
             <form class="recent__question" on:submit=submit>
                 <input
                     id=ANSWER
-                    aria-label=texts::NAME[lang as usize]
+                    aria-label=texts::NAME[lang]
                     autocomplete="off"
                     maxlength=Entry::TEXT_MAX
                     prop:value=name
                     on:input=move |event| name.set(event_target_value(&event))
                     on:focus=dom::select_text
                 />
-                {button(texts::CANCEL[lang as usize], false, cancel)}
-                <button type="submit" class="button button--primary">{texts::RENAME[lang as usize]}</button>
+                {button(texts::CANCEL[lang], false, cancel)}
+                <button type="submit" class="button button--primary">{texts::RENAME[lang]}</button>
             </form>
         }
         .into_any()
@@ -192,13 +192,13 @@ impl Recent {
             return view! {
                 <div class="dialog__foot">
                     <button type="button" class="button" id=CLEAR on:click=move |_| self.ask(Question::Clear)>
-                        {texts::CLEAR_MENU[self.lang as usize]}
+                        {texts::CLEAR_MENU[self.lang]}
                     </button>
                 </div>
             }
             .into_any();
         }
-        let text = texts::CLEAR_QUESTION[self.lang as usize].to_owned();
+        let text = texts::CLEAR_QUESTION[self.lang].to_owned();
         let clear = Box::new(move || spawn_local(self.clear()));
         self.confirmation(text, CLEAR.to_owned(), texts::CLEAR, clear)
     }
@@ -225,10 +225,10 @@ impl Recent {
             <div class="recent__question" role="group" aria-labelledby="recent-question">
                 <p id="recent-question">{text}</p>
                 <button type="button" class="button" id=ANSWER on:click=move |_| self.close_question(opener.clone())>
-                    {texts::CANCEL[self.lang as usize]}
+                    {texts::CANCEL[self.lang]}
                 </button>
                 <button type="button" class="button button--danger" on:click=move |_| on_confirm()>
-                    {verb[self.lang as usize]}
+                    {verb[self.lang]}
                 </button>
             </div>
         }
@@ -265,7 +265,7 @@ fn title(page: Page, entry: &Entry) -> String {
         Some(lang.pick(&examples.find(|it| it.id == entry.lesson)?.title).to_string())
     });
     match of_library.as_ref().unwrap_or(&entry.title).as_str() {
-        "" => texts::PLAYGROUND[lang as usize].to_owned(),
+        "" => texts::PLAYGROUND[lang].to_owned(),
         title => title.replace('`', ""),
     }
 }

@@ -137,16 +137,15 @@ fn table(
 ) -> String {
     let columns = Submission::columns(submissions);
     let count = lesson.tasks.len();
-    let mut head = vec![texts::LEARNER[lang as usize].to_owned()];
+    let mut head = vec![texts::LEARNER[lang].to_owned()];
     head.extend((1..=count).map(|number| texts::task(number).text(lang)));
-    head.push(texts::TOTAL[lang as usize].to_owned());
+    head.push(texts::TOTAL[lang].to_owned());
     head.extend(columns.iter().map(|column| shorten(&grades::column_heading(column, lang))));
-    head.push(texts::SOURCE[lang as usize].to_owned());
+    head.push(texts::SOURCE[lang].to_owned());
     let cells = |(row, submission): (&GradeRow, &Submission)| {
         let grades = row.grades.as_deref().unwrap_or_default();
         let grade = |at: usize| grades.get(at).map_or("-".to_owned(), |it| texts::grade(it, lang));
-        let name =
-            if row.learner.is_empty() { texts::NO_NAME[lang as usize] } else { &row.learner };
+        let name = if row.learner.is_empty() { texts::NO_NAME[lang] } else { &row.learner };
         let mut cells = vec![name.to_owned()];
         cells.extend((0..count).map(grade));
         cells.push(row.percent().map_or("-".to_owned(), |percent| format!("{percent}%")));

@@ -47,7 +47,7 @@ fn notes(caller: &Workload, call: &Call, error: Option<&CallError>) -> Vec<Words
         (Callee::Missing { .. }, _) => notes.push(fixed(texts::IS_MISSING)),
         (_, Some(error)) => {
             let reason = error_texts(error);
-            let note = |lang: Lang| texts::cannot_connect(&reason[lang as usize]).text(lang).into();
+            let note = |lang: Lang| texts::cannot_connect(&reason[lang]).text(lang).into();
             notes.push([Lang::En, Lang::Ko].map(note));
         }
         (Callee::Outside { .. }, None) => notes.push(fixed(texts::IS_OUTSIDE)),

@@ -37,7 +37,7 @@ impl Presenter {
         panel.blocks.splice(1..1, result.map(|it| replay(it, lang)));
         let suggestions = self.suggestions(lang, panel.problems().next().is_some());
         if !suggestions.is_empty() {
-            panel.blocks.push(Block::title(texts::NEXT[lang as usize], ""));
+            panel.blocks.push(Block::title(texts::NEXT[lang], ""));
             panel.blocks.extend(suggestions);
         }
         panel
@@ -124,7 +124,7 @@ fn failing_requests(ctx: Context<'_>) -> Option<Block> {
     }
     let head = Headline {
         state: Some(PodDisplayState::Failed),
-        title: ctx.format(texts::request_failed(in_words(latest.cause)[ctx.lang as usize])),
+        title: ctx.format(texts::request_failed(in_words(latest.cause)[ctx.lang])),
         buttons: vec![(ctx.format(texts::SHOW_FAILURE), show_failure(history.failed))],
         ..Headline::default()
     };
@@ -158,7 +158,7 @@ pub(super) const fn show_failure(number: u64) -> ButtonAction {
 
 fn replay(result: &ReplayResult, lang: Lang) -> Block {
     let title = texts::replayed(result.fix.name, &result.fix.workload).brief(lang);
-    let headings = [texts::FAILED_BEFORE, texts::FAILED_AFTER].map(|it| it[lang as usize]);
+    let headings = [texts::FAILED_BEFORE, texts::FAILED_AFTER].map(|it| it[lang]);
     let mut blocks = vec![
         Block::Headline(Headline { title, ..Headline::default() }),
         Block::table(&headings, vec![vec![Cell::text(result.before), Cell::text(result.after)]]),
@@ -167,7 +167,7 @@ fn replay(result: &ReplayResult, lang: Lang) -> Block {
         let start = if next.has_same_cause { texts::SAME_CAUSE } else { texts::NEXT_CAUSE };
         blocks.push(Block::Headline(Headline {
             text: format!("{} {}", lang.pick(&start), lang.pick(&next.cause)),
-            buttons: vec![(texts::SHOW_NEXT[lang as usize].into(), show_failure(next.number))],
+            buttons: vec![(texts::SHOW_NEXT[lang].into(), show_failure(next.number))],
             ..Headline::default()
         }));
     }

@@ -96,7 +96,7 @@ pub(crate) fn blocks(cluster: &Cluster, subject: &Subject, lang: Lang) -> Option
     if is_addon || meta.annotation("kubernetes.io/config.mirror").is_some() {
         return None;
     }
-    let text = |texts: Texts| texts[lang as usize].to_owned();
+    let text = |texts: Texts| texts[lang].to_owned();
     let containers = spec.init_containers.iter().chain(spec.containers.iter());
     let mut blocks = Vec::new();
     let mut facts = Vec::new();

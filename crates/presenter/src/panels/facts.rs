@@ -24,9 +24,9 @@ pub(super) fn blocks(container: &Container, behavior: &Behavior, lang: Lang) -> 
         vec![Cell::text(fact.key), Cell::Text(shorten(value, VALUE_MAX)), source]
     };
     let rows: Vec<_> = behavior.facts().iter().map(row).collect();
-    let headings = [texts::FACT, texts::VALUE, texts::SOURCE].map(|it| it[lang as usize]);
+    let headings = [texts::FACT, texts::VALUE, texts::SOURCE].map(|it| it[lang]);
     let table = match rows.is_empty() {
-        true => Block::Note(texts::NO_FACTS[lang as usize].to_owned()),
+        true => Block::Note(texts::NO_FACTS[lang].to_owned()),
         false => Block::table(&headings, rows),
     };
     [Block::Note(texts::container(&container.name, &container.image).brief(lang)), table]

@@ -27,7 +27,7 @@ impl Presenter {
     pub(super) fn suggestions(&self, lang: Lang, has_problems: bool) -> Vec<Block> {
         let mut blocks = Vec::new();
         let mut add = |label: Texts, command: String, action: ButtonAction| {
-            blocks.push(Block::Suggestion { label: label[lang as usize].into(), command, action });
+            blocks.push(Block::Suggestion { label: label[lang].into(), command, action });
         };
         let picture = self.pictures.current();
         let traffic = self.traffic.view();

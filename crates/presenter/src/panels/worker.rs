@@ -91,8 +91,8 @@ pub(super) fn journal(cluster: &Cluster, subject: &Subject, lang: Lang) -> Optio
     let unit = nodes::components(cluster, cluster.topology().host(name)?)?.name(*part);
     let line = format!("ssh {name} sudo journalctl -u {unit} -n 20");
     Some(Block::Headline(Headline {
-        text: JOURNAL[lang as usize].into(),
-        buttons: vec![run_button(KUBELET.inspect.0[lang as usize], line)],
+        text: JOURNAL[lang].into(),
+        buttons: vec![run_button(KUBELET.inspect.0[lang], line)],
         ..Headline::default()
     }))
 }
@@ -108,7 +108,7 @@ pub(super) fn blocks(cluster: &Cluster, subject: &Subject, lang: Lang) -> Option
     };
     let host = cluster.topology().host(name)?;
     let (components, is_up) = (nodes::components(cluster, host)?, cluster.network().is_up(host));
-    let (state, text) = (components.state(*part), |texts: Texts| texts[lang as usize]);
+    let (state, text) = (components.state(*part), |texts: Texts| texts[lang]);
     let note = match state {
         _ if !is_up => Some(POWERED_OFF),
         ComponentState::Running | ComponentState::Starting | ComponentState::Hidden => None,

@@ -28,7 +28,7 @@ pub fn run_name(report: &Report, finding: &Finding) -> String {
 }
 
 fn word(lang: Lang, label: Texts) -> &'static str {
-    label[lang as usize]
+    label[lang]
 }
 
 fn title(lang: Lang, disruption: Disruption) -> &'static str {

@@ -130,7 +130,7 @@ pub(crate) fn assumptions(
     let range = |it: Range| {
         say(lang, texts::range(&texts::duration(lang, it.min), &texts::duration(lang, it.max)))
     };
-    let sigterm = options.sigterm.iter().map(|it| texts::sigterm(*it)[lang as usize]);
+    let sigterm = options.sigterm.iter().map(|it| texts::sigterm(*it)[lang]);
     [
         (texts::STARTUP, range(options.startup), "--startup"),
         (texts::REQUEST, range(options.request), "--request"),
@@ -138,7 +138,7 @@ pub(crate) fn assumptions(
         (texts::AT_SIGTERM, sigterm.collect::<Vec<_>>().join(", "), "--sigterm"),
         (texts::DELAY, range(options.delay), "--delay"),
     ]
-    .map(|(name, value, flag)| (name[lang as usize], value, flag))
+    .map(|(name, value, flag)| (name[lang], value, flag))
 }
 
 fn summary(rows: &[Row], lang: Lang) -> String {
@@ -196,7 +196,7 @@ fn finding(test: &StressTest, workload: usize, cause: Cause, lang: Lang) -> Opti
         .copied())?;
     let (disruption, seed) = shown.map_or((first, 1), |it| (it.0, it.1));
     let worst = RunId::new(test.workload_of(workload), disruption, seed);
-    let place = place::build(test, trial, cause, &evidence[Lang::En as usize], lang)?;
+    let place = place::build(test, trial, cause, &evidence[Lang::En], lang)?;
     let lag = texts::duration(lang, trial.subject.longest_times().lag);
     let times = trial.subject.times(seed);
     let delay = times.lag.saturating_sub(crate::draw::SYNC_PERIOD);

@@ -51,10 +51,10 @@ pub(super) fn build(
     let summary = [&change.text.summary].into_iter().chain(&rewrite.directions);
     let still = trial.causes().into_iter().map(|cause| {
         if trial.subject.fault_at_rest(cause).is_some() {
-            return say(lang, texts::advice::still_at_rest(cause.title()[lang as usize]));
+            return say(lang, texts::advice::still_at_rest(cause.title()[lang]));
         }
         let runs = texts::count(lang, trial.runs_with(cause), texts::runs);
-        say(lang, texts::still(cause.title()[lang as usize], &runs))
+        say(lang, texts::still(cause.title()[lang], &runs))
     });
     let remains = Some(still.collect::<Vec<_>>().join(" ")).filter(|it| !it.is_empty());
     let effect = match trial.runs_with(search.cause) {

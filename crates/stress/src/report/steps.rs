@@ -43,7 +43,7 @@ pub(super) fn build(
     let mut remains = Vec::new();
     for cause in trial.causes() {
         let runs = report::count(lang, trial.runs_with(cause), report::runs);
-        remains.push(report::still(cause.title()[lang as usize], &runs));
+        remains.push(report::still(cause.title()[lang], &runs));
     }
     if remains.is_empty() {
         remains.push(texts::NOTHING_REMAINS.into());

@@ -49,7 +49,7 @@ pub fn ControlPlaneRow(is_expanded: RwSignal<bool>) -> impl IntoView {
         }
     });
     let outage = move || {
-        let text = outage.get()?[page.lang.get() as usize];
+        let text = outage.get()?[page.lang.get()];
         Some(view! { <p class="plane__outage" role="status"><Icon name="warning"/>{text}</p> })
     };
     let (expand, fold) = (t(Lang::plane_expand), t(Lang::plane_fold));

@@ -14,7 +14,7 @@ pub(super) fn blocks(ctx: Context<'_>, object: &Object) -> Vec<Block> {
     for note in call_notes(ctx, object) {
         blocks.push(Block::Note(note.text));
         if let Some(error) = note.error {
-            let message = error_texts(&error)[ctx.lang as usize].to_string();
+            let message = error_texts(&error)[ctx.lang].to_string();
             blocks.push(Block::Headline(Headline { message, ..Headline::default() }));
         }
     }
