@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::pod::PodId;
+use crate::pod::{OwnerSlot, PodId};
 use crate::subject::ObjectId;
 
 /// The revision of a workload that a pod runs, as `kubectl rollout history` numbers them.
@@ -33,5 +33,15 @@ impl Rollouts {
     pub fn revision(&self, pod: &PodId) -> Option<Revision> {
         let at = self.pods.binary_search_by(|(id, _)| id.cmp(pod)).ok()?;
         Some(self.pods[at].1)
+    }
+}
+
+/// Returns the color of the pods of a revision. Successive revisions take turns between their
+/// workload's color and the one that other workloads get last.
+pub const fn color(slot: OwnerSlot, revision: u64) -> OwnerSlot {
+    match (revision > 0 && revision.is_multiple_of(2), slot) {
+        (false, _) => slot,
+        (true, 6) => 5,
+        (true, _) => 6,
     }
 }
