@@ -14,10 +14,11 @@ export const variants = [
   { name: "en", lang: "en", theme: "light" },
 ];
 
-/** Viewport sizes of a phone, a tablet and a desktop. */
+/** Viewport sizes of a phone, a tablet, a laptop and a desktop. */
 export const sizes = {
   phone: { width: 390, height: 844 },
   tablet: { width: 768, height: 1024 },
+  laptop: { width: 1366, height: 650 },
   desktop: { width: 1440, height: 900 },
 };
 

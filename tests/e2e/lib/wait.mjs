@@ -4,7 +4,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 
 /** Maximum duration of any single wait. Only a failing test reaches it. */
-export const TIMEOUT_MS = 90_000;
+export const TIMEOUT_MS = 1000 * Number(process.env.ORRERY_WAIT_SECONDS || 90);
 
 /** Waits until the cluster has booted and CodeMirror has replaced the editor's plain text area. */
 export async function ready(page) {
