@@ -1,32 +1,25 @@
 //! Branch comparison: two branches side by side at the current time, with differences marked. The
 //! time bar moves both.
 
-use leptos::html;
+use std::sync::Arc;
+
 use leptos::prelude::*;
 use web_sys::KeyboardEvent;
 
 use crate::centre::branch_name;
 use crate::derived::memo;
 use crate::dom;
+use crate::map::StillMap;
 use crate::page::{Page, page};
 use crate::text::t;
 use crate::widgets::{Button, ButtonKind, IconButton};
-use orrery_i18n::Lang;
-use orrery_ui_model::drawing::{DrawStyle, badge, pair};
+use orrery_i18n::{Lang, compare as texts};
 use orrery_ui_model::intent::Intent;
 use orrery_view::clock::BranchId;
 use orrery_view::clock::SeekTo;
-use orrery_view::compare::{Comparison, DiffMark, Difference};
+use orrery_view::compare::{Comparison, Difference};
 use orrery_view::format::instant;
 
-/// Minimum width of each map for a side-by-side layout.
-const MAP_MIN_WIDTH_PX: f64 = 360.0;
-/// Minimum height of a map.
-const MAP_MIN_HEIGHT_PX: f64 = 260.0;
-/// The height of a map's caption and border; must match the stylesheet.
-const CAPTION_PX: f64 = 34.0;
-/// Gap between the maps; must match the stylesheet.
-const GAP_PX: f64 = 16.0;
 /// Maximum number of table rows; beyond that the maps are more useful.
 const ROWS_MAX: usize = 200;
 
@@ -72,7 +65,7 @@ fn read<T>(page: Page, read: impl FnOnce(&Comparison) -> T) -> Option<T> {
     page.store.comparison.with(|compared| compared.as_ref().map(|compared| read(compared)))
 }
 
-/// The number of differences, the time the branches diverged, and the legend.
+/// The number of differences, and the time the branches diverged.
 #[component]
 fn Summary() -> impl IntoView {
     let page = page();
@@ -84,14 +77,6 @@ fn Summary() -> impl IntoView {
         })
     };
     let diverged_at = memo(move || read(page, |compared| compared.diverged_at).unwrap_or_default());
-    let sign = move |sign: DiffMark| {
-        view! {
-            <li class="compare__sign">
-                <svg viewBox="0 0 16 16" aria-hidden="true" inner_html=badge(sign)></svg>
-                {move || page.lang.get().sign(sign)}
-            </li>
-        }
-    };
     view! {
         <h2 class="compare__count">{differing}</h2>
         <Button
@@ -101,7 +86,6 @@ fn Summary() -> impl IntoView {
         >
             {move || page.lang.get().diverged_at(&instant(diverged_at.get()))}
         </Button>
-        <ul class="compare__signs">{DiffMark::ALL.map(sign).into_iter().collect_view()}</ul>
     }
 }
 
@@ -118,41 +102,28 @@ fn name(page: Page, side: usize) -> Option<String> {
 #[component]
 fn Maps() -> impl IntoView {
     let page = page();
-    let node: NodeRef<html::Div> = NodeRef::new();
-    let size = RwSignal::new((0.0, 0.0));
-    Effect::new(move || {
-        if let Some(element) = node.get() {
-            dom::on_resize(&element, move |width, height| size.set((width, height)));
-        }
-    });
     let drawn = memo(move || {
-        let ((total, height), lang) = (size.get(), page.lang.get());
-        let half = (total - GAP_PX) / 2.0;
-        let each = match half < MAP_MIN_WIDTH_PX {
-            true => (total, MAP_MIN_HEIGHT_PX),
-            false => (half, (height - CAPTION_PX).max(MAP_MIN_HEIGHT_PX)),
-        };
-        (total > 0.0).then(|| read(page, |compared| draw(compared, each, lang))).flatten().flatten()
+        let pictures = read(page, Comparison::drawn).flatten();
+        pictures.map(|pictures| pictures.map(Arc::new))
     });
     let map = move |side: usize| {
-        let svg = move || drawn.with(|drawn| drawn.as_ref().map(|both| both[side].clone()));
+        let picture = memo(move || drawn.get().map(|both| both[side].clone()).unwrap_or_default());
+        let marked = memo(move || read(page, |it| it.marked(side)).unwrap_or_default());
+        let note = move || {
+            let all = read(page, |it| Some(it.pictures.as_ref()?[side].workers.len()))??;
+            let shown = picture.get().workers.len();
+            (shown < all).then(|| texts::some_workers(shown).text(page.lang.get()))
+        };
         view! {
             <figure class="compare__side">
-                <figcaption>{move || name(page, side)}</figcaption>
-                <div class="compare__map" inner_html=move || svg().unwrap_or_default()></div>
+                <figcaption>{move || name(page, side)}" "<small>{note}</small></figcaption>
+                <div class="compare__map">
+                    <StillMap picture=picture.into() marked=marked.into()/>
+                </div>
             </figure>
         }
     };
-    view! { <div class="compare__maps" node_ref=node>{map(0)}{map(1)}</div> }
-}
-
-/// Renders both maps as SVG, using CSS variables so that they follow the theme.
-fn draw(compared: &Comparison, size: (f64, f64), lang: Lang) -> Option<[String; 2]> {
-    let colour = |name: &str| format!("var({name})");
-    let symbol = |name: &str| {
-        document().get_element_by_id(name).map_or_else(String::new, |symbol| symbol.inner_html())
-    };
-    pair(compared, size, &DrawStyle { color: &colour, symbol: &symbol, lang })
+    view! { <div class="compare__maps">{map(0)}{map(1)}</div> }
 }
 
 /// The table of differences.

@@ -4,7 +4,7 @@
 //! copy of `examples/`.
 
 pub use orrery_protocol::{pace, remote, worker};
-pub use orrery_ui_model::{actions, announce, console, drawing, keys, share};
+pub use orrery_ui_model::{actions, announce, console, keys, share};
 pub use orrery_view::*;
 
 pub use orrery_i18n as i18n;

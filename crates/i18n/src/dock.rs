@@ -8,8 +8,6 @@ crate::texts! {
     FOLD = "Hide the cluster", "클러스터 접기";
     UNFOLD = "Show the cluster", "클러스터 펼치기";
     ready(ready: u32, all: u32) = "{ready}/{all} ready", "{ready}/{all} 준비됨";
-    NO_PODS = "None of your pods", "내 파드 없음";
-    NO_NODE = "No such node", "없는 노드";
     BLOCK = "Block", "블록";
     BLOCKS = "Every block on this page runs here", "이 페이지의 블록은 모두 여기에서 실행됩니다";
     REWIND = "Rewind to here", "여기로 되감기";

@@ -16,7 +16,8 @@ pub mod behavior;
 #[doc(hidden)]
 pub mod blocks;
 mod chrome;
-mod compare;
+#[doc(hidden)]
+pub mod compare;
 mod course;
 mod dashboards;
 mod deprecated;

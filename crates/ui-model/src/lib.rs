@@ -7,7 +7,7 @@
 //! - `component_status`: a component's label on the map. `overview_paint`, `overview_table`: the
 //!   large map as layers of color, and as a table. `announce`: screen reader output.
 //! - `pod_picture`: a pod, from its tile to its close-up.
-//! - `share`, `drawing`: links, embed snippets and the maps of a comparison.
+//! - `share`: links and embed snippets.
 //!
 //! Invariant: no Leptos and no browser here.
 
@@ -18,7 +18,6 @@ pub mod component_status;
 pub mod console;
 #[doc(hidden)]
 pub mod dock;
-pub mod drawing;
 pub mod grades;
 pub mod intent;
 pub mod keys;

@@ -1,6 +1,6 @@
 //! Branch comparison: the differences between two branches at the same simulated time.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
@@ -10,6 +10,9 @@ use super::clock::BranchId;
 use super::node::{ComponentState, Duty, MasterView, Power, RaftRole};
 use super::picture::Picture;
 use super::subject::{Location, ObjectId, Part, Subject};
+
+/// Maximum number of workers on the map of a branch.
+const WORKERS_DRAWN_MAX: usize = 6;
 
 /// The result of comparing two branches.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
@@ -53,19 +56,6 @@ pub enum SubjectState {
     Off,
 }
 
-/// A difference marker on one branch's map.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum DiffMark {
-    /// The subject is absent from the other branch.
-    OnlyHere,
-    /// The subject has another state on the other branch.
-    Differs,
-}
-
-impl DiffMark {
-    pub const ALL: [Self; 2] = [Self::OnlyHere, Self::Differs];
-}
-
 impl Comparison {
     /// Fills in the comparison with the differences between two pictures.
     #[must_use]
@@ -94,14 +84,41 @@ impl Comparison {
         Self { pictures: Some(pictures.map(Picture::clone)), rows, same, ..self }
     }
 
-    /// Returns the markers for the map of branch `side`.
-    pub fn marks(&self, side: usize) -> BTreeMap<&Subject, DiffMark> {
-        let mark = |row: &Difference| match &row.states {
-            [Some(_), Some(_)] => DiffMark::Differs,
-            _ => DiffMark::OnlyHere,
-        };
+    /// Returns the subjects that differ, and exist on branch `side`.
+    pub fn marked(&self, side: usize) -> Vec<Subject> {
         let here = self.rows.iter().filter(|row| row.states[side].is_some());
-        here.map(|row| (&row.subject, mark(row))).collect()
+        here.map(|row| row.subject.clone()).collect()
+    }
+
+    /// Returns both pictures with the same few workers: first those that differ, then those with
+    /// a pod that differs.
+    pub fn drawn(&self) -> Option<[Picture; 2]> {
+        let mut pictures = self.pictures.clone()?;
+        let differing: BTreeSet<&Subject> = self.rows.iter().map(|row| &row.subject).collect();
+        let workers = || pictures.iter().flat_map(|picture| picture.workers.keys());
+        let changed = workers().filter(|name| {
+            let parts = Part::WORKER.map(|part| Subject::from(Location::part(name, part)));
+            parts.iter().chain([&Subject::node(name)]).any(|it| differing.contains(it))
+        });
+        let hosts = pictures.iter().flat_map(|picture| {
+            let pods = picture.pods.values().filter(|pod| {
+                differing.contains(&Subject::from(ObjectId::pod(&pod.namespace, &pod.name)))
+            });
+            pods.filter_map(|pod| pod.node.as_ref()).filter(|it| picture.workers.contains_key(*it))
+        });
+        let mut kept = BTreeSet::new();
+        for name in changed.chain(hosts).chain(workers()) {
+            if kept.len() == WORKERS_DRAWN_MAX {
+                break;
+            }
+            kept.insert(name.clone());
+        }
+        for Picture { masters, workers, pods, .. } in &mut pictures {
+            let is_drawn = |name: &SmolStr| kept.contains(name) || masters.contains_key(name);
+            workers.retain(|name, _| is_drawn(name));
+            pods.retain(|_, pod| pod.node.as_ref().is_none_or(is_drawn));
+        }
+        Some(pictures)
     }
 }
 
@@ -160,6 +177,23 @@ mod tests {
     use crate::sample;
 
     #[test]
+    fn of_many_workers_both_maps_draw_those_that_differ() {
+        let mut here = sample::teaching();
+        for number in 4..100 {
+            let mut worker = here.workers["node-1"].clone();
+            worker.name = format_smolstr!("node-{number}");
+            here.workers.insert(worker.name.clone(), worker);
+        }
+        let mut there = here.clone();
+        there.workers.get_mut("node-99").expect("it exists").cordoned = true;
+        there.pods.values_mut().next().expect("there are pods").node = Some("node-98".into());
+        for picture in Comparison::default().with([&here, &there]).drawn().expect("both are set") {
+            let names: Vec<&str> = picture.workers.keys().map(SmolStr::as_str).collect();
+            assert_eq!(names, ["node-1", "node-10", "node-11", "node-12", "node-98", "node-99"]);
+        }
+    }
+
+    #[test]
     fn a_pod_that_is_ready_on_one_branch_differs() {
         let (here, mut there) = (sample::teaching(), sample::teaching());
         there.pods.values_mut().next().expect("there are pods").ready.0 = 0;
@@ -192,11 +226,8 @@ mod tests {
         let node = Subject::node(&node.name);
         let compared = Comparison::default().with([&here, &there]);
         assert_eq!(compared.rows.len(), 2, "{:?}", compared.rows);
-        assert_eq!(
-            compared.marks(0),
-            BTreeMap::from([(&gone, DiffMark::OnlyHere), (&node, DiffMark::Differs)])
-        );
-        assert_eq!(compared.marks(1), BTreeMap::from([(&node, DiffMark::Differs)]));
+        assert_eq!(compared.marked(0), [node.clone(), gone]);
+        assert_eq!(compared.marked(1), [node]);
         let same = Comparison::default().with([&here, &here]);
         assert_eq!((same.rows.len(), same.same), (0, compared.same + 2));
     }

@@ -16,6 +16,7 @@ mod pods;
 pub(crate) mod scene;
 mod shown;
 mod step_badge;
+mod still;
 mod system_pods;
 mod table;
 mod traffic;
@@ -26,6 +27,7 @@ mod worker;
 use leptos::prelude::*;
 
 pub use part::components_toggle;
+pub use still::StillMap;
 
 use super::derived::{distinct, memo};
 use super::page::page;

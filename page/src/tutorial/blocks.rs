@@ -5,7 +5,6 @@ use wasm_bindgen::JsCast;
 use web_sys::{HtmlElement, KeyboardEvent};
 
 use super::events::state_name;
-use super::pods::moved;
 use super::{Tutorial, caption};
 use crate::derived::memo;
 use crate::dom;
@@ -103,4 +102,18 @@ fn row(tutorial: Tutorial, at: usize, current: Memo<usize>, tab_stop: RwSignal<u
         </li>
     }
     .into_any()
+}
+
+/// Consumes a key that moves through `count` items, and returns the index that it leads to.
+fn moved(event: &KeyboardEvent, at: usize, count: usize) -> Option<usize> {
+    let last = count.checked_sub(1).filter(|_| !event.alt_key() && !event.meta_key())?;
+    let next = match event.key().as_str() {
+        "ArrowLeft" | "ArrowUp" => at.saturating_sub(1),
+        "ArrowRight" | "ArrowDown" => at + 1,
+        "Home" => 0,
+        "End" => last,
+        _ => return None,
+    };
+    event.prevent_default();
+    Some(next.min(last))
 }

@@ -3,7 +3,7 @@
 
 use leptos::prelude::*;
 
-use super::{FOLDED, Tutorial, blocks, caption, nodes, prompt, timeline};
+use super::{FOLDED, Tutorial, blocks, caption, prompt, timeline};
 use crate::close_up::CloseUp;
 use crate::derived::{distinct, memo};
 use crate::dialogs::Dialogs;
@@ -26,6 +26,7 @@ pub fn dock(tutorial: Tutorial) -> AnyView {
     let page = tutorial.page();
     embed::release_focus_on_escape();
     crate::keys::listen(page);
+    crate::panel::application::provide(page);
     open_selection(page);
     let is_editing = memo(move || page.store.editing.with(Option::is_some));
     return_focus_after_edit(tutorial, is_editing);
@@ -35,11 +36,8 @@ pub fn dock(tutorial: Tutorial) -> AnyView {
             Editor().into_any()
         } else if is_zoomed.get() {
             CloseUp().into_any()
-        } else if page.store.is_large.get() {
-            untrack(|| crate::panel::application::provide(page));
-            Stage().into_any()
         } else {
-            untrack(|| nodes::nodes(tutorial))
+            ClusterMap().into_any()
         }
     };
     let error = move || {

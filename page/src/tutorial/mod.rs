@@ -9,8 +9,6 @@ mod blocks;
 mod caption;
 mod dock;
 mod events;
-mod nodes;
-mod pods;
 mod prompt;
 mod requests;
 mod timeline;

@@ -1,5 +1,4 @@
-//! What the dock of a tutorial computes: its caption, its grid of nodes and its timeline's marks.
+//! What the dock of a tutorial computes: its caption and its timeline's marks.
 
 pub mod caption;
-pub mod grid;
 pub mod marks;
