@@ -2,7 +2,7 @@
 
 use smol_str::SmolStr;
 
-use orrery_view::compare::SubjectState;
+use orrery_view::compare::{DiffMark, SubjectState};
 use orrery_view::node::Duty;
 
 use super::{Lang, messages, phrases};
@@ -48,6 +48,16 @@ phrases! {
 
 #[doc(hidden)]
 impl Lang {
+    /// Returns the legend text of a difference marker.
+    pub const fn sign(self, diff_mark: DiffMark) -> &'static str {
+        match (self, diff_mark) {
+            (Self::En, DiffMark::OnlyHere) => "only on this branch",
+            (Self::En, DiffMark::Differs) => "differs on the other branch",
+            (Self::Ko, DiffMark::OnlyHere) => "이 브랜치에만 있음",
+            (Self::Ko, DiffMark::Differs) => "다른 브랜치와 상태가 다름",
+        }
+    }
+
     /// Returns the label of a subject's state on a branch.
     pub fn state(self, state: &SubjectState) -> SmolStr {
         let label = match state {

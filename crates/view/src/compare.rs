@@ -56,6 +56,15 @@ pub enum SubjectState {
     Off,
 }
 
+/// A difference marker on one branch's map.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum DiffMark {
+    /// The subject is absent from the other branch.
+    OnlyHere,
+    /// The subject has another state on the other branch.
+    Differs,
+}
+
 impl Comparison {
     /// Fills in the comparison with the differences between two pictures.
     #[must_use]
