@@ -144,30 +144,29 @@
 
   /** @param {ReturnType<typeof parseMap>} map */
   function drawCluster({ masters, leader, unscheduled, workers, off }) {
-    const picture = byId("picture");
-    /** @type {(box: HTMLElement, count: number) => void} */
-    const addPods = (box, count) => {
-      for (let pod = 0; pod < Math.min(count, 24); pod += 1) add(box, "pod");
+    /** @type {(box: HTMLElement, className: string, count: number) => void} */
+    const addPods = (box, className, count) => {
+      for (let pod = 0; pod < Math.min(count, 24); pod += 1) add(box, className);
     };
-    const top = add(picture, "poster__row");
+    const hosts = [];
     for (let master = 1; master <= masters; master += 1) {
-      const numbered = masters > 3 ? `m${master}` : `master-${master}`;
-      const host = add(top, "host", masters === 1 ? "master" : numbered);
-      add(host, master === leader ? "part part--leader" : "part", "etcd");
-      add(host, "part", "apiserver");
+      hosts.push(add(byId("masters"), master === leader ? "master master--leader" : "master"));
     }
-    if (unscheduled > 0) addPods(add(picture, "poster__lane"), unscheduled);
-    const bottom = add(picture, "poster__row poster__row--workers");
-    workers.forEach((pods, index) => {
-      const host = add(bottom, "host", `node-${index + 1}`);
-      add(host, "part", "kubelet");
-      addPods(add(host, "host__pods"), pods);
-    });
-    for (const at of off) picture.querySelectorAll(".host")[Number(at)]?.classList.add("host--off");
+    addPods(byId("records"), "record record--waiting", unscheduled);
+    for (const [index, pods] of workers.entries()) {
+      const host = add(byId("workers"), "host");
+      add(host, "host__part", "kubelet");
+      addPods(add(host, "host__pods"), "pod", pods);
+      add(host, "host__name", `node-${index + 1}`);
+      addPods(byId("records"), "record", pods);
+      hosts.push(host);
+    }
+    for (const at of off) hosts[Number(at)]?.classList.add("off");
   }
 
   /** @param {ReturnType<typeof parseMap>} map */
   function drawRing({ masters, leader, workers }) {
+    byId("picture").replaceChildren();
     const ring = add(byId("picture"), "ring");
     for (let member = 1; member <= masters; member += 1) {
       const kind = member === leader ? "member member--leader" : "member";

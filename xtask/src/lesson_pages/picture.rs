@@ -14,6 +14,15 @@ const POD: usize = 16;
 const ROW_MAX: usize = 9;
 const LABEL_WIDTH: usize = 76;
 
+/// The scheduler and the controllers around the API server, and etcd's drum.
+const CONTROL_PLANE: &str = r#"<rect class="plane" x="8" y="8" width="344" height="116" rx="12"/>
+<path class="wire" d="M60 32h74v52M220 32h-74v52M140 124V84h134"/>
+<circle class="program" cx="60" cy="32" r="14"/><text x="60" y="61">scheduler</text>
+<circle class="program" cx="220" cy="32" r="14"/><text x="220" y="61">controllers</text>
+<g class="hub"><circle cx="140" cy="84" r="33"/><text x="140" y="88">apiserver</text></g>
+<path class="program" d="M274 27v78a36 12 0 0 0 72 0V27"/>
+<ellipse class="program lid" cx="310" cy="27" rx="36" ry="12"/><text x="310" y="31">etcd</text>"#;
+
 /// A lesson's cluster.
 pub struct Picture {
     pub masters: usize,
@@ -62,30 +71,20 @@ impl Picture {
     }
 
     fn machines(&self) -> String {
-        let mut svg = String::new();
-        for (master, x, width) in row(self.masters) {
-            let is_wide = width >= LABEL_WIDTH;
-            let name = format!("{}{master}", if is_wide { "master-" } else { "m" });
-            svg += &host(x, GAP, width, 72, &name);
-            svg += &part(x, GAP + 26, width, "etcd", master == self.leader);
-            svg += &part(x, GAP + 47, width, if is_wide { "apiserver" } else { "api" }, false);
+        let mut svg = CONTROL_PLANE.to_owned();
+        for master in 1..=self.masters.min(ROW_MAX) {
+            let class = if master == self.leader { "master leader" } else { "master" };
+            svg += &rect(class, 6 + master * 11, 100, 9, 16);
         }
-        let mut top = 72 + 2 * GAP;
-        if self.unscheduled > 0 {
-            svg += &rect("lane", GAP, top, WIDTH - 2 * GAP, 24);
-            svg += &pods("pod waiting", self.unscheduled, (GAP, top + 4), (WIDTH - 2 * GAP, POD));
-            top += 24 + GAP;
-        }
-        let height = HEIGHT - GAP - top;
+        svg += &pods("pod waiting", self.unscheduled, (272, 44), (76, 64));
         for ((worker, x, width), count) in row(self.workers.len()).zip(&self.workers) {
-            let is_wide = width >= LABEL_WIDTH;
-            let name = format!("{}{worker}", if is_wide { "node-" } else { "n" });
-            svg += &host(x, top, width, height, &name);
-            if is_wide {
-                svg += &part(x, top + 26, width, "kubelet", false);
-            }
-            let head = if is_wide { 50 } else { 26 };
-            svg += &pods("pod", *count, (x, top + head), (width, height - head - 4));
+            let middle = x + width / 2;
+            let name = format!("{}{worker}", if width >= LABEL_WIDTH { "node-" } else { "n" });
+            svg += &format!("<path class=\"wire\" d=\"M140 124v7H{middle}v7\"/>");
+            svg += &rect("room", x, 138, width, 70);
+            svg += &pods("pod", *count, (x, 150), (width, 2 * POD));
+            let case = rect("case", x, 188, width, 20) + &label(middle, 202, &name);
+            svg += &format!("<g class=\"worker\">{case}</g>");
         }
         svg
     }
@@ -97,27 +96,20 @@ fn row(count: usize) -> impl Iterator<Item = (usize, usize, usize)> {
     (0..count.min(ROW_MAX)).map(move |at| (at + 1, GAP + at * pitch, pitch - GAP))
 }
 
-fn host(x: usize, y: usize, width: usize, height: usize, name: &str) -> String {
-    rect("host", x, y, width, height) + &label(x + GAP, y + 18, name)
-}
-
-/// Draws a component of the machine at `x`.
-fn part(x: usize, y: usize, width: usize, name: &str, is_leader: bool) -> String {
-    let class = if is_leader { "part leader" } else { "part" };
-    let (chip, name) = (rect("chip", x + 6, y, width - 12, 18), label(x + 11, y + 13, name));
-    format!("<g class=\"{class}\">{chip}{name}</g>")
-}
-
 /// Draws as many of `count` pods as fit into a box.
 fn pods(class: &str, count: usize, (x, y): (usize, usize), size: (usize, usize)) -> String {
     let (columns, rows) = ((size.0 - 12) / POD, size.1 / POD);
-    let pod = |at| circle(class, x + 14 + at % columns * POD, y + 8 + at / columns * POD, 6);
+    let pod = |at: usize| {
+        let middle = x + 14 + at % columns * POD;
+        let top = y + at / columns * POD;
+        format!("<path class=\"{class}\" d=\"M{middle} {top}l7 4v8l-7 4-7-4v-8z\"/>")
+    };
     (0..count.min(columns * rows)).map(pod).collect()
 }
 
 fn rect(class: &str, x: usize, y: usize, width: usize, height: usize) -> String {
     let size = format!("width=\"{width}\" height=\"{height}\"");
-    format!("<rect class=\"{class}\" x=\"{x}\" y=\"{y}\" {size} rx=\"6\"/>")
+    format!("<rect class=\"{class}\" x=\"{x}\" y=\"{y}\" {size} rx=\"4\"/>")
 }
 
 fn circle(class: &str, x: usize, y: usize, radius: usize) -> String {
@@ -143,7 +135,7 @@ mod tests {
         let svg = draw("placement", "3.2.1.4.0");
         let count = |part: &str| svg.matches(part).count();
         assert_eq!(
-            [">master-", ">node-", "leader", "waiting", "\"pod\""].map(count),
+            ["\"master", ">node-", "leader", "waiting", "\"pod\""].map(count),
             [3, 2, 1, 1, 4]
         );
     }
