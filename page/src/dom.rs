@@ -34,6 +34,12 @@ pub fn remove(id: &str) {
     }
 }
 
+/// Returns the text of a `paste` event.
+pub fn pasted_text(event: &web_sys::Event) -> String {
+    let text = call(&get(event, "clipboardData"), "getData", &[&"text".into()]);
+    text.and_then(|text| text.as_string()).unwrap_or_default()
+}
+
 /// Focuses the element with this `id`.
 pub fn focus(id: &str) {
     let element = document().get_element_by_id(id);

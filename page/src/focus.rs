@@ -6,7 +6,7 @@ use crate::console::terminal;
 use crate::dom;
 use crate::page::{Centre, LayoutPanel, Page};
 use orrery_view::editor::Caret;
-use orrery_view::layout::LayoutMode;
+use orrery_view::subject::Subject;
 
 impl Page {
     /// Shows the editor and puts its cursor at `at`.
@@ -25,46 +25,23 @@ impl Page {
 
     /// Returns whether the terminal or the editor takes the map's place.
     pub fn shows_one_panel(self) -> bool {
-        self.embed || self.layout.mode.get_untracked() == LayoutMode::Single
+        self.embed || self.layout.is_phone.get_untracked()
     }
 
-    /// Shows or hides the terminal beside the Raft view.
-    pub fn toggle_raft_terminal(self) {
-        match self.layout.raft_terminal.get_untracked() {
-            true => self.layout.raft_terminal.set(false),
-            false => self.focus_terminal(),
-        }
-    }
-
-    /// Shows a panel that the columns have at the left.
+    /// Brings a panel into view. The Raft view has no editor, so it gives way to the cluster.
     pub fn show_left(self, panel: LayoutPanel) {
-        match (self.centre.get_untracked(), panel) {
-            (Centre::Raft, LayoutPanel::Terminal) => self.layout.raft_terminal.set(true),
-            // Beside the Raft view, the column has no editor.
-            (Centre::Raft, _) if !self.layout.has_tabs() && !self.embed => {
-                self.show_view(Centre::Cluster)
-            }
-            (Centre::App, _) => self.layout.keeps_left.set(true),
-            _ => {}
+        let is_raft = untrack(|| self.centre.get() == Centre::Raft && !self.store.has_lesson());
+        if panel == LayoutPanel::Editor && is_raft && !self.embed {
+            self.show_view(Centre::Cluster);
         }
-        crate::store::set_if_changed(self.layout.left_open, true);
         self.panel.set(panel);
     }
 
-    /// Changes to the dock for work on a machine. A layout that a reload restored is kept until the
-    /// user acts.
-    pub fn switch_to_dock(self) {
-        let has_acted = self.change_count.get_untracked() > 0;
-        let has_dock = self.store.has_player();
-        if self.embed || has_dock || self.layout.is_restored && !has_acted {
-            return;
-        }
-        self.layout.prefers_dock.set(true);
-        if self.store.editing.with_untracked(Option::is_none) {
-            self.layout.dock_tab.set(LayoutPanel::Terminal);
-            if self.layout.mode.get_untracked() == orrery_view::layout::LayoutMode::Dock {
-                self.panel.set(LayoutPanel::Terminal);
-            }
-        }
+    /// Opens Details on the selection, or on the application if there is none.
+    pub fn show_details(self) {
+        let is_overview = self.selected.get_untracked().is_none_or(|it| it == Subject::Script);
+        self.layout.wants_overview.set(is_overview);
+        self.layout.wants_details.set(true);
+        self.panel.set(LayoutPanel::Inspector);
     }
 }

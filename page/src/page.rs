@@ -18,6 +18,7 @@ use orrery_view::clock::Speed;
 use orrery_view::document::OpenResult;
 use orrery_view::editor::FileView;
 use orrery_view::lanes::Window;
+use orrery_view::layout::prints_answer;
 use orrery_view::library::Library;
 use orrery_view::picture::PictureChange;
 use orrery_view::stage::roving::MapKey;
@@ -56,7 +57,7 @@ pub enum Centre {
 }
 
 impl Centre {
-    /// All views, in header order.
+    /// All views.
     pub const ALL: [Self; 5] = [Self::App, Self::Cluster, Self::Network, Self::Raft, Self::Objects];
 
     /// Returns the value of the `view` query parameter; `None` for the default view.
@@ -83,10 +84,6 @@ pub enum LayoutPanel {
 }
 
 impl LayoutPanel {
-    /// All panels, in panel bar order.
-    pub const ALL: [Self; 5] =
-        [Self::Stage, Self::Terminal, Self::Editor, Self::Inspector, Self::Activity];
-
     /// Returns the value of `data-panel`.
     pub const fn slug(self) -> &'static str {
         match self {
@@ -159,9 +156,9 @@ pub struct Page {
     pub as_table: RwSignal<bool>,
     /// The workload whose calls the App view is to open.
     pub wanted_calls: RwSignal<Option<ObjectId>>,
-    /// The chosen panel, in layouts where panels share a place.
+    /// The panel that was last asked for. Setting it brings that panel into view.
     pub panel: RwSignal<LayoutPanel>,
-    /// The selected tab below the editor.
+    /// The slug of the panel in the terminal's place: the terminal or the activity log.
     pub console: RwSignal<&'static str>,
     pub layout: LayoutState,
     /// Whether the Learn view covers the cluster.
@@ -247,7 +244,7 @@ impl Page {
             wanted_calls: RwSignal::new(None),
             panel: RwSignal::new(LayoutPanel::Stage),
             console: RwSignal::new("terminal"),
-            layout: LayoutState::new(params.embed, store),
+            layout: LayoutState::new(params.embed),
             playback: StoredValue::new(Playback::restore(params.embed)),
             selected: RwSignal::new(None),
             map_focus: RwSignal::new(None),
@@ -334,6 +331,9 @@ impl Page {
         if centre == Centre::Raft && is_selected {
             self.send(Intent::Select(None));
         }
+        if centre == Centre::Raft {
+            self.layout.close_details();
+        }
         self.end_zoom();
         self.centre.set(centre);
         self.panel.set(LayoutPanel::Stage);
@@ -400,15 +400,21 @@ impl Page {
         self.drain();
     }
 
-    /// Selects `subject`. Where panels share a place, this also switches to the inspector.
+    /// Selects `subject`, and opens Details unless the picture itself tells of it.
     pub fn select(self, subject: Subject) {
-        // The Raft view shows the actions of its selection, which another tab would hide.
-        let stays = self.centre.get_untracked() == Centre::Raft
-            && matches!(subject, Subject::Place(_) | Subject::Message(_));
-        if self.layout.has_tabs() && !stays {
-            self.panel.set(LayoutPanel::Inspector);
-        }
+        let has_details = match subject {
+            Subject::Command(_) | Subject::Script => false,
+            Subject::Place(_) | Subject::Message(_) => self.centre.get_untracked() != Centre::Raft,
+            _ => true,
+        };
+        let is_trace = matches!(subject, Subject::Command(_));
         self.send(Intent::Select(Some(subject)));
+        if has_details {
+            self.show_details();
+        } else if is_trace {
+            self.layout.close_details();
+            self.panel.set(LayoutPanel::Stage);
+        }
     }
 
     /// Performs the action of a menu item.
@@ -417,9 +423,12 @@ impl Page {
             MenuAction::Send(
                 intent @ (Intent::Run(_) | Intent::Install(..) | Intent::Override(..)),
             ) => {
-                // Show the terminal so that the user sees the command run.
-                self.console.set("terminal");
-                if self.panel.get_untracked() == LayoutPanel::Activity {
+                // The Raft view shows its client's answers itself.
+                let has_terminal = !self.embed && self.centre.get_untracked() != Centre::Raft;
+                let is_question = matches!(&intent, Intent::Run(line) if prints_answer(line));
+                if is_question && has_terminal
+                    || self.panel.get_untracked() == LayoutPanel::Activity
+                {
                     self.panel.set(LayoutPanel::Terminal);
                 }
                 self.run_command(intent);

@@ -6,6 +6,8 @@ use orrery_view::review::{Review, Verdict};
 use crate::Lang;
 
 crate::texts! {
+    VALID_EXAMPLE = "Valid. Edit it, or paste your own.", "오류가 없습니다. 고치거나 내 YAML을 붙여 넣으세요.";
+    APPLIED = "Applied, with no edits since", "적용한 뒤 고친 내용이 없습니다";
     ONE_PROBLEM = "1 problem", "문제 1개";
     problems(count: usize) = "{count} problems", "문제 {count}개";
     UNCERTAIN = "A webhook or a new quota may still refuse it",

@@ -31,6 +31,7 @@ pub mod exam;
 pub mod focus;
 pub mod hints;
 pub mod josa;
+pub mod layout;
 mod manifests;
 pub mod manual;
 mod message;

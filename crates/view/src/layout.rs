@@ -1,36 +1,49 @@
-//! The page's layout: its mode for a window size, and the settings that survive a reload.
+//! The page's layout: what a window has room for, and the sizes that survive a reload.
 
-/// The arrangement of the page's panels.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum LayoutMode {
-    /// The editor and the terminal left of the map, the inspector right of it.
-    Columns,
-    /// The map above a dock that shows one of the other panels.
-    Dock,
-    /// One panel at a time.
-    Single,
+use crate::player::{Phase, PlayerView};
+
+/// The default width of the left column.
+pub const LEFT_WIDTH: f64 = 400.0;
+/// The height of the closed terminal, which is its prompt line.
+pub const PROMPT_HEIGHT: f64 = 32.0;
+/// The default height of the open terminal.
+pub const TERMINAL_HEIGHT: f64 = 144.0;
+/// The height of the terminal where most of the work is done in it.
+pub const WORK_HEIGHT: f64 = 240.0;
+
+/// Returns whether a window has room for only one of the text, the picture and the terminal.
+pub fn is_phone((width, height): (f64, f64)) -> bool {
+    match width {
+        ..700.0 => true,
+        ..900.0 => height < 800.0,
+        ..1180.0 => height < 480.0,
+        _ => false,
+    }
 }
 
-impl LayoutMode {
-    /// Returns the mode for a window of this size. Only a wide window offers a choice.
-    pub fn choose((width, height): (f64, f64), prefers_dock: bool) -> Self {
-        match width {
-            ..700.0 => Self::Single,
-            ..1180.0 if height < 600.0 => Self::Single,
-            ..1180.0 => Self::Dock,
-            _ if prefers_dock => Self::Dock,
-            _ => Self::Columns,
-        }
+/// Returns the height that a lesson's step needs for the terminal, or `None` if it can stay closed.
+pub fn terminal_height(lesson: &PlayerView, is_raft: bool) -> Option<f64> {
+    /// The room that each cited text adds.
+    const CITATION_HEIGHT: f64 = 48.0;
+    const CITATIONS_MAX: usize = 3;
+    let step = &lesson.step;
+    let texts = &step.texts[0];
+    let is_task = step.phase == Phase::Working || !texts.goals.is_empty();
+    if is_task && lesson.total == 1 {
+        return Some(WORK_HEIGHT);
     }
+    // A question does not reveal whether commands follow it. In Raft they rarely do.
+    let is_question = step.phase == Phase::Predicting || step.prediction.is_some();
+    let cited = step.focus.output.len().min(CITATIONS_MAX);
+    let is_needed = step.has_commands || is_task || cited > 0 || is_question && !is_raft;
+    is_needed.then_some(TERMINAL_HEIGHT + CITATION_HEIGHT * cited as f64)
+}
 
-    /// Returns the value of `data-layout`.
-    pub const fn slug(self) -> &'static str {
-        match self {
-            Self::Columns => "columns",
-            Self::Dock => "dock",
-            Self::Single => "single",
-        }
-    }
+/// Returns whether a button's command is run for what it prints, so that the terminal must open.
+pub fn prints_answer(line: &str) -> bool {
+    const VERBS: [&str; 10] =
+        ["get", "describe", "logs", "events", "top", "history", "exec", "debug", "curl", "ssh"];
+    line.split_whitespace().take(4).any(|word| VERBS.contains(&word))
 }
 
 /// Parses stored settings: `N` whole numbers between spaces. Returns `None` for any other text.
@@ -49,19 +62,27 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_a_wide_window_follows_the_preference() {
-        use LayoutMode::{Columns, Dock, Single};
-        let modes = |size| [false, true].map(|dock| LayoutMode::choose(size, dock));
-        assert_eq!(modes((1280.0, 720.0)), [Columns, Dock]);
-        assert_eq!(modes((768.0, 1024.0)), [Dock, Dock]);
-        assert_eq!(modes((844.0, 390.0)), [Single, Single]);
-        assert_eq!(modes((390.0, 844.0)), [Single, Single]);
+    fn laptops_and_tablets_show_every_part() {
+        for size in [(1366.0, 650.0), (1024.0, 700.0), (768.0, 1024.0)] {
+            assert!(!is_phone(size), "{size:?}");
+        }
+        for size in [(390.0, 844.0), (844.0, 390.0), (932.0, 430.0)] {
+            assert!(is_phone(size), "{size:?}");
+        }
     }
 
     #[test]
-    fn damaged_settings_are_ignored() {
+    fn only_a_question_opens_the_terminal() {
+        assert!(prints_answer("kubectl -n shop logs web-0"));
+        assert!(prints_answer("ssh node-1"));
+        assert!(!prints_answer("kubectl scale deployment/web --replicas=30"));
+    }
+
+    #[test]
+    fn damaged_and_older_settings_are_ignored() {
         assert_eq!(parse_settings(&format_settings(&[392, 0, 1])), Some([392, 0, 1]));
-        for text in ["", "1 2", "1 2 3 4", "1 -2 3", "1 NaN 3", "1 99999999 3"] {
+        let older = "1 1 0 0 0 392 344 248 256 2";
+        for text in ["", "1 2", "1 2 3 4", "1 -2 3", "1 NaN 3", "1 99999999 3", older] {
             assert_eq!(parse_settings::<3>(text), None, "{text}");
         }
     }

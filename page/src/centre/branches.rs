@@ -1,12 +1,11 @@
 //! The branch menu, which switches between and compares timeline branches.
 
 use leptos::prelude::*;
-use web_sys::MouseEvent;
 
 use crate::derived::distinct;
 use crate::icons::Icon;
-use crate::page::{Centre, page};
-use crate::widgets::menu::{Group, Item};
+use crate::page::{Centre, Page, page};
+use crate::widgets::menu::{Group, Item, MenuButton};
 use orrery_i18n::Lang;
 use orrery_ui_model::intent::Intent;
 use orrery_view::clock::BranchView;
@@ -31,55 +30,48 @@ pub fn Branches() -> impl IntoView {
         let lang = page.lang.get();
         branches.with(|all| all.iter().find(|b| b.id == current.get()).map(|b| name_of(b, lang)))
     };
-    let open = move |event: MouseEvent| {
-        let lang = page.lang.get_untracked();
-        let now = current.get_untracked();
-        let item = |branch: &BranchView| {
-            let id = branch.id;
-            Item {
-                label: name_of(branch, lang),
-                detail: match id.0 {
-                    0 => String::new(),
-                    _ => format!("{} {:.80}", instant(branch.from), branch.name),
-                },
-                harmful: false,
-                checked: id == now,
-                on_choose: Callback::new(move |()| page.send(Intent::Branch(id))),
-            }
-        };
-        let items = branches.with_untracked(|all| all.iter().map(item).collect());
-        let others = branches.with_untracked(|all| {
-            let others = all.iter().filter(|branch| branch.id != now);
-            let item = |branch: &BranchView| {
-                let id = branch.id;
-                let compare = move |()| {
-                    page.show_view(Centre::Cluster);
-                    page.send(Intent::Compare(Some(id)));
-                };
-                Item { checked: false, on_choose: Callback::new(compare), ..item(branch) }
-            };
-            others.map(item).collect()
-        });
-        let all = Group { title: String::new(), items };
-        let compare = Group { title: lang.compare_with().to_string(), items: others };
-        // Standalone etcd members have no map to compare.
-        let has_map = page.store.workers.len() > 0;
-        let groups = [Some(all), has_map.then_some(compare)].into_iter().flatten().collect();
-        page.open_menu_below(&event, lang.branch().to_string(), groups);
-    };
     view! {
         <Show when=move || branches.with(|all| { all.len() > 1 })>
-            <button
-                type="button"
-                id="branch-menu"
-                class="button button--quiet branches"
-                aria-haspopup="menu"
-                on:click=open
-            >
+            <MenuButton id="branch-menu" title=Lang::branch groups=menu>
                 <Icon name="branch"/>
                 <span class="branches__name">{shown}</span>
                 <Icon name="chevron-down"/>
-            </button>
+            </MenuButton>
         </Show>
     }
+}
+
+/// Returns the branches to switch to, and those to compare with; none while there is only one.
+pub fn menu(page: Page) -> Vec<Group> {
+    let lang = page.lang.get_untracked();
+    let current = page.store.clock.with_untracked(|clock| clock.branch);
+    let branches = page.store.branches.get_untracked();
+    if branches.len() < 2 {
+        return Vec::new();
+    }
+    let switch = |branch: &BranchView| {
+        let id = branch.id;
+        Item {
+            detail: match id.0 {
+                0 => String::new(),
+                _ => format!("{} {:.80}", instant(branch.from), branch.name),
+            },
+            checked: id == current,
+            ..Item::new(&name_of(branch, lang), move || page.send(Intent::Branch(id)))
+        }
+    };
+    let compare = |branch: &BranchView| {
+        let id = branch.id;
+        let on_choose = Callback::new(move |()| {
+            page.show_view(Centre::Cluster);
+            page.send(Intent::Compare(Some(id)));
+        });
+        Item { on_choose, ..switch(branch) }
+    };
+    // Standalone etcd members have no map to compare.
+    let others = branches.iter().filter(|it| it.id != current && page.store.workers.len() > 0);
+    vec![
+        Group::new(lang.branch(), branches.iter().map(switch).collect()),
+        Group::new(lang.compare_with(), others.map(compare).collect()),
+    ]
 }

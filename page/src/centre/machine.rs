@@ -9,6 +9,7 @@ use crate::text::t;
 use crate::widgets::IconButton;
 use orrery_i18n::Lang;
 use orrery_ui_model::panel::Topic;
+use orrery_view::layout::WORK_HEIGHT;
 
 #[component]
 pub fn MachinePanels() -> impl IntoView {
@@ -19,8 +20,8 @@ pub fn MachinePanels() -> impl IntoView {
     let is_logged_in = memo(move || page.store.shells.is_logged_in());
     for is_on in [has_drill, is_logged_in] {
         Effect::new(move || {
-            if is_on.get() {
-                page.switch_to_dock();
+            if is_on.get() && !untrack(|| page.store.has_lesson()) {
+                page.layout.fit_terminal(Some(WORK_HEIGHT));
             }
         });
     }

@@ -6,7 +6,7 @@ mod machine;
 
 use leptos::prelude::*;
 
-pub use branches::name_of as branch_name;
+pub use branches::{menu as branch_menu, name_of as branch_name};
 
 use super::app::{AppPanel, AppTools};
 use super::close_up::CloseUp;
@@ -20,12 +20,10 @@ use super::panel::Dashboard;
 use super::picture_choice::ShowEverything;
 use super::raft::RaftSandbox;
 use super::stress::{RunBar, is_watching};
-use super::text::{Message, t};
-use super::traffic::UsersSwitch;
+use super::text::t;
 use super::walkthrough::CreatedSoFar;
-use super::widgets::Segmented;
-use super::widgets::segmented::Choice;
-use orrery_i18n::{Lang, app};
+use super::widgets::Button;
+use orrery_i18n::{Lang, layout};
 
 #[component]
 pub fn CentrePanel() -> impl IntoView {
@@ -37,9 +35,7 @@ pub fn CentrePanel() -> impl IntoView {
     let placement = move || page.centre.get() == Centre::Cluster && !is_comparing.get();
     let is_app = move || centre.get() == Centre::App && !is_comparing.get();
     let is_sampled = distinct(move || page.store.overview.get().is_some_and(|it| it.is_sampled));
-    let traffic = page.store.traffic;
-    let offers_traffic =
-        distinct(move || !traffic.is_on.get() && traffic.targets.with(|all| !all.is_empty()));
+    let is_table = move || page.as_table.get() && (placement() || is_app()) && !is_zoomed.get();
     let is_incomplete =
         move || is_sampled.get() && !placement() && !is_app() && page.centre.get() != Centre::Raft;
     let is_run = distinct(move || is_watching(page));
@@ -50,20 +46,12 @@ pub fn CentrePanel() -> impl IntoView {
                 <div class="centre__bar">
                     <caption::Caption/>
                     <branches::Branches/>
-                    <caption::Rewound/>
                     <Show when=placement><ShowEverything/></Show>
-                    <Show when=move || placement() && offers_traffic.get()>
-                        <UsersSwitch is_on=false/>
-                    </Show>
-                    <Show when=move || placement() && !is_zoomed.get()>
-                        <TableToggle title=Lang::map_or_table picture=Lang::map_view/>
-                    </Show>
-                    <Show when=move || is_app() && !is_zoomed.get()>
-                        <AppTools/>
-                        <TableToggle
-                            title=|lang| app::DIAGRAM_OR_TABLE[lang]
-                            picture=|lang| app::DIAGRAM[lang]
-                        />
+                    <Show when=move || is_app() && !is_zoomed.get()><AppTools/></Show>
+                    <Show when=is_table>
+                        <Button on_click=move |_| page.as_table.set(false)>
+                            {t(|lang| layout::AS_PICTURE[lang])}
+                        </Button>
                     </Show>
                 </div>
                 <Show when=is_incomplete>
@@ -84,29 +72,5 @@ pub fn CentrePanel() -> impl IntoView {
             }}
             {move || has_engine().then(|| view! { <CreatedSoFar/><machine::MachinePanels/> })}
         </div>
-    }
-}
-
-/// The toggle between a view's picture and its table.
-#[component]
-fn TableToggle(title: Message, picture: Message) -> impl IntoView {
-    let page = page();
-    let choice = |value, text: fn(Lang) -> &'static str| {
-        let text = t(text);
-        Choice {
-            value,
-            label: Signal::derive(move || text().to_string()),
-            hint: Signal::stored(String::new()),
-        }
-    };
-    let label = t(title);
-    view! {
-        <Segmented
-            name="stage-form"
-            label=Signal::derive(move || label().to_string())
-            choices=vec![choice(0, picture), choice(1, Lang::table_view)]
-            chosen=Signal::derive(move || usize::from(page.as_table.get()))
-            on_choose=move |value| page.as_table.set(value == 1)
-        />
     }
 }

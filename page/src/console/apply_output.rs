@@ -9,7 +9,6 @@ use crate::page::{LayoutPanel, Page, page};
 use crate::text::t;
 use orrery_i18n::Lang;
 use orrery_ui_model::console::{ApplyOutput, last_apply};
-use orrery_view::layout::LayoutMode;
 
 /// Returns a memo of the last command's output, if that command applied a manifest.
 pub fn apply_output(page: Page) -> Memo<Option<ApplyOutput>> {
@@ -26,14 +25,9 @@ pub fn show_map_after_apply(page: Page) {
     const QUIET: Duration = Duration::from_millis(400);
     let output = apply_output(page);
     let hides_map = move || {
-        page.layout.mode.get() == LayoutMode::Single
+        page.layout.is_phone.get()
             && page.panel.get() == LayoutPanel::Editor
             && page.store.lesson.with(|it| it.as_ref().is_none_or(|it| it.step.is_action))
-    };
-    let has_content = move || {
-        let has_pods =
-            page.store.picture.with_value(|it| it.pods.values().any(|it| !it.is_system()));
-        has_pods || !page.store.workloads().is_empty()
     };
     Effect::new(move || {
         let seen = output.get().filter(|it| !it.has_failed);
@@ -42,7 +36,7 @@ pub fn show_map_after_apply(page: Page) {
             return;
         }
         let show = move || {
-            if output.get() == seen && hides_map() && has_content() {
+            if output.get() == seen && hides_map() {
                 page.panel.set(LayoutPanel::Stage);
                 crate::dom::focus_soon("stage");
             }

@@ -5,7 +5,7 @@ use leptos::prelude::*;
 use web_sys::{Event, KeyboardEvent};
 
 use super::shells::intent;
-use crate::dom::{call, get};
+use crate::dom::pasted_text;
 use crate::page::Page;
 use crate::storage::TAB;
 use orrery_ui_model::console::{History, edit_line};
@@ -56,6 +56,7 @@ pub fn submit(page: Page, shell: u8, history: StoredValue<History>, line: String
         history.push(&line);
         TAB.put(HISTORY, &history.to_text());
     });
+    page.layout.open_terminal();
     page.run_command(intent(page, shell, ShellInput::Type(line)));
 }
 
@@ -67,14 +68,14 @@ pub fn on_paste(
     node: NodeRef<html::Input>,
     event: &Event,
 ) {
-    let text = call(&get(event, "clipboardData"), "getData", &[&"text".into()]);
-    let text = text.and_then(|text| text.as_string()).unwrap_or_default();
+    let text = pasted_text(event);
     // A single line is only inserted, even with its line break, so that it can be edited first.
     if !text.trim_end().contains('\n') {
         return;
     }
     let Some((before, after)) = around_selection(node) else { return };
     event.prevent_default();
+    page.layout.open_terminal();
     let text = before + &text.replace("\r\n", "\n");
     let (complete, rest) = text.rsplit_once('\n').unwrap_or_default();
     match complete.lines().count() {

@@ -58,6 +58,7 @@ pub fn ShellPanes() -> impl IntoView {
                 class="shells__pane"
                 role="group"
                 aria-label=move || texts::shell(number).text(page.lang.get())
+                class:shells__pane--focused=move || shells.layout.get().focused == number
                 hidden=move || !shells.layout.get().shows(number)
                 on:focusin=move |_| shells.focus(number)
             >

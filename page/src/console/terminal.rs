@@ -17,7 +17,7 @@ use crate::icons::Icon;
 use crate::page::{Page, page};
 use crate::store::Shell;
 use crate::text::t;
-use orrery_i18n::{Lang, shells as texts, shorten};
+use orrery_i18n::{Lang, layout, shells as texts, shorten};
 use orrery_ui_model::console::{Completion, History, Line, LineKind, Piece};
 use orrery_ui_model::intent::Intent;
 use orrery_ui_model::keys::latin_key;
@@ -218,16 +218,14 @@ fn name_link(page: Page, name: String, subject: Subject) -> AnyView {
             return;
         }
         // Inspecting may hide the terminal, which must wait for a second click.
-        let delay = if page.layout.has_tabs() { DOUBLE_CLICK } else { Duration::ZERO };
+        let delay = if page.shows_one_panel() { DOUBLE_CLICK } else { Duration::ZERO };
         set_timeout(move || _ = no_selection().then(|| inspect.try_run(())), delay);
     };
     let on_key = move |event: KeyboardEvent| {
         if matches!(event.key().as_str(), "Enter" | " ") {
             event.prevent_default();
             inspect.run(());
-            if page.layout.has_tabs() {
-                crate::dom::focus_soon("tab-inspector");
-            }
+            crate::dom::focus_soon("details-back");
         }
     };
     view! {
@@ -366,6 +364,7 @@ fn hint(page: Page, shell: Shell) -> String {
         (false, Some(_)) => lang.terminal_reads(),
         (false, None) if shell.prompt.with(Option::is_some) => lang.terminal_logged_in(),
         (false, None) if page.store.has_only_etcd() => lang.terminal_hint_etcd(),
+        (false, None) if !page.store.shells.has_lines() => layout::TRY_NODES[lang],
         (false, None) => return [lang.terminal_hint(), &namespace_flag(page)].concat(),
     };
     text.to_owned()
@@ -395,6 +394,7 @@ fn handle_completion(
     if key == "Tab" && !event.shift_key() && !tab_exits.get_value() && at_end(node) {
         event.prevent_default();
         let typed = node.get_untracked().map(|input| input.value()).unwrap_or_default();
+        page.layout.open_terminal();
         page.send(intent(page, shell.number, ShellInput::Complete(typed)));
         return true;
     }

@@ -10,6 +10,8 @@ use crate::text::t;
 use orrery_i18n::Lang;
 use orrery_ui_model::intent::Intent;
 use orrery_ui_model::keys::latin_key;
+use orrery_view::editor::Severity;
+use orrery_view::review::Verdict;
 
 use super::codemirror::{self, CodeMirror};
 use super::undo::FixHistory;
@@ -43,6 +45,7 @@ pub fn Field(vi: Vi, history: FixHistory) -> impl IntoView {
         }
     });
 
+    let on_paste = reveal_pasted_problem(page);
     let placeholder = move || {
         let is_empty = page.files.active().is_some_and(|file| file.text.with(String::is_empty));
         (is_empty && !vi.is_active()).then(|| page.lang.get().editor_placeholder())
@@ -67,6 +70,7 @@ pub fn Field(vi: Vi, history: FixHistory) -> impl IntoView {
             data-placeholder=placeholder
             node_ref=parent
             on:keydown:capture=move |event| vi.on_key(&event)
+            on:paste:capture=move |event| on_paste(&event)
             on:pointerdown=move |_| vi.start_typing()
         >
             <textarea
@@ -84,6 +88,26 @@ pub fn Field(vi: Vi, history: FixHistory) -> impl IntoView {
                 on:focus=move |_| had_focus.set(true)
             ></textarea>
         </div>
+    }
+}
+
+/// Returns a handler for a paste of several lines, after which the first problem comes into view.
+fn reveal_pasted_problem(page: Page) -> impl Fn(&web_sys::Event) {
+    let has_pasted = StoredValue::new(false);
+    Effect::new(move || {
+        page.store.review.track();
+        if !has_pasted.get_value() {
+            return;
+        }
+        let Some(review) = untrack(|| super::current_review(page)) else { return };
+        has_pasted.set_value(review.verdict == Verdict::Pending);
+        let first = review.diagnostics.iter().find(|it| it.severity != Severity::Note);
+        let line = first.map(|it| it.from.line);
+        // The list of problems takes its room from the text first.
+        request_animation_frame(move || _ = page.scroll_to.try_set(line));
+    });
+    move |event: &web_sys::Event| {
+        has_pasted.set_value(crate::dom::pasted_text(event).contains('\n'))
     }
 }
 

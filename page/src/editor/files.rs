@@ -1,17 +1,18 @@
-//! The editor's open files and their tab bar.
+//! The editor's open files and their menu.
 
 use leptos::prelude::*;
 use smol_str::SmolStr;
 
 use crate::icons::Icon;
-use crate::page::page;
+use crate::page::{Page, page};
+use crate::panel::application::application;
 use crate::text::t;
-use crate::widgets::IconButton;
-use orrery_i18n::Lang;
-use orrery_view::editor::free_name;
-use orrery_view::editor::is_on_machine;
+use crate::widgets::menu::{Group, Item, MenuButton};
+use crate::workspace::open_items;
+use orrery_i18n::{Lang, layout};
+use orrery_view::editor::{Caret, free_name, is_on_machine};
 
-use super::library::LibraryButton;
+use super::library::examples;
 
 /// The name of a new, empty file.
 pub const UNTITLED: &str = "untitled.yaml";
@@ -137,61 +138,56 @@ impl Files {
     }
 }
 
-/// The file tabs, the New file button and the Examples menu.
+/// The active file's drop-down, the Examples menu, and the way to the application's details.
 #[component]
 pub fn FileBar() -> impl IntoView {
-    let files = page().files;
-    let new_file = t(Lang::new_file);
+    let page = page();
+    let files = page.files;
+    let others = move || Some(files.list.with(Vec::len).saturating_sub(1)).filter(|it| *it > 0);
+    let has_application = (!page.embed).then(|| application().exists);
     view! {
         <div class="file-bar">
-            <ul class="file-bar__files" aria-label=t(Lang::files)>
-                <For
-                    each=move || files.list.get()
-                    key=|file| file.id
-                    children=move |file| view! { <FileTab file=file/> }
-                />
-            </ul>
-            <IconButton
-                icon="plus"
-                class="icon-button--small"
-                label=Signal::derive(move || new_file().to_string())
-                on_click=move |_| files.open(UNTITLED.into(), String::new())
-            />
-            <span class="file-bar__space"></span>
-            <LibraryButton/>
+            <MenuButton id="file-menu" title=Lang::files groups=menu>
+                <Icon name="file"/>
+                <span class="file-bar__name">{move || files.active().map(|it| it.name.to_string())}</span>
+                <span class="file-bar__others">{move || others().map(|count| format!("+{count}"))}</span>
+                <Icon name="chevron-down"/>
+            </MenuButton>
+            <MenuButton id="library" title=Lang::examples groups=examples>
+                {t(Lang::examples)}
+            </MenuButton>
+            <Show when=move || has_application.is_some_and(|it| it.get())>
+                <button
+                    type="button"
+                    id="show-details"
+                    class="button button--quiet"
+                    on:click=move |_| page.show_details()
+                >
+                    {t(|lang| layout::DETAILS[lang])}
+                </button>
+            </Show>
         </div>
     }
 }
 
-#[component]
-fn FileTab(file: OpenFile) -> impl IntoView {
-    let page = page();
+/// Returns the open files, and what can be done with files.
+fn menu(page: Page) -> Vec<Group> {
     let files = page.files;
-    let id = file.id;
-    let name = file.name.to_string();
-    let on = move || files.active.get() == id;
-    let close_label = {
-        let name = name.clone();
-        move || page.lang.get().close_named(&name)
+    let lang = page.lang.get();
+    let switch = |OpenFile { id, name, .. }| Item {
+        checked: files.active.get() == id,
+        ..Item::new(&name, move || files.active.set(id))
     };
-    view! {
-        <li class="file-bar__file" class:file-bar__file--on=on>
-            <button
-                type="button"
-                class="file-bar__name"
-                aria-current=move || on().then_some("true")
-                on:click=move |_| files.active.set(id)
-            >
-                {name}
-            </button>
-            <button
-                type="button"
-                class="file-bar__close"
-                aria-label=close_label
-                on:click=move |_| files.close(id)
-            >
-                <Icon name="close"/>
-            </button>
-        </li>
-    }
+    let close =
+        |OpenFile { id, name, .. }| Item::new(&lang.close_named(&name), move || files.close(id));
+    let mut actions = vec![Item::new(lang.new_file(), move || {
+        files.open(UNTITLED.into(), String::new());
+        page.focus_editor(Caret { line: 1, col: 1 });
+    })];
+    actions.extend(files.active().map(close));
+    actions.extend(page.workspace.get().filter(|_| !page.embed).into_iter().flat_map(open_items));
+    vec![
+        Group::new("", files.list.get().into_iter().map(switch).collect()),
+        Group::new("", actions),
+    ]
 }

@@ -1,20 +1,17 @@
 //! The Examples menu.
 
 use leptos::prelude::*;
-use web_sys::MouseEvent;
 
-use crate::icons::Icon;
 use crate::learn::open_lesson;
-use crate::page::{Page, page};
-use crate::text::t;
+use crate::page::{LayoutPanel, Page};
 use crate::widgets::menu::{Group, Item};
 use orrery_i18n::Lang;
 use orrery_view::course::Path;
 use orrery_view::editor::{ExampleGroup, ExampleView};
 use orrery_view::library::SCRIPT;
 
-/// Opens the Examples menu below the event's target.
-fn open_examples(page: Page, event: &MouseEvent) {
+/// Returns the items of the Examples menu.
+pub fn examples(page: Page) -> Vec<Group> {
     let item = move |example: &ExampleView, lang: Lang| {
         let ExampleView { id, file, text, .. } = example.clone();
         Item {
@@ -25,12 +22,15 @@ fn open_examples(page: Page, event: &MouseEvent) {
             on_choose: Callback::new(move |()| match file.ends_with(SCRIPT) {
                 // A lesson script replaces the cluster.
                 true => open_lesson(page, &id),
-                false => page.files.open(file.clone(), text.clone()),
+                false => {
+                    page.files.open(file.clone(), text.clone());
+                    page.show_left(LayoutPanel::Editor);
+                }
             }),
         }
     };
     let lang = page.lang.get_untracked();
-    let groups = page.store.examples.with_untracked(|groups| {
+    page.store.examples.with_untracked(|groups| {
         let group = |group: &ExampleGroup| {
             let items = group.examples.iter().map(|example| item(example, lang)).collect();
             Group { title: lang.pick(&group.title).to_string(), items }
@@ -40,24 +40,5 @@ fn open_examples(page: Page, event: &MouseEvent) {
         let (lessons, manifests): (Vec<_>, Vec<_>) =
             listed.partition(|it| it.examples.iter().any(|it| it.file.ends_with(SCRIPT)));
         manifests.into_iter().chain(lessons).map(group).collect()
-    });
-    page.open_menu_below(event, lang.examples().to_string(), groups);
-}
-
-/// The button that opens the Examples menu.
-#[component]
-pub fn LibraryButton() -> impl IntoView {
-    let page = page();
-    view! {
-        <button
-            type="button"
-            id="library"
-            class="button button--quiet"
-            aria-haspopup="menu"
-            on:click=move |event| open_examples(page, &event)
-        >
-            <Icon name="book"/>
-            {t(Lang::examples)}
-        </button>
-    }
+    })
 }

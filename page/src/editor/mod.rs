@@ -1,4 +1,4 @@
-//! The manifest editor: file tabs, the text, diagnostics and the Apply button.
+//! The manifest editor: the open files, the text, diagnostics and the Apply button.
 
 mod codemirror;
 mod field;
@@ -15,20 +15,47 @@ use leptos::prelude::*;
 
 use super::console::apply_output::{ApplyReport, apply_output};
 use super::derived::memo;
-use super::page::{Centre, page};
+use super::layout::TerminalSize;
+use super::page::{Page, page};
 use super::stress::{ChangeBar, StepGuide};
 use super::text::t;
 use orrery_ui_model::intent::Intent;
-use orrery_view::layout::LayoutMode;
-use orrery_view::library::is_tutorial;
-use orrery_view::review::Review;
+use orrery_view::editor::is_on_machine;
+use orrery_view::library::{is_tutorial, script_of};
+use orrery_view::review::{Review, fingerprint};
 
 pub use files::{Files, UNTITLED};
+pub use library::examples;
 
 /// Returns the last review of the active file. A worker may not have seen its latest text yet.
-fn active_review(page: super::page::Page) -> Option<Arc<Review>> {
+fn active_review(page: Page) -> Option<Arc<Review>> {
     let file = page.files.active()?;
     page.store.review.get().filter(|it| it.file == file.name)
+}
+
+/// Returns the review of the text that the editor has now.
+fn current_review(page: Page) -> Option<Arc<Review>> {
+    let current = page.files.active()?.text.with(|text| fingerprint(text));
+    active_review(page).filter(|it| it.fingerprint == current)
+}
+
+/// Returns whether the active file has a text that Apply would send to the API server.
+pub fn has_manifest(page: Page) -> bool {
+    let Some(file) = page.files.active() else { return false };
+    let is_awaited =
+        page.store.editing.with(|it| it.as_ref().is_some_and(|it| it.name == file.name));
+    !is_awaited
+        && !is_on_machine(&file.name)
+        && file.text.with(|text| !text.trim().is_empty() && script_of(&file.name, text).is_none())
+}
+
+/// Applies or saves the active file, or opens it if it is a lesson.
+pub fn apply(page: Page) {
+    let Some((file, text)) = page.active_file() else { return };
+    match (script_of(&file, &text), page.workspace.get_untracked()) {
+        (Some(script), Some(workspace)) => workspace.open_lesson(script),
+        _ => page.run_command(Intent::Apply { file, text }),
+    }
 }
 
 #[component]
@@ -37,21 +64,13 @@ pub fn Editor() -> impl IntoView {
     let vi = vi::Vi::new(page);
     let history = undo::FixHistory::new();
     let output = apply_output(page);
-    // In the columns, the terminal below the editor shows the same error.
+    // The open terminal shows the same error.
     let error = memo(move || {
-        let is_alone = page.embed || page.layout.mode.get() != LayoutMode::Columns;
+        let is_alone = page.embed
+            || page.layout.is_phone.get()
+            || page.layout.terminal.get() == TerminalSize::Closed;
         output.get().filter(|output| is_alone && output.has_failed)
     });
-    let hides_pods = memo(move || {
-        !page.embed
-            && page.layout.mode.get() == LayoutMode::Single
-            && !page.store.has_lesson()
-            && !page.store.workloads().is_empty()
-    });
-    let show_pods = move |_| {
-        page.show_view(Centre::Cluster);
-        super::dom::focus("stage");
-    };
     let offers_tutorial = memo(move || {
         let file = page.files.active().filter(|_| !page.embed && !vi.is_active());
         file.is_some_and(|file| file.text.with(|text| is_tutorial(&file.name, text)))
@@ -72,13 +91,8 @@ pub fn Editor() -> impl IntoView {
                 </button>
                 <StepGuide/>
                 <ChangeBar/>
-                <problems::Problems vi=vi history=history/>
+                <problems::Problems vi=vi history=history is_tutorial=offers_tutorial/>
                 <ApplyReport output=error/>
-                <Show when=move || hides_pods.get()>
-                    <button type="button" class="button editor__pods" on:click=show_pods>
-                        {move || page.lang.get().show_workloads()}
-                    </button>
-                </Show>
             </div>
         </div>
     }

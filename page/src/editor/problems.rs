@@ -9,20 +9,26 @@ use crate::page::{Dialog, Page, page};
 use crate::panel::prose;
 use crate::stress::StressButton;
 use crate::text::t;
-use crate::widgets::{Button, ButtonKind};
+use crate::widgets::Button;
 use orrery_i18n::{Lang, editor as texts};
-use orrery_view::editor::{Diagnostic, Severity, is_on_machine};
+use orrery_view::editor::{Diagnostic, FileView, Severity, is_on_machine};
 use orrery_view::library::script_of;
-use orrery_view::review::fingerprint;
+use orrery_view::player::Phase;
+use orrery_view::review::Verdict;
 
-use super::active_review;
 use super::fix::{self, Fixing};
 use super::undo::FixHistory;
 use super::vi::Vi;
+use super::{active_review, current_review, has_manifest};
 
-/// The diagnostics of the active file.
+/// The diagnostics of the active file, its verdict and its buttons.
 #[component]
-pub fn Problems(vi: Vi, history: FixHistory) -> impl IntoView {
+pub fn Problems(
+    vi: Vi,
+    history: FixHistory,
+    /// Whether the file is a tutorial, which has a primary button of its own.
+    is_tutorial: Memo<bool>,
+) -> impl IntoView {
     let page = page();
     let fixing = RwSignal::new(None);
     let found =
@@ -32,34 +38,22 @@ pub fn Problems(vi: Vi, history: FixHistory) -> impl IntoView {
         found.get().into_iter().enumerate().map(row).collect_view()
     };
     let output = apply_output(page);
-    let summary = memo(move || summary(page, output.get().is_some_and(|it| it.has_failed)));
+    let has_failed = memo(move || output.get().is_some_and(|it| it.has_failed));
+    let is_valid = memo(move || is_valid(page) && !has_failed.get());
+    let summary = memo(move || summary(page, is_valid.get(), has_failed.get()));
     let is_clean = move || found.with(Vec::is_empty);
     let is_listed = move || !is_clean();
-    let empty = move || {
-        let file = page.files.active();
-        file.is_none_or(|file| file.text.with(|text| text.trim().is_empty()))
-    };
-    let is_lesson = move || {
-        page.files
-            .active()
-            .is_some_and(|file| file.text.with(|it| script_of(&file.name, it).is_some()))
-    };
-    let is_manifest = move || {
-        !is_lesson()
-            && !vi.is_active()
-            && !page.files.active().is_some_and(|it| is_on_machine(&it.name))
-    };
-    let download =
-        move || _ = page.active_file().map(|(name, text)| crate::dom::save_text(&name, &text));
-    let verb = move || match page.files.active().is_some_and(|file| is_on_machine(&file.name)) {
-        _ if vi.is_active() => page.lang.get().vi_save(),
-        true => page.lang.get().save_on_machine(),
-        false if is_lesson() => page.lang.get().try_lesson(),
-        false => page.lang.get().apply(),
-    };
+    let can_fix = move || active_review(page).is_some_and(|it| it.has_certain_fixes());
+    let is_next = memo(move || {
+        vi.is_active() || !can_fix() && !is_tutorial.get() && !is_applied(page) && !is_led(page)
+    });
     view! {
         <div class="problems" id="problems" tabindex="-1" class:problems--listed=is_listed>
+            <div class="problems__list" aria-label=t(Lang::problems) role="group" hidden=is_clean>
+                {list}
+            </div>
             <div class="problems__head">
+                <Show when=move || is_valid.get()><Icon name="check"/></Show>
                 <p class:problems__none=is_clean>{summary}</p>
                 <button
                     type="button"
@@ -72,53 +66,99 @@ pub fn Problems(vi: Vi, history: FixHistory) -> impl IntoView {
                 <button
                     type="button"
                     class="button"
+                    class:button--primary=move || !is_tutorial.get() && !is_next.get()
                     id="fix-all"
                     aria-haspopup="dialog"
-                    hidden=move || !active_review(page).is_some_and(|it| it.has_certain_fixes())
+                    hidden=move || !can_fix()
                     on:click=move |_| fixing.set(Some(Fixing::All))
                 >
                     {t(|lang| texts::FIX_ALL[lang])}
                 </button>
+                {file_buttons(page, vi, is_next)}
             </div>
-            <div class="problems__list" aria-label=t(Lang::problems) role="group" hidden=is_clean>
-                {list}
-            </div>
-            <Show when=is_lesson>
-                <span class="problems__lesson">
-                    <Button on_click=move |_| download()>{t(Lang::download)}</Button>
-                    <button
-                        type="button"
-                        class="button"
-                        id="check-lesson"
-                        aria-haspopup="dialog"
-                        on:click=move |_| page.dialog.set(Some(Dialog::CheckLesson))
-                    >
-                        {t(|lang| orrery_i18n::teaching::CHECK[lang])}
-                    </button>
-                </span>
-            </Show>
-            <Show when=is_manifest><StressButton disabled=Signal::derive(empty)/></Show>
-            <span data-tip=verb data-key="Ctrl ↵">
-                <Button
-                    kind=ButtonKind::Primary
-                    disabled=Signal::derive(move || empty() && !vi.is_active())
-                    on_click=move |_| vi.apply()
-                >
-                    {verb}
-                </Button>
-            </span>
         </div>
         {move || fix::dialog(page, fixing, history)}
     }
 }
 
+/// Renders Apply, or what stands for it in this kind of file.
+fn file_buttons(page: Page, vi: Vi, is_primary: Memo<bool>) -> impl IntoView {
+    let is_lesson = move || {
+        let file = page.files.active();
+        file.is_some_and(|file| file.text.with(|it| script_of(&file.name, it).is_some()))
+    };
+    let download =
+        move || _ = page.active_file().map(|(name, text)| crate::dom::save_text(&name, &text));
+    let verb = move || match page.files.active().is_some_and(|file| is_on_machine(&file.name)) {
+        _ if vi.is_active() => page.lang.get().vi_save(),
+        true => page.lang.get().save_on_machine(),
+        false if is_lesson() => page.lang.get().try_lesson(),
+        false => page.lang.get().apply(),
+    };
+    view! {
+        <Show when=is_lesson>
+            <Button on_click=move |_| download()>{t(Lang::download)}</Button>
+            <button
+                type="button"
+                class="button"
+                id="check-lesson"
+                aria-haspopup="dialog"
+                on:click=move |_| page.dialog.set(Some(Dialog::CheckLesson))
+            >
+                {t(|lang| orrery_i18n::teaching::CHECK[lang])}
+            </button>
+        </Show>
+        <Show when=move || page.embed && has_manifest(page)><StressButton/></Show>
+        <button
+            type="button"
+            id="apply"
+            class="button"
+            class:button--primary=is_primary
+            data-tip=verb
+            data-key="Ctrl ↵"
+            disabled=move || is_empty(page) && !vi.is_active()
+            on:click=move |_| vi.apply()
+        >
+            {verb}
+        </button>
+    }
+}
+
+fn is_empty(page: Page) -> bool {
+    page.files.active().is_none_or(|file| file.text.with(|text| text.trim().is_empty()))
+}
+
+fn is_valid(page: Page) -> bool {
+    current_review(page).is_some_and(|review| {
+        review.verdict == Verdict::Accepted
+            && review.diagnostics.iter().all(|it| it.severity == Severity::Note)
+    })
+}
+
+/// Returns whether the editor shows this file, with this text.
+fn shows(page: Page, file: &FileView) -> bool {
+    let active = page.files.active().filter(|it| it.name == file.name);
+    active.is_some_and(|it| it.text.with(|text| text.trim_end() == file.text.trim_end()))
+}
+
+fn is_applied(page: Page) -> bool {
+    page.store.applied.with(|all| all.iter().any(|file| shows(page, file)))
+}
+
+/// Returns whether a trace or a lesson has the button that leads on.
+fn is_led(page: Page) -> bool {
+    page.store.has_trace()
+        || page.store.lesson.get().is_some_and(|it| it.step.phase != Phase::Working)
+}
+
 /// Returns the verdict on the text that the editor has now.
-fn summary(page: Page, has_failed: bool) -> String {
+fn summary(page: Page, is_valid: bool, has_failed: bool) -> String {
     let lang = page.lang.get();
-    let file = page.files.active().filter(|it| it.text.with(|text| !text.trim().is_empty()));
-    let Some(file) = file else { return lang.editor_empty().to_owned() };
-    let current = file.text.with(|text| fingerprint(text));
-    match active_review(page).filter(|it| it.fingerprint == current) {
+    let is_example = || page.first_file.with_value(|it| it.iter().any(|it| shows(page, it)));
+    match current_review(page) {
+        _ if is_empty(page) => lang.editor_empty().to_owned(),
+        _ if is_valid && is_applied(page) => texts::APPLIED[lang].to_owned(),
+        _ if is_valid && is_example() => texts::VALID_EXAMPLE[lang].to_owned(),
         Some(review) => texts::summary(&review, has_failed, lang),
         None => lang.not_checked_yet().to_owned(),
     }

@@ -13,7 +13,6 @@ use orrery_ui_model::intent::Intent;
 use orrery_ui_model::keys::latin_key;
 use orrery_view::editor::is_on_machine;
 use orrery_view::editor::{Caret, FileView};
-use orrery_view::library::script_of;
 use orrery_view::vi::{ViCommand, ViState};
 
 /// The `id` of the input after `:`.
@@ -45,7 +44,10 @@ impl Vi {
             let is_editing = editing.is_some();
             match editing {
                 Some(file) => vi.start(file),
-                None if was_editing == Some(true) => page.focus_terminal(),
+                None if was_editing == Some(true) => {
+                    page.layout.wants_editor.set(false);
+                    page.focus_terminal();
+                }
                 None => {}
             }
             is_editing
@@ -89,11 +91,8 @@ impl Vi {
     pub fn apply(self) {
         if untrack(|| self.is_active()) {
             self.run(ViCommand::WriteAndQuit);
-        } else if let Some((file, text)) = self.page.active_file() {
-            match (script_of(&file, &text), self.page.workspace.get_untracked()) {
-                (Some(script), Some(workspace)) => workspace.open_lesson(script),
-                _ => self.page.run_command(Intent::Apply { file, text }),
-            }
+        } else {
+            super::apply(self.page);
         }
     }
 

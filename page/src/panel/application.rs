@@ -53,11 +53,7 @@ pub fn provide(page: Page) {
 
 fn open(page: Page) {
     page.send(Intent::Select(None));
-    page.layout.wants_overview.set(true);
-    page.layout.right_open.set(true);
-    if page.embed || page.layout.has_tabs() {
-        page.panel.set(LayoutPanel::Inspector);
-    }
+    page.show_details();
     dom::focus_soon(ID);
 }
 
@@ -65,10 +61,7 @@ pub fn overview() -> AnyView {
     let page = page();
     let panel = application().panel;
     let is_wanted = page.layout.wants_overview;
-    let can_close = move || {
-        is_wanted.get()
-            && (page.embed || page.centre.get() == Centre::App && !page.layout.has_tabs())
-    };
+    let can_close = move || is_wanted.get() && page.embed;
     let close = move |_| {
         is_wanted.set(false);
         page.panel.set(LayoutPanel::Stage);

@@ -11,7 +11,6 @@ use orrery_ui_model::actions::MenuAction;
 use orrery_ui_model::intent::Intent;
 use orrery_ui_model::panel::{Block, ButtonAction, Cell, Gauge, Headline};
 use orrery_view::editor::{Caret, FileView, replace_image};
-use orrery_view::layout::LayoutMode;
 use orrery_view::subject::Subject;
 
 /// Maximum number of characters of a command in a tooltip.
@@ -97,7 +96,7 @@ fn head(
 fn suggestion(page: Page, label: String, command: &str, action: ButtonAction) -> AnyView {
     let click = move |_| {
         // The effect is on the map, which a small screen shows in place of the details.
-        if page.layout.mode.get_untracked() == LayoutMode::Single {
+        if page.layout.is_phone.get_untracked() {
             page.panel.set(LayoutPanel::Stage);
         }
         press(page, action.clone());

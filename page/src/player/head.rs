@@ -4,10 +4,11 @@ use leptos::prelude::*;
 
 use super::{PlayerState, act, part, prose};
 use crate::derived::distinct;
+use crate::icons::Icon;
 use crate::page::Page;
-use crate::text::{label, t};
+use crate::text::{Message, label, t};
 use crate::widgets::IconButton;
-use orrery_i18n::{Lang, teaching as texts};
+use orrery_i18n::{Lang, layout, teaching as texts};
 use orrery_view::player::PlayerAction;
 
 pub fn head(page: Page, state: PlayerState, title: Memo<[String; 2]>) -> impl IntoView {
@@ -34,12 +35,7 @@ pub fn head(page: Page, state: PlayerState, title: Memo<[String; 2]>) -> impl In
     };
     view! {
         <header class="player__head">
-            <IconButton
-                icon="book"
-                class="player__back"
-                label=label(Lang::view_learn)
-                on_click=move |_| page.show_learn(true)
-            />
+            {(!page.embed).then(|| tabs(page))}
             <h2>{heading}</h2>
             <span class="player__clock" data-tip=t(Lang::player_clock)>{clock}</span>
             <span class="player__progress">{progress}</span>
@@ -50,6 +46,31 @@ pub fn head(page: Page, state: PlayerState, title: Memo<[String; 2]>) -> impl In
                 on_click=leave
             />
         </header>
+    }
+}
+
+/// Renders the left column's tabs: the lesson, and the editor with the step pinned above it.
+fn tabs(page: Page) -> impl IntoView {
+    let wants_editor = page.layout.wants_editor;
+    let tab = move |id: &'static str, icon: &'static str, text: Message, is_editor: bool| {
+        view! {
+            <button
+                type="button"
+                id=id
+                class="player__tab"
+                aria-current=move || (wants_editor.get() == is_editor).then_some("true")
+                on:click=move |_| wants_editor.set(is_editor)
+            >
+                <Icon name=icon/>
+                {t(text)}
+            </button>
+        }
+    };
+    view! {
+        <div class="player__tabs">
+            {tab("lesson-tab", "book", Lang::player, false)}
+            {tab("editor-tab", "file", |lang| layout::EDITOR[lang], true)}
+        </div>
     }
 }
 

@@ -1,9 +1,9 @@
-//! The lesson player: narrated lessons and those with predictions and tasks, in a column
-//! that no selection replaces.
+//! The lesson player: narrated lessons and those with predictions and tasks, in the left column.
 
 mod control;
 mod footer;
 mod head;
+mod panels;
 mod prose;
 mod step;
 mod terms;
@@ -12,7 +12,7 @@ use leptos::prelude::*;
 
 use crate::derived::memo;
 use crate::dom;
-use crate::page::{Centre, LayoutPanel, Page, page};
+use crate::page::{Page, page};
 use crate::text::t;
 use orrery_i18n::Lang;
 use orrery_ui_model::intent::Intent;
@@ -94,6 +94,7 @@ pub fn Player() -> impl IntoView {
         (part(page, |view| view.title.clone()), part(page, |view| view.headings.clone()));
     follow_step(page, state, title);
     reveal_broken_check(state);
+    panels::reveal_cited_output(page);
     let earlier = move || {
         let (lang, current) = (page.lang.get(), state.position.get().0);
         let item = |(at, heading): (usize, &[String; 2])| {
@@ -118,12 +119,13 @@ pub fn Player() -> impl IntoView {
         heading.map(|heading| label(page.lang.get().pick(&heading).as_str()))
     };
     let is_narrated = move || page.store.player.with(Option::is_none);
-    let is_asking =
-        move || state.step.with(|it| it.as_ref().is_some_and(|it| it.phase == Phase::Predicting));
+    let is_in =
+        move |phase: Phase| state.step.with(|it| it.as_ref().is_some_and(|it| it.phase == phase));
     view! {
         <section
             class="player"
-            class:player--asking=is_asking
+            class:player--asking=move || is_in(Phase::Predicting)
+            class:player--working=move || is_in(Phase::Working)
             class:player--narrated=is_narrated
             aria-label=t(Lang::player)
         >
@@ -150,11 +152,13 @@ fn follow_step(page: Page, state: PlayerState, title: Memo<[String; 2]>) {
         let current = (title.get(), current);
         let (now, before) = ((current, step.phase, step.hints_left), before.flatten());
         let is_new = before.as_ref().is_none_or(|before| before.0 != now.0);
+        // Solving a task hides the editor, which cannot keep the focus then.
+        let had_editor = matches!(document().query_selector(".page__editor :focus"), Ok(Some(_)));
         if is_new {
             state.guess.set(String::new());
-            show_panels(page, &step);
-        } else if step.is_action && step.phase == Phase::Playing && page.shows_one_panel() {
-            page.panel.set(LayoutPanel::Stage);
+            panels::begin(page, &step);
+        } else if let Some(before) = before.as_ref().filter(|before| before.1 != step.phase) {
+            panels::change_phase(page, &step, before.1);
         }
         let target = match &before {
             None => None,
@@ -175,7 +179,7 @@ fn follow_step(page: Page, state: PlayerState, title: Memo<[String; 2]>) {
         let is_typing =
             before.is_some_and(|before| before.1 == Phase::Working) && step.phase == Phase::Done;
         // A narrated lesson also moves by itself and by the map's keys, so it is read out.
-        let keeps_focus = is_typing || !page.store.has_player();
+        let keeps_focus = is_typing && !had_editor || !page.store.has_player();
         if let Some(target) = target {
             request_animation_frame(move || reveal(target, !keeps_focus));
         }
@@ -192,29 +196,6 @@ fn reveal_broken_check(state: PlayerState) {
             request_animation_frame(|| reveal(".player__check--broken", false));
         }
     });
-}
-
-fn show_panels(page: Page, step: &PlayerStep) {
-    let view =
-        |name: &str| Centre::ALL.into_iter().find(|it| it.slug().unwrap_or("placement") == name);
-    page.centre.set(step.shows.iter().rev().find_map(|name| view(name)).unwrap_or_default());
-    let tab = match step.shows.iter().any(|name| name == "files") {
-        true => LayoutPanel::Editor,
-        false => LayoutPanel::Terminal,
-    };
-    page.layout.dock_tab.set(tab);
-    // A hidden editor cannot scroll.
-    let line = step.line_to_edit;
-    request_animation_frame(move || _ = page.scroll_to.try_set(line));
-    // A phone shows one panel: the place to work in a task, and else the cluster. An action's
-    // command can be clicked, and its effect is on the map.
-    // An embed's author has chosen the panes of a narrated lesson.
-    if !page.embed || page.store.has_player() {
-        let is_about_file = tab == LayoutPanel::Editor && !step.has_commands;
-        let needs_dock = !step.is_action || tab == LayoutPanel::Editor;
-        let shows_dock = step.phase == Phase::Working && needs_dock || is_about_file;
-        page.panel.set(if shows_dock { tab } else { LayoutPanel::Stage });
-    }
 }
 
 /// Scrolls to the element that `selector` matches.

@@ -73,14 +73,6 @@ pub fn Toolbar(unfolded: Unfolded) -> impl IntoView {
                     />
                     {t(Lang::raft_fold)}
                 </label>
-                <button
-                    type="button"
-                    class="button scene raft__terminal"
-                    aria-pressed=move || page.layout.raft_terminal.get().to_string()
-                    on:click=move |_| page.toggle_raft_terminal()
-                >
-                    {t(Lang::terminal)}
-                </button>
             </div>
         </div>
     }

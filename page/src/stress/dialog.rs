@@ -19,7 +19,6 @@ use crate::text::t;
 use crate::widgets::{Button, Modal};
 use orrery_i18n::stress::actions as labels;
 use orrery_i18n::{Lang, Texts, stress as texts};
-use orrery_view::layout::LayoutMode;
 use orrery_view::stress::Report;
 
 /// The `id` of the form of assumptions, which the button that runs the test again submits.
@@ -42,8 +41,7 @@ pub fn StressDialog() -> impl IntoView {
     // The editor stays in view where there is room, so that a proposal can be seen to arrive in it.
     let style = move || {
         let (layout, left) = (page.layout, page.layout.left_width.get());
-        let has_editor =
-            !page.embed && layout.mode.get() == LayoutMode::Columns && layout.left_open.get();
+        let has_editor = !page.embed && !layout.wants_details.get();
         format!(
             "--editor-w:{}px",
             if has_editor && layout.width.get() - left >= WIDTH_MIN { left } else { 0.0 }

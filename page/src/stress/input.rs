@@ -53,23 +53,24 @@ fn open(page: Page, input: Input) {
     page.dialog.set(Some(Dialog::Stress));
 }
 
-/// The button that tests the active file.
+/// Tests the file that the editor shows.
+pub fn test_active_file(page: Page) {
+    if let Some((name, text)) = page.active_file() {
+        open(page, with_profiles(page, vec![Source::new(name, text)], None));
+    }
+}
+
+/// The button that tests the active file in an embed, which has no menu.
 #[component]
-pub fn StressButton(#[prop(into)] disabled: Signal<bool>) -> impl IntoView {
+pub fn StressButton() -> impl IntoView {
     let page = page();
-    let test = move |_| {
-        if let Some((name, text)) = page.active_file() {
-            open(page, with_profiles(page, vec![Source::new(name, text)], None));
-        }
-    };
     view! {
         <button
             type="button"
             id="stress-test"
             class="button"
             data-tip=t(Lang::stress_hint)
-            disabled=disabled
-            on:click=test
+            on:click=move |_| test_active_file(page)
         >
             {t(Lang::stress_test)}
         </button>

@@ -38,7 +38,7 @@ use runner::Runner;
 use selection::Selection;
 
 pub use dialog::StressDialog;
-pub use input::{ChangeBar, StressButton};
+pub use input::{ChangeBar, StressButton, test_active_file};
 pub use runner::holds_cluster;
 pub use steps::StepGuide;
 pub use watch::{RunBar, is_watching};

@@ -66,7 +66,6 @@ pub(super) fn show(page: Page, script: String) {
     let has = |pane: Pane| !page.embed || Pane::parse(&url::param("view")).contains(&pane);
     let is_map = !has(Pane::App) || needs_nodes && has(Pane::Placement);
     page.dialog.set(None);
-    page.layout.keeps_left.set(false);
     workspace.open_run(script, if is_map { Centre::Cluster } else { Centre::App });
 }
 
@@ -87,11 +86,7 @@ pub fn RunBar() -> impl IntoView {
         leave(page);
         dom::focus("stage");
     };
-    let report = move |_| {
-        // The dialog leaves room for the editor, which App may have displaced.
-        page.layout.keeps_left.set(true);
-        page.dialog.set(Some(Dialog::Stress));
-    };
+    let report = move |_| page.dialog.set(Some(Dialog::Stress));
     view! {
         <div class="run-bar">
             <p role="status">{title}</p>

@@ -8,7 +8,7 @@ use web_sys::{Element, HtmlElement, KeyboardEvent, MouseEvent};
 use crate::dom;
 use crate::icons::Icon;
 use crate::page::{Page, page};
-use crate::text::t;
+use crate::text::{Message, t};
 use orrery_i18n::Lang;
 use orrery_view::float::{Side, position};
 use orrery_view::stage::Rect;
@@ -30,11 +30,55 @@ pub struct Item {
     pub on_choose: Callback<()>,
 }
 
+impl Item {
+    /// Creates a plain item.
+    pub fn new(label: &str, choose: impl Fn() + Send + Sync + 'static) -> Self {
+        Self::boxed(label, Box::new(choose))
+    }
+
+    fn boxed(label: &str, choose: Box<dyn Fn() + Send + Sync>) -> Self {
+        let on_choose = Callback::new(move |()| choose());
+        Self {
+            label: label.into(),
+            detail: String::new(),
+            harmful: false,
+            checked: false,
+            on_choose,
+        }
+    }
+
+    /// Creates an item that opens another menu below the element with the `id` `opener`.
+    pub fn submenu(
+        page: Page,
+        title: &str,
+        opener: &'static str,
+        groups: impl Fn() -> Vec<Group> + Clone + Send + Sync + 'static,
+    ) -> Self {
+        let label = title.to_owned();
+        Self::new(&format!("{title}…"), move || {
+            let label = label.clone();
+            let groups = groups.clone();
+            // The first menu closes before the second opens.
+            request_animation_frame(move || {
+                if let Some(button) = document().get_element_by_id(opener) {
+                    page.open_menu(dom::rect(&button), opener.into(), label, groups());
+                }
+            });
+        })
+    }
+}
+
 /// A group of items under a title, which may be empty.
 #[derive(Clone)]
 pub struct Group {
     pub title: String,
     pub items: Vec<Item>,
+}
+
+impl Group {
+    pub fn new(title: &str, items: Vec<Item>) -> Self {
+        Self { title: title.to_owned(), items }
+    }
 }
 
 /// The state of the open menu.
@@ -68,6 +112,35 @@ impl Page {
     }
 }
 
+/// A quiet button that opens a menu.
+#[component]
+pub fn MenuButton(
+    id: &'static str,
+    /// The menu's accessible name.
+    title: Message,
+    groups: fn(Page) -> Vec<Group>,
+    children: Children,
+) -> impl IntoView {
+    let page = page();
+    let is_open = move || page.menu.with(|menu| menu.as_ref().is_some_and(|it| it.opener == id));
+    let open = move |event: MouseEvent| {
+        let label = title(page.lang.get_untracked()).to_owned();
+        page.open_menu_below(&event, label, untrack(|| groups(page)));
+    };
+    view! {
+        <button
+            type="button"
+            id=id
+            class="button button--quiet"
+            aria-haspopup="menu"
+            aria-expanded=move || is_open().to_string()
+            on:click=open
+        >
+            {children()}
+        </button>
+    }
+}
+
 /// Renders the open menu, if any.
 #[component]
 pub fn MenuHost() -> impl IntoView {
@@ -81,7 +154,10 @@ fn Menu(menu: OpenMenu) -> impl IntoView {
     let node: NodeRef<html::Div> = NodeRef::new();
     let style = RwSignal::new(String::from("visibility:hidden"));
     let OpenMenu { anchor, groups, label, opener } = menu;
-    let has_search = groups.iter().map(|it| it.items.len()).sum::<usize>() > UNSEARCHED_MAX;
+    let is_long = groups.iter().map(|it| it.items.len()).sum::<usize>() > UNSEARCHED_MAX;
+    // The page's own menu has many short items, which fit side by side.
+    let has_columns = label == orrery_i18n::layout::MENU[page.lang.get_untracked()];
+    let has_search = is_long || has_columns;
     let search = RwSignal::new(String::new());
     let side = if anchor.x > dom::window_size().0 / 2.0 { Side::BelowEnd } else { Side::Below };
     Effect::new(move || {
@@ -89,7 +165,8 @@ fn Menu(menu: OpenMenu) -> impl IntoView {
             let size = dom::rect(&element);
             let at = position(anchor, size.w, size.h, dom::window_size(), side);
             style.set(format!("left:{}px;top:{}px", at.x, at.y));
-            request_animation_frame(move || match has_search {
+            // On a touch screen, the keyboard would cover the items.
+            request_animation_frame(move || match has_search && !dom::media("(pointer: coarse)") {
                 true => dom::focus(SEARCH),
                 false => focus_item(&element, |_, _| Some(0)),
             });
@@ -130,7 +207,7 @@ fn Menu(menu: OpenMenu) -> impl IntoView {
             .collect_view()
     };
     view! {
-        <div node_ref=node class="menu" style=style on:keydown=on_key>
+        <div node_ref=node class="menu" class:menu--columns=has_columns style=style on:keydown=on_key>
             {has_search.then(|| search_field(search))}
             <div class="menu__list" role="menu" aria-label=label data-empty=t(Lang::no_match)>
                 {found}

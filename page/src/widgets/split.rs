@@ -57,21 +57,23 @@ pub fn Split(
     label: Signal<String>,
     axis: Axis,
     /// The panel's size in pixels.
-    size: RwSignal<f64>,
+    size: Signal<f64>,
     min: f64,
-    max: f64,
+    /// The largest size, which is at least `min`.
+    max: Signal<f64>,
     /// Whether the panel comes after the splitter instead of before it.
     #[prop(optional)]
     after: bool,
-    /// Called on Enter or a double click, usually to hide the panel.
+    #[prop(into)] on_resize: Callback<f64>,
+    /// Called on Enter or a double click.
     #[prop(into)]
-    on_toggle: Callback<()>,
+    on_reset: Callback<()>,
 ) -> impl IntoView {
     let node: NodeRef<html::Div> = NodeRef::new();
     // The pointer's position and the panel's size at the start of the drag.
     let drag_start = RwSignal::new(None::<(f64, f64)>);
     let sign = if after { -1.0 } else { 1.0 };
-    let resize = move |to: f64| size.set(to.clamp(min, max));
+    let resize = move |to: f64| on_resize.run(to.clamp(min, max.get_untracked()));
     let on_down = move |event: PointerEvent| {
         event.prevent_default();
         drag::begin(node, &event);
@@ -85,7 +87,11 @@ pub fn Split(
     let on_key = move |event: KeyboardEvent| {
         let key = event.key();
         if key == "Enter" {
-            on_toggle.run(());
+            on_reset.run(());
+        } else if key == "Home" {
+            resize(min);
+        } else if key == "End" {
+            resize(max.get_untracked());
         } else if let Some(step) = axis.step(&key) {
             resize(size.get_untracked() + sign * step);
         } else {
@@ -103,13 +109,13 @@ pub fn Split(
             aria-label=label
             aria-orientation=axis.orientation()
             aria-valuemin=min
-            aria-valuemax=max
+            aria-valuemax=move || max.get()
             aria-valuenow=move || size.get().round()
             on:pointerdown=on_down
             on:pointermove=on_move
             on:pointerup=move |_| drag_start.set(None)
             on:pointercancel=move |_| drag_start.set(None)
-            on:dblclick=move |_| on_toggle.run(())
+            on:dblclick=move |_| on_reset.run(())
             on:keydown=on_key
         ></div>
     }

@@ -192,7 +192,7 @@ async fn open(workspace: Workspace, files: Vec<NamedFile>) {
                 true => page.files.put(token, text),
                 false => page.files.open(token, text),
             }
-            page.panel.set(LayoutPanel::Editor);
+            page.show_left(LayoutPanel::Editor);
         }
     }
     if !rejected.is_empty() {

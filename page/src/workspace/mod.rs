@@ -31,7 +31,7 @@ use super::storage::new_session;
 use super::widgets::menu::{Group, Item};
 use autosave::Autosave;
 use open::OnOpened;
-use orrery_i18n::{Lang, sessions, teaching};
+use orrery_i18n::{layout, sessions, teaching};
 use orrery_sessions::{Entry, Session};
 
 pub use address::{STORED_PREFIX, initial_session};
@@ -103,28 +103,27 @@ impl Workspace {
     }
 }
 
-/// Returns the File menu.
-pub fn menu(workspace: Workspace) -> Group {
-    let lang = workspace.page.lang.get_untracked();
-    let item = |label: fn(Lang) -> &'static str, on_choose: Callback<()>| Item {
-        label: label(lang).to_string(),
-        detail: String::new(),
-        harmful: false,
-        checked: false,
-        on_choose,
-    };
-    let dialog =
-        |dialog: Dialog| Callback::new(move |()| workspace.page.dialog.set(Some(dialog.clone())));
-    let grade = Callback::new(move |()| workspace.page.open_grades(Vec::new()));
-    let items = vec![
-        item(Lang::new_cluster_menu, dialog(Dialog::NewCluster)),
-        item(Lang::open_files, Callback::new(move |()| files::pick(workspace))),
-        item(|lang| sessions::RECENT_MENU[lang], dialog(Dialog::Recent)),
-        item(Lang::save_file, Callback::new(move |()| files::save(workspace))),
-        item(Lang::portable, dialog(Dialog::ExportImport)),
-        item(Lang::make_lesson, Callback::new(move |()| files::make_lesson(workspace))),
-        item(|lang| teaching::SCORM_MENU[lang], dialog(Dialog::Scorm)),
-        item(|lang| teaching::GRADE_MENU[lang], grade),
+/// Returns the menu items that open files and sessions.
+pub fn open_items(workspace: Workspace) -> Vec<Item> {
+    let page = workspace.page;
+    let lang = page.lang.get_untracked();
+    vec![
+        Item::new(lang.open_files(), move || files::pick(workspace)),
+        Item::new(sessions::RECENT_MENU[lang], move || page.dialog.set(Some(Dialog::Recent))),
+    ]
+}
+
+/// Returns the menu's groups for files and for teachers.
+pub fn menu(workspace: Workspace) -> [Group; 2] {
+    let page = workspace.page;
+    let lang = page.lang.get_untracked();
+    let mut file = open_items(workspace);
+    file.push(Item::new(lang.save_file(), move || files::save(workspace)));
+    file.push(Item::new(lang.portable(), move || page.dialog.set(Some(Dialog::ExportImport))));
+    let teaching = vec![
+        Item::new(lang.make_lesson(), move || files::make_lesson(workspace)),
+        Item::new(teaching::SCORM_MENU[lang], move || page.dialog.set(Some(Dialog::Scorm))),
+        Item::new(teaching::GRADE_MENU[lang], move || page.open_grades(Vec::new())),
     ];
-    Group { title: String::new(), items }
+    [Group::new(lang.file_menu(), file), Group::new(layout::TEACHING[lang], teaching)]
 }

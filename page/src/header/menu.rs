@@ -1,0 +1,105 @@
+//! The page's menu, in which each of its actions can be found.
+
+use leptos::prelude::*;
+
+use super::break_menu;
+use crate::page::{Centre, Dialog, LayoutPanel, Page};
+use crate::widgets::menu::{Group, Item};
+use crate::{centre, editor, manual, stress, workspace};
+use orrery_i18n::{Lang, layout as texts};
+use orrery_view::subject::Subject;
+
+/// The `id` of the button that opens the menu.
+pub(super) const BUTTON: &str = "main-menu";
+
+pub(super) fn groups(page: Page) -> Vec<Group> {
+    let lang = page.lang.get();
+    let mut groups = vec![cluster(page, lang)];
+    // Learn covers what these act on.
+    if !page.learn.get() {
+        groups.push(application(page, lang));
+        groups.extend(operations(page));
+        groups.push(view(page, lang));
+        groups.extend(time(page));
+    }
+    groups.extend(page.workspace.get().into_iter().flat_map(workspace::menu));
+    groups.push(help(page, lang));
+    groups
+}
+
+fn dialog(page: Page, label: &str, dialog: Dialog) -> Item {
+    Item::new(label, move || page.dialog.set(Some(dialog.clone())))
+}
+
+/// Returns the actions on the whole cluster, under its version, size and seed.
+fn cluster(page: Page, lang: Lang) -> Group {
+    let store = page.store;
+    if page.workspace.with(Option::is_none) {
+        return Group::new("", Vec::new());
+    }
+    let size = match store.has_only_etcd() {
+        true => store.raft.with(|raft| lang.raft_summary(raft.voters, raft.quorum())),
+        false => lang.cluster_summary(store.masters.len(), store.workers_count(), store.seed.get()),
+    };
+    let faults = move || break_menu::groups(page, BUTTON);
+    let mut items = vec![dialog(page, lang.new_cluster_menu(), Dialog::NewCluster)];
+    if !page.learn.get() {
+        items.push(Item::submenu(page, lang.break_something(), BUTTON, faults));
+    }
+    items.push(dialog(page, lang.share(), Dialog::Share));
+    Group::new(&format!("{}\n{size}", lang.kubernetes_version()), items)
+}
+
+fn application(page: Page, lang: Lang) -> Group {
+    let mut items =
+        vec![Item::submenu(page, lang.examples(), BUTTON, move || editor::examples(page))];
+    if editor::has_manifest(page) {
+        items.push(Item::new(lang.apply(), move || editor::apply(page)));
+        items.push(Item::new(lang.stress_test(), move || stress::test_active_file(page)));
+    }
+    items.push(Item::new(texts::DETAILS[lang], move || page.show_details()));
+    Group::new(texts::APPLICATION[lang], items)
+}
+
+/// Returns the actions on the selected object, or else on the first workload.
+fn operations(page: Page) -> Option<Group> {
+    let selected = page.selected.get().filter(|it| it.object().is_some());
+    let first = || page.store.workloads().into_iter().find(|it| !it.is_system());
+    let subject = selected.or_else(|| first().map(Subject::Object))?;
+    let items = page.actions_for(&subject).into_iter().flat_map(|group| group.items);
+    let items = items.map(|item| Item { detail: String::new(), ..item }).collect();
+    Some(Group::new(&subject.label(), items))
+}
+
+fn view(page: Page, lang: Lang) -> Group {
+    let switch = |state: RwSignal<bool>, turn_on: &str, turn_off: &str| {
+        let is_on = state.get();
+        Item::new(if is_on { turn_off } else { turn_on }, move || state.set(!is_on))
+    };
+    let mut items = Vec::new();
+    if matches!(page.centre.get(), Centre::Cluster | Centre::App) {
+        items.push(switch(page.as_table, texts::AS_TABLE[lang], texts::AS_PICTURE[lang]));
+    }
+    if page.centre.get() == Centre::Cluster {
+        let state = page.store.wants_system_pods;
+        items.push(switch(state, texts::SHOW_SYSTEM_PODS[lang], texts::HIDE_SYSTEM_PODS[lang]));
+    }
+    items.push(Item::new(lang.terminal(), move || page.focus_terminal()));
+    items.push(Item::new(lang.record(), move || page.panel.set(LayoutPanel::Activity)));
+    Group::new(texts::VIEW[lang], items)
+}
+
+fn time(page: Page) -> Vec<Group> {
+    centre::branch_menu(page)
+}
+
+fn help(page: Page, lang: Lang) -> Group {
+    let is_dark = page.dark.get();
+    let theme = if is_dark { lang.theme_to_light() } else { lang.theme_to_dark() };
+    let items = vec![
+        Item::new(theme, move || page.dark.set(!is_dark)),
+        dialog(page, lang.help(), Dialog::Help),
+        Item::new(orrery_i18n::manual::OPEN[lang], move || manual::open(page)),
+    ];
+    Group::new(lang.app_name(), items)
+}

@@ -1,0 +1,111 @@
+//! Details, which slides over the left column, and the way back from it.
+
+use leptos::prelude::*;
+
+use super::left::has_raft_panel;
+use crate::derived::memo;
+use crate::dom;
+use crate::icons::Icon;
+use crate::inspector::Inspector;
+use crate::page::{Centre, LayoutPanel, Page, page};
+use crate::text::t;
+use orrery_i18n::layout as texts;
+use orrery_ui_model::intent::Intent;
+use orrery_view::subject::Subject;
+
+/// Returns whether Details is in view. It closes once it has nothing to show.
+pub fn follow_selection(page: Page) -> Memo<bool> {
+    let layout = page.layout;
+    let has_content = memo(move || {
+        layout.wants_overview.get() || page.selected.get().is_some_and(|it| it != Subject::Script)
+    });
+    Effect::new(move || {
+        if layout.wants_details.get() && !has_content.get() {
+            close(page);
+        }
+    });
+    // A document opens with the details of what it has selected.
+    Effect::new(move || {
+        page.opened.track();
+        untrack(|| {
+            close(page);
+            let has_selection = page.store.inspector.with(Option::is_some);
+            layout
+                .wants_details
+                .set(has_selection && !page.store.is_guided() && page.centre.get() != Centre::Raft);
+        });
+    });
+    memo(move || {
+        let has_room = !layout.is_phone.get() || page.panel.get() == LayoutPanel::Inspector;
+        layout.wants_details.get() && has_content.get() && has_room
+    })
+}
+
+fn close(page: Page) {
+    page.layout.close_details();
+    if page.panel.get_untracked() == LayoutPanel::Inspector {
+        page.panel.set(LayoutPanel::Stage);
+    }
+}
+
+/// Returns the name of what Details covers.
+fn covered(page: Page) -> String {
+    let lang = page.lang.get();
+    if page.store.has_lesson() {
+        lang.player().to_owned()
+    } else if page.layout.is_phone.get() {
+        texts::MAP[lang].to_owned()
+    } else if has_raft_panel(page) {
+        lang.view_raft().to_owned()
+    } else {
+        page.files.active().map(|file| file.name.to_string()).unwrap_or_default()
+    }
+}
+
+#[component]
+pub fn DetailsSheet() -> impl IntoView {
+    let page = page();
+    let opener = document().active_element();
+    // The covered column cannot keep the focus.
+    if opener.as_ref().is_some_and(|it| it.matches(".page__left *") == Ok(true)) {
+        dom::focus_soon("details-back");
+    }
+    let opener = StoredValue::new(opener.map(|it| it.id()).unwrap_or_default());
+    let back = move || {
+        let opener = opener.get_value();
+        close(page);
+        // A trace goes on in the caption and the time bar.
+        if page.selected.get_untracked().is_some_and(|it| !matches!(it, Subject::Command(_))) {
+            page.send(Intent::Select(None));
+        }
+        request_animation_frame(move || {
+            dom::focus("stage");
+            dom::focus(&opener);
+        });
+    };
+    let on_key = move |event: web_sys::KeyboardEvent| {
+        if event.key() == "Escape" && !event.default_prevented() {
+            event.prevent_default();
+            back();
+        }
+    };
+    let title = t(|lang| texts::DETAILS[lang]);
+    view! {
+        <section class="page__details" aria-label=title on:keydown=on_key>
+            <div class="page__details-bar">
+                <button
+                    type="button"
+                    id="details-back"
+                    class="button button--quiet"
+                    aria-label=move || texts::back_to(&covered(page)).text(page.lang.get())
+                    on:click=move |_| back()
+                >
+                    <Icon name="chevron-right"/>
+                    <span>{move || covered(page)}</span>
+                </button>
+                <span>{title}</span>
+            </div>
+            <Inspector/>
+        </section>
+    }
+}

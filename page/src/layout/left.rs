@@ -1,0 +1,70 @@
+//! The left column: the editor, or a lesson with the editor as its second tab.
+
+use leptos::prelude::*;
+
+use super::LayoutState;
+use crate::editor::Editor;
+use crate::page::{Centre, Page, page};
+use crate::panel::application::problem_line;
+use crate::player::Player;
+use crate::text::{label, t};
+use crate::widgets::Split;
+use crate::widgets::split::Axis;
+use orrery_i18n::{Lang, layout as texts};
+use orrery_view::layout::LEFT_WIDTH;
+
+const WIDTH_MIN: f64 = 280.0;
+/// The width that the column leaves to the picture.
+const PICTURE_WIDTH_MIN: f64 = 600.0;
+
+#[component]
+pub fn LeftColumn(
+    has_player: Memo<bool>,
+    /// Whether Details is in front of the column.
+    is_covered: Memo<bool>,
+) -> impl IntoView {
+    let page = page();
+    let tab = move || match has_player.get() {
+        true if page.layout.wants_editor.get() => "task",
+        true => "lesson",
+        false => "editor",
+    };
+    view! {
+        <div class="page__left" data-tab=tab class:page__left--covered=is_covered>
+            <Show when=move || has_player.get()><Player/></Show>
+            <section class="page__editor" aria-label=t(|lang| texts::EDITOR[lang])>
+                <Editor/>
+            </section>
+            <div class="page__problems">{problem_line(is_covered)}</div>
+        </div>
+    }
+}
+
+/// Returns whether the Raft view's controls stand in the editor's place.
+pub fn has_raft_panel(page: Page) -> bool {
+    page.centre.get() == Centre::Raft && !page.store.has_lesson()
+}
+
+/// Returns the column's width in this window.
+pub fn width(layout: LayoutState) -> f64 {
+    layout.left_width.get().clamp(WIDTH_MIN, width_max(layout))
+}
+
+fn width_max(layout: LayoutState) -> f64 {
+    (layout.width.get() - PICTURE_WIDTH_MIN).max(WIDTH_MIN)
+}
+
+/// Renders the divider between the column and the picture.
+pub fn divider(layout: LayoutState) -> impl IntoView {
+    view! {
+        <Split
+            label=label(Lang::resize_left)
+            axis=Axis::Columns
+            size=Signal::derive(move || width(layout))
+            min=WIDTH_MIN
+            max=Signal::derive(move || width_max(layout))
+            on_resize=move |width: f64| layout.left_width.set(width)
+            on_reset=move |()| layout.left_width.set(LEFT_WIDTH)
+        />
+    }
+}

@@ -1,0 +1,108 @@
+//! What a step shows beside its text: the view, the editor and the terminal.
+//!
+//! Invariant: the terminal's height is decided when a step begins, so that the picture keeps its
+//! size while the learner acts.
+
+use leptos::prelude::*;
+use wasm_bindgen::JsCast;
+use web_sys::Element;
+
+use crate::derived::memo;
+use crate::dom;
+use crate::page::{Centre, LayoutPanel, Page};
+use orrery_ui_model::console::LineKind;
+use orrery_view::layout::terminal_height;
+use orrery_view::player::is_reading;
+use orrery_view::player::{Phase, PlayerStep};
+
+/// Arranges the page for a step that begins.
+pub fn begin(page: Page, step: &PlayerStep) {
+    let view =
+        |name: &str| Centre::ALL.into_iter().find(|it| it.slug().unwrap_or("placement") == name);
+    let centre = step.shows.iter().rev().find_map(|name| view(name)).unwrap_or_default();
+    page.centre.set(centre);
+    // The large map needs its room more than a step that only plays needs its output.
+    let has_room = !page.store.is_large.get_untracked()
+        || step.phase == Phase::Working
+        || !step.focus.output.is_empty();
+    let lesson = page.store.lesson.get_untracked().filter(|_| has_room);
+    page.layout.fit_terminal(lesson.and_then(|it| terminal_height(&it, centre == Centre::Raft)));
+    page.layout.close_details();
+    show_workplace(page, step);
+}
+
+/// Follows a step from one phase to the next.
+pub fn change_phase(page: Page, step: &PlayerStep, before: Phase) {
+    if step.phase == Phase::Working {
+        show_workplace(page, step);
+    } else if before == Phase::Working {
+        page.layout.close_details();
+        page.layout.wants_editor.set(false);
+        if page.shows_one_panel() && !(step.is_action && has_asked_for_output(page)) {
+            page.panel.set(LayoutPanel::Stage);
+        }
+    } else if step.has_commands && !page.store.is_large.get_untracked() {
+        page.layout.open_terminal();
+    }
+}
+
+/// Returns whether the terminal is in view with the answer to a command that only reads.
+fn has_asked_for_output(page: Page) -> bool {
+    page.panel.get_untracked() == LayoutPanel::Terminal
+        && page.store.lines.with_untracked(|lines| {
+            let command = lines.iter().rfind(|it| it.1.kind == LineKind::Prompt);
+            command.is_some_and(|it| is_reading(&it.1.text()))
+        })
+}
+
+/// Shows the place to work in a task, and else the cluster. An action's command can be clicked, and
+/// its effect is on the map.
+fn show_workplace(page: Page, step: &PlayerStep) {
+    let is_working = step.phase == Phase::Working;
+    let is_solved = !is_working && step.outcome.is_some();
+    let has_file = step.shows.iter().any(|name| name == "files") && !is_solved;
+    page.layout.wants_editor.set(has_file);
+    // A hidden editor cannot scroll.
+    let line = step.line_to_edit;
+    request_animation_frame(move || _ = page.scroll_to.try_set(line));
+    // An embed's author has chosen the panes of a narrated lesson.
+    if !page.embed || page.store.has_player() {
+        page.panel.set(match has_file {
+            true if is_working || !step.has_commands => LayoutPanel::Editor,
+            false if is_working && !step.is_action => LayoutPanel::Terminal,
+            _ => LayoutPanel::Stage,
+        });
+    }
+}
+
+/// Scrolls the terminal to the output that a step cites, once the step has played.
+pub fn reveal_cited_output(page: Page) {
+    let cited = memo(move || {
+        let lesson = page.store.lesson.get().filter(|it| it.step.phase == Phase::Done)?;
+        // A hidden terminal cannot scroll.
+        let tab = page.shows_one_panel().then(|| page.panel.get());
+        Some((lesson.step.focus.output.clone(), lesson.current, tab))
+    });
+    Effect::new(move || {
+        if let Some((texts, ..)) = cited.get() {
+            request_animation_frame(move || {
+                texts.iter().filter_map(|text| last_mark(text)).for_each(|it| scroll_up_to(&it));
+            });
+        }
+    });
+}
+
+fn last_mark(text: &str) -> Option<Element> {
+    let marks = document().query_selector_all(".terminal__output .cited").ok()?;
+    let mut marks = (0..marks.length()).rev().filter_map(|at| marks.item(at));
+    marks.find(|mark| mark.text_content().as_deref() == Some(text))?.dyn_into().ok()
+}
+
+/// Scrolls back until a mark and the line above it are in view.
+fn scroll_up_to(mark: &Element) {
+    const MARGIN: f64 = 18.0;
+    if let Ok(Some(output)) = mark.closest(".terminal__output") {
+        let offset = dom::rect(mark).y - dom::rect(&output).y - MARGIN;
+        output.set_scroll_top(output.scroll_top() + offset.min(0.0) as i32);
+    }
+}
