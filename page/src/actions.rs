@@ -37,7 +37,6 @@ impl Page {
         let actions = picture.with_value(|picture| actions::actions_for(picture, subject, lang));
         let mut groups = self.menu_groups(actions);
         groups.extend(self.zoom_group(subject));
-        groups.extend(untrack(|| crate::map::components_toggle(self, subject)));
         groups
     }
 

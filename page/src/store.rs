@@ -49,7 +49,7 @@ use orrery_view::walkthrough::current_step;
 pub use keyed::Keyed;
 pub use pod_details::PodDetails;
 pub use shells::{Shell, Shells};
-pub use slots::{Slot, Slots};
+pub use slots::Slots;
 pub use traffic::TrafficStore;
 pub use tutorial::TutorialStore;
 
@@ -168,8 +168,6 @@ pub struct ViewStore {
     pub examples: RwSignal<Vec<ExampleGroup>>,
     /// Whether the user has asked for system pods in the Placement view.
     pub wants_system_pods: RwSignal<bool>,
-    /// Whether the user has asked for every component of the workers.
-    pub wants_components: RwSignal<bool>,
     /// The lesson with predictions or tasks that the engine plays.
     pub player: RwSignal<Option<Arc<PlayerView>>>,
     /// The narrated lesson. It stays while something else is selected.
@@ -295,7 +293,6 @@ impl ViewStore {
             download: RwSignal::new(None),
             examples: RwSignal::new(Vec::new()),
             wants_system_pods: RwSignal::new(false),
-            wants_components: RwSignal::new(false),
             player,
             narration,
             lesson: Memo::new(move |_| player.get().or_else(|| narrated().map(Arc::new))),

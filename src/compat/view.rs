@@ -238,33 +238,7 @@ pub mod raft {
     pub use orrery_view::raft::StabilityWarning as Unrest;
 }
 
-pub mod stage {
-    pub use orrery_ui_model::component_status as status;
-    pub use orrery_view::stage::*;
-
-    pub mod layout {
-        pub use orrery_view::stage::layout::*;
-
-        #[deprecated(note = "the height varies; use `StageLayout::worker`")]
-        pub const WORKER_HEAD: f64 = 80.0;
-    }
-
-    pub mod pills {
-        pub use orrery_view::stage::pills::*;
-
-        #[deprecated(note = "use `arrange`, which also avoids the cards")]
-        pub fn declutter(pills: Vec<Pill>, width: f64) -> Vec<Pill> {
-            separate(pills, width, &[])
-        }
-    }
-
-    pub mod route {
-        pub use orrery_view::stage::route::*;
-
-        #[deprecated(note = "renamed to `RouteEnd`")]
-        pub use orrery_view::stage::route::RouteEnd as Spot;
-    }
-}
+pub mod stage;
 
 pub mod story {
     pub use orrery_view::story::*;

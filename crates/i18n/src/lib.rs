@@ -34,6 +34,8 @@ pub mod josa;
 pub mod layout;
 mod manifests;
 pub mod manual;
+#[doc(hidden)]
+pub mod map;
 mod message;
 mod network;
 mod operations;

@@ -68,6 +68,7 @@ texts! {
     IN_ORDER = "In order, from top to bottom", "위에서 아래로 차례대로";
     FROM_IMAGE = "Runs a container from the image", "이미지로 컨테이너를 실행합니다";
     RESTART = "Restart", "재시작";
+    AT_NEXT_SYNC = "It acts at its first sync after the wait.", "대기가 끝난 뒤 첫 동기화 때 시도합니다.";
     RESTART_RULE = "At once, then after a longer wait each time",
         "처음에는 즉시, 이후에는 점점 오래 기다린 뒤";
     PULL = "Pull the image", "이미지 풀";

@@ -98,9 +98,6 @@ crate::texts! {
     truncated(count: u64) = "Requests with more calls than Orrery simulates: {count}",
         "호출이 시뮬레이션 한도를 넘은 요청: {count}건";
     other_autoscalers(count: usize) = "Autoscalers not shown: {count}", "표시하지 않은 오토스케일러: {count}개";
-    hidden_pods(count: usize) = "Pods on hidden nodes: {count}", "숨긴 노드의 파드: {count}개";
-    SHOW_COMPONENTS = "Show all components", "모든 컴포넌트 표시";
-    HIDE_COMPONENTS = "Show fewer components", "컴포넌트 간단히 표시";
 
     autoscaler_load(load: &str, target: &str, replicas: i64, max: i64) =
         "CPU {load}, target {target} · replicas: {replicas} of at most {max}",

@@ -21,6 +21,7 @@ pub mod dock;
 pub mod grades;
 pub mod intent;
 pub mod keys;
+pub mod map;
 pub mod operations;
 pub mod overview_paint;
 pub mod overview_table;

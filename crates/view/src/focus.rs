@@ -172,6 +172,13 @@ impl Focus {
         self.parts.iter().flatten().any(|it| it.includes(part)) || self.highlights(part)
     }
 
+    /// Returns whether a part of a pod is named, which only its card can show.
+    pub fn asks_for_cards(&self) -> bool {
+        use Part::{Containerd, ControlPlane, KubeProxy, Kubelet, Meters};
+        let mut named = self.parts.iter().flatten().chain(&self.highlighted);
+        named.any(|it| !matches!(it, ControlPlane | Kubelet | Containerd | KubeProxy | Meters))
+    }
+
     /// Returns whether any kind of probe is named.
     pub fn asks_for_probe(&self) -> bool {
         Part::PROBE_KINDS.into_iter().any(|part| self.asks_for(part))

@@ -11,7 +11,7 @@
 //! - `stress`: the options and the report of a stress test.
 //! - `compare`: branch comparison. `player`, `progress`: lessons with tasks.
 //! - `editor`, `library`, `highlight`, `vi`: editor text; `document`: saving and opening sessions.
-//! - `stage`, `app_layout`, `float`, `layout`, `embed`: geometry.
+//! - `map`, `stage`, `app_layout`, `float`, `layout`, `embed`: geometry.
 //! - `format`, `order`: numbers, times and names.
 //! - `sample`: fixture clusters for tests.
 //!
@@ -42,6 +42,8 @@ pub mod interned;
 pub mod lanes;
 pub mod layout;
 pub mod library;
+#[doc(hidden)]
+pub mod map;
 pub mod network;
 pub mod node;
 pub mod object;

@@ -139,6 +139,16 @@ impl PodView {
         is_system_namespace(&self.namespace)
     }
 
+    /// Returns the random end of a generated name, and any other name whole.
+    pub fn short_name(&self) -> &str {
+        let is_generated = self
+            .controller
+            .as_ref()
+            .is_some_and(|it| it.kind != "StatefulSet" && it.kind != "Node");
+        let end = self.name.get(self.name.len().saturating_sub(5)..);
+        end.filter(|_| is_generated).unwrap_or(&self.name)
+    }
+
     /// Returns the subject that a click selects.
     pub fn subject(&self) -> Subject {
         self.object().into()

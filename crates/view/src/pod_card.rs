@@ -9,9 +9,9 @@ const LINE: f64 = 16.0;
 /// How much of a pod its card shows.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default)]
 pub enum CardSize {
-    /// The state's icon, and from a width of 64 pixels the name beside it. It can shrink to 12.
+    /// A cube.
     Tile,
-    /// The name and the status.
+    /// The cube beside the name and the status.
     #[default]
     Name,
     /// Also the address, and each container with its image, restarts and countdowns.

@@ -1,102 +1,63 @@
-//! The workers' heading and the map's legend: each workload with its color, as a button to select
-//! it or open its actions.
+//! The workers' title, with the key to their discs and to the colors of a rollout.
 
 use leptos::prelude::*;
 
-use crate::derived::memo;
-use crate::page::page;
-use crate::text::{StateIcon, t};
-use orrery_i18n::Lang;
-use orrery_view::object::LegendEntry;
-use orrery_view::pod::PodDisplayState;
-use orrery_view::rollout::Rollout;
-use orrery_view::subject::{ObjectId, Subject};
-
-use super::more::MoreButton;
-use super::scene::{changed, is_selected, scene};
+use super::part::{glyph, words};
 use super::system_pods::SystemPodsToggle;
+use crate::derived::memo;
+use crate::page::Page;
+use crate::pod_card::cube;
+use crate::store::ViewStore;
+use orrery_i18n::map as texts;
+use orrery_view::pod::OwnerSlot;
+use orrery_view::rollout;
+use orrery_view::subject::Part;
 
-#[component]
-pub fn WorkersTitle() -> impl IntoView {
-    let page = page();
-    let scene = scene();
-    let style = move || scene.layout.with(|layout| layout.workers_title.style());
-    let entries = memo(move || page.store.workloads());
+pub(super) fn legend(page: Page) -> AnyView {
+    let lang = page.lang;
+    let agent = move |part: Part| view! { <li>{glyph(part.short())}{move || words(part, lang.get()).0}</li> };
+    let colors = memo(move || rollout_colors(page.store));
+    let revisions = move || {
+        let (old, new) = colors.get()?;
+        let lang = lang.get();
+        let entry = |color: OwnerSlot, state: &'static str, name: &'static str| {
+            let style = format!("--owner:var(--owner-{color})");
+            view! { <li style=style data-state=state>{cube()}{name}</li> }
+        };
+        Some(vec![
+            entry(old, "ready", lang.revision_old()),
+            entry(new, "ready", lang.revision_new()),
+            entry(new, "waiting", texts::NOT_READY[lang]),
+        ])
+    };
+    let has_workers = move || page.store.workers.len() > 0;
     view! {
-        <div class="workers-title" style=style>
-            <h2 class="zone-title zone-title--inline">{t(Lang::workers)}</h2>
-            <ul class="legend">
-                <For
-                    each=move || entries.get()
-                    key=|id| id.clone()
-                    children=|id| view! { <Entry id=id/> }
-                />
-            </ul>
+        <div class="map__legend">
+            <p class="map__title">
+                <b>{move || has_workers().then(|| texts::WORKERS[lang.get()])}</b>" "
+                <span>{move || texts::WORKERS_ROLE[lang.get()]}</span>
+            </p>
+            <ul class="map__key map__key--agents" aria-hidden="true">{Part::WORKER.map(agent)}</ul>
+            <ul class="map__key map__key--pods" aria-hidden="true">{revisions}</ul>
             <SystemPodsToggle/>
         </div>
     }
+    .into_any()
 }
 
-#[component]
-fn Entry(
-    /// The workload.
-    id: ObjectId,
-) -> impl IntoView {
-    let page = page();
-    let Some(cell) = page.store.objects.cell(&id) else {
-        return ().into_any();
-    };
-    let entry = memo(move || cell.with(LegendEntry::of));
-    let ready = move || entry.get().map_or((0, 0), |entry| entry.ready);
-    let workload = id.clone();
-    let is_rolling = memo(move || {
-        let is_unfinished = |it: &Rollout| it.workload == workload && it.ready < it.wanted;
-        page.store.rollouts.with(|it| it.in_progress.iter().any(is_unfinished))
-    });
-    let state = Signal::derive(move || match entry.get().map(|entry| entry.display_state()) {
-        // The count includes the old pods, which keep serving while the new ones fail.
-        Some(PodDisplayState::Ready) if is_rolling.get() => PodDisplayState::Waiting,
-        state => state.unwrap_or(PodDisplayState::Waiting),
-    });
-    let slot = move || entry.get().map_or(0, |entry| entry.slot);
-    let subject: Subject = id.clone().into();
-    let context = {
-        let (subject, name) = (subject.clone(), id.name.clone());
-        move |event: web_sys::MouseEvent| page.open_context_menu(&event, &subject, &name)
-    };
-    let selected = is_selected(page, subject.clone());
-    let is_changed = changed(page, subject.clone());
-    let tip = id.slash();
-    let more = view! {
-        <MoreButton
-            subject=subject.clone()
-            name=id.name.to_string()
-            id=format!("more-{}-{}-{}", id.kind, id.namespace, id.name)
-            class="legend__more"
-        />
-    };
-    view! {
-        <li>
-            <button
-                type="button"
-                id=format!("legend-{}-{}-{}", id.kind, id.namespace, id.name)
-                class="legend__entry"
-                class:legend__entry--selected=selected
-                class:legend__entry--changed=is_changed
-                style=move || format!("--owner:var(--owner-{})", slot())
-                data-tip=tip
-                on:click=move |_| page.select(subject.clone())
-                on:contextmenu=context
-            >
-                <span class="legend__colour"></span>
-                <span class="legend__name">{id.name.to_string()}</span>
-                <span class="legend__ready">
-                    {move || { let (ready, desired) = ready(); format!("{ready}/{desired}") }}
-                </span>
-                <StateIcon state=state/>
-            </button>
-            {more}
-        </li>
+/// Returns the old and the new color of the rollout in progress, if there is one and they tell its
+/// pods apart.
+fn rollout_colors(store: ViewStore) -> Option<(OwnerSlot, OwnerSlot)> {
+    let rollouts = store.rollouts.get();
+    let [only] = rollouts.in_progress.as_slice() else { return None };
+    let mut old = Vec::new();
+    let mut new = None;
+    for (id, revision) in &rollouts.pods {
+        let owner = store.pods.cell(id).map(|it| it.with_untracked(|pod| pod.owner.clone()));
+        let Some(owner) = owner.filter(|it| it.id == only.workload) else { continue };
+        let color = rollout::color(owner.slot, revision.number);
+        if revision.is_old { old.push(color) } else { new = Some(color) }
     }
-    .into_any()
+    let new = new.filter(|it| !old.contains(it))?;
+    Some((*old.first()?, new))
 }

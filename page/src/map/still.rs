@@ -1,21 +1,36 @@
-//! A read-only map of any picture, such as that of another branch.
+//! The map of a cluster other than the present one, to look at only.
 
 use std::sync::Arc;
 
+use leptos::context::Provider;
 use leptos::prelude::*;
 
-use orrery_view::picture::Picture;
+use crate::page::page;
+use crate::store::ViewStore;
+use orrery_protocol::host::Change;
+use orrery_view::picture::{Picture, diff};
 use orrery_view::subject::Subject;
 
+/// Draws the masters' marks, the workers and the pods of `picture`, and outlines what is `marked`.
 #[component]
 pub fn StillMap(picture: Signal<Arc<Picture>>, marked: Signal<Vec<Subject>>) -> impl IntoView {
-    let node = move |name: String| {
-        let is_marked = marked.get().contains(&Subject::node(&name));
-        view! { <li data-marked=is_marked.then_some("")>{name}</li> }
-    };
-    let nodes = move || {
-        let names: Vec<String> = picture.get().workers.keys().map(ToString::to_string).collect();
-        names.into_iter().map(node).collect_view()
-    };
-    view! { <ul>{nodes}</ul> }
+    let store = ViewStore::new();
+    store.clock.update(|clock| clock.booting = false);
+    let mut still = page();
+    still.store = store;
+    Effect::new(move || {
+        let picture = picture.get();
+        for change in store.picture.with_value(|shown| diff(shown, &picture)) {
+            store.apply(Change::Picture(change));
+        }
+    });
+    Effect::new(move || {
+        let marked = marked.get();
+        store.step.update(|step| step.changed = marked);
+    });
+    view! {
+        <Provider value=still>
+            <div class="stage stage--still" inert=true>{super::canvas::canvas(still, true)}</div>
+        </Provider>
+    }
 }

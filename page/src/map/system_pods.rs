@@ -1,12 +1,11 @@
-//! System pods, such as CoreDNS and the CNI plugin, which the Placement view shows on request.
+//! System pods, such as CoreDNS and the CNI plugin, which the map shows on request.
 
 use leptos::prelude::*;
 
 use crate::derived::distinct;
-use crate::icons::Icon;
 use crate::page::{Page, page};
 use crate::text::t;
-use orrery_i18n::Lang;
+use orrery_i18n::{Lang, map as texts};
 use orrery_view::subject::{ObjectId, Subject};
 
 /// Whether system pods are shown: the user asked for them, or a lesson's step is about one.
@@ -29,17 +28,17 @@ pub fn provide(page: Page) {
 pub fn SystemPodsToggle() -> impl IntoView {
     let SystemPods(shown) = expect_context();
     let wanted = page().store.wants_system_pods;
+    let lang = page().lang;
+    let state = move || if shown.get() { texts::SYSTEM_SHOWN } else { texts::SYSTEM_HIDDEN };
     view! {
         <button
             type="button"
             id="system-pods"
-            class="legend__entry system-toggle"
-            aria-pressed=move || shown.get().to_string()
+            class="system-toggle"
             data-tip=t(Lang::system_pods_hint)
             on:click=move |_| wanted.set(!shown.get_untracked())
         >
-            <Icon name="check"/>
-            <span class="system-toggle__name">{t(Lang::system_pods)}</span>
+            {move || state()[lang.get()]}
         </button>
     }
 }

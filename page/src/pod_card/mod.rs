@@ -1,4 +1,4 @@
-//! A pod's card at every size of the map, and the kubelet's probe below a node's cards.
+//! A pod at every size, from a cube to its card, and the kubelet's probe below a node's cards.
 
 pub mod render;
 
@@ -11,13 +11,27 @@ use crate::dom;
 use crate::map::more::MoreButton;
 use crate::map::scene::{changed, is_selected, tab_stop};
 use crate::page::{Page, page};
+use crate::text::StateIcon;
 use orrery_i18n::pod_card as texts;
 use orrery_ui_model::pod_picture::{Context, card, probe};
-use orrery_view::pod::{PodId, PodView};
+use orrery_view::pod::{PodDisplayState, PodId, PodView};
 use orrery_view::pod_card::{CardSize, Needs, PodTraffic};
-use orrery_view::rollout::Revision;
+use orrery_view::rollout::{self, Revision};
 use orrery_view::stage::roving::MapKey;
 use render::{picture, ticks};
+
+/// Renders a cube, whose color and state the stylesheet takes from `--owner` and `data-state`.
+pub fn cube() -> AnyView {
+    view! {
+        <svg class="cube" viewBox="-16 -16 32 32" aria-hidden="true">
+            <path d="M0-15l13 7.5v15L0 15l-13-7.5v-15z"></path>
+            <path d="M-13-7.5L0 0l13-7.5L0-15"></path>
+            <path d="M0 15V0l13-7.5v15"></path>
+            <path d="M-13-7.5L0 0l13-7.5M0 0v15"></path>
+        </svg>
+    }
+    .into_any()
+}
 
 /// What the pieces of a card read.
 #[derive(Clone, Copy)]
@@ -36,6 +50,9 @@ pub fn PodCard(
     #[prop(into)] pod: Signal<PodView>,
     #[prop(into)] size: Signal<CardSize>,
     #[prop(optional, into)] traffic: Signal<Option<PodTraffic>>,
+    /// Whether Tab always stops here, in a place without arrow keys.
+    #[prop(optional)]
+    is_tab_stop: bool,
 ) -> impl IntoView {
     let page = page();
     let id = pod.with_untracked(|pod| pod.id.clone());
@@ -71,29 +88,33 @@ pub fn PodCard(
         page.open_context_menu(&event, &object().into(), &object().name);
     };
     let focused = key.clone();
+    let roving = tab_stop(page, key.clone());
     view! {
         <div
             class=move || class.get()
             style=move || card.style()
+            data-pod=object().name.to_string()
+            data-state=move || pod.with(|pod| pod.look.slug())
             on:pointerenter=hover
-            on:contextmenu=open_menu
         >
             <button
                 type="button"
                 id=key.dom_id()
                 class="pod__face"
-                tabindex=tab_stop(page, key)
+                tabindex=move || if is_tab_stop { "0" } else { roving() }
                 aria-pressed=move || selected.get().to_string()
                 data-tip=label
                 on:focus=move |_| page.map_focus.set(Some(focused.clone()))
                 on:click=move |_| page.select(object().into())
+                on:contextmenu=open_menu
                 on:dblclick=move |_| page.zoom(object())
                 on:keydown=move |event| page.zoom_by_key(&event, object())
             >
-                {card.head()}
+                {cube()}
+                {move || if is_tile.get() { card.badge() } else { card.head() }}
                 {move || (!is_tile.get()).then(|| card.service())}
                 {move || has_details.get().then(|| card.containers())}
-                <span class="unseen">", "{label}</span>
+                <span class="unseen">" "{label}</span>
             </button>
             {move || (!is_tile.get()).then(|| zoom_button(page, object(), None))}
             {move || is_hovered.get().then(&more)}
@@ -115,6 +136,7 @@ impl Card {
                 ("selected", selected.get() || of_failure.as_ref() == Some(&id)),
                 ("changed", is_changed.get()),
                 ("old", self.revision.get().is_some_and(|it| it.is_old)),
+                ("assigned", pod.with(|pod| pod.status == "Pending")),
                 ("out", is_out.get()),
                 ("silent", pod.with(|pod| pod.is_last_reported)),
             ];
@@ -125,7 +147,8 @@ impl Card {
     fn style(self) -> String {
         let containers = self.pod.with(|pod| pod.ready.1.into());
         let needs = Needs { containers, has_traffic: self.has_traffic.get() };
-        let slot = self.pod.with(|pod| pod.owner.slot);
+        let revision = self.revision.get().map_or(0, |it| it.number);
+        let slot = rollout::color(self.pod.with(|pod| pod.owner.slot), revision);
         format!("--owner:var(--owner-{slot});--least-height:{:.0}", self.size.get().height(needs))
     }
 
@@ -145,6 +168,17 @@ impl Card {
             }
             _ => name,
         }
+    }
+
+    /// Renders the icon of a state that the fill of a cube cannot tell.
+    fn badge(self) -> AnyView {
+        use PodDisplayState::{Failed, Succeeded, Unknown};
+        let badge = move || {
+            let state = self.pod.with(|pod| if pod.is_last_reported { Unknown } else { pod.look });
+            matches!(state, Failed | Succeeded | Unknown)
+                .then(|| view! { <StateIcon state=state/> })
+        };
+        badge.into_any()
     }
 
     fn head(self) -> AnyView {

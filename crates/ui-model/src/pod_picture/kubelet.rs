@@ -61,7 +61,14 @@ fn retry(cx: Context, detail: &PodDetail, container: &ContainerDetail) -> Option
         ladder.push(text("pod-tag", &cx.length(wait)).class_if("is-bad", is_present));
     }
     let label = back_off.map(|_| cx.say(texts::WAITING)).unwrap_or_default();
-    Some(duty(cx, title, None).with(cx.label("pod-note", rule)).with(ladder).with(arrow(&label)))
+    let sync = back_off.map(|_| cx.label("pod-note", texts::AT_NEXT_SYNC));
+    Some(
+        duty(cx, title, None)
+            .with(cx.label("pod-note", rule))
+            .with(ladder)
+            .with(sync)
+            .with(arrow(&label)),
+    )
 }
 
 fn check(

@@ -66,6 +66,13 @@ pub(super) fn verdict(cx: Context, probe: &ProbeDetail) -> Element {
         .class_if("is-bad", matches!(probe.state, ProbeState::Failing | ProbeState::Failed))
 }
 
+/// Returns the number of failures before the first success in the strip. They are to be expected of
+/// a program that is starting, except from a liveness probe.
+fn early_failures(probe: &ProbeDetail) -> usize {
+    let first_success = probe.results.iter().position(|has_passed| *has_passed);
+    first_success.filter(|_| probe.kind != ProbeKind::Liveness).unwrap_or(0)
+}
+
 /// Draws the last results and a slot for each failure still needed. They are listed from the
 /// right, so that a narrow strip loses the oldest.
 pub(super) fn results(cx: Context, probe: &ProbeDetail) -> Element {
@@ -75,9 +82,17 @@ pub(super) fn results(cx: Context, probe: &ProbeDetail) -> Element {
     for _ in 0..slots {
         strip.push(group("pod-result pod-result--needed"));
     }
-    for &has_passed in probe.results.iter().rev().take(PROBE_RESULTS - slots) {
-        let mark = icon(if has_passed { "check" } else { "close" });
-        strip.push(group("pod-result").class_if("pod-result--failed", !has_passed).with(mark));
+    let early = early_failures(probe);
+    for (at, &has_passed) in probe.results.iter().enumerate().rev().take(PROBE_RESULTS - slots) {
+        strip.push(match has_passed {
+            true => group("pod-result").with(icon("check")),
+            false if at < early => group("pod-result pod-result--early").with(icon("minus")),
+            false => group("pod-result pod-result--failed").with(icon("close")),
+        });
+    }
+    // A full strip may have lost an earlier success.
+    if early > 0 && probe.results.len() < PROBE_RESULTS {
+        strip.push(text("pod-note", cx.lang.power_starting()));
     }
     let all = probe.results.len();
     let passed = probe.results.iter().filter(|&&it| it).count();

@@ -16,7 +16,7 @@ use super::pod::OwnerSlot;
 use super::subject::ObjectId;
 
 /// Maximum number of workers that the map draws as cards.
-pub const CARDS_MAX: usize = super::stage::layout::WORKERS_AS_CARDS_MAX;
+pub const CARDS_MAX: usize = 10;
 /// Maximum number of search results shown. The engine sends one more if there are more.
 pub const MATCHES_MAX: usize = 8;
 

@@ -1,23 +1,8 @@
-//! The geometry of the stage (the cluster map): rectangles, wires and message labels, computed from
-//! counts and a size.
-//!
-//! Invariant: nothing here depends on the browser. Coordinates are pixels from the stage's top left
-//! corner and derive from a [`layout::StageInput`] alone, so the same cluster in the same window
-//! always has the same layout.
+//! The geometry that all pictures share: points, rectangles, paths, labels and roving focus.
 
-#[doc(hidden)]
-pub mod cards;
-pub mod density;
 pub mod label;
-pub mod layout;
-mod masters;
 pub mod path;
-pub mod pills;
-mod plan;
-pub mod route;
 pub mod roving;
-pub mod tiles;
-pub mod workers;
 
 /// A point in pixels, with `y` increasing downward.
 #[derive(Clone, Copy, PartialEq, Debug, Default)]

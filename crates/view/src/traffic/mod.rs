@@ -2,7 +2,6 @@
 
 pub mod failure;
 pub mod lane;
-pub mod layout;
 pub mod plot;
 
 use serde::{Deserialize, Serialize};

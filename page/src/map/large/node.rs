@@ -2,20 +2,21 @@
 
 use leptos::prelude::*;
 use smol_str::SmolStr;
-use web_sys::{KeyboardEvent, MouseEvent};
+use web_sys::KeyboardEvent;
 
 use super::MapState;
 use crate::derived::memo;
 use crate::dom;
 use crate::icons::Icon;
+use crate::map::meters::BarLine;
 use crate::map::table::worker_status;
-use crate::map::worker::BarLine;
 use crate::page::Page;
-use crate::text::{StateIcon, t};
+use crate::pod_card::PodCard;
+use crate::text::t;
 use orrery_i18n::Lang;
 use orrery_view::node::{WorkerView, bytes_of, cores_of};
-use orrery_view::pod::{PodId, PodView};
-use orrery_view::stage::label::pod_name;
+use orrery_view::pod::PodId;
+use orrery_view::pod_card::CardSize;
 use orrery_view::subject::Subject;
 
 #[component]
@@ -87,30 +88,7 @@ pub(super) fn NodeCard(map: MapState, name: SmolStr) -> impl IntoView {
     }
 }
 
-/// Renders a pod as a button with its state.
 fn pod(page: Page, id: &PodId) -> AnyView {
     let Some(cell) = page.store.pods.cell(id) else { return ().into_any() };
-    let pod: Memo<PodView> = memo(move || cell.get());
-    let first = pod.get_untracked();
-    let label =
-        move || pod.with(|it| page.lang.get().pod_name(&it.name, &it.status, &it.owner.id.slash()));
-    let menu = move |event: MouseEvent| {
-        let pod = pod.get_untracked();
-        page.open_context_menu(&event, &pod.subject(), &pod.name);
-    };
-    view! {
-        <button
-            type="button"
-            id=format!("card-pod-{}", id.0)
-            style=format!("--owner:var(--owner-{})", first.owner.slot)
-            data-tip=label
-            on:click=move |_| page.select(pod.with_untracked(PodView::subject))
-            on:contextmenu=menu
-        >
-            {pod_name(&first, 10)}
-            <StateIcon state=Signal::derive(move || pod.with(|pod| pod.look))/>
-            <span class="unseen">", "{label}</span>
-        </button>
-    }
-    .into_any()
+    view! { <PodCard pod=cell size=Signal::stored(CardSize::Name) is_tab_stop=true/> }.into_any()
 }

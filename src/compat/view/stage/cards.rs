@@ -2,7 +2,7 @@
 
 use super::Rect;
 use super::tiles::TileSize;
-use crate::pod_card::{CardSize, Needs, PROBE_HEIGHT};
+use orrery_view::pod_card::{CardSize, Needs, PROBE_HEIGHT};
 
 const GAP: f64 = 4.0;
 const PROBE_HEIGHT_MAX: f64 = 96.0;

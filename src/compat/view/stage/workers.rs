@@ -5,7 +5,7 @@ use super::cards::Components;
 use super::density::{Density, STACKED_H, Spacing};
 use super::label::{HEAD_LETTER_PX, LETTER_PX};
 use super::layout::{StageInput, WORKERS_AS_CARDS_MAX, card_gap};
-use crate::subject::Part;
+use orrery_view::subject::Part;
 
 /// Maximum number of workers drawn as cells; more become squares.
 const WORKERS_AS_CELLS_MAX: usize = 150;

@@ -3,8 +3,8 @@
 use super::layout::StageLayout;
 use super::path::Path;
 use super::{Point, Rect};
-use crate::order;
-use crate::subject::MessageId;
+use orrery_view::order;
+use orrery_view::subject::MessageId;
 
 /// The height of a label.
 pub const PILL_H: f64 = 20.0;
@@ -98,6 +98,11 @@ pub fn separate(mut pills: Vec<Pill>, width: f64, cards: &[Rect]) -> Vec<Pill> {
         taken.push(placed);
     }
     pills
+}
+
+#[deprecated(note = "use `arrange`, which also avoids the cards")]
+pub fn declutter(pills: Vec<Pill>, width: f64) -> Vec<Pill> {
+    separate(pills, width, &[])
 }
 
 #[cfg(test)]

@@ -264,6 +264,9 @@ fn lane(input: &StageInput, area: Rect, density: Density) -> LaneBox {
     LaneBox { rect: Rect { h, ..area }, tiles_max, tiles_alone_max, stacked }
 }
 
+#[deprecated(note = "the height varies; use `StageLayout::worker`")]
+pub const WORKER_HEAD: f64 = 80.0;
+
 #[cfg(test)]
 mod tests {
     use super::*;

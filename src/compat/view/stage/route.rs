@@ -4,7 +4,7 @@
 //! inside its card. Wires to workers pass under the lane of unscheduled pods, so messages never
 //! cover its text.
 
-use crate::subject::Part;
+use orrery_view::subject::Part;
 
 use super::layout::{MasterForm, StageLayout, WorkerForm, card_gap};
 use super::path::Path;
@@ -178,6 +178,9 @@ pub fn master_stem(layout: &StageLayout, index: usize) -> Option<Path> {
 fn card(layout: &StageLayout, index: usize) -> Rect {
     layout.masters.get(index).map_or(layout.balancer, |m| m.card)
 }
+
+#[deprecated(note = "renamed to `RouteEnd`")]
+pub use self::RouteEnd as Spot;
 
 #[cfg(test)]
 mod tests {

@@ -10,7 +10,7 @@ use super::density::Density;
 use super::layout::{StageInput, StageLayout};
 use super::tiles::TileSize;
 use super::workers::{Details, Grid, WorkerBox, WorkerForm};
-use crate::pod_card::{CardSize, Needs};
+use orrery_view::pod_card::{CardSize, Needs};
 
 /// The height within which a worker's pods get the largest tiles that fit, before anything folds.
 const PODS_PREFERRED: f64 = 160.0;

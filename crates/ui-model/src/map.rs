@@ -1,0 +1,150 @@
+//! The notes on a node of the map: what is unusual about the machine and about its pods.
+
+use smol_str::SmolStr;
+
+use crate::component_status::Tone;
+use orrery_i18n::{Lang, map as texts, pod_card::LAST_REPORTED};
+use orrery_view::node::{MasterView, NodeCondition, Power, WorkerView};
+use orrery_view::picture::Cut;
+use orrery_view::pod::{PodDisplayState, PodView};
+
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Note {
+    pub text: String,
+    pub tone: Tone,
+    /// Whether it is about pods, whose cards would say the same.
+    pub is_of_pods: bool,
+}
+
+/// The state of a worker or a master.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct HostState {
+    /// The machine's actual state.
+    pub power: Power,
+    /// The Node's condition as the cluster sees it, if it is shown.
+    pub condition: Option<NodeCondition>,
+    pub is_cordoned: bool,
+}
+
+impl HostState {
+    /// The state of a host that has left the cluster.
+    pub const GONE: Self = Self { power: Power::Off, condition: None, is_cordoned: false };
+
+    pub fn of_worker(worker: &WorkerView) -> Self {
+        Self {
+            power: worker.power,
+            condition: Some(worker.condition),
+            is_cordoned: worker.cordoned,
+        }
+    }
+
+    pub fn of_master(master: &MasterView) -> Self {
+        // A master need not have a Node, so only a lost one shows its condition.
+        let condition = Some(master.condition).filter(|it| *it == NodeCondition::Unreachable);
+        Self { power: master.power, condition, is_cordoned: false }
+    }
+
+    pub fn notes(self, name: &str, cuts: &[Cut], lang: Lang) -> Vec<Note> {
+        let mut notes = Vec::new();
+        let mut add = |text: String, tone: Tone| notes.push(Note { text, tone, is_of_pods: false });
+        match self.power {
+            Power::On => {}
+            Power::Off => add(lang.power_off().to_owned(), Tone::Down),
+            Power::Starting => add(lang.power_starting().to_owned(), Tone::Impaired),
+        }
+        let own: Vec<&Cut> = cuts.iter().filter(|cut| cut.a == name || cut.b == name).collect();
+        match own[..] {
+            [] => {}
+            [cut] => {
+                let other = if cut.a == name { &cut.b } else { &cut.a };
+                add(texts::cut_from(other).text(lang), Tone::Impaired);
+            }
+            _ => add(texts::cut_links(own.len()).text(lang), Tone::Down),
+        }
+        if self.is_cordoned {
+            add("SchedulingDisabled".to_owned(), Tone::Impaired);
+        }
+        notes
+    }
+}
+
+/// The pods of a node, counted by the status of those that are not ready.
+#[derive(Default)]
+pub struct PodTally {
+    statuses: Vec<(SmolStr, Tone, usize)>,
+    restarts: u32,
+    is_last_reported: bool,
+}
+
+impl PodTally {
+    pub fn add(&mut self, pod: &PodView) {
+        self.restarts += pod.restarts;
+        self.is_last_reported |= pod.is_last_reported && pod.look.is_from_kubelet();
+        if pod.look == PodDisplayState::Ready && !pod.is_last_reported {
+            return;
+        }
+        let status = pod.short_status();
+        match self.statuses.iter_mut().find(|it| it.0 == status) {
+            Some((.., count)) => *count += 1,
+            None if pod.look == PodDisplayState::Failed => {
+                self.statuses.insert(0, (status, Tone::Down, 1))
+            }
+            None => self.statuses.push((status, Tone::Plain, 1)),
+        }
+    }
+
+    /// Returns a note for each status, with failures first.
+    pub fn notes(self, lang: Lang) -> Vec<Note> {
+        let mut notes = Vec::new();
+        let mut add = |text: String, tone: Tone| notes.push(Note { text, tone, is_of_pods: true });
+        for (status, tone, count) in self.statuses {
+            let mut text =
+                if count > 1 { format!("{status} ×{count}") } else { status.to_string() };
+            if self.is_last_reported
+                && PodDisplayState::from_status(&status, true).is_from_kubelet()
+            {
+                text = format!("{} {text}", LAST_REPORTED[lang]);
+            }
+            add(text, tone);
+        }
+        if self.restarts > 0 {
+            add(texts::restarts(self.restarts).text(lang), Tone::Plain);
+        }
+        notes
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn notes(statuses: &[&str], is_last_reported: bool) -> Vec<String> {
+        let (_, pod) = orrery_view::sample::teaching().pods.pop_first().expect("there are pods");
+        let mut tally = PodTally::default();
+        for &status in statuses {
+            let look = PodDisplayState::from_status(status, true);
+            tally.add(&PodView {
+                status: status.into(),
+                look,
+                is_last_reported,
+                restarts: 0,
+                ..pod.clone()
+            });
+        }
+        tally.notes(Lang::En).into_iter().map(|it| it.text).collect()
+    }
+
+    #[test]
+    fn a_failing_pod_names_its_status_first() {
+        let statuses = ["Running", "Pending", "ErrImagePull", "ErrImagePull"];
+        assert_eq!(notes(&statuses, false), ["ErrImagePull ×2", "Pending"]);
+    }
+
+    #[test]
+    fn a_silent_node_did_not_report_that_a_pod_is_terminating() {
+        assert_eq!(
+            notes(&["Running", "Terminating"], true),
+            ["last reported Running", "Terminating"]
+        );
+    }
+}

@@ -1,0 +1,94 @@
+//! The map: the control plane above the workers. It is one tab stop, with arrow keys within.
+
+use leptos::html;
+use leptos::prelude::*;
+
+use super::scene::{Scene, pods_on};
+use super::{keyboard, legend, node, plane};
+use crate::derived::distinct;
+use crate::dom;
+use crate::page::Page;
+use crate::store::{ViewStore, set_if_changed};
+use crate::text::t;
+use orrery_i18n::{Lang, map as texts};
+use orrery_view::map::Form;
+use orrery_view::map::floor::Detail;
+use orrery_view::pod::PodView;
+
+pub(super) fn canvas(page: Page, is_still: bool) -> AnyView {
+    let store = page.store;
+    let viewport: NodeRef<html::Div> = NodeRef::new();
+    let size = RwSignal::new(dom::window_size());
+    Effect::new(move || {
+        if let Some(element) = viewport.get() {
+            dom::on_resize(&element, move |width, height| set_if_changed(size, (width, height)));
+        }
+    });
+    let scene = Scene::new(store, size, is_still);
+    if !is_still {
+        keyboard::keep_tab_stop(page, scene);
+    }
+    let class = move || {
+        let form = scene.form.get();
+        let modifiers = [
+            (form.slug(), true),
+            ("unfolded", scene.is_unfolded.get() && form != Form::Objects),
+            ("cards", matches!(scene.detail.get(), Detail::Cards { .. })),
+            ("many", scene.nodes.with(Vec::len) > 3),
+            ("rows", scene.nodes.with(Vec::len) > scene.columns.get()),
+        ];
+        dom::classes("map", &modifiers)
+    };
+    let style = move || {
+        let columns = scene.columns.get();
+        format!("--columns:{columns};--rows:{}", scene.nodes.with(Vec::len).div_ceil(columns))
+    };
+    let title = move || {
+        page.lang.get().map_title(store.masters.len(), store.workers.len(), store.pods.len())
+    };
+    let invitation = move || {
+        let is_shown =
+            !is_still && scene.is_empty.get() && !store.has_lesson() && store.workers.len() > 1;
+        is_shown.then(|| texts::NO_PODS_YET[page.lang.get()])
+    };
+    let hidden = distinct(move || hidden_pods(store, scene));
+    let hidden =
+        move || (hidden.get() > 0).then(|| texts::hidden_pods(hidden.get()).text(page.lang.get()));
+    view! {
+        <div
+            class="stage__port"
+            node_ref=viewport
+            role="graphics-document"
+            aria-roledescription=t(Lang::cluster_map)
+            aria-label=title
+            on:keydown=move |event| keyboard::handle(page, &event)
+        >
+            <div class=class style=style>
+                {plane::plane(page, scene)}
+                <div class="map__workers">
+                    <For
+                        each=move || scene.nodes.get()
+                        key=|name| name.clone()
+                        children=move |name| node::node(page, scene, name)
+                    />
+                    <p class="map__invitation">{invitation}</p>
+                </div>
+                {(!is_still).then(|| legend::legend(page))}
+                <p class="map__hidden">{hidden}</p>
+            </div>
+        </div>
+    }
+    .into_any()
+}
+
+/// Returns the number of the user's pods on the nodes that a lesson or a link leaves out.
+fn hidden_pods(store: ViewStore, scene: Scene) -> usize {
+    let mut hidden = store.workers.keys();
+    if matches!(scene.form.get(), Form::Objects | Form::Marks) {
+        hidden.extend(store.masters.keys());
+    }
+    scene.nodes.with(|drawn| hidden.retain(|name| !drawn.contains(name)));
+    let pods = hidden.iter().flat_map(|name| pods_on(store, name));
+    let cells = pods.filter_map(|id| store.pods.cell(&id));
+    cells.filter(|it| !it.with_untracked(PodView::is_system)).count()
+}

@@ -1,0 +1,82 @@
+//! The pods of a node, each on its seat.
+
+use leptos::html;
+use leptos::prelude::*;
+
+use crate::derived::{distinct, memo};
+use crate::dom;
+use crate::page::Page;
+use crate::pod_card::{KubeletProbe, PodCard};
+use crate::store::set_if_changed;
+use orrery_view::map::floor::{Detail, Floor};
+use orrery_view::map::seats;
+use orrery_view::order;
+use orrery_view::pod::{PodDisplayState, PodId};
+use orrery_view::pod_card::CardSize;
+use orrery_view::stage::Rect;
+
+pub(super) fn floor(
+    page: Page,
+    pods: Memo<Vec<PodId>>,
+    count: Signal<usize>,
+    detail: Signal<Detail>,
+) -> AnyView {
+    let element: NodeRef<html::Div> = NodeRef::new();
+    let area = RwSignal::new(Rect::default());
+    Effect::new(move || {
+        if let Some(element) = element.get() {
+            dom::on_resize(&element, move |w, h| set_if_changed(area, Rect::new(0.0, 0.0, w, h)));
+        }
+    });
+    let seats = Memo::new(move |before: Option<&Vec<Option<PodId>>>| {
+        seats::assign(before.map_or(&[][..], Vec::as_slice), &pods.get(), count.get())
+    });
+    let floor = distinct(move || Floor::new(seats.with(Vec::len), area.get(), detail.get()));
+    let size = Signal::from(distinct(move || floor.get().size));
+    let from_left = move || {
+        let floor = floor.get();
+        let all = seats.get().into_iter().enumerate();
+        let mut taken: Vec<_> = all.filter_map(|(at, pod)| Some((at, pod?))).collect();
+        order::sort_by_key(&mut taken, |(at, _)| floor.seat(*at).x as usize);
+        taken
+    };
+    let class = move || {
+        let floor = floor.get();
+        dom::classes("map__floor", &[(floor.size.slug(), true), ("named", floor.is_named)])
+    };
+    let probe = memo(move || floor.with(|it| it.has_probe.then(|| it.probe().style())));
+    let probe = move || {
+        let style = probe.get()?;
+        Some(view! { <div class="map__probe" style=style><KubeletProbe pods=pods/></div> })
+    };
+    view! {
+        <div class=class style=move || format!("--pitch:{:.0}px", floor.get().pitch) node_ref=element>
+            <For
+                each=from_left
+                key=|seat| seat.clone()
+                children=move |(at, id)| seat(page, &id, at, floor, size)
+            />
+            {probe}
+        </div>
+    }
+    .into_any()
+}
+
+fn seat(
+    page: Page,
+    id: &PodId,
+    at: usize,
+    floor: ReadSignal<Floor>,
+    size: Signal<CardSize>,
+) -> AnyView {
+    let Some(cell) = page.store.pods.cell(id) else { return ().into_any() };
+    let pod = cell.get_untracked();
+    let class = dom::classes("map__seat", &[("arriving", pod.look == PodDisplayState::Waiting)]);
+    view! {
+        <div class=class style=move || floor.get().seat(at).style()>
+            <PodCard pod=cell size=size/>
+            <span class="map__pod-name" aria-hidden="true"><bdi>{pod.short_name().to_owned()}</bdi></span>
+        </div>
+    }
+    .into_any()
+}

@@ -1,0 +1,53 @@
+//! A node's reserved CPU and memory, by owner.
+
+use leptos::prelude::*;
+
+use crate::derived::memo;
+use crate::page::{Page, page};
+use orrery_view::focus::Part;
+use orrery_view::node::{Bar, WorkerView, bytes_of, cores_of};
+
+pub fn meters(page: Page, worker: ArcRwSignal<WorkerView>) -> AnyView {
+    let worker = Signal::<WorkerView>::from(worker);
+    let cpu = memo(move || worker.with(|it| it.cpu.clone()));
+    let memory = memo(move || worker.with(|it| it.memory.clone()));
+    let is_cited = move || page.store.focus.with(|it| it.highlights(Part::Meters));
+    view! {
+        <div class="bars" class:cited=is_cited>
+            <BarLine name="cpu" bar=cpu format_usage=cores_of/>
+            <BarLine name="mem" bar=memory format_usage=bytes_of/>
+        </div>
+    }
+    .into_any()
+}
+
+#[component]
+pub fn BarLine(
+    /// The resource's label.
+    name: &'static str,
+    /// The requests and the capacity.
+    bar: Memo<Bar>,
+    /// Formats the requested amount and the capacity.
+    format_usage: fn(u64, u64) -> String,
+) -> impl IntoView {
+    let page = page();
+    let value = move || bar.with(|bar| format_usage(bar.used(), bar.capacity));
+    let segments = move || {
+        let segments = bar.with(Bar::segments).into_iter();
+        segments
+            .map(|segment| {
+                let style = format!(
+                    "left:{:.2}%;width:{:.2}%;background:var(--owner-{})",
+                    segment.from_percent, segment.width_percent, segment.slot
+                );
+                view! { <span class="bars__piece" style=style></span> }
+            })
+            .collect_view()
+    };
+    let tip = move || format!("{name}: {}", page.lang.get().requested(&value()));
+    view! {
+        <span class="bars__name">{name}</span>
+        <span class="bars__bar" data-tip=tip>{segments}</span>
+        <span class="bars__value">{value}</span>
+    }
+}

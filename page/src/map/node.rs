@@ -1,0 +1,219 @@
+//! A node: its kubelet, runtime and kube-proxy above its pods, on a chassis with its name.
+
+use leptos::prelude::*;
+use smol_str::SmolStr;
+
+use super::part::{Label, disc, words};
+use super::scene::{Scene, changed, is_acting, is_selected, pods_on, tab_stop};
+use super::wire::{line, wire};
+use super::{floor, meters};
+use crate::derived::memo;
+use crate::dom;
+use crate::page::Page;
+use orrery_i18n::focus::EMPTY_NODE;
+use orrery_ui_model::component_status::{PartStatus, Tone};
+use orrery_ui_model::map::{HostState, Note, PodTally};
+use orrery_view::focus::{self, Focus};
+use orrery_view::map::wire::{Wire, is_reporting};
+use orrery_view::node::{NodeComponents, NodeCondition, Power};
+use orrery_view::pod::PodId;
+use orrery_view::stage::roving::MapKey;
+use orrery_view::subject::{Location, Part, Subject};
+
+/// A tiled floor in perspective.
+const DECK: &str = r#"<path d="M0 100L14 0H86L100 100z"/><path d="M16.7 100L26 0M33.3 100L38 0M50 100V0M66.7 100L62 0M83.3 100L74 0M5.6 60H94.4M10 28H90"/>"#;
+
+/// What a worker and a master have in common.
+#[derive(Clone, Copy)]
+pub(super) struct Host {
+    page: Page,
+    name: StoredValue<SmolStr>,
+    state: Memo<HostState>,
+    pods: Memo<Vec<PodId>>,
+    is_active: Memo<bool>,
+    is_selected: Memo<bool>,
+}
+
+impl Host {
+    pub(super) fn new(page: Page, name: SmolStr, pods: Memo<Vec<PodId>>) -> Self {
+        let store = page.store;
+        let worker = store.workers.cell(&name);
+        let master = store.masters.cell(&name);
+        let state = memo(move || match (&worker, &master) {
+            (Some(worker), _) => worker.with(HostState::of_worker),
+            (_, Some(master)) => master.with(HostState::of_master),
+            _ => HostState::GONE,
+        });
+        let is_changed = changed(page, Subject::node(&name));
+        let is_acting = is_acting(page, Location::part(&name, Part::Host));
+        let has_traced_pod = move || {
+            let mut cells = pods.get().into_iter().filter_map(|id| store.pods.cell(&id));
+            let changed = store.step.with(|step| step.changed.clone());
+            cells.any(|it| it.with_untracked(|pod| changed.contains(&pod.subject())))
+        };
+        let is_active = memo(move || {
+            is_changed.get() || is_acting.get() || store.has_trace() && has_traced_pod()
+        });
+        let is_selected = is_selected(page, Subject::node(&name));
+        Self { page, name: StoredValue::new(name), state, pods, is_active, is_selected }
+    }
+
+    pub(super) fn class(self, block: &str) -> String {
+        let state = self.state.get();
+        let modifiers = [
+            ("acting", self.is_active.get()),
+            ("selected", self.is_selected.get()),
+            ("off", state.power == Power::Off),
+            ("lost", state.condition.is_some_and(|it| it != NodeCondition::Ready)),
+            ("cordoned", state.is_cordoned),
+        ];
+        format!("{block} {}", dom::classes("map__host", &modifiers))
+    }
+
+    /// Returns the accessible name.
+    pub(super) fn label(self) -> String {
+        let lang = self.page.lang.get();
+        let name = self.name.get_value();
+        match self.page.store.workers.cell(&name) {
+            Some(it) => {
+                lang.worker_name(&name, it.with(|it| it.status()), self.pods.with(Vec::len))
+            }
+            None => lang.master_name(&name, lang.power(self.state.get().power)),
+        }
+    }
+
+    pub(super) fn chassis(self) -> AnyView {
+        let Self { page, name, state, pods, .. } = self;
+        let key = move || MapKey::Host(name.get_value());
+        let subject = move || Subject::node(&name.get_value());
+        view! {
+            <button
+                type="button"
+                id=key().dom_id()
+                class="map__chassis"
+                tabindex=tab_stop(page, key())
+                data-tip=move || self.label()
+                on:focus=move |_| page.map_focus.set(Some(key()))
+                on:click=move |_| page.select(subject())
+                on:contextmenu=move |event| page.open_context_menu(&event, &subject(), &name.get_value())
+            >
+                <b class="map__hostname"><bdi>{name.get_value().to_string()}</bdi></b>
+                <span class="map__condition">{move || state.get().condition.map(NodeCondition::label)}</span>
+                <b class="map__count">{move || page.lang.get().pods_count(pods.with(Vec::len))}</b>
+            </button>
+        }
+        .into_any()
+    }
+
+    /// Renders what is unusual about the machine and its pods.
+    pub(super) fn notes(self) -> AnyView {
+        let Self { page, name, state, pods, .. } = self;
+        let notes = memo(move || {
+            let lang = page.lang.get();
+            let mut tally = PodTally::default();
+            for cell in pods.get().iter().filter_map(|id| page.store.pods.cell(id)) {
+                cell.with(|pod| tally.add(pod));
+            }
+            let mut notes = state.get().notes(&name.get_value(), &page.store.cuts.get(), lang);
+            notes.extend(tally.notes(lang));
+            notes
+        });
+        let note = |it: Note| {
+            let class =
+                dom::classes("map__note", &[(it.tone.slug(), true), ("pods", it.is_of_pods)]);
+            view! { <span class=class>{it.text}</span> }
+        };
+        view! { <p class="map__notes">{move || notes.get().into_iter().map(note).collect_view()}</p> }
+            .into_any()
+    }
+}
+
+pub(super) fn node(page: Page, scene: Scene, name: SmolStr) -> AnyView {
+    let store = page.store;
+    let listed = name.clone();
+    let pods = memo(move || pods_on(store, &listed));
+    let host = Host::new(page, name.clone(), pods);
+    let cell = move || store.workers.cell(&host.name.get_value());
+    let components = memo(move || cell()?.with(|it| it.components.clone()));
+    let parts = memo(move || {
+        let is_shown = |part: &Part| store.focus.with(|it| it.shows(focus_part(*part)));
+        let all = Part::WORKER.into_iter().filter(|_| components.with(Option::is_some));
+        all.filter(is_shown).collect::<Vec<Part>>()
+    });
+    let agents =
+        move || parts.get().into_iter().map(|it| agent(host, components, it)).collect_view();
+    let style = move || {
+        let at = scene.nodes.with(|all| all.iter().position(|it| *it == host.name.get_value()))?;
+        let columns = scene.columns.get();
+        Some(format!("--column:{};--row:{}", at % columns, at / columns))
+    };
+    let zone = memo(move || {
+        cell().map(|it| it.with(|it| it.zone.to_string())).filter(|it| !it.is_empty())
+    });
+    let empty_note = move || {
+        let is_blank = store.focus.with(Focus::is_limited) && pods.with(Vec::is_empty);
+        is_blank.then(|| EMPTY_NODE[page.lang.get()])
+    };
+    let acts = |part: Part| is_acting(page, Location::part(&name, part));
+    let is_reporting = memo(move || store.step.with(|it| is_reporting(it, &host.name.get_value())));
+    let wires = vec![
+        line("proxy", acts(Part::Proxy)),
+        line("runtime", acts(Part::Runtime)),
+        wire(page, scene, Wire::Host(name.clone()), "node", is_reporting),
+    ];
+    view! {
+        <div
+            class=move || host.class("map__node")
+            style=style
+            data-node=name.to_string()
+            data-parts=move || parts.with(Vec::len)
+            role="group"
+            aria-label=move || host.label()
+        >
+            {host.chassis()}
+            {wires}
+            <div class="map__room">
+                <svg class="map__deck" viewBox="0 0 100 100" preserveAspectRatio="none" aria-hidden="true" inner_html=DECK></svg>
+                <div class="map__agents">{agents}</div>
+                {floor::floor(page, pods, scene.seats.into(), scene.detail.into())}
+                <p class="map__empty">{empty_note}</p>
+                {host.notes()}
+            </div>
+            <span class="map__zone">{zone}</span>
+            {move || cell().filter(|_| scene.has_meters.get()).map(|it| meters::meters(page, it))}
+        </div>
+    }
+    .into_any()
+}
+
+/// Returns the name by which a lesson asks for a component.
+const fn focus_part(part: Part) -> focus::Part {
+    match part {
+        Part::Runtime => focus::Part::Containerd,
+        Part::Proxy => focus::Part::KubeProxy,
+        _ => focus::Part::Kubelet,
+    }
+}
+
+fn agent(host: Host, components: Memo<Option<NodeComponents>>, part: Part) -> AnyView {
+    let page = host.page;
+    let location = move || Location::Part(host.name.get_value(), part);
+    let label = memo(move || {
+        let lang = page.lang.get();
+        let (name, role) = words(part, lang);
+        let status = components.get().map(|it| PartStatus::of_worker(&it, part, lang));
+        let unusual = status.as_ref().filter(|it| it.tone != Tone::Running);
+        // Lessons call the runtime by its program's name.
+        let program = status.as_ref().filter(|_| page.store.has_lesson());
+        Label {
+            location: location(),
+            name: program.map_or(name, |it| it.name.as_str()).to_owned(),
+            note: unusual.map_or(role, |it| it.state).to_owned(),
+            tone: unusual.map_or(Tone::Running, |it| it.tone),
+        }
+    });
+    let acts = is_acting(page, location());
+    let is_active =
+        memo(move || acts.get() || page.store.focus.with(|it| it.highlights(focus_part(part))));
+    disc(page, MapKey::Part(host.name.get_value(), part), part.short(), label, is_active)
+}

@@ -1,0 +1,116 @@
+//! kubectl, and the control plane drawn once: the API server, its callers, and etcd.
+
+use leptos::prelude::*;
+use smol_str::SmolStr;
+
+use super::masters;
+use super::part::{Label, disc, words};
+use super::scene::{Scene, is_acting};
+use super::wire::{line, wire};
+use crate::derived::memo;
+use crate::page::Page;
+use crate::text::t;
+use orrery_i18n::{Lang, map as texts};
+use orrery_ui_model::component_status::Tone;
+use orrery_view::map::Form;
+use orrery_view::map::masters::working;
+use orrery_view::map::wire::{Wire, is_reporting};
+use orrery_view::stage::roving::MapKey;
+use orrery_view::subject::{Location, Part};
+
+/// The ends of etcd's drum. They stretch with its width.
+const DRUM: &str = r#"<svg class="map__base"><ellipse cx="50%" cy="50%" rx="50%" ry="50%"/></svg><svg class="map__bottom"><ellipse cx="50%" cy="50%" rx="50%" ry="50%"/></svg><span class="map__wall"></span><svg class="map__lid"><ellipse cx="50%" cy="50%" rx="50%" ry="50%"/></svg>"#;
+
+pub(super) fn plane(page: Page, scene: Scene) -> AnyView {
+    if scene.form.get_untracked() == Form::Marks {
+        return view! { <div class="map__plane">{masters::marks(page, scene)}</div> }.into_any();
+    }
+    let is_whole = memo(move || scene.form.get() != Form::Objects);
+    view! {
+        <div class="map__plane" role="group" aria-label=t(Lang::control_plane)>
+            {move || is_whole.get().then(|| programs(page, scene))}
+            <div class="map__etcd">
+                <div class="map__drum" aria-hidden="true" inner_html=DRUM></div>
+                {component(page, scene, Part::Etcd)}
+                <div class="map__stored"></div>
+            </div>
+        </div>
+    }
+    .into_any()
+}
+
+fn programs(page: Page, scene: Scene) -> AnyView {
+    let label = memo(move || Label {
+        location: Location::Terminal,
+        name: "kubectl".to_owned(),
+        note: texts::KUBECTL_ROLE[page.lang.get()].to_owned(),
+        tone: Tone::Plain,
+    });
+    let is_sending = is_acting(page, Location::Terminal);
+    let is_writing = acts(page, Part::Etcd);
+    let is_called = memo(move || {
+        let is_on_wire = |node: &SmolStr| {
+            let wire = Wire::Host(node.clone());
+            scene.messages.with(|all| all.iter().any(|it| it.0 == wire))
+                || page.store.step.with(|step| is_reporting(step, node))
+        };
+        scene.nodes.with(|all| all.iter().any(is_on_wire))
+    });
+    let is_unfolded = memo(move || scene.is_unfolded.get());
+    view! {
+        <p class="map__title">
+            <b>{t(Lang::control_plane)}</b>" "
+            <span>{move || texts::PLANE_ROLE[page.lang.get()]}</span>
+        </p>
+        {wire(page, scene, Wire::Kubectl, "kubectl", is_sending)}
+        {wire(page, scene, Wire::Etcd, "etcd", is_writing)}
+        {line("workers", is_called)}
+        {disc(page, MapKey::Part(SmolStr::default(), Part::Host), "kubectl", label, is_sending)}
+        {move || if is_unfolded.get() { masters::rack(page, scene) } else { folded(page, scene) }}
+        {masters::marks(page, scene)}
+    }
+    .into_any()
+}
+
+fn folded(page: Page, scene: Scene) -> AnyView {
+    vec![
+        wire(page, scene, Wire::Scheduler, "scheduler", acts(page, Part::Scheduler)),
+        wire(page, scene, Wire::Controllers, "controllers", acts(page, Part::Controllers)),
+        wire(page, scene, Wire::Raft, "raft", memo(|| false)),
+        component(page, scene, Part::Scheduler),
+        component(page, scene, Part::Apiserver),
+        component(page, scene, Part::Controllers),
+    ]
+    .into_any()
+}
+
+/// Renders all replicas of a component as one.
+fn component(page: Page, scene: Scene, part: Part) -> AnyView {
+    let label = memo(move || {
+        let lang = page.lang.get();
+        let masters = scene.masters.get();
+        let (name, role) = words(part, lang);
+        let working = working(&masters, part);
+        let is_well = working.is_some() || page.store.clock.with(|clock| clock.booting);
+        let note = match part {
+            _ if is_well => role,
+            Part::Etcd => lang.no_etcd_leader(),
+            Part::Apiserver => lang.part_down(),
+            _ => texts::NONE_ACTIVE[lang],
+        };
+        let host = working.or(masters.first()).map_or("", |it| it.name.as_str());
+        Label {
+            location: Location::part(host, part),
+            name: name.to_owned(),
+            note: note.to_owned(),
+            tone: if is_well { Tone::Plain } else { Tone::Down },
+        }
+    });
+    disc(page, MapKey::Part(SmolStr::default(), part), part.short(), label, acts(page, part))
+}
+
+/// Returns whether any replica of a component takes part in the current step.
+fn acts(page: Page, part: Part) -> Memo<bool> {
+    let is_replica = move |it: &Location| matches!(it, Location::Part(_, other) if *other == part);
+    memo(move || page.store.step.with(|step| step.parts.iter().any(is_replica)))
+}

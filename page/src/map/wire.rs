@@ -1,0 +1,72 @@
+//! A wire of the map, with the message that is on it.
+
+use leptos::prelude::*;
+
+use super::scene::Scene;
+use crate::derived::memo;
+use crate::dom;
+use crate::icons::Icon;
+use crate::page::Page;
+use orrery_view::flight::{Flight, FlightKind};
+use orrery_view::map::wire::Wire;
+use orrery_view::subject::Subject;
+
+/// Renders a wire that lights up while its caller is active or it carries a message.
+pub(super) fn wire(
+    page: Page,
+    scene: Scene,
+    wire: Wire,
+    slug: &'static str,
+    is_active: Memo<bool>,
+) -> AnyView {
+    let message = memo(move || {
+        scene.messages.with(|all| all.iter().find(|it| it.0 == wire).map(|it| it.1.clone()))
+    });
+    let is_lit = memo(move || is_active.get() || message.with(Option::is_some));
+    let pill = move || message.get().map(|it| pill(page, it));
+    view! {
+        {line(slug, is_lit)}
+        <span class=format!("map__message map__message--{slug}")>{pill}</span>
+    }
+    .into_any()
+}
+
+/// Renders a line with an arrowhead, which the stylesheet places by its `slug`.
+pub(super) fn line(slug: &'static str, is_lit: Memo<bool>) -> AnyView {
+    view! {
+        <span class=move || dom::classes("map__wire", &[(slug, true), ("lit", is_lit.get())])>
+            <svg viewBox="0 0 10 10" aria-hidden="true"><path d="M9 5L1 1v8z"></path></svg>
+        </span>
+    }
+    .into_any()
+}
+
+fn pill(page: Page, flight: Flight) -> AnyView {
+    let label: String = match flight.kind {
+        FlightKind::Raft | FlightKind::Vote if !flight.label.contains('+') => {
+            page.lang.get().raft_label(&flight.label)
+        }
+        _ => flight.label.to_string(),
+    };
+    let name = format!("{label}: {} → {}", flight.from.label(), flight.to.label());
+    let modifiers = [
+        ("vote", flight.kind == FlightKind::Vote),
+        ("response", flight.kind == FlightKind::Response),
+        ("lost", flight.lost),
+    ];
+    let id = flight.id;
+    view! {
+        <button
+            type="button"
+            class=dom::classes("map__pill", &modifiers)
+            tabindex="-1"
+            aria-label=name.clone()
+            data-tip=name
+            on:click=move |_| page.select(Subject::Message(id))
+        >
+            {(flight.kind == FlightKind::Response).then(|| view! { <Icon name="return"/> })}
+            {label}
+        </button>
+    }
+    .into_any()
+}
