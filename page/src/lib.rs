@@ -58,6 +58,7 @@ mod raft;
 mod share;
 mod storage;
 mod store;
+mod stored;
 mod stress;
 mod teaching;
 mod text;

@@ -7,6 +7,7 @@ mod keyed;
 mod pod_details;
 mod shells;
 mod slots;
+mod stored;
 mod traffic;
 mod tutorial;
 
@@ -50,6 +51,7 @@ pub use keyed::Keyed;
 pub use pod_details::PodDetails;
 pub use shells::{Shell, Shells};
 pub use slots::Slots;
+pub use stored::StoredSignals;
 pub use traffic::TrafficStore;
 pub use tutorial::TutorialStore;
 
@@ -109,6 +111,7 @@ pub struct ViewStore {
     pub close_up: RwSignal<Option<Arc<CloseUp>>>,
     /// Objects other than pods.
     pub objects: Keyed<ObjectId, ObjectView>,
+    pub stored: StoredSignals,
     pub flights: Slots,
     pub balancer: RwSignal<BalancerView>,
     /// What a lesson, a link or an embed chooses to show.
@@ -260,6 +263,7 @@ impl ViewStore {
             pod_details: PodDetails::default(),
             close_up: RwSignal::new(None),
             objects: Keyed::new(),
+            stored: StoredSignals::default(),
             flights: Slots::new(),
             balancer: RwSignal::new(BalancerView::default()),
             focus: RwSignal::default(),
@@ -328,6 +332,8 @@ impl ViewStore {
             Change::Picture(change) => self.apply_picture(change),
             Change::PodDetail(id, detail) => self.pod_details.set(id, detail),
             Change::CloseUp(close_up) => self.close_up.set(close_up),
+            Change::Stored(contents) => self.stored.contents.set(contents),
+            Change::CommandEffects(command) => self.stored.command.set(command),
             Change::Flights(flights) => self.flights.assign(flights),
             Change::Step(mut step) => {
                 set_if_changed(self.last_event, step.deed.take());

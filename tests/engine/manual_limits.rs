@@ -366,6 +366,14 @@ crates/diagnosis/src/application.rs OBJECTS_MAX count
     Workloads, and other objects, that Details examines | It says so; select the others
 crates/diagnosis/src/application.rs PODS_MAX count
     Pods whose workloads Details examines | It says so
+crates/view/src/stored/mod.rs OBJECTS_MAX count
+    Objects from which the picture of etcd draws those that fit | It counts the others; **Objects** lists them
+crates/view/src/stored/mod.rs CHILDREN_MAX count
+    Pods of one owner in the picture of etcd | It counts the others
+crates/presenter/src/stored/command.rs REQUESTS_MAX count
+    Requests of one command line that the map follows | It says *at least*
+crates/presenter/src/stored/command.rs ANSWERED_MAX count
+    Objects in the answers to those requests | It says *at least*
 crates/presenter/src/editor/dry_run.rs OBJECTS_MAX count
     Objects of a file that get the server's verdict in the editor | It says so
 crates/repair/src/indentation/document.rs LINES_MAX lines

@@ -56,6 +56,8 @@ pub mod sessions;
 mod share;
 pub mod shells;
 mod stage;
+#[doc(hidden)]
+pub mod stored;
 mod story;
 pub mod stress;
 pub mod teaching;

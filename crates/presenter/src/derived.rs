@@ -18,6 +18,7 @@ use super::editor::{AppliedFiles, Reviewer};
 use super::history::History;
 use super::inspect::Inspector;
 use super::presenter::Presenter;
+use super::stored::StoredState;
 use super::traffic::{Replay, ReplayResult, SelectedFailure};
 use super::tutorial::Tutorial;
 use super::walkthrough::WalkthroughState;
@@ -32,6 +33,7 @@ pub(crate) struct Derived {
     pub consent: Consent,
     pub reviewer: Reviewer,
     pub applied: AppliedFiles,
+    pub stored: StoredState,
     pub inspector: Inspector,
     /// A copy of the session that runs a step speculatively, until the step finds its event.
     pub speculative: Option<Box<Session>>,
@@ -70,7 +72,7 @@ impl Derived {
             self.tutorial.map(|_| Change::Tutorial(TutorialChange::Cleared)),
             self.player.map(|_| Change::Player(None)),
         ];
-        removals.into_iter().flatten()
+        removals.into_iter().flatten().chain(self.stored.removals())
     }
 }
 

@@ -22,6 +22,9 @@ impl Presenter {
         let playing = self.work == Work::Play;
         self.emit_picture();
         self.emit_pod_details();
+        if self.is_due(UpdateSlot::Stored) && self.work != Work::Boot {
+            self.derived.stored.update(&self.session, &self.pictures, &mut self.out);
+        }
         let cluster = self.session.cluster();
         if self.is_full_update() || self.frame % FLIGHT_UPDATE_FRAMES == 1 {
             let flights = if self.pictures.loads().is_some() {

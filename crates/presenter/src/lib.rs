@@ -11,6 +11,7 @@
 //! - Views: `inspect` (details of the selection), `network` (requests between pods), `console`
 //!   (terminal output) and `editor` (manifest diagnostics and completion).
 //! - `pod_detail` shows the inside of pods, on their cards and in the close-up.
+//! - `stored` lists what etcd holds, and what the last command did to it.
 //! - `app` draws the application, with the traffic on its calls.
 //! - `traffic` shows steady traffic and its failures, and `rollouts` the revisions of pods.
 //! - Raft sandbox: `raft` (its view), `raft_log` (its entries), `raft_steps` (its captions),
@@ -80,6 +81,7 @@ mod server;
 mod source_line;
 mod stepping;
 mod steps;
+mod stored;
 mod stress;
 mod teaching;
 mod throttle;

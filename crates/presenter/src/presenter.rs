@@ -46,6 +46,7 @@ pub(super) enum UpdateSlot {
     Clock = 3,
     App = 5,
     Activity = 6,
+    Stored = 8,
     Step = 9,
     Network = 11,
 }

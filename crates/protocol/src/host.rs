@@ -33,6 +33,7 @@ use orrery_view::pod_detail::{CloseUp, PodDetail};
 use orrery_view::raft::RaftView;
 use orrery_view::review::{FixPreview, Review};
 use orrery_view::rollout::Rollouts;
+use orrery_view::stored::{CommandEffects, Contents};
 use orrery_view::stream::StreamWindow;
 use orrery_view::subject::Subject;
 use orrery_view::traffic::failure::FailureView;
@@ -174,6 +175,12 @@ pub enum Change {
     /// The App view, sent while it is visible.
     #[doc(hidden)]
     App(Arc<AppView>),
+    /// What the picture of etcd holds.
+    #[doc(hidden)]
+    Stored(Arc<Contents>),
+    /// What the last command did; `None` unless it reached the API server.
+    #[doc(hidden)]
+    CommandEffects(Option<Arc<CommandEffects>>),
     /// An update to the blocks of a tutorial.
     #[doc(hidden)]
     Tutorial(TutorialChange),

@@ -5,6 +5,7 @@
 //!
 //! - `subject`, `story`: selectable things and events; `walkthrough`: lessons and command traces.
 //! - `pod`, `node`, `object`, `owners`, `picture`: the cluster; `flight`: messages in flight.
+//! - `stored`: what etcd holds, and what the last command did to it.
 //! - `overview`: a large cluster, counted by node.
 //! - `app`: the application. `network`: Service traffic. `raft`: etcd members.
 //! - `clock`, `lanes`: time; `stream`: the Activity log; `inspector`: the Details panel.
@@ -64,6 +65,8 @@ pub mod rollout;
 pub mod sample;
 pub mod source_line;
 pub mod stage;
+#[doc(hidden)]
+pub mod stored;
 pub mod story;
 pub mod stream;
 pub mod stress;

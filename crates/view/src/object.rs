@@ -50,7 +50,7 @@ impl ObjectView {
 }
 
 /// Returns a kind's sort key: workloads, then networking and configuration, then the rest.
-fn rank(kind: &str) -> usize {
+pub(crate) fn rank(kind: &str) -> usize {
     const ORDER: [&str; 14] = [
         "Deployment",
         "StatefulSet",

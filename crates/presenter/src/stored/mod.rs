@@ -1,0 +1,69 @@
+//! The picture of etcd: the user's objects (`contents`, `details`), and the effects of the last
+//! command (`command`, `exchange`).
+//!
+//! Invariant: nothing is built for a large cluster, nor while only Leases change.
+
+mod command;
+mod contents;
+mod details;
+mod exchange;
+
+use std::sync::Arc;
+
+use orrery_apiserver::PREFIX;
+use orrery_cluster::Session;
+use orrery_protocol::host::Change;
+use orrery_view::stored::{CommandEffects, Contents};
+
+use crate::picture::{Keys, PictureTracker};
+use command::CommandReader;
+
+/// What the page has, and what it was built from.
+#[derive(Default)]
+pub(crate) struct StoredState {
+    reader: Option<CommandReader>,
+    keys: Keys,
+    pub contents: Arc<Contents>,
+    pub command: Option<Arc<CommandEffects>>,
+}
+
+impl StoredState {
+    pub(crate) fn update(
+        &mut self,
+        session: &Session,
+        pictures: &PictureTracker,
+        out: &mut Vec<Change>,
+    ) {
+        if pictures.loads().is_some() {
+            return out.extend(std::mem::take(self).removals());
+        }
+        if session.is_seeking() {
+            return;
+        }
+        let command = command::effects(&mut self.reader, session);
+        let is_other_command = command != self.command;
+        if is_other_command {
+            self.command = command;
+            out.push(Change::CommandEffects(self.command.clone()));
+        }
+        let before = std::mem::replace(&mut self.keys, pictures.keys().clone());
+        if is_other_command || self.keys.changes_since(&before).any(|(key, ..)| !is_lease(key)) {
+            let contents = contents::build(pictures, self.command.as_deref());
+            if contents != *self.contents {
+                self.contents = Arc::new(contents);
+                out.push(Change::Stored(self.contents.clone()));
+            }
+        }
+    }
+
+    /// Returns the changes that empty the page's picture.
+    pub(crate) fn removals(self) -> impl Iterator<Item = Change> {
+        let contents = (!self.contents.objects.is_empty()).then(|| Change::Stored(Arc::default()));
+        contents.into_iter().chain(self.command.map(|_| Change::CommandEffects(None)))
+    }
+}
+
+fn is_lease(key: &str) -> bool {
+    let resource = key.strip_prefix(PREFIX).and_then(|rest| rest.split('/').next());
+    matches!(resource, Some("leases" | "masterleases"))
+}
