@@ -6,7 +6,7 @@ use crate::derived::distinct;
 use crate::dom;
 use crate::download::DownloadDialog;
 use crate::export_import::ExportImportDialog;
-use crate::operations::{ScaleDialog, SetImageDialog};
+use crate::operations::SetImageDialog;
 use crate::page::{Dialog, page};
 use crate::share::ShareDialog;
 use crate::stress::StressDialog;
@@ -33,7 +33,6 @@ pub fn Dialogs() -> impl IntoView {
         }
         Some(match page.dialog.get()? {
             Dialog::Help => view! { <HelpDialog/> }.into_any(),
-            Dialog::Scale(id, current) => view! { <ScaleDialog id=id current=current/> }.into_any(),
             Dialog::SetImage(id, current) => {
                 view! { <SetImageDialog id=id current=current/> }.into_any()
             }

@@ -1,69 +1,18 @@
-//! The operations on a workload or a node: their buttons in the details, and their dialogs.
+//! The dialog that updates the images of a workload.
 
 use leptos::html;
 use leptos::prelude::*;
 use smol_str::SmolStr;
 
-use crate::derived::memo;
 use crate::dom;
 use crate::page::{Page, page};
-use crate::text::{Message, label, t};
-use crate::widgets::{Button, ButtonKind, Modal, Number, number};
+use crate::text::t;
+use crate::widgets::{Button, ButtonKind, Modal, number};
 use orrery_i18n::{Lang, application};
-use orrery_ui_model::actions::{MenuAction, MenuItem, scale_command};
+use orrery_ui_model::actions::MenuAction;
 use orrery_ui_model::intent::Intent;
-use orrery_ui_model::operations::{self, set_image_command};
+use orrery_ui_model::operations::set_image_command;
 use orrery_view::subject::ObjectId;
-
-/// Maximum number of replicas in the scale dialog.
-const REPLICAS_MAX: u32 = 1000;
-
-/// The buttons of the selection, each with its command as a tooltip.
-#[component]
-pub fn Operations() -> impl IntoView {
-    let page = page();
-    let items = memo(move || {
-        let Some(subject) = page.selected.get() else { return Vec::new() };
-        page.store.revision.track();
-        page.store.picture.with_value(|picture| operations::of(picture, &subject, page.lang.get()))
-    });
-    let button = move |MenuItem { label, command, act, .. }: MenuItem| {
-        let run = move |_| page.act(act.clone());
-        view! { <button type="button" class="button" data-tip=command on:click=run>{label}</button> }
-    };
-    view! { <div class="operations">{move || items.get().into_iter().map(button).collect_view()}</div> }
-}
-
-#[component]
-pub fn ScaleDialog(
-    /// The object to scale.
-    id: ObjectId,
-    /// The current desired replica count.
-    current: u32,
-) -> impl IntoView {
-    let page = page();
-    let (lang, desired) = (page.lang.get_untracked(), RwSignal::new(current));
-    let title = format!("{} {}", lang.scale_title(), id.slash());
-    let autoscaler = page.store.picture.with_value(|picture| {
-        let found = picture.objects.values().find(|it| it.targets.contains(&id))?;
-        Some(lang.scale_autoscaled(&found.id.name, &found.note))
-    });
-    let command = Signal::derive(move || scale_command(&id, desired.get()));
-    view! {
-        <Modal title=title on_close=move |()| page.dialog.set(None)>
-            <Number
-                id="replicas"
-                label=label(Lang::scale_replicas)
-                value=desired
-                max=REPLICAS_MAX.max(current)
-                autofocus=true
-                on_enter=move |()| run(page, command)
-            />
-            {autoscaler.map(|text| view! { <p class="centre__note">{text}</p> })}
-            {confirmation(page, command, Lang::scale_apply)}
-        </Modal>
-    }
-}
 
 #[component]
 pub fn SetImageDialog(
@@ -73,7 +22,7 @@ pub fn SetImageDialog(
     current: Vec<(SmolStr, SmolStr)>,
 ) -> impl IntoView {
     let page = page();
-    let title = format!("{} {}", page.lang.get_untracked().set_image(), id.slash());
+    let title = format!("{}: {}", page.lang.get_untracked().set_image(), id.slash());
     let images = RwSignal::new(current.clone());
     let command = Signal::derive(move || images.with(|it| set_image_command(&id, it)));
     // kubectl accepts the present images in silence, and nothing would happen.
@@ -115,13 +64,13 @@ pub fn SetImageDialog(
         <Modal title=title on_close=move |()| page.dialog.set(None)>
             {current.into_iter().enumerate().map(field).collect_view()}
             <p class="keys__note">{t(Lang::set_image_hint)}</p>
-            {confirmation(page, command, Lang::set_image)}
+            {confirmation(page, command)}
         </Modal>
     }
 }
 
 /// Renders a dialog's command line, and the buttons that run it or cancel.
-fn confirmation(page: Page, command: Signal<String>, verb: Message) -> impl IntoView {
+fn confirmation(page: Page, command: Signal<String>) -> impl IntoView {
     view! {
         <div>
             <p class="keys__note">{t(Lang::runs_in_terminal)}</p>
@@ -129,7 +78,9 @@ fn confirmation(page: Page, command: Signal<String>, verb: Message) -> impl Into
         </div>
         <div class="dialog__foot">
             <Button on_click=move |_| page.dialog.set(None)>{t(Lang::cancel)}</Button>
-            <Button kind=ButtonKind::Primary on_click=move |_| run(page, command)>{t(verb)}</Button>
+            <Button kind=ButtonKind::Primary on_click=move |_| run(page, command)>
+                {t(Lang::set_image)}
+            </Button>
         </div>
     }
 }

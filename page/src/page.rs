@@ -27,6 +27,7 @@ use orrery_view::subject::{ObjectId, Subject};
 use super::dom;
 use super::editor::Files;
 use super::frame::Frame;
+use super::inspector::{self, InspectorState};
 use super::layout::LayoutState;
 use super::learn::Course;
 use super::playback::Playback;
@@ -118,8 +119,6 @@ pub enum Dialog {
     Grades,
     /// Packing lessons for a learning platform.
     Scorm,
-    /// Scaling an object, with its current replica count.
-    Scale(ObjectId, u32),
     /// Setting a workload's images, with the name and the present image of each container.
     SetImage(ObjectId, Vec<(SmolStr, SmolStr)>),
 }
@@ -165,6 +164,7 @@ pub struct Page {
     pub learn: RwSignal<bool>,
     pub course: Course,
     pub grades: Grades,
+    pub inspector: InspectorState,
     pub stress: Stress,
     pub(crate) playback: StoredValue<Playback>,
     pub selected: RwSignal<Option<Subject>>,
@@ -235,6 +235,7 @@ impl Page {
             learn: RwSignal::new(params.learn.is_some()),
             course: Course::new(params),
             grades: Grades::default(),
+            inspector: InspectorState::default(),
             stress: Stress::new(),
             lang: RwSignal::new(params.lang),
             dark: RwSignal::new(params.dark),
@@ -437,9 +438,7 @@ impl Page {
             MenuAction::AskImages(id, images) => {
                 self.dialog.set(Some(Dialog::SetImage(id, images)))
             }
-            MenuAction::AskReplicas(id, current) => {
-                self.dialog.set(Some(Dialog::Scale(id, current)))
-            }
+            MenuAction::AskReplicas(id, _) => inspector::show_replicas(self, id),
         }
     }
 

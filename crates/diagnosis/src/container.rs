@@ -7,15 +7,14 @@ use orrery_images::overrides;
 use orrery_kubelet::cri::Reference;
 
 use super::{
-    Context, Diagnosis, ObjectRef, Remedy, local_image, probe, references, service, shell, texts,
+    Context, Diagnosis, ImageEdit, ObjectRef, Remedy, crash, local_image, missing_images, probe,
+    references, service, shell, texts,
 };
 
 /// Seconds that a restarted container must outlive its previous run to count as recovered.
 const RECOVERY_SECONDS: i64 = 20;
 /// Seconds after which a running init container is worth reporting.
 const INIT_SECONDS: i64 = 15;
-/// The registry of stand-in images. Like any other outside the example domains, it resolves.
-const STAND_IN_REGISTRY: &str = "registry.internal";
 
 /// A container with its pod and its status.
 #[derive(Clone, Copy)]
@@ -183,15 +182,14 @@ fn pull_error(ctx: Context<'_>, it: PodContainer<'_>, message: &str) -> Diagnosi
         return ctx.diagnosis(texts::image_name(image));
     };
     if message.contains("no such host") {
-        let path = image.split_once('/').map_or(image, |(_, path)| path);
-        let stand_in = format!("{STAND_IN_REGISTRY}/{path}");
+        let stand_in = missing_images::stand_in(image);
         let found = ctx.diagnosis(texts::image_registry(&reference.domain, &stand_in));
         let owner = ctx.top_owner(it.object);
         let change = shell::word(&format!("{}={stand_in}", it.spec.name));
         let line = shell::kubectl("set image", owner, &change);
         let button = ctx.offer(
             texts::USE_STAND_IN,
-            Remedy::ReplaceImage { line, old: image.to_owned(), new: stand_in },
+            ImageEdit::Replace { old: image.to_owned(), new: stand_in }.remedy(line),
         );
         // A Job's template is immutable.
         return found.remedy(button.filter(|_| owner.resource() != Resource::JOBS));
@@ -240,6 +238,7 @@ fn exit(ctx: Context<'_>, it: PodContainer<'_>, ended: &ContainerStateTerminated
             (None, Some(event)) if probe::is_about(event, it) => {
                 ctx.diagnosis(texts::post_start(noun, name)).evidence(&event.message)
             }
+            _ if crash::is_injected(ctx, it.object) => crash::diagnose(ctx, it.object),
             _ => own_exit(ctx, it, ended.exit_code),
         },
     };

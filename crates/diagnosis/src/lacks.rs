@@ -7,7 +7,10 @@ use orrery_i18n::application as texts;
 
 use super::applied::{self, Refusal};
 use super::placeholders::Placeholders;
-use super::{Context, Diagnosis, Remedy, Severity, creation, needs, node_labels, zones};
+use super::{
+    Context, Diagnosis, ImageEdit, Remedy, Severity, creation, missing_images, needs, node_labels,
+    zones,
+};
 
 /// Maximum number of things that one click adds.
 const NEEDS_MAX: usize = 40;
@@ -21,13 +24,25 @@ pub(crate) struct Need {
     pub examples: &'static [&'static str],
     /// Whether the line changes one of the user's objects, which must exist by then.
     pub follows_apply: bool,
+    /// Further lines, which make the user's objects use it.
+    pub patches: Vec<String>,
+    /// The changes that the user's files get too.
+    pub edits: Vec<ImageEdit>,
     /// The faults that its absence causes. The first describes it.
     pub faults: Vec<Diagnosis>,
 }
 
 impl Need {
     pub(crate) const fn new(label: String, line: String, faults: Vec<Diagnosis>) -> Self {
-        Self { label, line, examples: &[], follows_apply: false, faults }
+        Self {
+            label,
+            line,
+            examples: &[],
+            follows_apply: false,
+            patches: Vec::new(),
+            edits: Vec::new(),
+            faults,
+        }
     }
 }
 
@@ -68,6 +83,7 @@ impl Lacks {
         }
         if needs::can_install(ctx) {
             all.extend(documents.iter().flat_map(|it| needs::of(ctx, it, &defined)));
+            all.extend(documents.iter().flat_map(|it| missing_images::needs(ctx, it)));
         }
         let mut lacks = Self::default();
         all.into_iter().for_each(|need| lacks.add(need));
@@ -78,6 +94,8 @@ impl Lacks {
     fn add(&mut self, need: Need) {
         if let Some(known) = self.needs.iter_mut().find(|it| it.line == need.line) {
             known.faults.extend(need.faults);
+            known.patches.extend(need.patches);
+            known.edits.extend(need.edits);
         } else if self.needs.len() < NEEDS_MAX {
             self.needs.push(need);
         }
@@ -125,14 +143,16 @@ pub(crate) fn remedy(needs: &[Need], repeats: &[String], retries: &[String]) -> 
     let lines_of = |follows_apply: bool| {
         needs.iter().filter(move |it| it.follows_apply == follows_apply).map(|it| &it.line)
     };
+    let patches = needs.iter().flat_map(|it| &it.patches);
     let mut lines: Vec<&str> = Vec::new();
-    for line in lines_of(false).chain(retries).chain(repeats).chain(lines_of(true)) {
+    for line in lines_of(false).chain(retries).chain(repeats).chain(lines_of(true)).chain(patches) {
         if !lines.contains(&line.as_str()) {
             lines.push(line);
         }
     }
     let examples = needs.iter().flat_map(|it| it.examples).copied().collect();
-    Remedy::Install { examples, line: lines.join(" && ") }
+    let edits = needs.iter().flat_map(|it| &it.edits).cloned().collect();
+    Remedy::Install { examples, line: lines.join(" && "), edits }
 }
 
 /// Returns the keys that lead from a document of a kind to the spec of its pods.

@@ -2,8 +2,8 @@
 //!
 //! There is one module per kind of object. `application` gathers all problems, and `applied` finds
 //! refused commands. `lacks` lists what the cluster lacks: objects (`placeholders`), add-ons
-//! (`needs`) and labels (`node_labels`, `zones`). `outlook` counts down for a silent node.
-//! `orrery_i18n` holds every sentence.
+//! (`needs`), images (`missing_images`) and labels (`node_labels`, `zones`). `outlook` counts down
+//! for a silent node. `orrery_i18n` holds every sentence.
 //!
 //! Invariant: a diagnosis is data, derived from the state at one moment. It changes nothing, and
 //! names no panel, button or other part of the page.
@@ -17,6 +17,7 @@ mod calls;
 mod claim;
 mod container;
 mod context;
+mod crash;
 pub mod creation;
 mod entry;
 mod fields;
@@ -24,6 +25,7 @@ pub mod hints;
 mod lacks;
 pub mod local_image;
 pub mod machine;
+mod missing_images;
 mod needs;
 mod node;
 mod node_labels;
@@ -65,12 +67,9 @@ const EVIDENCE_MAX: usize = 400;
 pub enum Remedy {
     /// Runs a command line in the terminal.
     Run(String),
-    /// Runs a command line that applies these manifests of the example library.
-    Install { examples: Vec<&'static str>, line: String },
-    /// Runs a command line that changes an image, and makes the same change in the user's files.
-    ReplaceImage { line: String, old: String, new: String },
-    /// Runs a command line that changes an image's pull policy, which the user's files get too.
-    SetPullPolicy { line: String, image: String },
+    /// Runs a command line that applies these manifests of the example library, or that changes
+    /// images as the user's files then do.
+    Install { examples: Vec<&'static str>, line: String, edits: Vec<ImageEdit> },
     /// Turns to the object that the diagnosed one waits for.
     Examine(ObjectRef),
     /// Turns to one of the user's files.
@@ -83,6 +82,24 @@ pub enum Remedy {
     HealAll,
     /// Opens a machine's file, `MACHINE:PATH`, at the offending line.
     OpenFile { name: String, text: String, line: usize },
+}
+
+/// A change to the containers that have an image.
+#[derive(Clone, Debug)]
+pub enum ImageEdit {
+    Replace {
+        old: String,
+        new: String,
+    },
+    /// Gives them the pull policy `IfNotPresent`.
+    UseLoaded(String),
+}
+
+impl ImageEdit {
+    /// Returns the remedy that makes the change with a command line.
+    fn remedy(self, line: String) -> Remedy {
+        Remedy::Install { examples: Vec::new(), line, edits: vec![self] }
+    }
 }
 
 /// An object's present fault, in the language of its [`Context`].

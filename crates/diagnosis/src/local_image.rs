@@ -6,9 +6,9 @@ use orrery_manifest::{edit, read};
 
 use super::container::PodContainer;
 use super::lacks::{pod_spec, pod_spec_path};
-use super::{Context, Diagnosis, Remedy, pairs, shell, texts};
+use super::{Context, Diagnosis, ImageEdit, pairs, shell, texts};
 
-const POLICY: &str = "IfNotPresent";
+pub(crate) const POLICY: &str = "IfNotPresent";
 
 /// Returns whether a container's node has its image.
 pub(crate) fn is_loaded(ctx: Context<'_>, it: PodContainer<'_>) -> bool {
@@ -35,7 +35,7 @@ pub(crate) fn diagnose(ctx: Context<'_>, it: PodContainer<'_>) -> Diagnosis {
     }
     let found = ctx.diagnosis(texts::image_always(&image));
     let Some(line) = policy_command(ctx, it) else { return found };
-    found.remedy(ctx.offer(texts::USE_LOADED_IMAGE, Remedy::SetPullPolicy { line, image }))
+    found.remedy(ctx.offer(texts::USE_LOADED_IMAGE, ImageEdit::UseLoaded(image).remedy(line)))
 }
 
 /// Returns the line that changes a container's pull policy. A Job's template is immutable.
@@ -45,10 +45,7 @@ fn policy_command(ctx: Context<'_>, it: PodContainer<'_>) -> Option<String> {
     let list = if is_regular { "containers" } else { "initContainers" };
     let container =
         Value::map([("imagePullPolicy", POLICY.into()), ("name", it.spec.name.clone().into())]);
-    let spec = Value::map([(list, vec![container].into())]);
-    let path = pod_spec_path(owner.resource().info().kind).iter();
-    let patch = path.rfold(spec, |inner, key| Value::map([(*key, inner)]));
-    let flag = format!("-p {}", shell::word(&patch.to_json()));
+    let flag = patch_flag(owner.resource().info().kind, list, container);
     let patch = shell::kubectl("patch", owner, &flag);
     Some(match owner.resource() {
         Resource::JOBS | Resource::CRONJOBS => return None,
@@ -64,6 +61,13 @@ fn policy_command(ctx: Context<'_>, it: PodContainer<'_>) -> Option<String> {
             shell::namespace_flag(owner.namespace())
         ),
     })
+}
+
+/// Returns the flag of `kubectl patch` that merges a container into one of a workload's lists.
+pub(crate) fn patch_flag(kind: &str, list: &'static str, container: Value) -> String {
+    let spec = Value::map([(list, vec![container].into())]);
+    let patch = pod_spec_path(kind).iter().rfold(spec, |inner, key| Value::map([(*key, inner)]));
+    format!("-p {}", shell::word(&patch.to_json()))
 }
 
 /// Returns a manifest in which the containers with an image use the node's copy, if it differs.

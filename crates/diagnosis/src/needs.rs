@@ -99,7 +99,11 @@ pub(crate) fn can_install(ctx: Context<'_>) -> bool {
 
 /// Returns the remedy that installs MetalLB with an address pool, unless it is there.
 pub(crate) fn install_metallb(ctx: Context<'_>) -> Option<(String, Remedy)> {
-    let remedy = Remedy::Install { examples: METALLB.examples.into(), line: METALLB.line.into() };
+    let remedy = Remedy::Install {
+        examples: METALLB.examples.into(),
+        line: METALLB.line.into(),
+        edits: Vec::new(),
+    };
     let label = ctx.format(texts::install(METALLB.name));
     (!has_metallb(ctx) && can_install(ctx)).then_some((label, remedy))
 }

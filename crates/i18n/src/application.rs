@@ -2,7 +2,6 @@
 
 crate::texts! {
     TITLE = "Your application", "내 애플리케이션";
-    OVERVIEW = "Overview", "전체 상태";
     ONE_PROBLEM = "1 problem", "문제 1개";
     problems(count: usize) = "{count} problems", "문제 {count}개";
     NO_WORKLOAD = "The cluster has no workload of yours yet.", "클러스터에 아직 워크로드가 없습니다.";
@@ -50,7 +49,6 @@ crate::texts! {
         "종료 중이거나 이미 사라진 파드로 전달됐습니다";
     TLS = "the TLS handshake failed",
         "TLS 핸드셰이크에 실패했습니다";
-    SHOW_FAILURE = "Explain the latest failure", "마지막 실패의 원인 보기";
 
     lacks(count: usize) =
         "The cluster lacks {count} things that the application needs",
@@ -63,18 +61,20 @@ crate::texts! {
     volume_for(claim: &str) = "PersistentVolume for claim `{claim}`", "PVC `{claim}`에 쓸 퍼시스턴트볼륨";
     addon_for(addon: &str, kind: &str, name: &str) = "{addon}, for {kind} `{name}`", "{kind} `{name}`에 필요한 {addon}";
     node_labels(labels: &str) = "Node label `{labels}`", "노드 레이블 `{labels}`";
+    built_image(image: &str) = "Image `{image}`, assuming that you built it. If not, check its spelling",
+        "이미지 `{image}`(직접 빌드했다고 가정합니다. 아니라면 철자를 확인하세요)";
+    stand_in_for(image: &str) = "A stand-in for image `{image}`, also in your file",
+        "`{image}`의 대체 이미지(파일에도 반영)";
+    WITH_PULL_POLICY = ". Your file gets `imagePullPolicy: IfNotPresent`",
+        ". 파일에 `imagePullPolicy: IfNotPresent`를 넣습니다";
     ZONES = "Zone labels on the nodes", "노드의 영역 레이블";
     ZONES_AND_OUTAGE = "Zone labels on the nodes. The pods are recreated, which is a short outage",
         "노드의 영역 레이블(파드를 다시 만들므로 서비스가 잠시 중단됨)";
 
     NEXT = "Try next", "다음에 해 볼 것";
-    TRACE = "See how it happened", "진행 과정 보기";
-    ZOOM = "Look inside a pod", "파드 안 들여다보기";
-    SEND_USERS = "Send users", "사용자 요청 보내기";
-    UPDATE = "Update the image", "이미지 업데이트";
+    SEND_USERS = "Send users", "사용자 보내기";
     SAME_IMAGE = "The workload already has this image. Enter another tag or image.",
         "지금 쓰는 이미지와 같습니다. 다른 태그나 이미지를 입력하세요.";
-    STOP_NODE = "Stop a node", "노드 하나 끄기";
 
     replayed(field: &str, workload: &str) =
         "Replayed with `{field}` on `{workload}`", "`{workload}`에 `{field}`{을} 넣고 다시 재생했습니다";
@@ -82,12 +82,6 @@ crate::texts! {
     FAILED_AFTER = "Failed with it", "변경 후 실패";
     NEXT_CAUSE = "Another cause remains.", "다른 원인이 남아 있습니다.";
     SAME_CAUSE = "The same cause remains.", "같은 원인이 남아 있습니다.";
-    SHOW_NEXT = "Go to that failure", "그 실패로 이동";
-    failure_of(number: u64, all: u64) =
-        "Failure {number} of {all} on the whole timeline",
-        "타임라인 전체의 실패 {all}건 중 {number}번째";
-    COUNTED_SO_FAR = "The counter of failed requests counts only up to the moment shown.",
-        "실패 카운터는 지금 보이는 시점까지만 셉니다.";
 }
 
 /// Returns a number of problems in words.

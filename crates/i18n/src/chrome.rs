@@ -18,7 +18,7 @@ messages! {
     theme_to_light = "Light theme", "라이트 모드";
     help = "Keyboard and help", "단축키와 도움말";
     toggle_left = "Editor panel", "편집기 패널";
-    toggle_right = "Details panel", "상세 정보 패널";
+    toggle_right = "Details panel", "상세 패널";
     toggle_dock = "Terminal below the map", "터미널을 아래에 배치";
     maximize_dock = "Fill the window", "창 전체로 확대";
     resize_dock = "Height of the bottom panel", "하단 패널 높이";
@@ -37,7 +37,7 @@ messages! {
         "노드 장애, 멈춘 롤아웃, 리더 장애를 단계별로 배웁니다.";
     apply_failed = "kubectl could not apply this manifest", "매니페스트를 적용하지 못했습니다";
     apply_without_pods = "This manifest creates no pods", "이 매니페스트는 파드를 만들지 않습니다";
-    trace = "Trace", "추적";
+    trace = "Trace", "과정 보기";
     vi_save = "Save and close", "저장하고 닫기";
     vi_discard = "Discard", "변경 취소";
     vi_command = "vi command", "vi 명령";
@@ -54,7 +54,7 @@ messages! {
     panel_editor = "YAML", "YAML";
     panel_terminal = "Terminal", "터미널";
     panel_record = "Activity", "동작 로그";
-    panel_inspector = "Details", "상세 정보";
+    panel_inspector = "Details", "상세";
     close = "Close", "닫기";
     cancel = "Cancel", "취소";
     more = "More actions", "작업 더 보기";
@@ -80,7 +80,7 @@ messages! {
     portable_import = "Import", "가져오기";
     completions = "Completions", "자동 완성 후보";
     resize_left = "Width of the editor panel", "편집기 패널 너비";
-    resize_right = "Width of the details panel", "상세 정보 패널 너비";
+    resize_right = "Width of the details panel", "상세 패널 너비";
     resize_console = "Height of the terminal", "터미널 높이";
     notices = "Notifications", "알림";
     dismiss = "Dismiss", "닫기";

@@ -58,7 +58,7 @@ messages! {
     player_no_idea = "No idea", "모르겠음";
     player_guess = "Your prediction", "내 예측";
     player_answer = "What happened", "실제 결과";
-    player_skip = "Skip ahead", "건너뛰기";
+    player_skip = "Skip", "건너뛰기";
     player_hint = "Hint", "힌트";
     player_reset = "Reset", "초기화";
     player_show = "Show me", "풀이 보기";

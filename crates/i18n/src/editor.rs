@@ -33,7 +33,7 @@ crate::texts! {
     NOT_PERMITTED = "The user of the current context may not apply this object.",
         "현재 컨텍스트의 사용자에게는 이 오브젝트를 적용할 권한이 없습니다.";
     CREATE_IN_DETAILS = "After Apply, Details offers to create it.",
-        "적용한 뒤 상세 정보에서 만들 수 있습니다.";
+        "적용한 뒤 상세 패널에서 만들 수 있습니다.";
     ORIGINAL = "Kubernetes' message", "쿠버네티스 메시지";
     FIX = "Fix", "수정";
     FIX_ALL = "Fix all", "모두 수정";

@@ -30,6 +30,7 @@ pub mod embed;
 pub mod exam;
 pub mod focus;
 pub mod hints;
+pub mod inspector;
 pub mod josa;
 pub mod layout;
 mod manifests;

@@ -4,12 +4,12 @@ use super::{messages, phrases};
 
 messages! {
     action_rollout_restart = "Restart", "재시작";
-    action_set_image = "Set image…", "이미지 변경…";
-    action_rollout_undo = "Undo rollout", "롤백";
+    action_set_image = "Update the image", "이미지 업데이트";
+    action_rollout_undo = "Roll back", "롤백";
     action_cordon = "Cordon", "Cordon";
     action_uncordon = "Uncordon", "Uncordon";
     action_drain = "Drain", "Drain";
-    set_image = "Set image", "이미지 변경";
+    set_image = "Update the image", "이미지 업데이트";
     set_image_hint = "Any tag of your own image is assumed to exist. To see a pull fail, enter nginx:nope.",
         "직접 만든 이미지는 어떤 태그든 있다고 가정합니다. 이미지 풀 실패를 보려면 nginx:nope를 입력하세요.";
 }

@@ -39,8 +39,8 @@ messages! {
     kind_raft = "Raft", "Raft";
     kind_write = "Writes", "쓰기";
     kind_action = "Actions", "동작";
-    inspector = "Details", "상세 정보";
-    tab_why = "Why", "이유";
+    inspector = "Details", "상세";
+    tab_why = "Why", "원인 보기";
     tab_summary = "Summary", "요약";
     tab_yaml = "YAML", "YAML";
     tab_events = "Events", "이벤트";
@@ -56,7 +56,7 @@ messages! {
     logs_of_component =
         "A simulated component prints only its failures here. The Activity tab lists what it does.",
         "시뮬레이션된 컴포넌트는 오류만 여기에 출력합니다. 컴포넌트가 한 일은 동작 로그 탭에 있습니다.";
-    trace_command = "Trace this command", "이 명령 추적";
+    trace_command = "Trace this command", "이 명령의 과정 보기";
     step_before = "Back", "이전";
     step_next = "Next", "다음";
     created_so_far = "Created so far", "지금까지 생성된 오브젝트";

@@ -3,7 +3,7 @@
 use crate::texts;
 
 texts! {
-    ZOOM = "Look inside the pod", "파드 내부 보기";
+    ZOOM = "Look inside", "내부 보기";
     close_up(pod: &str) = "Inside pod {pod}", "파드 {pod} 내부";
     BACK_TO_MAP = "Back to the map", "맵으로 돌아가기";
     BACK_TO_APP = "Back to the app", "앱으로 돌아가기";

@@ -47,19 +47,19 @@ messages! {
     column_restarts = "Restarts", "재시작";
     column_owner = "Owner", "소유자";
     column_requests = "Requests (cpu, memory)", "요청량(cpu, memory)";
-    action_scale = "Scale…", "스케일 조정…";
+    action_scale = "Scale", "스케일";
     action_delete_pod = "Delete pod", "파드 삭제";
     action_delete = "Delete", "삭제";
-    action_heal_all = "Clear all faults", "모두 복구";
+    action_heal_all = "Repair everything", "모두 복구";
     action_heal_all_hint = "start what is stopped, reconnect links",
         "중지된 호스트와 컴포넌트 시작, 끊긴 링크 연결";
     menu_nodes = "Workers", "워커";
     menu_masters = "Masters", "마스터";
     menu_components = "Components", "컴포넌트";
     menu_links = "Links", "링크";
-    scale_title = "Scale", "스케일 조정";
+    scale_title = "Scale", "스케일";
     scale_replicas = "Replicas", "레플리카";
-    scale_apply = "Scale", "조정";
+    scale_apply = "Scale", "스케일";
     runs_in_terminal = "This runs in the terminal:", "터미널에서 실행되는 명령";
 }
 

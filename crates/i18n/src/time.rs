@@ -29,7 +29,7 @@ messages! {
     step_action_hint = "One action of a controller, the scheduler or a kubelet",
         "컨트롤러, 스케줄러, kubelet의 동작 1회";
     step_walkthrough = "step", "장면";
-    step_walkthrough_hint = "One step of the lesson or command trace", "레슨이나 명령 추적의 장면 1개";
+    step_walkthrough_hint = "One step of the lesson or command trace", "레슨이나 과정 보기의 장면 1개";
     speed = "Speed", "속도";
     lane_steps = "Steps", "장면";
     scale_by_time = "Scale by time", "실제 시간 간격으로";

@@ -44,11 +44,10 @@ crate::texts! {
     DEGRADED = "degraded", "일부 실패";
     SHOW_DEGRADED = "Show which optional call failed", "실패한 선택 호출 보기";
     HOPS = "The request and the calls that it caused", "요청과 그에 따른 호출";
-    ROOT_CAUSE = "Root cause", "근본 원인";
+    CAUSE = "Cause", "원인";
     stored_value(value: &str) = "In the cluster, this field is `{value}`.",
         "클러스터에서는 이 필드의 값이 `{value}`입니다.";
     EDIT_LINE = "Open this line in the editor", "편집기에서 이 행 열기";
-    SHOW_WHY = "Show why", "원인 보기";
     timing_of(service: &str) = "Service {service} around this request", "이 요청 전후의 {service} 서비스";
     PROXY_RULES = "kube-proxy’s rules", "kube-proxy의 규칙";
     only_connects(target: &str) = "{target} (TCP connections)", "{target} (TCP 연결)";

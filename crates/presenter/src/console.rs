@@ -18,7 +18,7 @@ use orrery_view::editor::FileView;
 use orrery_view::subject::Subject;
 
 use super::activity;
-use super::command_events::brief_line;
+use super::command_events::{applied_file, brief_line};
 use super::hints::korean_hint;
 use super::names::object_id;
 
@@ -38,6 +38,16 @@ const NOT_ERRORS: [&str; 6] = [
 const WAITING_SHOWN: usize = 3;
 
 const _: () = assert!(SHELL_COUNT == terminal::SHELLS_MAX);
+
+/// The hints that follow a command.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Hints {
+    /// A hint could give a lesson's answer away.
+    None,
+    /// Only those that the list of problems does not cover.
+    Unlisted,
+    All,
+}
 
 /// Tracks what the page has of the terminal.
 #[derive(Default)]
@@ -77,16 +87,15 @@ impl Console {
         }
     }
 
-    /// Returns the changes to the shells since the last call. A lesson turns `diagnoses` off,
-    /// because a hint could give its answer away.
-    pub(crate) fn update(&mut self, session: &Session, diagnoses: bool) -> Vec<ConsoleChange> {
+    /// Returns the changes to the shells since the last call.
+    pub(crate) fn update(&mut self, session: &Session, wanted: Hints) -> Vec<ConsoleChange> {
         let terminal = session.cluster().terminal();
         let mut out = Vec::new();
         for (screen, number) in self.screens.iter_mut().zip(FIRST_SHELL..) {
             if let Some(shell) = terminal.shell(number) {
                 out.extend(
                     screen
-                        .update(shell, session, diagnoses)
+                        .update(shell, session, wanted)
                         .into_iter()
                         .map(|it| in_shell(number, it)),
                 );
@@ -176,7 +185,7 @@ impl ShellScreen {
         &mut self,
         shell: ShellView<'_>,
         session: &Session,
-        diagnoses: bool,
+        wanted: Hints,
     ) -> Vec<ConsoleChange> {
         let screen = shell.screen();
         let mut out = Vec::new();
@@ -203,8 +212,8 @@ impl ShellScreen {
             // The page would discard any older lines immediately.
             self.pending.drain(..self.pending.len().saturating_sub(LINES_MAX));
         }
-        if diagnoses {
-            self.add_hints(shell, session);
+        if wanted != Hints::None {
+            self.add_hints(shell, session, wanted);
         }
         if !self.pending.is_empty() {
             let count = self.pending.len().min(LINES_PER_FRAME);
@@ -243,11 +252,16 @@ impl ShellScreen {
     }
 
     /// Adds the hints for the last command, once it has ended.
-    fn add_hints(&mut self, shell: ShellView<'_>, session: &Session) {
+    fn add_hints(&mut self, shell: ShellView<'_>, session: &Session, wanted: Hints) {
         let Some(command) = shell.screen().commands_end().checked_sub(1) else { return };
         if command >= self.hidden && self.examined != Some(command) && !shell.is_busy() {
             self.examined = Some(command);
-            let hints = hints::of_command(session.cluster(), shell, command);
+            let mut hints = hints::of_command(session.cluster(), shell, command);
+            // The list is about to show what an applied file needs.
+            let typed = shell.screen().command(command).map_or("", |it| it.typed.as_str());
+            if wanted == Hints::Unlisted || applied_file(typed).is_some() {
+                hints.retain(|hint| !hint.is_need);
+            }
             self.pending.extend(hints.iter().flat_map(hint_lines));
         }
     }

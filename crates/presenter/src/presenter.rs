@@ -18,14 +18,15 @@ use orrery_view::subject::Subject;
 
 use super::activity::ActivityLog;
 use super::app::AppState;
-use super::console::{self, Console};
+use super::console::{self, Console, Hints};
 use super::derived::Derived;
 use super::memory::MemoryGuard;
 use super::names::instant;
 use super::network::NetworkState;
 use super::open::{DocumentLoader, StashedCluster};
 use super::overview::LargeMap;
-use super::panels::Panels;
+use super::panels::suggestions::Suggester;
+use super::panels::{Panels, application};
 use super::picture::PictureTracker;
 use super::pod_detail::PodDetails;
 use super::presses::Presses;
@@ -329,7 +330,9 @@ impl Host for Presenter {
             Intent::PodEnv(is_wanted) => self.pod_details.wants_env = is_wanted,
             Intent::Zoom(target) => self.zoom(target),
             Intent::ReplayWithFix(drafts) => self.replay_with_fix(drafts),
-            Intent::SetPullPolicy(image, drafts) => self.set_pull_policy(&image, drafts),
+            Intent::SetPullPolicy(image, drafts) => {
+                self.out.extend(application::set_pull_policy(&image, drafts))
+            }
             Intent::Player(action) => self.act_in_player(action),
             Intent::Raft(action) => self.act_in_sandbox(&action),
             Intent::Tutorial(action) => self.act_in_tutorial(action),
@@ -378,7 +381,12 @@ impl Host for Presenter {
             self.out.push(Change::Clock(self.clock()));
         }
         if dirty || self.console.is_behind() {
-            let console = self.console.update(&self.session, self.derived.player.is_none());
+            let hints = match self.derived.player {
+                Some(_) => Hints::None,
+                None if self.panels.lists_needs => Hints::Unlisted,
+                None => Hints::All,
+            };
+            let console = self.console.update(&self.session, hints);
             self.out.extend(console.into_iter().map(Change::Console));
         }
         if dirty {
@@ -414,10 +422,21 @@ impl Host for Presenter {
         if self.hides_causes() && topic.names_faults() {
             return Panel::default();
         }
-        if *topic == Topic::Application {
-            return self.application_panel(lang, running);
+        let is_in_lesson = self.derived.player.is_some();
+        // A lesson leads by itself, and its tasks must not be given away.
+        if is_in_lesson && *topic == Topic::Application {
+            return Panel::default();
         }
-        self.panels.get(&self.session, topic, lang, running)
+        let mut panel = self.panels.get(&self.session, topic, lang, running);
+        let suggester = Suggester {
+            session: &self.session,
+            picture: self.pictures.current(),
+            traffic: self.traffic.view(),
+            lang,
+            is_in_lesson,
+        };
+        application::complete(&mut panel, topic, suggester, &self.derived.replays);
+        panel
     }
 
     fn export(&self) -> String {

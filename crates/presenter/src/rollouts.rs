@@ -15,14 +15,14 @@ pub(crate) const INPUTS: [Resource; 3] =
     [Resource::PODS, Resource::REPLICASETS, Resource::CONTROLLERREVISIONS];
 
 /// The revisions of one workload.
-struct Revisions {
+pub(crate) struct Revisions {
     /// Each number by the name of its ReplicaSet or ControllerRevision.
-    numbers: Vec<(String, u64)>,
+    pub numbers: Vec<(String, u64)>,
     rollout: Rollout,
     has_old_pods: bool,
 }
 
-fn revisions_of(cluster: &Cluster, id: &ObjectId) -> Option<Revisions> {
+pub(crate) fn revisions_of(cluster: &Cluster, id: &ObjectId) -> Option<Revisions> {
     let kept_in = match id.kind.as_str() {
         "Deployment" => Resource::REPLICASETS,
         "StatefulSet" | "DaemonSet" => Resource::CONTROLLERREVISIONS,
@@ -47,7 +47,7 @@ fn revisions_of(cluster: &Cluster, id: &ObjectId) -> Option<Revisions> {
 }
 
 impl Revisions {
-    fn of(&self, pod: &Object) -> Option<Revision> {
+    pub(crate) fn of(&self, pod: &Object) -> Option<Revision> {
         let label = |name| pod.meta().label(name);
         let hash = label("pod-template-hash").or(label("controller-revision-hash"))?;
         let number = self.numbers.iter().find(|(name, _)| name.ends_with(hash))?.1;

@@ -22,7 +22,7 @@ use orrery_view::subject::{Location, ObjectId, Part, Subject};
 pub enum MenuAction {
     /// Sends this intent.
     Send(Intent),
-    /// Prompts for the object's new replica count; holds the current one.
+    /// Turns to the object's Replicas slider; holds the current count.
     AskReplicas(ObjectId, u32),
     /// Prompts for the images of the workload's containers; holds their names and present images.
     AskImages(ObjectId, Vec<(SmolStr, SmolStr)>),
@@ -292,7 +292,7 @@ fn host_actions(picture: &Picture, name: &SmolStr, lang: Lang) -> Vec<MenuGroup>
 }
 
 /// Returns the item that stops a component, or starts it if it is down.
-fn process_action(
+pub(crate) fn process_action(
     picture: &Picture,
     location: &Location,
     host: &SmolStr,

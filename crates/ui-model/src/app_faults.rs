@@ -7,16 +7,13 @@ use smol_str::format_smolstr;
 
 use crate::actions::{MenuGroup, MenuItem};
 use crate::operations::{drain_command, set_image_command};
+use orrery_i18n::app_faults::{CRASH_CODE, CRASH_KEY};
 use orrery_i18n::{Lang, Message, Texts, app_faults as texts};
 use orrery_view::object::ObjectView;
 use orrery_view::picture::Picture;
 use orrery_view::pod::{PodDisplayState, PodView};
 use orrery_view::subject::ObjectId;
 
-/// The annotation that crashes a pod.
-pub const CRASH_KEY: &str = "orrery.sim/exit-code";
-/// Its value, which is the exit code of a program that aborts.
-pub const CRASH_CODE: &str = "134";
 /// A bad image is the good one behind this prefix. A made-up tag of an unknown image would pull.
 const BAD_REGISTRY: &str = "missing.example.com/";
 const TARGETS_MAX: usize = 100;

@@ -2,22 +2,34 @@
 
 use smol_str::SmolStr;
 
-use crate::actions::{MenuAction, MenuItem, power_item};
+use crate::actions::{MenuAction, MenuItem, power_item, process_action};
 use orrery_i18n::Lang;
 use orrery_view::node::WorkerView;
 use orrery_view::object::ObjectView;
 use orrery_view::picture::Picture;
-use orrery_view::subject::{ObjectId, Subject};
+use orrery_view::subject::{Location, ObjectId, Part, Subject};
 
 /// Returns the operations that the details of `subject` show as buttons.
 pub fn of(picture: &Picture, subject: &Subject, lang: Lang) -> Vec<MenuItem> {
-    let Subject::Object(id) = subject else { return Vec::new() };
-    match picture.workers.get(&id.name).filter(|_| id.kind == "Node") {
-        Some(node) => {
-            [of_node(node, lang), vec![power_item(&node.name, node.power, false, lang)]].concat()
+    match subject {
+        Subject::Object(id) if id.kind == "Node" => of_host(picture, &id.name, lang),
+        Subject::Object(id) => {
+            picture.objects.get(id).map(|it| of_workload(it, lang)).unwrap_or_default()
         }
-        None => picture.objects.get(id).map(|it| of_workload(it, lang)).unwrap_or_default(),
+        Subject::Place(Location::Part(host, Part::Host)) => of_host(picture, host, lang),
+        Subject::Place(location @ Location::Part(host, part)) => {
+            Vec::from_iter(process_action(picture, location, host, *part, lang))
+        }
+        _ => Vec::new(),
     }
+}
+
+fn of_host(picture: &Picture, name: &SmolStr, lang: Lang) -> Vec<MenuItem> {
+    let worker = picture.workers.get(name);
+    let power = worker.map(|it| it.power).or(picture.masters.get(name).map(|it| it.power));
+    let mut items = worker.map(|it| of_node(it, lang)).unwrap_or_default();
+    items.extend(power.map(|power| power_item(name, power, false, lang)));
+    items
 }
 
 /// Returns the command line that sets the images of containers, given by name.
@@ -50,12 +62,12 @@ pub(crate) fn of_workload(object: &ObjectView, lang: Lang) -> Vec<MenuItem> {
     if let Some((container, _)) = object.containers.first() {
         let act = MenuAction::AskImages(id.clone(), object.containers.clone());
         items.extend([
-            item(lang.action_rollout_restart(), "rollout restart", ""),
             MenuItem {
                 act,
                 ..item(lang.action_set_image(), "set image", &format!(" {container}=…"))
             },
             item(lang.action_rollout_undo(), "rollout undo", ""),
+            item(lang.action_rollout_restart(), "rollout restart", ""),
         ]);
     }
     items

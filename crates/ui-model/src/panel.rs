@@ -13,6 +13,7 @@ use crate::intent::Intent;
 use orrery_view::editor::FileView;
 use orrery_view::interned::Label;
 use orrery_view::pod::PodDisplayState;
+use orrery_view::rollout::Revision;
 use orrery_view::subject::{ObjectId, Subject};
 
 /// The content to show in a panel.
@@ -41,6 +42,8 @@ pub enum Topic {
     /// The application's state, its problems ([`Panel::problems`]) and the next things to try. It
     /// is empty while there is no application.
     Application,
+    /// A workload's problem, its rollout and the next things to try with it.
+    Workload(ObjectId),
     /// What is assumed of the programs of a pod or workload, and the form that overrides it.
     Behavior(Subject),
     /// The reason that a subject's Logs tab is empty.
@@ -50,7 +53,7 @@ pub enum Topic {
 }
 
 impl Topic {
-    /// Returns whether the panel names the cause of a fault, which a challenge must hide.
+    /// Returns whether a challenge must hide the whole panel, which names the cause of a fault.
     pub const fn names_faults(&self) -> bool {
         !matches!(
             self,
@@ -60,6 +63,7 @@ impl Topic {
                 | Self::Logs(_)
                 | Self::NoLogs(..)
                 | Self::Cloud
+                | Self::Workload(_)
         )
     }
 }
@@ -112,12 +116,39 @@ pub enum Block {
     Form(Box<Form>),
     /// A problem of the application, and what the cluster lacks. A remedy is its first button.
     Problem(Headline, Vec<String>),
-    /// Something to try next, and the command that it stands for.
-    Suggestion {
-        label: String,
-        command: String,
-        action: ButtonAction,
-    },
+    /// The workloads of the application.
+    Workloads(Vec<ObjectId>),
+    Rollout(RolloutBar),
+    /// The next things to try. Unless the sentence is empty, it recommends the first.
+    Suggestions(String, Vec<(String, ButtonAction)>),
+}
+
+/// The pods of a workload whose template has changed.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct RolloutBar {
+    pub workload: ObjectId,
+    pub title: String,
+    /// The ready groups, then the others.
+    pub groups: Vec<PodGroup>,
+    /// The pods that are in no group, and that the bounds do not count.
+    pub terminating: u32,
+    pub bounds: Option<RolloutBounds>,
+}
+
+/// The limits that `maxUnavailable` and `maxSurge` set.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct RolloutBounds {
+    pub ready_min: u32,
+    pub pods_max: u32,
+}
+
+/// The pods of one revision that are ready, or those that are not.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct PodGroup {
+    pub revision: Revision,
+    pub is_ready: bool,
+    pub count: u32,
+    pub image: SmolStr,
 }
 
 /// A folded form that overrides the behavior of an object's programs.
@@ -181,11 +212,18 @@ pub enum ButtonAction {
     Send(Intent),
     /// Opens a file at a line, counted from 1.
     Open(FileView, usize),
-    /// Runs a command line that changes an image, and makes the same change in the editor's files.
-    ReplaceImage { line: String, old: String, new: String },
-    /// Runs a command line that gives an image the pull policy `IfNotPresent`, and makes the same
-    /// change in the editor's files.
-    SetPullPolicy { line: String, image: String },
+    /// Changes images in the editor's files, and then runs the command that does so in the cluster.
+    EditImages {
+        /// Each old image with its new one.
+        replaced: Vec<(String, String)>,
+        /// The images that get the pull policy `IfNotPresent`.
+        loaded: Vec<String>,
+        command: Intent,
+    },
+    /// Opens the Why tab of an object.
+    Why(ObjectId),
+    /// Sends users to a workload, or to the application.
+    SendUsers(Option<ObjectId>),
     /// Shows one of the editor's files.
     Edit(SmolStr),
     /// Asks for a workload's new images; holds its containers' names and present images.
@@ -220,8 +258,7 @@ impl ButtonAction {
     pub fn command(&self) -> Option<&str> {
         match self {
             Self::Send(Intent::Run(line) | Intent::Install(_, line))
-            | Self::SetPullPolicy { line, .. }
-            | Self::ReplaceImage { line, .. } => Some(line),
+            | Self::EditImages { command: Intent::Install(_, line), .. } => Some(line),
             _ => None,
         }
     }

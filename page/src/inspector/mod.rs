@@ -1,12 +1,15 @@
-//! The inspector: details of the selection. The first tab explains why it is in its current state.
+//! The inspector, which the page calls Details: the selection, or else the application.
 
 mod decision;
 mod events;
+mod header;
 mod logs;
 mod message;
 mod queues;
+mod replicas;
 mod summary;
 mod why;
+mod workload;
 mod yaml;
 
 use std::sync::Arc;
@@ -14,104 +17,159 @@ use std::sync::Arc;
 use leptos::prelude::*;
 
 use super::derived::memo;
-use super::icons::Icon;
-use super::operations::Operations;
 use super::page::{Page, page};
-use super::text::{StateIcon, t};
+use super::text::{Message, label};
 use super::traffic::FailureDetails;
-use super::walkthrough::Walkthrough;
+use super::walkthrough::{Walkthrough, WalkthroughFooter};
 use super::widgets::tabs::{panel_id, tab_id};
-use super::widgets::{Empty, IconButton, Tab, Tabs};
-use crate::panel::application::{application, back_button, overview};
+use super::widgets::{Empty, Tab, Tabs};
+use crate::dom;
+use crate::panel::application::{self, application, overview};
 use crate::panel::{TopicPanel, behavior};
-use crate::walkthrough::WalkthroughFooter;
-use orrery_i18n::Lang;
-use orrery_ui_model::intent::Intent;
+use orrery_i18n::{Lang, inspector as texts};
 use orrery_ui_model::panel::Topic;
 use orrery_view::inspector::InspectorView;
-use orrery_view::subject::Subject;
+use orrery_view::subject::{ObjectId, Subject};
 
-/// The element ID prefix of these tabs.
+pub use header::close_button;
+pub use workload::{is_workload, readiness};
+
+/// The element ID prefix of the tabs.
 const NAME: &str = "inspect";
+/// The first tab of a workload. Anything else starts with Why.
+const OVERVIEW: &str = "overview";
+const WHY: &str = "why";
+
+#[derive(Clone, Copy, Default)]
+pub struct InspectorState {
+    /// The tab that the user has chosen; `None` for the first.
+    tab: RwSignal<Option<&'static str>>,
+}
+
+impl InspectorState {
+    pub fn reset(self) {
+        self.tab.set(None);
+    }
+}
+
+pub fn show_why(page: Page, id: ObjectId) {
+    page.inspector.tab.set(is_workload(&id).then_some(WHY));
+    page.select(id.into());
+    dom::focus_soon(application::ID);
+}
+
+/// Opens a workload with the focus on its Replicas slider.
+pub fn show_replicas(page: Page, id: ObjectId) {
+    page.inspector.reset();
+    page.select(id.into());
+    page.after_worker(Box::new(|| dom::focus_soon(replicas::ID)));
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Content {
+    Failure,
+    Subject,
+    Application,
+    Nothing,
+}
 
 #[component]
 pub fn Inspector() -> impl IntoView {
     let page = page();
-    let is_failure = memo(move || page.has_selected_request());
-    let exists = application().exists;
-    let is_overview = memo(move || page.store.inspector.with(Option::is_none) && exists.get());
-    move || {
-        if is_failure.get() {
-            FailureDetails().into_any()
-        } else if is_overview.get() {
-            overview()
-        } else {
-            Details().into_any()
+    let application = application();
+    // An application of one workload is shown as that workload.
+    let subject = memo(move || match inspected(page) {
+        Some(view) => Some(view.subject.clone()),
+        None => application.only_workload.get().map(Subject::from),
+    });
+    let content = memo(move || match subject.with(Option::is_some) {
+        _ if page.has_selected_request() => Content::Failure,
+        true => Content::Subject,
+        false if application.exists.get() => Content::Application,
+        false => Content::Nothing,
+    });
+    move || match content.get() {
+        Content::Failure => FailureDetails().into_any(),
+        Content::Subject => view! { <Details subject=subject/> }.into_any(),
+        Content::Application => overview(),
+        Content::Nothing => view! {
+            <div class="inspector">
+                <Empty
+                    icon="inspect"
+                    title=label(Lang::nothing_selected)
+                    hint=label(Lang::nothing_selected_hint)
+                />
+            </div>
         }
+        .into_any(),
     }
 }
 
 /// Returns the view of the selection, unless that is a lesson, which the player shows.
-fn inspected(page: Page) -> Signal<Option<Arc<InspectorView>>> {
-    Signal::derive(move || page.store.inspector.get().filter(|it| it.subject != Subject::Script))
+fn inspected(page: Page) -> Option<Arc<InspectorView>> {
+    page.store.inspector.get().filter(|it| it.subject != Subject::Script)
 }
 
-/// The details of anything but a failure.
 #[component]
-fn Details() -> impl IntoView {
+fn Details(subject: Memo<Option<Subject>>) -> impl IntoView {
     let page = page();
-    let inspected = inspected(page);
-    let chosen = RwSignal::new("why");
+    let workload = memo(move || {
+        let id = subject.get()?.object().cloned().filter(is_workload)?;
+        inspected(page).is_none_or(|it| !it.gone).then_some(id)
+    });
+    let first = memo(move || if workload.with(Option::is_some) { OVERVIEW } else { WHY });
+    let chosen = memo(move || inspected(page).and(page.inspector.tab.get()).unwrap_or(first.get()));
+    let choose = Callback::new(move |tab: &'static str| {
+        page.inspector.tab.set(Some(tab).filter(|it| *it != first.get_untracked()));
+        if let (None, Some(subject)) = (page.selected.get_untracked(), subject.get_untracked()) {
+            page.select(subject);
+        }
+    });
     let why = why::WhyState::new(page, chosen);
+    let is_story = memo(move || inspected(page).is_some_and(|it| it.walkthrough.is_some()));
     // Back and Next are shown only when there are steps to go through.
     let has_steps = memo(move || {
-        let steps = inspected
-            .with(|view| view.as_ref().map(|it| (it.steps().len(), it.walkthrough.is_some())));
-        steps.is_some_and(|(steps, is_story)| is_story || steps > 1 && chosen.get() == "why")
+        is_story.get()
+            || chosen.get() == WHY && inspected(page).is_some_and(|it| it.steps().len() > 1)
     });
     let scrolled: NodeRef<leptos::html::Div> = NodeRef::new();
-    let subject = memo(move || page.selected.get());
     Effect::new(move || {
         subject.track();
+        chosen.track();
         if let Some(panel) = scrolled.get_untracked() {
             panel.set_scroll_top(0);
         }
     });
-    let (title, hint) = (t(Lang::nothing_selected), t(Lang::nothing_selected_hint));
+    let tabs = move || {
+        let tabs = tabs(page, first.get());
+        view! { <Tabs name=NAME label=label(Lang::inspector) tabs=tabs chosen=chosen on_choose=choose/> }
+    };
     view! {
-        <div class="inspector">
-            {back_button()}
-            <InspectorHeader/>
-            <Operations/>
-            <TabBar chosen=chosen/>
-            <Show
-                when=move || inspected.with(Option::is_some)
-                fallback=move || view! {
-                    <Empty
-                        icon="inspect"
-                        title=Signal::derive(move || title().to_string())
-                        hint=Signal::derive(move || hint().to_string())
-                    />
-                }
+        <div class="inspector" id=application::ID tabindex="-1">
+            <header::Header subject=subject/>
+            <div class="inspector__bar" hidden=is_story>{tabs}</div>
+            <div
+                class="inspector__panel"
+                node_ref=scrolled
+                role="tabpanel"
+                tabindex="0"
+                id=move || panel_id(NAME, chosen.get())
+                aria-labelledby=move || tab_id(NAME, chosen.get())
             >
-                <div
-                    class="inspector__panel"
-                    node_ref=scrolled
-                    role="tabpanel"
-                    tabindex="0"
-                    id=move || panel_id(NAME, chosen.get())
-                    aria-labelledby=move || tab_id(NAME, chosen.get())
-                >
-                    {why::diagnosis(why)}
-                    {behavior(chosen)}
-                    {why::folded_decision(why)}
-                    {move || {
-                        let view = inspected.get()?;
-                        Some(panel(chosen.get(), view, why))
-                    }}
-                </div>
-                {move || has_steps.get().then(|| view! { <WalkthroughFooter/> })}
-            </Show>
+                <For
+                    each=move || workload.get().filter(|_| chosen.get() == OVERVIEW)
+                    key=|id| id.clone()
+                    children=|id| view! { <workload::Workload id=id/> }
+                />
+                {why::diagnosis(why)}
+                {behavior(chosen)}
+                {why::folded_decision(why)}
+                {move || {
+                    let tab = Some(chosen.get()).filter(|it| *it != OVERVIEW)?;
+                    Some(panel(tab, inspected(page)?, why))
+                }}
+            </div>
+            {move || has_steps.get().then(|| view! { <WalkthroughFooter/> })}
         </div>
     }
 }
@@ -133,116 +191,19 @@ fn panel(chosen: &str, view: Arc<InspectorView>, why: why::WhyState) -> AnyView 
     }
 }
 
-#[component]
-fn TabBar(
-    /// The selected tab.
-    chosen: RwSignal<&'static str>,
-) -> impl IntoView {
-    let page = page();
-    let label = t(Lang::inspector);
-    let tab = |id: &'static str, text: fn(Lang) -> &'static str| {
-        let text = t(text);
-        Tab::new(id, Signal::derive(move || text().to_string()))
-    };
+/// Returns the tabs from `first` on.
+fn tabs(page: Page, first: &str) -> Vec<Tab> {
+    let tab = |id: &'static str, text: Message| Tab::new(id, label(text));
     let count = Signal::derive(move || {
-        let inspected = page.store.inspector.get();
-        inspected.map(|view| view.events.len()).filter(|count| *count > 0)
+        inspected(page).map(|it| it.events.len()).filter(|count| *count > 0)
     });
-    let tabs = vec![
-        tab("why", Lang::tab_why),
+    let all = [
+        tab(OVERVIEW, |lang| texts::OVERVIEW[lang]),
+        tab(WHY, Lang::tab_why),
         tab("summary", Lang::tab_summary),
         tab("yaml", Lang::tab_yaml),
         Tab { count, ..tab("events", Lang::tab_events) },
         tab("logs", Lang::tab_logs),
     ];
-    let any = move || {
-        page.store
-            .inspector
-            .with(|view| view.as_ref().is_some_and(|view| view.walkthrough.is_none()))
-    };
-    view! {
-        <div class="inspector__bar" hidden=move || !any()>
-            <Tabs
-                name=NAME
-                label=Signal::derive(move || label().to_string())
-                tabs=tabs
-                chosen=chosen
-                on_choose=move |id| chosen.set(id)
-            />
-        </div>
-    }
-}
-
-/// The selection's name, kind, namespace and state, with its action menu.
-#[component]
-fn InspectorHeader() -> impl IntoView {
-    let page = page();
-    let inspected = inspected(page);
-    let close = t(Lang::close);
-    let open_actions = move |event: web_sys::MouseEvent| {
-        if let Some(view) = page.store.inspector.get_untracked() {
-            page.open_context_menu(&event, &view.subject, &view.title);
-        }
-    };
-    view! {
-        {move || inspected.get().map(|view| {
-            let title = view.walkthrough.as_ref().map(|story| &story.title);
-            let name = title.map_or(&view.title, |title| &title[page.lang.get()]);
-            let name = name.to_string();
-            let shown = view.clone();
-            let zoom = crate::close_up::details_button(page, &view.subject);
-            view! {
-                <div class="inspector__head">
-                    <div class="inspector__title">
-                        <h2 class="inspector__name">{name.clone()}</h2>
-                        {zoom}
-                        <button
-                            type="button"
-                            id="inspect-actions"
-                            class="icon-button icon-button--small"
-                            aria-haspopup="menu"
-                            aria-label=page.lang.get().actions_of(&name)
-                            on:click=open_actions
-                        >
-                            <Icon name="more"/>
-                        </button>
-                        <IconButton
-                            icon="close"
-                            class="icon-button--small"
-                            label=Signal::derive(move || close().to_string())
-                            on_click=move |_| page.send(Intent::Select(None))
-                        />
-                    </div>
-                    <Metadata view=shown/>
-                </div>
-            }
-        })}
-    }
-}
-
-#[component]
-fn Metadata(view: Arc<InspectorView>) -> impl IntoView {
-    let page = page();
-    let namespace = view.namespace.to_string();
-    let is_process = matches!(view.subject, Subject::Place(_));
-    let state = view.state.clone().map(|(display, status)| {
-        // An object's status is Kubernetes' own word, but that of a process is ours.
-        let status = if is_process { page.lang.get().process_status(&status) } else { &status };
-        view! {
-            <span class="with-look">
-                <StateIcon state=Signal::stored(display)/>
-                {status.to_string()}
-            </span>
-        }
-    });
-    view! {
-        <p class="inspector__facts">
-            {(!view.kind.is_empty()).then(|| view! { <span>{view.kind.to_string()}</span> })}
-            {(!namespace.is_empty()).then(|| view! {
-                <span>{move || page.lang.get().in_namespace(&namespace)}</span>
-            })}
-            {state}
-        </p>
-        {view.gone.then(|| view! { <p class="inspector__gone">{t(Lang::is_gone)}</p> })}
-    }
+    all.into_iter().skip_while(|tab| tab.id != first).collect()
 }

@@ -27,7 +27,7 @@ pub struct WhyState {
 
 impl WhyState {
     /// Creates the state; the diagnosis is requested only while `chosen` is this tab.
-    pub fn new(page: Page, chosen: RwSignal<&'static str>) -> Self {
+    pub fn new(page: Page, chosen: Memo<&'static str>) -> Self {
         let topic = move || {
             let subject = page.store.inspector.with(|view| {
                 view.as_ref().filter(|it| it.walkthrough.is_none()).map(|it| it.subject.clone())

@@ -6,20 +6,21 @@ use super::{blocks, panel_memo, prose};
 use crate::derived::memo;
 use crate::dom;
 use crate::icons::Icon;
-use crate::page::{Centre, LayoutPanel, Page, page};
-use crate::text::label;
-use crate::widgets::IconButton;
-use orrery_i18n::{Lang, application as texts};
+use crate::inspector::{close_button, is_workload, readiness};
+use crate::page::{Centre, Page, page};
+use orrery_i18n::{application as texts, inspector};
 use orrery_ui_model::intent::Intent;
-use orrery_ui_model::panel::{Panel, Topic};
+use orrery_ui_model::panel::{Block, Panel, Topic};
+use orrery_view::subject::ObjectId;
 
-/// The element ID of the overview.
-const ID: &str = "application";
+/// The element ID of the contents of Details.
+pub const ID: &str = "application";
 
 /// The engine's panel, which is read once for all who show a part of it.
 #[derive(Clone, Copy)]
 pub struct Application {
-    panel: Memo<Panel>,
+    pub panel: Memo<Panel>,
+    pub only_workload: Memo<Option<ObjectId>>,
     pub exists: Memo<bool>,
     /// The number of problems in words; empty if there is none.
     pub count: Memo<String>,
@@ -42,7 +43,20 @@ pub fn provide(page: Page) {
         0 => String::new(),
         count => texts::count(count, page.lang.get()),
     });
-    provide_context(Application { panel, exists, count });
+    let only_workload = memo(move || {
+        panel.with(|panel| {
+            panel.blocks.iter().find_map(|block| match block {
+                Block::Workloads(ids) if ids.len() == 1 => ids.first().cloned().filter(is_workload),
+                _ => None,
+            })
+        })
+    });
+    provide_context(Application { panel, only_workload, exists, count });
+    Effect::new(move || {
+        if page.selected.with(Option::is_none) {
+            page.inspector.reset();
+        }
+    });
     Effect::new(move || {
         // An embed gives the room back to its picture once the problems are gone.
         if page.selected.with(Option::is_some) || page.embed && count.with(String::is_empty) {
@@ -60,38 +74,55 @@ fn open(page: Page) {
 pub fn overview() -> AnyView {
     let page = page();
     let panel = application().panel;
-    let is_wanted = page.layout.wants_overview;
-    let can_close = move || is_wanted.get() && page.embed;
-    let close = move |_| {
-        is_wanted.set(false);
-        page.panel.set(LayoutPanel::Stage);
-        dom::focus_soon("stage");
-    };
     view! {
         <div class="inspector application" id=ID tabindex="-1">
-            <div class="application__close" hidden=move || !can_close()>
-                <IconButton icon="close" label=label(Lang::close) on_click=close/>
-            </div>
+            <div class="application__close">{close_button(page)}</div>
             <div class="info-panel">{move || blocks::all(page, panel.get().blocks)}</div>
         </div>
     }
     .into_any()
 }
 
-/// The button above a selection's details that leads back to the overview.
-pub fn back_button() -> AnyView {
+/// Renders the list of workloads, each of which opens its details.
+pub(super) fn workloads(page: Page, ids: Vec<ObjectId>) -> AnyView {
+    let lang = page.lang.get();
+    let advice = ids.iter().any(is_workload).then_some(inspector::SELECT_WORKLOAD[lang]);
+    let row = |id: ObjectId| {
+        let slot = page.store.objects.cell(&id).and_then(|it| it.with_untracked(|it| it.slot));
+        let style = slot.map(|slot| format!("--owner:var(--owner-{slot})"));
+        let name = id.name.to_string();
+        let kind = format!("{} · {}", lang.kind_name(&id.kind), id.namespace);
+        let ready = readiness(page, &id);
+        let select = move |_| {
+            page.select(id.clone().into());
+            dom::focus_soon(ID);
+        };
+        view! {
+            <button type="button" class="application__workload" style=style on:click=select>
+                <b>{name}</b>" "<small>{kind}</small>" "{ready}<Icon name="chevron-right"/>
+            </button>
+        }
+    };
+    let rows = ids.into_iter().map(row).collect_view();
+    view! { <div class="application__workloads">{rows}<p>{advice}</p></div> }.into_any()
+}
+
+/// Renders the link from a selection's details to the overview. It counts the problems, if any.
+pub fn overview_link() -> AnyView {
     let page = page();
     let Application { exists, count, .. } = application();
+    let text = move || match count.get() {
+        count if count.is_empty() => texts::TITLE[page.lang.get()].to_owned(),
+        count => count,
+    };
     view! {
         <button
             type="button"
-            class="application-line application-line--back"
+            class="application__link"
             hidden=move || page.embed || !exists.get()
             on:click=move |_| open(page)
         >
-            <Icon name="left"/>
-            <span>{move || texts::OVERVIEW[page.lang.get()]}</span>
-            <strong>{count}</strong>
+            {text}
         </button>
     }
     .into_any()

@@ -28,7 +28,9 @@ fn block(page: Page, block: Block) -> AnyView {
             view! { <article class="application__problem">{head(page, it, &missing)}</article> }
                 .into_any()
         }
-        Block::Suggestion { label, command, action } => suggestion(page, label, &command, action),
+        Block::Workloads(ids) => super::application::workloads(page, ids),
+        Block::Rollout(it) => super::rollout::bar(page, it),
+        Block::Suggestions(advice, buttons) => suggestions(page, advice, buttons),
         Block::Note(text) => view! { <p class="info-panel__note">{prose(&text)}</p> }.into_any(),
         Block::Title(title, command) => view! {
             <header class="info-panel__title"><h2>{title}</h2><code>{command}</code></header>
@@ -87,29 +89,37 @@ fn head(
                 {(!items.is_empty()).then(|| view! { <ul>{items}</ul> })}
                 {(!output.is_empty()).then(|| view! { <samp>{output}</samp> })}
             </div>
-            {cell(page, Cell::Buttons(buttons))}
+            {button_row(page, buttons, !list.is_empty())}
         </div>
     }
     .into_any()
 }
 
-fn suggestion(page: Page, label: String, command: &str, action: ButtonAction) -> AnyView {
-    let click = move |_| {
-        // The effect is on the map, which a small screen shows in place of the details.
-        if page.layout.is_phone.get_untracked() {
-            page.panel.set(LayoutPanel::Stage);
-        }
-        press(page, action.clone());
-    };
-    let word = |word: &str| view! { <span>{word.to_owned()}</span>" " }.into_any();
-    let words: Vec<AnyView> = command.split(' ').map(word).collect();
+fn suggestions(page: Page, advice: String, buttons: Vec<(String, ButtonAction)>) -> AnyView {
+    let is_advised = !advice.is_empty();
     view! {
-        <div class="application__next">
-            <button type="button" class="info-panel__link" on:click=click>{label}</button>
-            <code>{words}</code>
-        </div>
+        <section class="inspector__section application__next">
+            <h3>{orrery_i18n::application::NEXT[page.lang.get()]}</h3>
+            {is_advised.then(|| view! { <p>{advice}</p> })}
+            {button_row(page, buttons, is_advised)}
+        </section>
     }
     .into_any()
+}
+
+/// Renders a button. Its tooltip is the command that it runs.
+fn button(page: Page, class: &'static str, (label, action): (String, ButtonAction)) -> AnyView {
+    let command = action.command().map(|line| orrery_i18n::shorten(line, TIP_MAX));
+    let click = move |_| press(page, action.clone());
+    view! { <button type="button" class=class data-tip=command on:click=click>{label}</button> }
+        .into_any()
+}
+
+fn button_row(page: Page, buttons: Vec<(String, ButtonAction)>, has_primary: bool) -> AnyView {
+    let class =
+        |at: usize| if has_primary && at == 0 { "button button--primary" } else { "button" };
+    let all = buttons.into_iter().enumerate().map(|(at, it)| button(page, class(at), it));
+    view! { <div class="info-panel__buttons">{all.collect_view()}</div> }.into_any()
 }
 
 fn table(page: Page, headers: Vec<String>, rows: Vec<Vec<Cell>>) -> AnyView {
@@ -134,11 +144,6 @@ fn table(page: Page, headers: Vec<String>, rows: Vec<Vec<Cell>>) -> AnyView {
 }
 
 pub(super) fn cell(page: Page, cell: Cell) -> AnyView {
-    let button = |class: &'static str, (label, action): (String, ButtonAction)| {
-        let command = action.command().map(|line| orrery_i18n::shorten(line, TIP_MAX));
-        let click = move |_| press(page, action.clone());
-        view! { <button type="button" class=class data-tip=command on:click=click>{label}</button> }
-    };
     match cell {
         Cell::Text(text) => view! { <span>{text}</span> }.into_any(),
         Cell::Error(text) => view! { <samp>{text}</samp> }.into_any(),
@@ -146,11 +151,8 @@ pub(super) fn cell(page: Page, cell: Cell) -> AnyView {
             view! { <span class="with-look"><StateIcon state=Signal::stored(state)/>{status}</span> }
                 .into_any()
         }
-        Cell::Link(text, action) => button("info-panel__link", (text, action)).into_any(),
-        Cell::Buttons(all) => {
-            let all = all.into_iter().map(|it| button("button", it)).collect_view();
-            view! { <div class="info-panel__buttons">{all}</div> }.into_any()
-        }
+        Cell::Link(text, action) => button(page, "info-panel__link", (text, action)),
+        Cell::Buttons(all) => button_row(page, all, false),
     }
 }
 
@@ -179,15 +181,16 @@ fn gauge(Gauge { title, bars, line, axis }: Gauge) -> AnyView {
 
 fn press(page: Page, press: ButtonAction) {
     match press {
-        ButtonAction::Send(Intent::Select(Some(Subject::Failure(number)))) => {
-            page.show_failure(number);
+        ButtonAction::Send(Intent::Select(Some(command @ Subject::Command(_)))) => {
+            page.open_trace(command);
         }
+        ButtonAction::Why(id) => crate::inspector::show_why(page, id),
+        ButtonAction::SendUsers(workload) => crate::traffic::send_users(page, workload),
         ButtonAction::Send(Intent::Zoom(Some(pod))) => page.zoom(pod),
         ButtonAction::AskImages(id, images) => page.act(MenuAction::AskImages(id, images)),
-        ButtonAction::SetPullPolicy { line, image } => {
-            let drafts = page.files.all().into_iter().map(|(name, text)| FileView { name, text });
-            page.send(Intent::SetPullPolicy(image, drafts.collect()));
-            self::press(page, ButtonAction::Send(Intent::Run(line)));
+        ButtonAction::EditImages { replaced, loaded, command } => {
+            edit_images(page, &replaced, loaded);
+            self::press(page, ButtonAction::Send(command));
         }
         ButtonAction::Edit(name) => {
             if let Some((name, text)) = page.files.all().into_iter().find(|it| it.0 == name) {
@@ -207,15 +210,6 @@ fn press(page: Page, press: ButtonAction) {
             page.offer_play();
         }
         ButtonAction::Send(intent) => page.act(MenuAction::Send(intent)),
-        ButtonAction::ReplaceImage { line, old, new } => {
-            for (name, text) in page.files.all() {
-                let changed = replace_image(&text, &old, &new);
-                if changed != text {
-                    page.files.put(name, changed);
-                }
-            }
-            self::press(page, ButtonAction::Send(Intent::Run(line)));
-        }
         ButtonAction::Open(file, line) => {
             page.files.put(file.name, file.text);
             page.show_left(LayoutPanel::Editor);
@@ -224,5 +218,19 @@ fn press(page: Page, press: ButtonAction) {
                 page.reveal.set(Some(Caret { line: line as u32, col: 1 }))
             });
         }
+    }
+}
+
+fn edit_images(page: Page, replaced: &[(String, String)], loaded: Vec<String>) {
+    for (name, text) in page.files.all() {
+        let changed =
+            replaced.iter().fold(text.clone(), |it, (old, new)| replace_image(&it, old, new));
+        if changed != text {
+            page.files.put(name, changed);
+        }
+    }
+    for image in loaded {
+        let drafts = page.files.all().into_iter().map(|(name, text)| FileView { name, text });
+        page.send(Intent::SetPullPolicy(image, drafts.collect()));
     }
 }

@@ -11,7 +11,7 @@ use orrery_ui_model::panel::{Block, Form, FormField, Topic};
 
 /// Renders the panel of the selection on the inspector's Summary tab, and on its Why tab if
 /// anything is assumed or overridden. `tab` is the selected tab.
-pub fn behavior(tab: RwSignal<&'static str>) -> AnyView {
+pub fn behavior(tab: Memo<&'static str>) -> AnyView {
     let page = page();
     let panel = panel_memo(page, move || {
         page.selected.get().filter(|_| matches!(tab.get(), "why" | "summary")).map(Topic::Behavior)

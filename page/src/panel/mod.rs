@@ -7,6 +7,7 @@ pub mod application;
 pub mod blocks;
 mod dashboard;
 mod form;
+mod rollout;
 
 use leptos::prelude::*;
 

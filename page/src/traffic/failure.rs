@@ -8,14 +8,16 @@ use super::root_cause::{call_basis, root_cause};
 use super::waterfall::waterfall;
 use crate::derived::memo;
 use crate::dom;
+use crate::inspector::close_button;
 use crate::page::{LayoutPanel, Page, page};
-use crate::panel::application::back_button;
+use crate::panel::application::{self, overview_link};
 use crate::panel::blocks::prose;
-use crate::text::{StateIcon, label, t};
-use crate::widgets::{Button, ButtonKind, IconButton};
-use orrery_i18n::{Lang, application, traffic as texts};
+use crate::text::{StateIcon, t};
+use crate::widgets::{Button, ButtonKind};
+use orrery_i18n::{Lang, inspector, traffic as texts};
 use orrery_ui_model::actions::MenuAction;
 use orrery_ui_model::intent::Intent;
+use orrery_view::clock::SeekTo;
 use orrery_view::editor::FileView;
 use orrery_view::pod::PodDisplayState;
 use orrery_view::traffic::failure::{FailureView, Repair, RepairAction};
@@ -31,12 +33,8 @@ pub fn FailureDetails() -> impl IntoView {
         failure.map_or(lang.lane_failures().to_owned(), |it| lang.request_number(it.request))
     };
     let is_degraded = memo(move || number.get() == 0);
-    let position = move || {
-        let lang = page.lang.get();
-        (!is_degraded.get()).then(|| {
-            application::failure_of(number.get(), page.failures().max(number.get())).text(lang)
-        })
-    };
+    let is_rewound = memo(move || page.store.clock.with(|it| it.is_rewound()));
+    let address = move || failure.get().map(|it| it.address.clone());
     let facts = move || {
         let failure = failure.get()?;
         let state =
@@ -46,7 +44,6 @@ pub fn FailureDetails() -> impl IntoView {
                 <StateIcon state=state/>
                 {page.lang.get().pick(&failure.symptom).clone()}
             </span>
-            <span class="failure__address">{failure.address.clone()}</span>
         })
     };
     let body = move || match failure.get() {
@@ -55,25 +52,20 @@ pub fn FailureDetails() -> impl IntoView {
     };
     view! {
         <div class="inspector failure" class:failure--degraded=is_degraded>
-            {back_button()}
             <div class="inspector__head">
-                <div class="inspector__title">
-                    <h2 class="inspector__name inspector__name--words">{title}</h2>
-                    {move || (!is_degraded.get()).then(FailureSteps)}
-                    <IconButton
-                        icon="close"
-                        class="icon-button--small"
-                        label=label(Lang::close)
-                        on_click=move |_| page.send(Intent::Select(None))
-                    />
+                <div class="inspector__kind">
+                    <span class="failure__address">{address}</span>
+                    {overview_link()}
                 </div>
-                <p class="inspector__facts">
-                    {move || position().map(|it| view! { <span>{it}</span> })}
+                <div class="inspector__title">
+                    <h2 class="inspector__name">{title}</h2>
                     {facts}
-                </p>
+                    {move || (!is_degraded.get()).then(FailureSteps)}
+                    {close_button(page)}
+                </div>
             </div>
             <div class="failure__body" tabindex="0" role="group" aria-label=title>{body}</div>
-            {move || buttons(page, &*failure.get()?)}
+            {move || buttons(page, &*failure.get()?, is_rewound.get())}
         </div>
     }
 }
@@ -101,8 +93,14 @@ fn explanation(page: Page, failure: &FailureView) -> AnyView {
     let fix = Some(lang.pick(&failure.fix)).filter(|it| !it.is_empty()).map(|fix| {
         view! { <h3 class="section-title">{lang.failure_fix()}</h3><p>{prose(fix)}</p> }
     });
-    let counter_note = (failure.number > 0).then(|| {
-        view! { <p class="failure__note">{application::COUNTED_SO_FAR[lang]}</p> }
+    let number = failure.number;
+    let rewind = (number > 0).then(|| {
+        let seek = move |_| page.send(Intent::Seek(SeekTo::Failure(number)));
+        view! {
+            <p class="failure__note">
+                <Button icon="step-back" on_click=seek>{inspector::GO_TO_MOMENT[lang]}</Button>
+            </p>
+        }
     });
     let has_more = !failure.hops.is_empty() || failure.root_cause.is_some();
     let timing_title = failure.diagram.as_ref().filter(|_| has_more).map(|it| {
@@ -118,21 +116,27 @@ fn explanation(page: Page, failure: &FailureView) -> AnyView {
         <p class="failure__note">{prose(lang.pick(&failure.assumption).as_str())}{change}</p>
         {fix}
         {edit}
-        {counter_note}
+        {rewind}
     }
     .into_any()
 }
 
-fn buttons(page: Page, failure: &FailureView) -> Option<AnyView> {
-    let mut buttons = Vec::from_iter(replay_button(page, failure));
-    for repair in &failure.repairs {
-        let kind = if buttons.is_empty() { ButtonKind::Primary } else { ButtonKind::Plain };
-        buttons.push(repair_button(page, repair, kind));
+fn buttons(page: Page, failure: &FailureView, is_rewound: bool) -> Option<AnyView> {
+    let kind = |at: usize| if at == 0 { ButtonKind::Primary } else { ButtonKind::Plain };
+    let mut buttons = Vec::new();
+    if is_rewound && !failure.repairs.is_empty() {
+        // A repair in the past would start a branch.
+        let seek = move |_| page.send(Intent::Seek(SeekTo::Now));
+        buttons.push(view! { <Button on_click=seek>{t(Lang::back_to_now)}</Button> }.into_any());
     }
+    for repair in failure.repairs.iter().filter(|_| !is_rewound) {
+        buttons.push(repair_button(page, repair, kind(buttons.len())));
+    }
+    buttons.extend(replay_button(page, failure, kind(buttons.len())));
     (!buttons.is_empty()).then(|| view! { <div class="failure__foot">{buttons}</div> }.into_any())
 }
 
-/// Renders a button that makes a repair at the moment shown, and plays on.
+/// Renders a button that makes a repair, and plays on.
 fn repair_button(page: Page, repair: &Repair, kind: ButtonKind) -> AnyView {
     let label = page.lang.get().pick(&repair.label).clone();
     let intent = match repair.action.clone() {
@@ -149,16 +153,16 @@ fn repair_button(page: Page, repair: &Repair, kind: ButtonKind) -> AnyView {
     view! { <Button kind=kind on_click=press>{label}</Button> }.into_any()
 }
 
-fn replay_button(page: Page, failure: &FailureView) -> Option<AnyView> {
+fn replay_button(page: Page, failure: &FailureView, kind: ButtonKind) -> Option<AnyView> {
     let action = page.lang.get().pick(&failure.change.as_ref()?.action).clone();
     let replay = move |_| {
         let drafts = page.files.all().into_iter().map(|(name, text)| FileView { name, text });
         page.send(Intent::ReplayWithFix(drafts.collect()));
+        // The overview shows the result.
         page.selected.set(None);
-        page.panel.set(LayoutPanel::Stage);
-        dom::focus_soon("stage");
+        page.show_details();
+        dom::focus_soon(application::ID);
     };
-    let button =
-        view! { <Button kind=ButtonKind::Primary icon="branch" on_click=replay>{action}</Button> };
+    let button = view! { <Button kind=kind icon="branch" on_click=replay>{action}</Button> };
     Some(button.into_any())
 }

@@ -21,14 +21,12 @@ use crate::text::{Message, label};
 use crate::widgets::IconButton;
 use orrery_i18n::Lang;
 use orrery_ui_model::intent::Intent;
-use orrery_view::clock::SeekTo;
 use orrery_view::subject::Subject;
 
 impl Page {
-    /// Selects a failure, and pauses at its moment.
+    /// Explains a failure, and leaves the time as it is.
     pub fn show_failure(self, number: u64) {
         self.select(Subject::Failure(number));
-        self.send(Intent::Seek(SeekTo::Failure(number)));
     }
 
     /// Selects the latest degraded request, in place of any earlier one.
@@ -84,5 +82,12 @@ pub fn FailureSteps() -> impl IntoView {
             {button("left", Lang::previous_failure, previous)}
             {button("right", Lang::next_failure, next)}
         </span>
+    }
+}
+
+/// Starts users.
+pub fn send_users(page: Page, _workload: Option<orrery_view::subject::ObjectId>) {
+    if let Some(target) = page.store.traffic.targets.get_untracked().first() {
+        page.run_command(Intent::Run(target.start.clone()));
     }
 }

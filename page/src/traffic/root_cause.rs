@@ -15,9 +15,9 @@ pub fn root_cause(page: Page, root: &RootCauseView) -> AnyView {
     let lang = page.lang.get();
     let origin = root.origin.clone().map(|id| {
         let name = id.slash();
-        let select = move |_| page.select(id.clone().into());
+        let select = move |_| crate::inspector::show_why(page, id.clone());
         view! {
-            <button type="button" data-tip={*lang.pick(&texts::SHOW_WHY)} on:click=select>
+            <button type="button" data-tip=lang.tab_why() on:click=select>
                 {name}
             </button>
         }
@@ -30,7 +30,7 @@ pub fn root_cause(page: Page, root: &RootCauseView) -> AnyView {
             <div class="root-cause">
                 <div class="root-cause__head">
                     <h3>
-                        <StateIcon state=PodDisplayState::Failed/>{*lang.pick(&texts::ROOT_CAUSE)}
+                        <StateIcon state=PodDisplayState::Failed/>{texts::CAUSE[lang]}
                     </h3>
                     {origin}
                 </div>
@@ -72,7 +72,7 @@ fn quoted_line(page: Page, line: &SourceLine) -> AnyView {
             page.focus_editor(at);
         }
     };
-    let tip = *page.lang.get().pick(&texts::EDIT_LINE);
+    let tip = texts::EDIT_LINE[page.lang.get()];
     view! {
         <button type="button" class="quoted-line" disabled=is_closed data-tip=tip on:click=open>
             <small>{format!("{} · {} {}", line.file, line.object.kind, line.object.name)}</small>" "

@@ -24,12 +24,14 @@ pub struct RunHint {
     pub label: [String; 2],
     /// The remedy's command line. It needs none of the page's files.
     pub line: String,
+    /// Whether it is about an add-on that an object needs, as the application's problems are too.
+    pub is_need: bool,
 }
 
 impl RunHint {
     fn new(text: &Message, label: &Message, line: String) -> Self {
         let both = |message: &Message| [message.text(Lang::En), message.text(Lang::Ko)];
-        Self { text: both(text), label: both(label), line }
+        Self { text: both(text), label: both(label), line, is_need: false }
     }
 
     /// Translates a hint that the terminal has printed.
@@ -76,7 +78,7 @@ fn output(shell: ShellView<'_>, command: u64) -> impl Iterator<Item = (u64, &Lin
 fn of_line(ctx: Context<'_>, typed: &str, line: &Line) -> Option<RunHint> {
     let text = line.text.as_str();
     if text == "error: Metrics API not available" {
-        return metrics(ctx, &Value::default());
+        return metrics(ctx, &Value::default()).map(|hint| RunHint { is_need: false, ..hint });
     }
     if line.stream == Stream::Err {
         return nodes::in_error(ctx, typed, text);
@@ -112,7 +114,8 @@ fn of_line(ctx: Context<'_>, typed: &str, line: &Line) -> Option<RunHint> {
 fn enable(ctx: Context<'_>, text: &Message, label: &Message, addons: &[&str]) -> Option<RunHint> {
     let lines: Vec<String> =
         addons.iter().map(|it| format!("minikube addons enable {it}")).collect();
-    needs::can_install(ctx).then(|| RunHint::new(text, label, lines.join(" && ")))
+    needs::can_install(ctx)
+        .then(|| RunHint { is_need: true, ..RunHint::new(text, label, lines.join(" && ")) })
 }
 
 fn metrics(ctx: Context<'_>, autoscaler: &Value) -> Option<RunHint> {

@@ -40,7 +40,7 @@ pub fn explain(findings: &Findings) -> Explanation {
         seen => result_of(seen),
     };
     let root = RootCause::of(findings);
-    let assumption = assumption(findings);
+    let assumption = assumption(findings).filter(|_| !root.is_injected);
     // No change to its pods helps a workload that has none.
     let workload = root.workload.as_ref().filter(|_| root.outage != Some(Outage::ScaledToZero));
     let (fix, change) = fix(findings, workload.filter(|it| it.resource() != Resource::PODS));

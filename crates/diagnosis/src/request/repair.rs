@@ -3,7 +3,7 @@
 use orrery_api::{Object, Resource, Value};
 use orrery_app::Template;
 use orrery_i18n::diagnosis::request as texts;
-use orrery_i18n::{Lang, Message};
+use orrery_i18n::{Lang, Message, app_faults};
 use orrery_images::Protocol;
 use orrery_images::behavior::Behavior;
 
@@ -33,7 +33,9 @@ fn command(findings: &Findings, root: &RootCause, replicas: i64) -> Option<(Mess
     match root.outage.as_ref()? {
         Outage::ScaledToZero => Some((texts::scale_to(workload.name(), replicas), scale(replicas))),
         _ if needs_second_replica(findings, root) => Some((texts::ADD_REPLICA.into(), scale(2))),
-        Outage::Exited(_) => Some((texts::REMOVE_ANNOTATION.into(), stop_crashing(root)?)),
+        Outage::Exited(_) if !root.is_injected => {
+            Some((app_faults::REPAIR.into(), stop_crashing(root)?))
+        }
         _ => None,
     }
 }

@@ -4,14 +4,14 @@
 use orrery_api::types::{ContainerStatus, Pod, Service};
 use orrery_api::{Object, Path, Resource, Str};
 use orrery_app::{Location, ObjectRef, Template, top_owner, workloads_behind};
-use orrery_cluster::CallError;
 use orrery_cluster::steady::Cause;
+use orrery_cluster::{CallError, Cluster};
 use orrery_i18n::diagnosis::request::exits_by_annotation;
 use orrery_i18n::{Lang, Message};
 use orrery_images::overrides;
 
 use super::Findings;
-use crate::{Context, Diagnosis, node, service, texts};
+use crate::{Context, Diagnosis, crash, node, service, texts};
 
 /// The states of a called workload that have a sentence, a field or a repair of their own.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -37,6 +37,8 @@ pub struct RootCause {
     /// The pod that has the fault.
     pub(super) pod: Option<Object>,
     pub(super) outage: Option<Outage>,
+    /// Whether the user has injected a crash into that pod.
+    pub(super) is_injected: bool,
 }
 
 impl Findings {
@@ -89,19 +91,41 @@ impl RootCause {
             workload: workload.cloned(),
             pod: pod.cloned(),
             outage,
+            is_injected: pod.is_some_and(|pod| crash::is_injected(ctx, pod)),
         };
         root.fields.extend(field_on_the_way(findings, &root));
         root.fields.extend(root.fields_of_outage());
-        if root.diagnosis.is_some() {
+        if root.is_injected {
+            // No line of a manifest is at fault.
+            root.fields.clear();
+        } else if root.diagnosis.is_some() {
             let objects = origin.into_iter().chain(workload);
             root.fields.extend(objects.map(|it| field(it, "metadata.name")));
         }
         root
     }
 
+    /// Returns whether the objects behind the fault are still as they were, so that its repairs fit.
+    pub fn persists(&self, cluster: &Cluster) -> bool {
+        let ctx = Context { cluster, session: None, lang: Lang::En, is_brief: true };
+        let present = |old: &Object| {
+            let stored = ctx.get(old.resource(), old.namespace(), old.name());
+            stored.filter(|it| it.uid() == old.uid() && !it.meta().is_deleting())
+        };
+        let has_same_spec = |old: &Object| {
+            present(old).is_some_and(|it| it.meta().generation == old.meta().generation)
+        };
+        let has_same_behavior = |old: &Object| {
+            present(old).is_some_and(|it| it.meta().annotations == old.meta().annotations)
+        };
+        let exits = self.is_injected || matches!(self.outage, Some(Outage::Exited(_)));
+        self.workload.iter().all(has_same_spec)
+            && (!exits || self.pod.iter().all(has_same_behavior))
+    }
+
     /// Names the annotation that makes the container exit, if one does.
     pub fn trigger(&self) -> Option<Message> {
-        let name = self.annotations("exit-").pop()?;
+        let name = self.annotations("exit-").pop().filter(|_| !self.is_injected)?;
         matches!(self.outage, Some(Outage::Exited(_))).then(|| exits_by_annotation(name))
     }
 

@@ -161,7 +161,6 @@ crate::texts! {
     ADD_REPLICA = "Add a second replica", "레플리카 하나 더 추가";
     exits_by_annotation(name: &str) = "The pod's annotation `{name}` tells the container to exit.",
         "파드의 `{name}` 어노테이션이 컨테이너를 종료시킵니다.";
-    REMOVE_ANNOTATION = "Remove the exit annotation", "종료 어노테이션 제거";
     ADD_SLEEP = "Add the sleep and replay", "sleep을 넣고 다시 재생";
     ADD_PROBE = "Add the probe and replay", "프로브를 넣고 다시 재생";
     USE_ROLLING = "Change the strategy and replay", "전략을 바꾸고 다시 재생";

@@ -2,9 +2,11 @@
 //! problems, and the next things to try.
 
 use orrery_cluster::steady::Cause;
-use orrery_diagnosis::application::{Problem, Survey, survey};
+use orrery_diagnosis::application::{Survey, survey};
 use orrery_diagnosis::applied::Manifests;
-use orrery_diagnosis::{Context, Severity, is_drill_unsolved, local_image};
+use orrery_diagnosis::{
+    Context, Diagnosis, Severity, diagnose, is_drill_unsolved, local_image, with_placeholders,
+};
 use orrery_i18n::{Lang, Texts, application as texts, diagnosis};
 use orrery_protocol::host::Change;
 use orrery_sim::Duration;
@@ -12,43 +14,60 @@ use orrery_ui_model::intent::Intent;
 use orrery_ui_model::panel::{Block, ButtonAction, Cell, Headline, Panel, Topic};
 use orrery_view::editor::FileView;
 use orrery_view::pod::PodDisplayState;
-use orrery_view::subject::{Subject, is_system_namespace};
+use orrery_view::subject::{ObjectId, Subject, is_system_namespace};
 
+use super::suggestions::Suggester;
 use super::why;
-use crate::presenter::Presenter;
+use crate::names::resource_of;
 use crate::traffic::ReplayResult;
 
-/// Maximum number of workloads that are named.
-const NAMES_MAX: usize = 6;
+/// Maximum number of workloads that are listed.
+const WORKLOADS_MAX: usize = 40;
 /// The time for which a failed request is a problem.
 const RECENT: Duration = Duration::from_secs(5);
 
-impl Presenter {
-    /// Returns the whole panel. A lesson leads by itself, and its tasks must not be given away.
-    pub(crate) fn application_panel(&mut self, lang: Lang, running: Option<u64>) -> Panel {
-        if self.derived.player.is_some() {
-            return Panel::default();
+/// Adds to the panel of the application or a workload what does not follow from the cluster alone.
+pub(crate) fn complete(
+    panel: &mut Panel,
+    topic: &Topic,
+    suggester: Suggester<'_>,
+    replays: &[ReplayResult],
+) {
+    let Suggester { session, lang, is_in_lesson, .. } = suggester;
+    let workload = match topic {
+        Topic::Workload(id) => {
+            panel.blocks.retain(|it| !is_in_lesson || !matches!(it, Block::Problem(..)));
+            Some(id)
         }
-        let mut panel = self.panels.get(&self.session, &Topic::Application, lang, running);
-        if panel.blocks.is_empty() || is_drill_unsolved(self.session.cluster()) {
-            return panel;
+        Topic::Application if !panel.blocks.is_empty() && !is_drill_unsolved(session.cluster()) => {
+            let result = replays.iter().find(|it| it.is_current(session));
+            panel.blocks.splice(1..1, result.map(|it| replay(it, lang)));
+            None
         }
-        let result = self.derived.replays.iter().find(|it| it.is_current(&self.session));
-        panel.blocks.splice(1..1, result.map(|it| replay(it, lang)));
-        let suggestions = self.suggestions(lang, panel.problems().next().is_some());
-        if !suggestions.is_empty() {
-            panel.blocks.push(Block::title(texts::NEXT[lang], ""));
-            panel.blocks.extend(suggestions);
-        }
-        panel
-    }
+        _ => return,
+    };
+    let has_problems = panel.problems().next().is_some();
+    panel.blocks.extend(suggester.block(workload, has_problems));
+}
 
-    pub(crate) fn set_pull_policy(&mut self, image: &str, drafts: Vec<FileView>) {
-        for FileView { name, text } in drafts {
-            let edited = local_image::with_pull_policy(&text, image);
-            self.out.extend(edited.map(|text| Change::Edited(FileView { name, text })));
-        }
-    }
+/// Returns the edits that give an image the pull policy `IfNotPresent` in the editor's files.
+pub(crate) fn set_pull_policy(image: &str, drafts: Vec<FileView>) -> Vec<Change> {
+    let edit = |FileView { name, text }| {
+        Some(Change::Edited(FileView { name, text: local_image::with_pull_policy(&text, image)? }))
+    };
+    drafts.into_iter().filter_map(edit).collect()
+}
+
+pub(super) fn is_list_of_needs(block: &Block) -> bool {
+    matches!(block, Block::Problem(_, needs) if !needs.is_empty())
+}
+
+/// Returns the present fault of a workload.
+pub(super) fn problem_of(ctx: Context<'_>, id: &ObjectId) -> Option<Block> {
+    let object = ctx.get(resource_of(&id.kind)?, &id.namespace, &id.name)?;
+    let found =
+        diagnose(ctx, object).filter(|it| it.is_fault() && !is_drill_unsolved(ctx.cluster))?;
+    Some(problem(ctx, with_placeholders(ctx, object, found), Some(id.clone())))
 }
 
 /// Returns the state, the problems and the notes; nothing while there is no application.
@@ -57,34 +76,36 @@ pub(super) fn blocks(ctx: Context<'_>, manifests: &mut Manifests) -> Vec<Block> 
     let requests = failing_requests(ctx);
     let mut blocks = vec![Block::Headline(state(ctx, &survey, requests.is_some()))];
     let severe = survey.problems.partition_point(|it| it.diagnosis.state != Severity::NotReady);
-    let mut problems: Vec<Block> = survey.problems.into_iter().map(|it| problem(ctx, it)).collect();
+    let mut problems: Vec<Block> = survey
+        .problems
+        .into_iter()
+        .map(|it| problem(ctx, it.diagnosis, it.subject.as_ref().map(why::id_of)))
+        .collect();
     problems.splice(severe..severe, requests);
     if !problems.is_empty() {
         blocks.push(Block::title(&texts::count(problems.len(), ctx.lang), ""));
     }
     blocks.extend(problems);
     blocks.extend(survey.notes.into_iter().map(Block::Note));
+    let listed = survey.workloads.iter().take(WORKLOADS_MAX);
+    blocks.push(Block::Workloads(listed.map(why::id_of).collect()));
     blocks
 }
 
 fn state(ctx: Context<'_>, survey: &Survey, has_failures: bool) -> Headline {
     let Survey { ready, desired, .. } = *survey;
-    let named = survey.workloads.iter().take(NAMES_MAX);
-    let mut names: Vec<String> = named.map(|it| format!("`{}`", it.key.name())).collect();
-    names.extend((survey.workloads.len() > NAMES_MAX).then(|| "…".to_owned()));
-    let names = names.join(", ");
     let counts = match survey.is_last_reported {
         true => texts::last_reported(ready, desired),
         false => diagnosis::ready_pods(ready, desired),
     };
     let text = match desired {
-        _ if names.is_empty() => ctx.format(texts::NO_WORKLOAD),
-        0 => names,
-        _ => format!("{names} · {}", ctx.format(counts)),
+        _ if survey.workloads.is_empty() => ctx.format(texts::NO_WORKLOAD),
+        0 => String::new(),
+        _ => ctx.format(counts),
     };
     let state = match survey.problems.first() {
         _ if has_failures => Some(PodDisplayState::Failed),
-        Some(worst) => Some(why::icon(worst.diagnosis.state)),
+        Some(worst) => Some(icon(&worst.diagnosis)),
         None if desired == 0 || is_drill_unsolved(ctx.cluster) => None,
         None if ready < desired => Some(PodDisplayState::Waiting),
         None => Some(PodDisplayState::Ready),
@@ -92,19 +113,23 @@ fn state(ctx: Context<'_>, survey: &Survey, has_failures: bool) -> Headline {
     Headline { state, title: ctx.format(texts::TITLE), text, ..Headline::default() }
 }
 
-fn problem(ctx: Context<'_>, problem: Problem) -> Block {
-    let found = problem.diagnosis;
+/// Returns the icon of a problem. What the cluster lacks is no mistake, so it only waits.
+fn icon(found: &Diagnosis) -> PodDisplayState {
+    if found.placeholders.is_empty() { why::icon(found.state) } else { PodDisplayState::Waiting }
+}
+
+fn problem(ctx: Context<'_>, found: Diagnosis, subject: Option<ObjectId>) -> Block {
     let mut head = Headline {
-        state: Some(why::icon(found.state)),
+        state: Some(icon(&found)),
         title: found.cause,
         text: format!("{} {}", found.effect, found.fix).trim().to_owned(),
         message: String::new(),
         buttons: found.remedies.into_iter().map(why::button).collect(),
     };
-    match problem.subject.as_ref().map(why::id_of) {
+    match subject {
         Some(id) => {
             head.text = format!("`{}` · {}", id.slash(), head.text);
-            head.buttons.push(why::select(ctx.format(diagnosis::SHOW_WHY), id));
+            head.buttons.push((ctx.format(diagnosis::WHY), ButtonAction::Why(id)));
             // The advice refers to this line, which may also say that a program is not simulated.
             if found.evidence.starts_with(&ctx.format(diagnosis::LAST_LOG_LINE)) {
                 head.message = found.evidence;
@@ -125,7 +150,7 @@ fn failing_requests(ctx: Context<'_>) -> Option<Block> {
     let head = Headline {
         state: Some(PodDisplayState::Failed),
         title: ctx.format(texts::request_failed(in_words(latest.cause)[ctx.lang])),
-        buttons: vec![(ctx.format(texts::SHOW_FAILURE), show_failure(history.failed))],
+        buttons: vec![(ctx.format(diagnosis::WHY), show_failure(history.failed))],
         ..Headline::default()
     };
     Some(Block::Problem(head, Vec::new()))
@@ -152,7 +177,7 @@ const fn in_words(cause: Cause) -> Texts {
     }
 }
 
-pub(super) const fn show_failure(number: u64) -> ButtonAction {
+const fn show_failure(number: u64) -> ButtonAction {
     ButtonAction::Send(Intent::Select(Some(Subject::Failure(number))))
 }
 
@@ -167,7 +192,7 @@ fn replay(result: &ReplayResult, lang: Lang) -> Block {
         let start = if next.has_same_cause { texts::SAME_CAUSE } else { texts::NEXT_CAUSE };
         blocks.push(Block::Headline(Headline {
             text: format!("{} {}", lang.pick(&start), lang.pick(&next.cause)),
-            buttons: vec![(texts::SHOW_NEXT[lang].into(), show_failure(next.number))],
+            buttons: vec![(diagnosis::WHY[lang].into(), show_failure(next.number))],
             ..Headline::default()
         }));
     }

@@ -1,12 +1,13 @@
 //! Dashboard panels, built on request, with one module per topic.
 
-mod application;
+pub(crate) mod application;
 pub(crate) mod behavior;
 mod cloud;
 mod facts;
 mod logs;
 mod machine;
-mod suggestions;
+mod rollout;
+pub(crate) mod suggestions;
 mod tables;
 #[cfg(test)]
 mod tests;
@@ -16,7 +17,7 @@ mod worker;
 
 use orrery_cluster::{Session, Time};
 use orrery_i18n::Lang;
-use orrery_ui_model::panel::{Panel, Topic};
+use orrery_ui_model::panel::{Block, Panel, Topic};
 
 use orrery_diagnosis::{Context, applied};
 
@@ -31,6 +32,8 @@ pub(crate) struct Panels {
     cache: Vec<CachedPanel>,
     samples: usage::Samples,
     manifests: applied::Manifests,
+    /// Whether the problems that the page last read list what the cluster lacks.
+    pub lists_needs: bool,
 }
 
 /// A panel with the state and frame that it was built in.
@@ -46,7 +49,10 @@ impl Panels {
     /// Discards the panels that repeat a count or a status of the map, which has changed.
     pub(crate) fn forget_diagnoses(&mut self) {
         self.cache.retain(|it| {
-            !matches!(it.key.0, Topic::Application | Topic::Diagnosis(_) | Topic::Outlook)
+            !matches!(
+                it.key.0,
+                Topic::Application | Topic::Workload(_) | Topic::Diagnosis(_) | Topic::Outlook
+            )
         });
     }
 
@@ -79,7 +85,15 @@ impl Panels {
             }
             Topic::Diagnosis(subject) => plain(why::blocks(ctx, subject)),
             Topic::NearMatches(service) => plain(why::near_matches(ctx, service)),
-            Topic::Application => plain(application::blocks(ctx, &mut self.manifests)),
+            Topic::Application => {
+                let blocks = application::blocks(ctx, &mut self.manifests);
+                self.lists_needs = blocks.iter().any(application::is_list_of_needs);
+                plain(blocks)
+            }
+            Topic::Workload(id) => {
+                let bar = rollout::bar(cluster, id, lang).map(Block::Rollout);
+                plain(application::problem_of(ctx, id).into_iter().chain(bar).collect())
+            }
             Topic::Resources(subject) => {
                 plain(self.samples.of_subject(session, subject, lang).unwrap_or_default())
             }

@@ -1,82 +1,100 @@
 //! The next things to try with an application. Each is offered only while it would work.
 
 use orrery_api::{Key, Resource};
-use orrery_cluster::Command;
+use orrery_cluster::{Command, Session};
 use orrery_diagnosis::applied::creates_objects;
-use orrery_i18n::{Lang, Texts, application as texts, shorten};
+use orrery_i18n::{Lang, application, inspector as texts, pod_card};
 use orrery_sim::Duration;
-use orrery_ui_model::actions::MenuAction;
+use orrery_ui_model::actions::{MenuAction, MenuItem};
 use orrery_ui_model::intent::Intent;
 use orrery_ui_model::operations;
 use orrery_ui_model::panel::{Block, ButtonAction};
+use orrery_view::picture::Picture;
 use orrery_view::pod::{PodDisplayState, PodView};
-use orrery_view::story::Fault;
 use orrery_view::subject::{ObjectId, Subject, is_system_namespace};
-use orrery_view::traffic::Target;
+use orrery_view::traffic::TrafficView;
 
-use super::application::show_failure;
 use crate::names::resource_of;
-use crate::presenter::Presenter;
+use crate::rollouts::revisions_of;
 
 /// Maximum number of pods, and of commands, that are searched.
 const SEARCHED_MAX: usize = 200;
-/// Maximum number of characters shown of a command that has run.
-const COMMAND_MAX: usize = 80;
 
-impl Presenter {
-    pub(super) fn suggestions(&self, lang: Lang, has_problems: bool) -> Vec<Block> {
-        let mut blocks = Vec::new();
-        let mut add = |label: Texts, command: String, action: ButtonAction| {
-            blocks.push(Block::Suggestion { label: label[lang].into(), command, action });
+/// What the suggestions are chosen from.
+#[derive(Clone, Copy)]
+pub(crate) struct Suggester<'a> {
+    pub session: &'a Session,
+    pub picture: &'a Picture,
+    pub traffic: &'a TrafficView,
+    pub lang: Lang,
+    pub is_in_lesson: bool,
+}
+
+impl Suggester<'_> {
+    /// Returns the suggestions for a workload, or for the whole application.
+    pub(super) fn block(&self, workload: Option<&ObjectId>, has_problems: bool) -> Option<Block> {
+        let lang = self.lang;
+        let pod = self.pod_of(workload);
+        let mut buttons = Vec::new();
+        if pod.is_some_and(|pod| self.can_send_users(pod, has_problems)) {
+            let send = ButtonAction::SendUsers(workload.cloned());
+            buttons.push((application::SEND_USERS[lang].to_owned(), send));
+        }
+        buttons.extend(workload.into_iter().flat_map(|id| self.operations(id)));
+        let created = workload.or(pod.map(|pod| &pod.owner.id)).filter(|_| !self.is_in_lesson);
+        if let Some(number) = created.and_then(|id| self.creation_of(id)) {
+            let trace = Intent::Select(Some(Subject::Command(number as u32)));
+            buttons.push((lang.trace().to_owned(), ButtonAction::Send(trace)));
+        }
+        if let Some(pod) = pod {
+            let zoom = Intent::Zoom(Some(pod.object()));
+            buttons.push((pod_card::ZOOM[lang].to_owned(), ButtonAction::Send(zoom)));
+        }
+        let advice = match buttons.first()?.1 {
+            _ if has_problems || self.is_in_lesson => "",
+            ButtonAction::SendUsers(_) => texts::TRY_USERS[lang],
+            ButtonAction::AskImages(..) if self.traffic.stream.is_some() => texts::TRY_UPDATE[lang],
+            _ => "",
         };
-        let picture = self.pictures.current();
-        let traffic = self.traffic.view();
-        // An entry takes no users while it lacks its controller.
-        let is_usable = |it: &&Target| {
-            !matches!(it.id.kind.as_str(), "Ingress" | "HTTPRoute")
-                || !has_problems && self.addons_serve()
-        };
-        let target = traffic.targets.iter().find(is_usable);
-        let front = traffic.targets.iter().find(|it| it.id.kind == "Service");
+        Some(Block::Suggestions(advice.to_owned(), buttons))
+    }
+
+    /// Returns a pod, if possible one that is ready and that users reach first.
+    fn pod_of(&self, workload: Option<&ObjectId>) -> Option<&PodView> {
+        let front = self.traffic.targets.iter().find(|it| it.id.kind == "Service");
         let rank = |pod: &&PodView| {
             let is_in_front = front.is_some_and(|it| it.id.name == pod.owner.id.name);
             (pod.look != PodDisplayState::Ready, !is_in_front)
         };
-        let pods = picture.pods.values().filter(|pod| !pod.is_system());
-        let Some(pod) = pods.take(SEARCHED_MAX).min_by_key(rank) else { return Vec::new() };
+        let pods = self.picture.pods.values().filter(|pod| match workload {
+            Some(id) => pod.owner.id == *id || pod.controller.as_ref() == workload,
+            None => !pod.is_system(),
+        });
+        pods.take(SEARCHED_MAX).min_by_key(rank)
+    }
 
-        if let Some((number, line)) = self.creation_of(&pod.owner.id) {
-            let trace = Intent::Select(Some(Subject::Command(number as u32)));
-            add(texts::TRACE, shorten(line, COMMAND_MAX), ButtonAction::Send(trace));
-        }
-        let id = ObjectId::new("Pod", &pod.namespace, &pod.name);
-        let describe = format!("kubectl describe {id}{}", id.namespace_flag());
-        add(texts::ZOOM, describe, ButtonAction::Send(Intent::Zoom(Some(id))));
-        let is_ready = pod.look == PodDisplayState::Ready;
-        if let Some(Target { start, .. }) = target.filter(|_| is_ready && traffic.stream.is_none())
-        {
-            add(texts::SEND_USERS, start.clone(), ButtonAction::Send(Intent::Run(start.clone())));
-        }
-        let mut items = operations::of(picture, &pod.owner.id.clone().into(), lang);
-        if let Some(node) = pod.node.as_ref().filter(|_| is_ready) {
-            items.extend(operations::of(picture, &Subject::node(node), lang));
-        }
-        for item in items {
-            match item.act {
-                MenuAction::AskImages(id, images) => {
-                    add(texts::UPDATE, item.command, ButtonAction::AskImages(id, images));
-                }
-                MenuAction::Send(stop @ Intent::Fault(Fault::StopHost(_))) => {
-                    add(texts::STOP_NODE, item.command, ButtonAction::Send(stop));
-                }
-                _ => {}
-            }
-        }
-        let failed = self.session.cluster().steady_traffic().history.failed;
-        if failed > 0 && !has_problems {
-            add(texts::SHOW_FAILURE, "traffic report".into(), show_failure(failed));
-        }
-        blocks
+    fn can_send_users(&self, pod: &PodView, has_problems: bool) -> bool {
+        let Some(target) = self.traffic.targets.first() else { return false };
+        // An entry takes no users while it lacks its controller.
+        let is_entry = matches!(target.id.kind.as_str(), "Ingress" | "HTTPRoute");
+        self.traffic.stream.is_none()
+            && pod.look == PodDisplayState::Ready
+            && !pod.is_system()
+            && (!is_entry || !has_problems && self.addons_serve())
+    }
+
+    /// Returns a workload's operations, but for Scale, which is a slider.
+    fn operations(&self, id: &ObjectId) -> Vec<(String, ButtonAction)> {
+        let revisions = revisions_of(self.session.cluster(), id);
+        let has_history = revisions.is_some_and(|it| it.numbers.len() > 1);
+        let button = |MenuItem { label, act, .. }| match act {
+            _ if !has_history && label == self.lang.action_rollout_undo() => None,
+            MenuAction::AskReplicas(..) => None,
+            MenuAction::AskImages(id, images) => Some((label, ButtonAction::AskImages(id, images))),
+            MenuAction::Send(intent) => Some((label, ButtonAction::Send(intent))),
+        };
+        let items = operations::of(self.picture, &id.clone().into(), self.lang);
+        items.into_iter().filter_map(button).collect()
     }
 
     /// Returns whether each Service of an add-on has a ready pod.
@@ -87,8 +105,8 @@ impl Presenter {
         addons.all(|it| !cluster.ready_endpoints(&it.key()).is_empty())
     }
 
-    /// Returns the command that created a workload, with its index.
-    fn creation_of(&self, id: &ObjectId) -> Option<(usize, &str)> {
+    /// Returns the index of the command that created a workload.
+    fn creation_of(&self, id: &ObjectId) -> Option<usize> {
         let all = self.session.cluster().collection(resource_of(&id.kind)?)?;
         let created = all.get(&Key::new(&id.namespace, &id.name))?.meta().creation_timestamp?;
         // Creation times are whole seconds.
@@ -100,7 +118,7 @@ impl Presenter {
             // Another shell may have created something else in the same second.
             let signs = [id.name.as_str(), " -f", " --filename", " -k", " --kustomize", "helm "];
             let may_be_its = signs.iter().any(|sign| line.contains(*sign));
-            (may_be_its && creates_objects(line)).then_some((number, line.as_str()))
+            (may_be_its && creates_objects(line)).then_some(number)
         })
     }
 }

@@ -3,8 +3,7 @@
 
 use orrery_cluster::Cluster;
 use orrery_i18n::{Lang, Texts};
-use orrery_ui_model::actions::{MenuAction, component_action};
-use orrery_ui_model::panel::{Block, ButtonAction, Headline, run_button};
+use orrery_ui_model::panel::{Block, Headline, run_button};
 use orrery_view::node::ComponentState;
 use orrery_view::subject::{Location, Part, Subject};
 
@@ -12,7 +11,6 @@ use crate::nodes;
 
 /// The texts about one component.
 struct Description {
-    title: Texts,
     job: Texts,
     /// The consequences while it is down.
     outage: Texts,
@@ -21,7 +19,6 @@ struct Description {
 }
 
 const KUBELET: Description = Description {
-    title: ["The kubelet runs this node’s pods", "kubelet은 이 노드의 파드를 실행합니다"],
     job: [
         "It watches the API server for pods that are bound to its node, has the container runtime \
          start them, and reports their status. It renews the node’s Lease as a heartbeat.",
@@ -38,7 +35,6 @@ const KUBELET: Description = Description {
 };
 
 const RUNTIME: Description = Description {
-    title: ["The container runtime runs the containers", "컨테이너 런타임은 컨테이너를 실행합니다"],
     job: [
         "It pulls images and starts and stops containers when the kubelet asks it to through the \
          CRI. It never talks to the API server.",
@@ -55,7 +51,6 @@ const RUNTIME: Description = Description {
 };
 
 const PROXY: Description = Description {
-    title: ["kube-proxy writes the Service rules", "kube-proxy는 서비스 규칙을 관리합니다"],
     job: [
         "It watches Services and EndpointSlices, and writes the kernel rules that send a Service’s \
          traffic to its pods. Packets do not pass through kube-proxy itself.",
@@ -115,10 +110,6 @@ pub(super) fn blocks(cluster: &Cluster, subject: &Subject, lang: Lang) -> Option
         ComponentState::NoApi => Some(NO_API),
         _ => Some(description.outage),
     };
-    let toggle = component_action(name, &components, *part, lang).and_then(|item| match item.act {
-        MenuAction::Send(intent) => Some((item.label, ButtonAction::Send(intent))),
-        MenuAction::AskReplicas(..) | MenuAction::AskImages(..) => None,
-    });
     let (label, command) = description.inspect;
     let line = match part {
         Part::Proxy => format!(
@@ -127,11 +118,10 @@ pub(super) fn blocks(cluster: &Cluster, subject: &Subject, lang: Lang) -> Option
         ),
         _ => format!("ssh {name} sudo {command}"),
     };
-    let buttons = toggle.into_iter().chain([run_button(text(label), line)]).filter(|_| is_up);
+    let buttons = Vec::from_iter(is_up.then(|| run_button(text(label), line)));
     let mut blocks = vec![Block::Headline(Headline {
-        title: text(description.title).into(),
         text: text(description.job).into(),
-        buttons: buttons.collect(),
+        buttons,
         ..Headline::default()
     })];
     blocks.extend(note.map(|note| {

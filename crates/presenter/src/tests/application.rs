@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use orrery_sim::Rng;
-use orrery_ui_model::panel::{ButtonAction, Panel};
+use orrery_ui_model::panel::{ButtonAction, Panel, RolloutBounds};
 use orrery_view::editor::FileView;
 use orrery_view::node::Power;
 
@@ -37,7 +37,7 @@ fn remedy_worst(page: &mut Page) {
 
 fn suggestion(page: &mut Page, wanted: &str) -> Option<ButtonAction> {
     page.application().blocks.into_iter().find_map(|block| match block {
-        Block::Suggestion { label, action, .. } if label == wanted => Some(action),
+        Block::Suggestions(_, all) => all.into_iter().find(|it| it.0 == wanted).map(|it| it.1),
         _ => None,
     })
 }
@@ -80,25 +80,23 @@ fn a_typed_application_replaces_the_welcome_and_each_suggestion_works() {
     assert_eq!(page.application(), Panel::default());
     page.run("kubectl create deployment web --image=nginx --replicas=3");
     page.play(30);
-    assert_eq!(page.headline(&Topic::Application).unwrap().text, "`web` · Ready pods: 3 of 3.");
+    assert_eq!(page.headline(&Topic::Application).unwrap().text, "Ready pods: 3 of 3.");
 
-    let trace = suggestion(&mut page, "See how it happened").unwrap();
+    let trace = suggestion(&mut page, "Trace").unwrap();
     press(&mut page, trace);
     assert!(page.inspector.as_ref().unwrap().title.contains("create deployment web"));
     page.send(Intent::Select(None));
     page.send(Intent::Seek(SeekTo::Now));
     page.work();
-    let zoom = suggestion(&mut page, "Look inside a pod").unwrap();
+    let zoom = suggestion(&mut page, "Look inside").unwrap();
     assert!(matches!(zoom, ButtonAction::Send(Intent::Zoom(Some(id))) if id.kind == "Pod"));
-    let update = suggestion(&mut page, "Update the image").unwrap();
-    assert!(matches!(update, ButtonAction::AskImages(id, _) if id.name == "web"));
+    assert_eq!(suggestion(&mut page, "Send users"), Some(ButtonAction::SendUsers(None)));
 
-    for label in ["Send users", "Stop a node"] {
-        assert_eq!(page.problems(), []);
-        let action = suggestion(&mut page, label).unwrap();
-        press(&mut page, action);
-        page.play(10);
-    }
+    page.run("kubectl expose deployment web --port=80 && sleep 2 && traffic start web");
+    page.play(10);
+    assert_eq!(page.problems(), []);
+    page.send(Intent::Fault(Fault::StopHost("node-2".into())));
+    page.play(10);
     let found = titles(&mut page);
     assert!(found[0].ends_with("is powered off"), "{found:?}");
     assert_eq!(found[1..], ["A request has just failed: a node could not be reached"]);
@@ -143,6 +141,9 @@ fn all_that_the_cluster_lacks_is_one_problem_from_the_start() {
         "MetalLB, for Ingress `site`",
     ];
     assert_eq!(list, expected);
+    assert_eq!(page.problems()[0].state, Some(PodDisplayState::Waiting));
+    page.run("kubectl get pvc,ingress");
+    assert!(!page.output.iter().any(|line| line.starts_with("hint:")), "{:?}", page.output);
     let api = Topic::Diagnosis(ObjectId::new("Deployment", "default", "api").into());
     let why = format!("{:?}", page.host.panel(&api, Lang::En));
     assert!(
@@ -161,10 +162,9 @@ fn users_go_through_an_ingress_only_once_its_controller_is_ready() {
     page.play(15);
     let provide = page.problems().remove(0).buttons.remove(0).1;
     press(&mut page, provide);
-    for (seconds, line) in [(1, "traffic start api"), (60, "traffic start ingress/site")] {
+    for (seconds, is_offered) in [(1, false), (60, true)] {
         page.play(seconds);
-        let expected = ButtonAction::Send(Intent::Run(line.into()));
-        assert_eq!(suggestion(&mut page, "Send users"), Some(expected));
+        assert_eq!(suggestion(&mut page, "Send users").is_some(), is_offered);
     }
 }
 
@@ -184,24 +184,58 @@ fn a_refusal_comes_before_older_problems_and_goes_with_the_next_apply() {
 }
 
 #[test]
-fn a_built_image_is_loaded_and_its_pull_policy_is_changed_in_the_file() {
+fn one_button_provides_all_images_and_changes_the_file() {
     let mut page = Page::new();
-    let text = tier("web", "my-web", "");
+    let text = tier("web", "my-web", "")
+        + &tier("api", "registry.example.com/api:1", "")
+        + &tier("cart", "my-cart:1", "nodeSelector: {pool: a}");
     apply(&mut page, &text);
-    page.play(10);
-    remedy_worst(&mut page);
-    assert_eq!(
-        titles(&mut page),
-        ["Image `my-web` is on the node, but `imagePullPolicy` is Always"]
-    );
+    for seconds in [2, 10] {
+        page.play(seconds);
+        assert_eq!(titles(&mut page), ["The cluster lacks 4 things that the application needs"]);
+    }
     let (_, action) = page.problems().remove(0).buttons.remove(0);
-    let ButtonAction::SetPullPolicy { line, image } = action else { panic!("{action:?}") };
-    page.send(Intent::SetPullPolicy(image, vec![FileView { name: "app.yaml".into(), text }]));
+    let ButtonAction::EditImages { replaced, loaded, command } = action else { panic!() };
+    assert_eq!(replaced[0].1, "registry.internal/api:1");
+    assert_eq!(loaded, ["my-web"]);
+    let drafts = vec![FileView { name: "app.yaml".into(), text }];
+    page.send(Intent::SetPullPolicy("my-web".into(), drafts));
     assert!(page.editor.edited[0].contains("\n        imagePullPolicy: IfNotPresent\n"));
-    page.run(&line);
-    page.play(30);
+    page.send(command);
+    page.play(40);
     assert_eq!(page.problems(), []);
-    assert_eq!(page.ready("web"), 1);
+    assert_eq!(["web", "api", "cart"].map(|it| page.ready(it)), [1; 3]);
+}
+
+fn blocks_of_web(page: &mut Page) -> Vec<Block> {
+    let topic = Topic::Workload(ObjectId::new("Deployment", "default", "web"));
+    page.host.panel(&topic, Lang::En).blocks
+}
+
+#[test]
+fn a_stuck_rollout_stands_at_its_bounds_and_can_be_rolled_back() {
+    let mut page = Page::new();
+    page.run("kubectl create deployment web --image=nginx --replicas=10");
+    page.play(30);
+    let blocks = blocks_of_web(&mut page);
+    let [Block::Suggestions(_, buttons)] = &blocks[..] else { panic!("{blocks:?}") };
+    let labels: Vec<&str> = buttons.iter().map(|it| it.0.as_str()).collect();
+    assert_eq!(labels, ["Send users", "Update the image", "Restart", "Trace", "Look inside"]);
+
+    page.run("kubectl set image deployment/web nginx=nginx:1.999");
+    page.play(30);
+    let blocks = blocks_of_web(&mut page);
+    let [Block::Problem(..), Block::Rollout(bar), Block::Suggestions(_, buttons)] = &blocks[..]
+    else {
+        panic!("{blocks:?}")
+    };
+    assert_eq!(bar.bounds, Some(RolloutBounds { ready_min: 8, pods_max: 13 }));
+    let groups: Vec<_> = bar.groups.iter().map(|it| (it.count, it.is_ready, &*it.image)).collect();
+    assert_eq!(groups, [(8, true, "nginx"), (0, true, "nginx:1.999"), (5, false, "nginx:1.999")]);
+
+    press(&mut page, buttons.iter().find(|it| it.0 == "Roll back").unwrap().1.clone());
+    page.play(60);
+    assert!(matches!(blocks_of_web(&mut page)[..], [Block::Suggestions(..)]));
 }
 
 #[test]
@@ -306,5 +340,5 @@ fn a_missing_claim_gets_a_volume_if_no_class_is_the_default() {
     apply(&mut page, &format!("{class}---\n{pod}"));
     page.play(10);
     remedy_worst(&mut page);
-    assert_eq!(page.headline(&Topic::Application).unwrap().text, "`web` · Ready pods: 1 of 1.");
+    assert_eq!(page.headline(&Topic::Application).unwrap().text, "Ready pods: 1 of 1.");
 }

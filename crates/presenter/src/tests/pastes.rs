@@ -101,18 +101,19 @@ impl User {
             }
             let intent = match action {
                 ButtonAction::Send(intent) if intent.is_command() => intent.clone(),
-                ButtonAction::ReplaceImage { line, old, new } => {
-                    self.text = replace_image(&self.text, old, new);
+                ButtonAction::EditImages { replaced, loaded, command } => {
+                    for (old, new) in replaced {
+                        self.text = replace_image(&self.text, old, new);
+                    }
+                    for image in loaded {
+                        let draft = FileView { name: FILE.into(), text: self.text.clone() };
+                        self.page.app.edited.clone_from(&self.text);
+                        self.page.send(Intent::SetPullPolicy(image.clone(), vec![draft]));
+                        self.text.clone_from(&self.page.app.edited);
+                    }
                     self.applied.clone_from(&self.text);
-                    Intent::Run(line.clone())
-                }
-                ButtonAction::SetPullPolicy { line, image } => {
-                    let draft = FileView { name: FILE.into(), text: self.text.clone() };
-                    self.page.app.edited.clone_from(&self.text);
-                    self.page.send(Intent::SetPullPolicy(image.clone(), vec![draft]));
-                    self.text.clone_from(&self.page.app.edited);
                     self.page.send(Intent::Save { file: FILE.into(), text: self.text.clone() });
-                    Intent::Run(line.clone())
+                    command.clone()
                 }
                 _ => continue,
             };

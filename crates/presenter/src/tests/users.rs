@@ -159,6 +159,24 @@ fn a_crash_by_an_annotation_is_repaired_by_its_removal() {
 }
 
 #[test]
+fn an_injected_crash_is_explained_and_repaired_in_the_present() {
+    let mut page = shop(
+        "$ kubectl annotate pods -l app=db orrery.sim/exit-code=134\nwait 60s\n\
+         $ traffic start api\nwait 3s",
+    );
+    assert_eq!(page.problems()[0].title, "You crashed `db`");
+    page.send(Intent::Select(Some(Subject::Failure(page.traffic.requests.last_failure))));
+    page.work();
+    let failure = page.traffic.failure.clone().unwrap();
+    assert_eq!(failure.root_cause.as_ref().unwrap().steps[0][0], "You crashed `db`.");
+    assert!(!format!("{failure:?}").contains("exit-code"), "{failure:#?}");
+    assert_eq!(failure.repairs[0].label, ["Repair", "복구"]);
+    assert_repairs(&mut page, &failure);
+    assert_eq!(page.host.session.branches().len(), 1);
+    assert_eq!(page.traffic.failure.as_ref().unwrap().repairs, []);
+}
+
+#[test]
 fn a_degraded_request_names_its_optional_call() {
     let mut page = shop("$ traffic start web\nwait 1s");
     page.send(Intent::Select(Some(Subject::Degraded)));

@@ -4,9 +4,9 @@ use std::sync::Arc;
 
 use orrery_api::Object;
 use orrery_cluster::steady::{Cause, Symptom};
-use orrery_cluster::{BranchId, Session};
+use orrery_cluster::{BranchId, Cluster, Session};
 use orrery_diagnosis::request::{
-    Change as Fix, Examination, Findings, Sample, explain, is_stand_in,
+    Change as Fix, Examination, Findings, RootCause, Sample, explain, is_stand_in,
 };
 use orrery_protocol::host::Change;
 use orrery_sim::Time;
@@ -30,6 +30,24 @@ pub(crate) struct SelectedFailure {
     examination: Option<Examination>,
     pub(super) fix: Option<Fix>,
     pub(super) cause: Option<Cause>,
+    /// The result, with all its repairs.
+    result: Option<(FailureView, RootCause)>,
+    /// Whether the view that the page has offers them; `None` until it has one.
+    offers_repairs: Option<bool>,
+}
+
+impl SelectedFailure {
+    /// Returns the view if the page lacks it. It has repairs only while the fault is present.
+    fn update(&mut self, cluster: &Cluster) -> Option<Change> {
+        let (view, root) = self.result.as_ref()?;
+        let is_present = !view.repairs.is_empty() && root.persists(cluster);
+        if self.offers_repairs.replace(is_present) == Some(is_present) {
+            return None;
+        }
+        let mut view = view.clone();
+        view.repairs.retain(|_| is_present);
+        Some(Change::Failure(Some(Arc::new(view))))
+    }
 }
 
 impl Presenter {
@@ -55,21 +73,32 @@ impl Presenter {
                 return true;
             }
             self.derived.failure = Some(
-                SelectedFailure { branch, number, examination, fix: None, cause: None }.into(),
+                SelectedFailure {
+                    branch,
+                    number,
+                    examination,
+                    fix: None,
+                    cause: None,
+                    result: None,
+                    offers_repairs: None,
+                }
+                .into(),
             );
         }
         let hides_causes = self.hides_causes();
         let Some(selected) = &mut self.derived.failure else { return false };
         let Some(ended) = selected.examination.take_if(Examination::go_on) else {
+            self.out.extend(selected.update(self.session.cluster()));
             return selected.examination.is_some();
         };
         match ended.finish() {
             Some(findings) => {
                 selected.cause = Some(findings.failure.cause);
-                let view;
-                (view, selected.fix) =
-                    self::view(&self.session, number.unwrap_or(0), &findings, hides_causes);
-                self.out.push(Change::Failure(Some(Arc::new(view))));
+                let (view, fix, root) =
+                    view(&self.session, number.unwrap_or(0), &findings, hides_causes);
+                selected.fix = fix;
+                selected.result = Some((view, root));
+                self.out.extend(selected.update(self.session.cluster()));
             }
             None => self.select(None),
         }
@@ -91,14 +120,18 @@ pub(super) fn view(
     number: u64,
     findings: &Findings,
     hides_causes: bool,
-) -> (FailureView, Option<Fix>) {
+) -> (FailureView, Option<Fix>, RootCause) {
     let (failure, explanation) = (&findings.failure, explain(findings));
     let id = |object: &Object| object_id(object.resource(), &object.key());
     let (request, symptom) = (failure.index + 1, explanation.symptom);
     let address = super::entry::address(&findings.cluster, &failure.plan);
     let head = FailureView { number, request, address, symptom, ..FailureView::default() };
     if hides_causes {
-        return (FailureView { cause: HIDDEN_REASON.map(|it| sentence(&it)), ..head }, None);
+        return (
+            FailureView { cause: HIDDEN_REASON.map(|it| sentence(&it)), ..head },
+            None,
+            explanation.root,
+        );
     }
     let error = failure.error.as_ref();
     let mut met = explanation.cause.or(error.map(|it| error_texts(it).map(|it| sentence(&it))));
@@ -122,7 +155,7 @@ pub(super) fn view(
         change,
         ..head
     };
-    (view, explanation.change.map(|(change, _)| change))
+    (view, explanation.change.map(|(change, _)| change), explanation.root)
 }
 
 fn diagram(findings: &Findings) -> Option<Diagram> {

@@ -143,7 +143,7 @@ impl Replay {
         let fix = self.fix?;
         let next = self.remaining.and_then(|(number, examination)| {
             let findings = examination.finish()?;
-            let (view, _) = super::failure::view(session, number, &findings, false);
+            let (view, ..) = super::failure::view(session, number, &findings, false);
             let has_same_cause = Some(findings.failure.cause) == fix.cause;
             Some(RemainingFailure { number, has_same_cause, cause: view.cause })
         });

@@ -7,7 +7,7 @@ mod tests;
 use orrery_api::Object;
 use orrery_diagnosis::outlook::{Outlook, Shortcut};
 use orrery_diagnosis::{self as diagnosis, Context, Diagnosis, LabelComparison, LabelRow};
-use orrery_diagnosis::{ObjectRef, Remedy, Severity};
+use orrery_diagnosis::{ImageEdit, ObjectRef, Remedy, Severity};
 use orrery_i18n::diagnosis as texts;
 use orrery_ui_model::intent::Intent;
 use orrery_ui_model::panel::{Block, ButtonAction, Cell, Headline};
@@ -80,12 +80,9 @@ pub(super) fn button((label, remedy): (String, Remedy)) -> (String, ButtonAction
     let repair = |fault: Fault| ButtonAction::Send(Intent::Fault(fault));
     let action = match remedy {
         Remedy::Run(line) => ButtonAction::Send(Intent::Run(line)),
-        Remedy::Install { examples, line } => ButtonAction::Send(Intent::Install(
-            examples.iter().copied().map(Into::into).collect(),
-            line,
-        )),
-        Remedy::ReplaceImage { line, old, new } => ButtonAction::ReplaceImage { line, old, new },
-        Remedy::SetPullPolicy { line, image } => ButtonAction::SetPullPolicy { line, image },
+        Remedy::Install { examples, line, edits } => {
+            with_edits(Intent::Install(examples.into_iter().map(Into::into).collect(), line), edits)
+        }
         Remedy::Examine(object) => return select(label, id_of(&object)),
         Remedy::EditFile(name) => ButtonAction::Edit(name.as_str().into()),
         Remedy::StartHost(host) => repair(Fault::StartHost(host)),
@@ -98,6 +95,21 @@ pub(super) fn button((label, remedy): (String, Remedy)) -> (String, ButtonAction
         }
     };
     (label, action)
+}
+
+fn with_edits(command: Intent, edits: Vec<ImageEdit>) -> ButtonAction {
+    if edits.is_empty() {
+        return ButtonAction::Send(command);
+    }
+    let mut replaced = Vec::new();
+    let mut loaded = Vec::new();
+    for edit in edits {
+        match edit {
+            ImageEdit::Replace { old, new } => replaced.push((old, new)),
+            ImageEdit::UseLoaded(image) => loaded.push(image),
+        }
+    }
+    ButtonAction::EditImages { replaced, loaded, command }
 }
 
 /// Returns a table of a selector beside a pod's labels, with the differences marked.

@@ -1,0 +1,141 @@
+//! The head of Details: what the subject is and does, and the actions of a node or a component.
+
+use leptos::prelude::*;
+
+use super::{inspected, is_workload, readiness};
+use crate::derived::memo;
+use crate::dom;
+use crate::icons::Icon;
+use crate::page::{LayoutPanel, Page, page};
+use crate::panel::application::{application, overview_link};
+use crate::text::{StateIcon, label, t};
+use crate::widgets::IconButton;
+use orrery_i18n::{Lang, inspector as texts};
+use orrery_ui_model::actions::MenuItem;
+use orrery_ui_model::intent::Intent;
+use orrery_ui_model::operations;
+use orrery_view::node::{Bar, bytes_of, cores_of};
+use orrery_view::subject::Subject;
+
+#[component]
+pub fn Header(subject: Memo<Option<Subject>>) -> impl IntoView {
+    let page = page();
+    let object = memo(move || subject.get()?.object().cloned());
+    let name = memo(move || match inspected(page) {
+        Some(view) => {
+            let story = view.walkthrough.as_ref();
+            story.map_or(&view.title, |it| &it.title[page.lang.get()]).to_string()
+        }
+        None => object.get().map(|id| id.name.to_string()).unwrap_or_default(),
+    });
+    let kind = move || {
+        let lang = page.lang.get();
+        Some(match object.get() {
+            Some(id) if id.namespace.is_empty() => lang.kind_name(&id.kind).to_owned(),
+            Some(id) => texts::kind_in(lang.kind_name(&id.kind), &id.namespace).text(lang),
+            None => inspected(page)?.kind.to_string(),
+        })
+    };
+    let only_workload = application().only_workload;
+    let is_application =
+        memo(move || object.with(Option::is_some) && object.get() == only_workload.get());
+    let role = move || Some(texts::role(&subject.get()?)?[page.lang.get()]);
+    let open_actions = move |event: web_sys::MouseEvent| {
+        if let Some(subject) = subject.get_untracked() {
+            page.open_context_menu(&event, &subject, &name.get_untracked());
+        }
+    };
+    view! {
+        <div class="inspector__head">
+            <div class="inspector__kind">
+                <span>{kind}</span>
+                {move || (!is_application.get()).then(overview_link)}
+            </div>
+            <div class="inspector__title">
+                <h2 class="inspector__name">{name}</h2>
+                {move || status(page).or_else(|| readiness(page, &object.get()?))}
+                {move || crate::close_up::details_button(page, &subject.get()?)}
+                <button
+                    type="button"
+                    id="inspect-actions"
+                    class="icon-button icon-button--small"
+                    aria-haspopup="menu"
+                    aria-label=move || page.lang.get().actions_of(&name.get())
+                    on:click=open_actions
+                >
+                    <Icon name="more"/>
+                </button>
+                {close_button(page)}
+            </div>
+            <p class="inspector__role">{role}</p>
+            <Show when=move || inspected(page).is_some_and(|it| it.gone)>
+                <p class="inspector__gone">{t(Lang::is_gone)}</p>
+            </Show>
+            {move || reserved(page, &subject.get()?)}
+            {buttons(page, subject)}
+        </div>
+    }
+}
+
+/// Renders the button that closes Details in an embed, which has no row that leads back.
+pub fn close_button(page: Page) -> Option<AnyView> {
+    let close = move |_| {
+        page.send(Intent::Select(None));
+        page.layout.wants_overview.set(false);
+        page.panel.set(LayoutPanel::Stage);
+        dom::focus_soon("stage");
+    };
+    page.embed.then(|| {
+        let label = label(Lang::close);
+        view! { <IconButton icon="close" class="icon-button--small" label=label on_click=close/> }
+            .into_any()
+    })
+}
+
+fn status(page: Page) -> Option<AnyView> {
+    let inspected = inspected(page)?;
+    let (state, status) = inspected.state.clone()?;
+    // An object's status is Kubernetes' own word, but that of a process is ours.
+    let status = match inspected.subject {
+        Subject::Place(_) => page.lang.get().process_status(&status).to_owned(),
+        _ => status.to_string(),
+    };
+    Some(view! { <span class="with-look"><StateIcon state=state/>{status}</span> }.into_any())
+}
+
+/// Renders how much of a worker's CPU and memory its pods request.
+fn reserved(page: Page, subject: &Subject) -> Option<AnyView> {
+    let id = subject.object().filter(|id| id.kind == "Node")?;
+    page.store.workers.track_keys();
+    let worker = page.store.workers.cell(&id.name)?.get();
+    let lang = page.lang.get();
+    let row = |title: &'static str, bar: &Bar, format: fn(u64, u64) -> String| {
+        let style = format!("--part:{}%", bar.percent());
+        let amount = format(bar.used(), bar.capacity);
+        view! { <dt>{title}</dt><dd style=style>{amount}</dd> }.into_any()
+    };
+    let rows = vec![
+        row(texts::RESERVED_CPU[lang], &worker.cpu, cores_of),
+        row(texts::RESERVED_MEMORY[lang], &worker.memory, bytes_of),
+    ];
+    Some(
+        view! { <div class="info-panel__gauge inspector__reserved"><dl>{rows}</dl></div> }
+            .into_any(),
+    )
+}
+
+/// Renders the operations of a node or a component. A workload's are among its suggestions.
+fn buttons(page: Page, subject: Memo<Option<Subject>>) -> AnyView {
+    let items = memo(move || {
+        let subject = subject.get().filter(|it| !it.object().is_some_and(is_workload));
+        let Some(subject) = subject else { return Vec::new() };
+        page.store.revision.track();
+        page.store.picture.with_value(|picture| operations::of(picture, &subject, page.lang.get()))
+    });
+    let button = move |MenuItem { label, command, act, .. }: MenuItem| {
+        let run = move |_| page.act(act.clone());
+        view! { <button type="button" class="button" data-tip=command on:click=run>{label}</button> }
+    };
+    let all = move || items.get().into_iter().map(button).collect_view();
+    view! { <div class="operations">{all}</div> }.into_any()
+}

@@ -1,0 +1,58 @@
+//! The first tab of a workload: its problem, its replicas, its rollout and the next things to try.
+
+use leptos::prelude::*;
+
+use super::replicas::Replicas;
+use crate::derived::memo;
+use crate::page::{Page, page};
+use crate::panel::application::application;
+use crate::panel::{blocks, panel_memo};
+use orrery_i18n::inspector as texts;
+use orrery_ui_model::panel::{Block, Panel, Topic};
+use orrery_view::subject::ObjectId;
+
+/// Returns whether an object keeps a number of pods running.
+pub fn is_workload(id: &ObjectId) -> bool {
+    matches!(
+        id.kind.as_str(),
+        "Deployment" | "StatefulSet" | "DaemonSet" | "ReplicaSet" | "ReplicationController"
+    )
+}
+
+/// Renders how many of a workload's pods are ready.
+pub fn readiness(page: Page, id: &ObjectId) -> Option<AnyView> {
+    page.store.objects.track_keys();
+    let (ready, wanted) = page.store.objects.cell(id)?.with(|it| it.ready)?;
+    let text = texts::ready_of(ready, wanted).text(page.lang.get());
+    Some(view! { <span class="inspector__ready">{text}</span> }.into_any())
+}
+
+fn blocks_of(panel: Memo<Panel>, is_wanted: fn(&Block) -> bool) -> Vec<Block> {
+    panel.with(|panel| panel.blocks.iter().filter(|it| is_wanted(it)).cloned().collect())
+}
+
+#[component]
+pub fn Workload(id: ObjectId) -> impl IntoView {
+    let page = page();
+    let application = application();
+    let topic = Topic::Workload(id.clone());
+    let panel = panel_memo(page, move || Some(topic.clone()));
+    let own = Some(id.clone());
+    let problems = memo(move || {
+        let is_application = application.only_workload.get() == own;
+        let source = if is_application { application.panel } else { panel };
+        blocks_of(source, |it| matches!(it, Block::Problem(..) | Block::Card(_) | Block::Note(_)))
+    });
+    // Each part has its own memo, so that a button keeps the focus when another part appears.
+    let rollout = memo(move || blocks_of(panel, |it| matches!(it, Block::Rollout(_))));
+    let suggestions = memo(move || blocks_of(panel, |it| matches!(it, Block::Suggestions(..))));
+    let can_scale = id.kind != "DaemonSet";
+    view! {
+        <div class="application inspector__workload">
+            <div class="info-panel">{move || blocks::all(page, problems.get())}</div>
+            {can_scale.then(|| view! { <Replicas id=id/> })}
+            {move || blocks::all(page, rollout.get())}
+            {move || blocks::all(page, suggestions.get())}
+        </div>
+    }
+}
