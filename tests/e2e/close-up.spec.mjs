@@ -4,36 +4,28 @@ import assert from "node:assert/strict";
 import { assertAccessible } from "./lib/accessibility.mjs";
 import { link } from "./lib/link.mjs";
 import { sizes } from "./lib/playground.mjs";
+import { nodes, openView, pods, see } from "./lib/screen.mjs";
 import { playground, test } from "./lib/test.mjs";
-import { enter, firstVisit, see } from "./lib/visitor.mjs";
-import { ready } from "./lib/wait.mjs";
 
-test("a pod zooms to its close-up, and Escape returns to its card (en, light)", () =>
-  playground.visit({ size: sizes.desktop, lang: "en", theme: "light" }, async (page) => {
-    await ready(page);
-    const playOrPause = page.locator(".transport__button--main");
-    await playOrPause.click();
-    await page.locator(".problems").getByRole("button", { name: /^Apply/ }).click();
-    const cards = page.locator(".worker .pod__face", { hasText: "Running" });
-    await cards.nth(2).waitFor();
-    await playOrPause.click();
-    const id = await cards.first().getAttribute("id");
-    const address = await cards.first().locator(".pod-address").textContent();
-
-    await cards.first().press("z");
+test("a pod zooms to its close-up, and Escape returns to its cube", () => {
+  const hash = link("cluster teaching\n$ kubectl create deployment web --image=nginx\nwait 20s\n");
+  return playground.visit({ size: sizes.laptop, hash }, async (page) => {
+    const pod = pods(nodes(page), "ready");
+    const closeUp = page.getByRole("region", { name: `Inside pod ${await pod.getAttribute("data-pod")}` });
+    await pod.locator(".pod__face").press("z");
     await page.locator("#close-up-back:focus").waitFor();
-    const closeUp = page.getByRole("region", { name: /^Inside pod/ });
-    assert.equal(await closeUp.locator(".pod-address").textContent(), address);
+    await see(closeUp, ".pod-address", /^10\.244\./);
     await assertAccessible(page);
     await page.keyboard.press("Escape");
-    await page.locator(`[id="${id}"]:focus`).waitFor();
+    await pod.locator(".pod__face:focus").waitFor();
 
-    await page.getByRole("button", { name: "Look inside the pod" }).first().click();
+    await pod.dblclick();
     await closeUp.waitFor();
-    await page.locator(".header").getByText("Network", { exact: true }).click();
-    await page.locator(".header").getByText("Placement", { exact: true }).click();
-    await cards.first().waitFor();
-  }));
+    await openView(page, "Objects");
+    await openView(page, "Cluster");
+    await pod.waitFor();
+  });
+});
 
 test("an embed opens on the close-up that its URL chooses", () => {
   const query = { embed: "1", play: "1", zoom: "storefront", only: "containers,probes" };
@@ -44,19 +36,13 @@ test("an embed opens on the close-up that its URL chooses", () => {
   });
 });
 
-test("the close-up of a workload moves on to the pod that replaces its pod", () =>
-  firstVisit(playground)({ size: sizes.desktop, query: { zoom: "web" } }, async (page) => {
-    await enter(page, "kubectl create deployment web --image=nginx:1.28");
-    await see(page, ".close-up", "nginx:1.28");
-    await enter(page, "kubectl set image deployment/web nginx=nginx:1.29");
-    await see(page, ".close-up", "nginx:1.29");
-  }));
-
-test("a rewind returns the close-up of a workload to its pod of that time", () => {
+test("the close-up of a workload follows its pod back and forth in time", () => {
   const script = "cluster bare\nnodes 1\n$ kubectl create deployment web --image=nginx:1.28\nwait 60s\n$ kubectl set image deployment/web nginx=nginx:1.29\nwait 15s\n";
   return playground.visit({ size: sizes.desktop, query: { zoom: "web" }, hash: link(script) }, async (page) => {
     await see(page, ".close-up", "nginx:1.29");
     await page.locator(".scrubber").click();
     await see(page, ".close-up", "nginx:1.28");
+    await page.locator(".scrubber").press("End");
+    await see(page, ".close-up", "nginx:1.29");
   });
 });

@@ -6,6 +6,7 @@ import { lengthenBatches } from "./lib/clock.mjs";
 import { link } from "./lib/link.mjs";
 import { sizes } from "./lib/playground.mjs";
 import { twins } from "./lib/scope.mjs";
+import { chooseFromMenu, nodes } from "./lib/screen.mjs";
 import { playground, test } from "./lib/test.mjs";
 import { eventually, idle, ready } from "./lib/wait.mjs";
 
@@ -20,7 +21,7 @@ wait 1m
 
 const uiText = {
   en: { theme: "light", size: "150 nodes · 300 pods", lost: "1 NotReady", table: "Table", stop: "Stop zone-c", off: "50 off" },
-  ko: { theme: "dark", size: "노드 150대 · 파드 300개", lost: "NotReady 1대", table: "표", stop: "zone-c 중지", off: "꺼짐 50대" },
+  ko: { theme: "dark", size: "노드 150대 · 파드 300개", lost: "NotReady 1대", table: "표로", stop: "zone-c 중지", off: "꺼짐 50대" },
 };
 
 const zone = (page, name) => page.locator(".zone", { has: page.locator(`#cells-${name}`) });
@@ -56,7 +57,7 @@ for (const [lang, ui] of twins(Object.entries(uiText))) {
       await page.locator("#map-search").fill("node-149");
       await page.locator("#map-search").press("Enter");
       await page.getByRole("region", { name: "node-149" }).waitFor();
-      await page.getByRole("radio", { name: ui.table, exact: true }).click();
+      await chooseFromMenu(page, ui.table);
       assert.match(await page.locator(".large__table tbody tr").first().innerText(), /^node-2\s+NotReady/);
       await page.locator("#all-zones").press("Enter");
       await page.getByRole("row", { name: /zone-b/ }).getByText(ui.lost).waitFor();
@@ -87,8 +88,7 @@ test("a large cluster is refused if memory is short, and can be canceled", () =>
   const prepare = (page) => page.addInitScript(() => Object.defineProperty(navigator, "deviceMemory", { value: 2 }));
   return playground.visit({ prepare, realTime: true }, async (page) => {
     await ready(page);
-    await page.locator("#file-menu").click();
-    await page.getByRole("menuitem", { name: /^New cluster/ }).click();
+    await chooseFromMenu(page, /^New cluster/);
     const workers = page.getByRole("textbox", { name: "Workers" });
     await workers.fill("5000");
     await page.getByRole("alert").getByText(/Choose at most [\d,]+ workers/).waitFor();
@@ -99,7 +99,7 @@ test("a large cluster is refused if memory is short, and can be canceled", () =>
     await workers.press("Enter");
     await page.locator(".loading").getByRole("button", { name: "Cancel" }).dispatchEvent("click");
     await page.locator(".loading").waitFor({ state: "detached" });
-    await page.locator("#cluster-size").getByText("3 workers").waitFor();
+    assert.equal(await nodes(page).count(), 3);
     assert.equal(await page.locator(".large").count(), 0);
   });
 });

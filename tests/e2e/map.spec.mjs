@@ -1,165 +1,182 @@
-// The architecture on the map: each worker's components, system pods, the crown, and full nodes.
+// The map: what stays in place, its programs and masters, the keyboard, and how it fits its box.
 
 import assert from "node:assert/strict";
 import { assertAccessible } from "./lib/accessibility.mjs";
-import { hidden, resize } from "./lib/fit.mjs";
+import { embedded, lessons, misfits, resize, walk } from "./lib/fit.mjs";
+import { apart, inside, inView, uncut, violations } from "./lib/layout.mjs";
 import { link } from "./lib/link.mjs";
 import { sizes } from "./lib/playground.mjs";
-import { twins } from "./lib/scope.mjs";
+import { isExhaustive } from "./lib/scope.mjs";
+import { apply, chooseFromMenu, nodes, openDetails, play, playUntil, pods, press, run, see } from "./lib/screen.mjs";
 import { playground, test } from "./lib/test.mjs";
-import { eventually, idle, ready } from "./lib/wait.mjs";
+import { idle, ready } from "./lib/wait.mjs";
 
-const uiText = {
-  en: {
-    theme: "light",
-    states: { running: "running", down: "down", failed: "failed", leader: "leader" },
-    stop: (name) => `Stop ${name}`,
-    start: (name) => `Start ${name}`,
-    outage: /nothing starts, restarts or reports them/,
-    components: "Show all components",
-    system: "System pods",
-    table: "Table",
-    columns: ["IP", "Node"],
+/** Opens the default cluster after `actions`, which are lines of a script. */
+const visit = (actions, options, body) =>
+  playground.visit({ size: sizes.laptop, hash: link(`cluster teaching\nseed 7\n${actions}\n`), ...options }, async (page) => {
+    await ready(page);
+    await nodes(page, "node-3").waitFor();
+    await idle(page);
+    await body(page);
+  });
+
+const deploy = (replicas) => `$ kubectl create deployment web --image=nginx --replicas=${replicas}\nwait 20s`;
+
+const HUNDRED = `apiVersion: apps/v1
+kind: Deployment
+metadata: {name: web}
+spec:
+  replicas: 100
+  selector: {matchLabels: {app: web}}
+  template:
+    metadata: {labels: {app: web}}
+    spec:
+      containers: [{name: web, image: "nginx:1.28"}]
+`;
+
+/** Runs in the page: notes in every frame where each node, program and resting pod is. */
+function recordFrames() {
+  const record = { frames: 0, places: {} };
+  const look = () => {
+    record.frames += 1;
+    const arriving = new Set(document.getAnimations().map((it) => it.effect.target));
+    for (const it of document.querySelectorAll(".map :is(.map__chassis, .map__part, .pod__face)")) {
+      if (arriving.has(it.closest(".map__seat"))) continue;
+      const { x, y, width, height } = it.getBoundingClientRect();
+      const place = [x, y, width, height].map(Math.round).join();
+      record.places[it.id] ??= [];
+      if (record.places[it.id].at(-1) !== place) record.places[it.id].push(place);
+    }
+    requestAnimationFrame(look);
+  };
+  look();
+  globalThis.record = record;
+}
+
+test("no node and no resting pod moves in any frame of an Apply of 100 replicas and a rollout", () =>
+  playground.visit({ size: sizes.laptop, realTime: true, motion: "no-preference" }, async (page) => {
+    await ready(page);
+    await run(page, "kubectl get nodes", "node-3");
+    await page.evaluate(recordFrames);
+    await apply(page, HUNDRED);
+    await play(page);
+    await pods(nodes(page), "ready").nth(99).waitFor();
+    await openDetails(page, pods(nodes(page)));
+    await run(page, "kubectl set image deploy/web web=nginx:1.29; kubectl rollout status deploy/web", "successfully rolled out");
+    const { frames, places } = await page.evaluate(() => globalThis.record);
+    const moved = Object.entries(places).filter(([, all]) => all.length > 1);
+    assert.deepEqual(moved.slice(0, 3), [], `${moved.length} moved in ${frames} frames`);
+    assert.ok(Object.keys(places).filter((id) => id.startsWith("map-pod-")).length > 175, "old and new pods were seen");
+  }));
+
+test("a worker's programs stop by keyboard and by menu, stay stopped after a reload, and start", () =>
+  visit("wait 1s", {}, async (page) => {
+    const down = page.locator(".map__part--down");
+    await page.locator('#map-host-node-1[tabindex="0"]').press("ArrowRight");
+    await page.keyboard.press("Enter");
+    await press(page.locator(".inspector"), /Stop kubelet/);
+    await see(page, ".inspector", /nothing starts, restarts or reports them/);
+    await assertAccessible(page);
+    await page.locator("#map-runtime-node-2").click({ button: "right" });
+    await page.getByRole("menuitem", { name: "Stop containerd" }).click();
+    await page.locator("#map-host-node-3").press("Shift+F10");
+    await page.getByRole("menuitem", { name: "Stop kube-proxy" }).click();
+    await down.nth(2).waitFor();
+    assert.equal(await page.locator(".map__host--off").count(), 0, "every machine is on");
+
+    await page.reload();
+    await ready(page);
+    for (const [id, name] of [["kubelet-node-1", "kubelet"], ["runtime-node-2", "containerd"], ["kube-proxy-node-3", "kube-proxy"]]) {
+      const details = await openDetails(page, page.locator(`#map-${id}`, { hasText: "down" }));
+      await press(details, new RegExp(`Start ${name}`));
+    }
+    await playUntil(page, page.locator(".map__part--running").nth(8));
+  }));
+
+test("the masters unfold on request and when one is unwell, and the workers stay", () =>
+  visit(deploy(1), { lang: "ko", theme: "dark" }, async (page) => {
+    const masters = page.locator(".map__master");
+    const before = await nodes(page, "node-1").boundingBox();
+    assert.equal(await page.locator(".map__mark .icon").count(), 1, "one crown");
+    await page.locator("#map-masters").press("Enter");
+    await see(masters, ".map__part--leader", "리더");
+    assert.deepEqual(await nodes(page, "node-1").boundingBox(), before);
+    await assertAccessible(page);
+    await page.locator("#map-masters").press("Enter");
+    await masters.first().waitFor({ state: "detached" });
+
+    await page.locator(".system-toggle").click();
+    await pods(page).nth(8).waitFor();
+    assert.equal(await pods(page).count(), 1 + 2 + 6, "web, CoreDNS, and kube-proxy on every node");
+    await page.locator(".system-toggle").click();
+    await masters.first().waitFor({ state: "detached" });
+
+    await run(page, "ssh master-2 poweroff");
+    await playUntil(page, page.locator('.map__host--off[data-node="master-2"]'));
+  }));
+
+test("a node names what fails on it, shows its requests when a pod does not fit, and is a table too", () => {
+  const actions = `$ ssh node-1 'rm /var/lib/kubelet/config.yaml; systemctl restart kubelet'
+wait 60s
+$ kubectl create deployment web --image=nginx:no-such-tag --replicas=2
+wait 20s`;
+  return visit(actions, {}, async (page) => {
+    await see(page, "#map-host-node-1", "NotReady");
+    await see(page, "#map-kubelet-node-1", "failed");
+    await see(nodes(page, "node-2"), ".map__note--down", /ErrImagePull|ImagePullBackOff/);
+    assert.equal(await page.locator(".map__host--off, .map .bars").count(), 0);
+    await run(page, "kubectl set resources deployment web --requests=cpu=3");
+    await playUntil(page, page.locator(".map .bars").nth(2));
+
+    await chooseFromMenu(page, /table/i);
+    await see(page, ".stage__table tr", /web-.*10\.244\.\d+\.\d+.*node-2/);
+  });
+});
+
+/** Returns the rules of a map that must also show `required`: selectors, or further rules. */
+const rules = (required = []) => [
+  inView(".map__chassis"),
+  inView(".map .pod-card", 0),
+  apart(".map__node .pod-card", ".map__disc, .map__chassis"),
+  inside(".map__node .pod-card", ".map__room"),
+  ...required.map((it) => (typeof it === "string" ? inView(it) : it)),
+];
+
+test("a node with 100 pods shows each of them and their count, in every window", () =>
+  visit(`$ kubectl cordon node-2 node-3\n${deploy(100)}`, {}, async (page) => {
+    await see(page, "#map-host-node-1", "100 pods");
+    for (const size of Object.values(sizes)) {
+      await resize(page, size);
+      const found = await violations(page, rules([inView(".pod-card", 100), uncut("#map-host-node-2 > b")]));
+      assert.deepEqual(found, [], `${size.width}x${size.height}`);
+    }
+  }));
+
+const note = (text) => inView(".map__note", 1, text);
+
+/** What each step speaks of besides the nodes, by lesson and step. */
+const subjects = {
+  "lost-node": {
+    2: ["#map-kubelet-node-2", ".map__host--off:not(.map__host--lost)"],
+    3: [inView(".map__host--off .map__condition", 1, /^NotReady$/)],
+    4: ['.pod-card[data-state="terminating"]'],
   },
-  ko: {
-    theme: "dark",
-    states: { running: "실행 중", down: "중지됨", failed: "실패", leader: "리더" },
-    stop: (name) => `${name} 중지`,
-    start: (name) => `${name} 시작`,
-    outage: /시작, 재시작, 상태 보고는 멈춥니다/,
-    components: "모든 컴포넌트 표시",
-    system: "시스템 파드",
-    table: "표",
-    columns: ["IP", "노드"],
+  "stuck-update": { 3: [note(/Image/)] },
+  "lost-master": {
+    1: ["#map-etcd-master-3.map__part--leader"],
+    2: [".map__part--leader", ".map__master.map__host--off.map__host--lost"],
   },
 };
 
-const COMPONENTS = ["#map-kubelet-node-1", "#map-runtime-node-2", "#map-kube-proxy-node-3"];
-
-/** Waits until each of `COMPONENTS` has `state`. */
-const waitForStates = (page, state) =>
-  eventually(async () => {
-    const states = COMPONENTS.map((id) => page.locator(`${id} .part__state`).textContent());
-    assert.deepEqual(await Promise.all(states), [state, state, state]);
-  });
-
-const button = (page, name) => page.locator(".inspector").getByRole("button", { name });
-
-/** Opens the trace of the command that contains `text`, and goes to the step titled `title`. */
-async function goToStep(page, text, title) {
-  await page.locator(".terminal__line", { hasText: text }).locator(".terminal__follow").click();
-  await idle(page);
-  await page.locator(".walkthrough__go", { hasText: title }).first().click();
-  await idle(page);
-  return page.locator(".walkthrough__step--now .disc").innerText();
-}
-
-for (const [lang, ui] of twins(Object.entries(uiText))) {
-  /** Opens the default cluster after `actions`, which are lines of a script. */
-  const visit = (actions, body) => {
-    const hash = actions && link(`cluster teaching\nseed 7\n${actions}\n`);
-    return playground.visit({ lang, theme: ui.theme, hash }, async (page) => {
-      await ready(page);
-      await page.locator("#map-kubelet-node-3").waitFor();
-      await idle(page);
-      await body(page);
-    });
-  };
-
-  test(`a worker's components stop, stay stopped after a reload, and start (${lang})`, () =>
-    visit("", async (page) => {
-      const showAll = async () => {
-        await page.locator("#more-node-1").click();
-        await page.getByRole("menuitem", { name: ui.components }).click();
-      };
-      assert.equal(await page.locator(".worker .part").count(), 3, "only the kubelets");
-      await showAll();
-      await waitForStates(page, ui.states.running);
-      await page.locator("#map-host-node-1").focus();
-      await page.keyboard.press("ArrowRight");
-      await page.keyboard.press("Enter");
-      await button(page, ui.stop("kubelet")).press("Enter");
-      await page.locator(".inspector").getByText(ui.outage).waitFor();
-      await assertAccessible(page);
-      await page.locator(COMPONENTS[1]).click({ button: "right" });
-      await page.getByRole("menuitem", { name: ui.stop("containerd") }).click();
-      await page.locator("#more-node-3").click();
-      await page.getByRole("menuitem", { name: ui.stop("kube-proxy") }).click();
-      await waitForStates(page, ui.states.down);
-      assert.equal(await page.locator(".card--off, .badge").count(), 0, "every machine is on");
-
-      await page.reload();
-      await ready(page);
-      await waitForStates(page, ui.states.down);
-      await showAll();
-      for (const [index, name] of ["kubelet", "containerd", "kube-proxy"].entries()) {
-        await page.locator(COMPONENTS[index]).click();
-        await button(page, ui.start(name)).click();
-      }
-      // kube-proxy needs some simulated time to sync its rules.
-      await page.locator(".transport__button--main").click();
-      await waitForStates(page, ui.states.running);
-    }));
-
-  const breakKubelet = "$ ssh node-1 'rm /var/lib/kubelet/config.yaml; systemctl restart kubelet'";
-  test(`a node whose kubelet fails is NotReady, not off (${lang})`, () =>
-    visit(`${breakKubelet}\nwait 60s`, async (page) => {
-      await page.locator("#map-host-node-1", { hasText: "NotReady" }).waitFor();
-      assert.equal(await page.locator(".card--off, .badge").count(), 0);
-      const states = await page.locator(".worker").first().locator(".part__state").allInnerTexts();
-      assert.deepEqual(states, [ui.states.failed]);
-    }));
-
-  const deploy = "$ kubectl create deployment web --image=nginx\nwait 10s";
-  test(`components light up and are numbered in a trace (${lang})`, () =>
-    visit(`${deploy}\n$ kubectl expose deployment web --port=80\nwait 5s`, async (page) => {
-      const lit = async (step) => {
-        const parts = page.locator(".worker .part--acting");
-        const numbers = await parts.locator(".disc").allInnerTexts();
-        assert.deepEqual([...new Set(numbers)], [step]);
-        return parts.locator(".part__name").allInnerTexts();
-      };
-      const synced = await goToStep(page, "expose", "kube-proxy");
-      assert.deepEqual(await lit(synced), ["kube-proxy", "kube-proxy", "kube-proxy"]);
-      await page.keyboard.press("Escape");
-      const started = await goToStep(page, "create deployment", "kubelet");
-      assert.deepEqual(await lit(started), ["kubelet", "containerd"]);
-    }));
-
-  test(`the crown is on etcd, system pods are optional, the table has IPs (${lang})`, () =>
-    visit(deploy, async (page) => {
-      const crowns = page.locator('.canvas use[href="#i-crown"]');
-      const leader = page.locator('.part[id^="map-etcd"]', { hasText: ui.states.leader });
-      assert.deepEqual([await crowns.count(), await leader.locator(".icon").count()], [1, 1]);
-
-      const pods = page.locator(".card .pod .pod__name");
-      await pods.first().waitFor();
-      assert.equal(await pods.count(), 1);
-      const toggle = page.getByRole("button", { name: ui.system });
-      await toggle.press("Enter");
-      await pods.filter({ hasText: "core" }).nth(1).waitFor();
-      assert.equal(await pods.count(), 1 + 2 + 6, "web, CoreDNS, and kube-proxy on every node");
-      await assertAccessible(page);
-      await toggle.press("Enter");
-      await pods.nth(1).waitFor({ state: "detached" });
-
-      await page.getByText(ui.table, { exact: true }).click();
-      await page.locator(".stage__table").waitFor();
-      const headers = await page.locator(".stage__table th").allInnerTexts();
-      const cells = await page.locator("tr", { hasText: "web-" }).locator("td").allInnerTexts();
-      const [ip, node] = ui.columns.map((name) => cells[headers.indexOf(name)]);
-      assert.match(`${ip} ${node}`, /^10\.244\.\d+\.\d+ node-\d$/);
-    }));
-
-  const fill = `$ kubectl cordon node-2 node-3
-$ kubectl create deployment web --image=nginx --replicas=100
-wait 20s`;
-  test(`a node with 100 pods shows a dot for each (${lang})`, () =>
-    visit(fill, async (page) => {
-      await page.locator(".worker .pod").nth(99).waitFor();
-      for (const size of [sizes.desktop, { width: 1280, height: 720 }, sizes.phone]) {
-        await resize(page, size);
-        assert.deepEqual(await hidden(page, ".worker .pod .look", 100), [], String(size.width));
-      }
+// The map has the same labels in every lesson, so the lessons take turns with the languages.
+for (const [index, name] of (isExhaustive ? await lessons("lessons") : Object.keys(subjects)).entries()) {
+  const lang = index % 2 ? "ko" : "en";
+  test(`every step of ${name} fits every embed (${lang})`, () =>
+    playground.visit(embedded(name, "placement", lang), async (page) => {
+      const problems = [];
+      await walk(page, async (step) => {
+        problems.push(...(await misfits(page, step, ".stage", rules(subjects[name]?.[step]))));
+      });
+      assert.deepEqual(problems, []);
     }));
 }
