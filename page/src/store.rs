@@ -6,7 +6,6 @@
 mod keyed;
 mod pod_details;
 mod shells;
-mod slots;
 mod stored;
 mod traffic;
 mod tutorial;
@@ -26,7 +25,7 @@ use orrery_view::clock::{BranchView, ClockView, StepSize};
 use orrery_view::compare::Comparison;
 use orrery_view::download::DownloadRequest;
 use orrery_view::editor::{ExampleGroup, FileView};
-use orrery_view::flight::StepView;
+use orrery_view::flight::{Flight, StepView};
 use orrery_view::focus::Focus;
 use orrery_view::inspector::{InspectorView, Section, WalkthroughView};
 use orrery_view::lanes::LanesView;
@@ -50,7 +49,6 @@ use orrery_view::walkthrough::current_step;
 pub use keyed::Keyed;
 pub use pod_details::PodDetails;
 pub use shells::{Shell, Shells};
-pub use slots::Slots;
 pub use stored::StoredSignals;
 pub use traffic::TrafficStore;
 pub use tutorial::TutorialStore;
@@ -112,7 +110,8 @@ pub struct ViewStore {
     /// Objects other than pods.
     pub objects: Keyed<ObjectId, ObjectView>,
     pub stored: StoredSignals,
-    pub flights: Slots,
+    /// The messages in flight. The map draws each on its wire, whatever its progress.
+    pub flights: RwSignal<Vec<Flight>>,
     pub balancer: RwSignal<BalancerView>,
     /// What a lesson, a link or an embed chooses to show.
     pub focus: RwSignal<Focus>,
@@ -264,7 +263,7 @@ impl ViewStore {
             close_up: RwSignal::new(None),
             objects: Keyed::new(),
             stored: StoredSignals::default(),
-            flights: Slots::new(),
+            flights: RwSignal::default(),
             balancer: RwSignal::new(BalancerView::default()),
             focus: RwSignal::default(),
             citations: RwSignal::default(),
@@ -334,7 +333,10 @@ impl ViewStore {
             Change::CloseUp(close_up) => self.close_up.set(close_up),
             Change::Stored(contents) => self.stored.contents.set(contents),
             Change::CommandEffects(command) => self.stored.command.set(command),
-            Change::Flights(flights) => self.flights.assign(flights),
+            Change::Flights(flights) => {
+                let resting = flights.into_iter().map(|it| Flight { fraction: 0.0, ..it });
+                set_if_changed(self.flights, resting.collect());
+            }
             Change::Step(mut step) => {
                 set_if_changed(self.last_event, step.deed.take());
                 set_if_changed(self.step, step);

@@ -97,24 +97,3 @@ pub fn Editor() -> impl IntoView {
         </div>
     }
 }
-
-/// The commands that send traffic to the first example, once its pods are in the rules.
-const EXAMPLE_TRAFFIC: &str = "kubectl expose deployment/storefront --port=80 \
-    && kubectl rollout status deployment/storefront && sleep 2 && traffic start storefront";
-
-/// Opens the Deployment example (or else the first one), applies it and starts playback.
-pub fn run_first_example(page: super::page::Page) {
-    let example = page.store.examples.with_untracked(|groups| {
-        let all = groups.iter().flat_map(|group| &group.examples);
-        let small = all.clone().find(|example| example.id == "deployment");
-        small.or_else(|| all.clone().next()).cloned()
-    });
-    if let Some(example) = example {
-        page.files.open(example.file.clone(), example.text.clone());
-        page.send(Intent::Apply { file: example.file, text: example.text });
-        page.send(Intent::Run(EXAMPLE_TRAFFIC.to_owned()));
-        page.send(Intent::Play);
-        // The button that had the focus is about to disappear.
-        super::dom::focus("stage");
-    }
-}

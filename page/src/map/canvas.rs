@@ -34,6 +34,7 @@ pub(super) fn canvas(page: Page, is_still: bool) -> AnyView {
             (form.slug(), true),
             ("unfolded", scene.is_unfolded.get() && form != Form::Objects),
             ("cards", matches!(scene.detail.get(), Detail::Cards { .. })),
+            ("meters", scene.has_meters.get()),
             ("many", scene.nodes.with(Vec::len) > 3),
             ("rows", scene.nodes.with(Vec::len) > scene.columns.get()),
         ];

@@ -8,7 +8,9 @@ use super::part::{Label, disc, words};
 use super::scene::{Scene, is_acting};
 use super::wire::{line, wire};
 use crate::derived::memo;
+use crate::dom;
 use crate::page::Page;
+use crate::stored::{CommandPill, Stored};
 use crate::text::t;
 use orrery_i18n::{Lang, map as texts};
 use orrery_ui_model::component_status::Tone;
@@ -32,7 +34,7 @@ pub(super) fn plane(page: Page, scene: Scene) -> AnyView {
             <div class="map__etcd">
                 <div class="map__drum" aria-hidden="true" inner_html=DRUM></div>
                 {component(page, scene, Part::Etcd)}
-                <div class="map__stored"></div>
+                <div class="map__stored"><Stored/></div>
             </div>
         </div>
     }
@@ -47,7 +49,23 @@ fn programs(page: Page, scene: Scene) -> AnyView {
         tone: Tone::Plain,
     });
     let is_sending = is_acting(page, Location::Terminal);
-    let is_writing = acts(page, Part::Etcd);
+    let is_storing = acts(page, Part::Etcd);
+    // How far the last command got. A trace tells that step by step instead.
+    let reached = memo(move || {
+        let command = page.store.stored.command.get().filter(|_| !page.store.has_trace())?;
+        Some(if command.wrote() && !command.is_refused() { Wire::Etcd } else { Wire::Kubectl })
+    });
+    let has_sent = memo(move || is_sending.get() || reached.get().is_some());
+    let has_written = memo(move || is_storing.get() || reached.get() == Some(Wire::Etcd));
+    let pill_place = memo(move || {
+        let wire = reached.get()?;
+        let is_free = scene.messages.with(|all| all.iter().all(|it| it.0 != wire));
+        is_free.then_some(if wire == Wire::Etcd { "etcd" } else { "kubectl" })
+    });
+    let pill = move || {
+        let class = dom::classes("map__message", &[(pill_place.get()?, true)]);
+        Some(view! { <span class=class><CommandPill/></span> })
+    };
     let is_called = memo(move || {
         let is_on_wire = |node: &SmolStr| {
             let wire = Wire::Host(node.clone());
@@ -62,8 +80,9 @@ fn programs(page: Page, scene: Scene) -> AnyView {
             <b>{t(Lang::control_plane)}</b>" "
             <span>{move || texts::PLANE_ROLE[page.lang.get()]}</span>
         </p>
-        {wire(page, scene, Wire::Kubectl, "kubectl", is_sending)}
-        {wire(page, scene, Wire::Etcd, "etcd", is_writing)}
+        {wire(page, scene, Wire::Kubectl, "kubectl", has_sent)}
+        {wire(page, scene, Wire::Etcd, "etcd", has_written)}
+        {pill}
         {line("workers", is_called)}
         {disc(page, MapKey::Part(SmolStr::default(), Part::Host), "kubectl", label, is_sending)}
         {move || if is_unfolded.get() { masters::rack(page, scene) } else { folded(page, scene) }}

@@ -176,8 +176,7 @@ fn has_meters(store: ViewStore) -> bool {
 }
 
 fn messages(store: ViewStore, is_unfolded: bool) -> Vec<(Wire, Flight)> {
-    let slots = store.flights.all().into_iter().filter(|slot| slot.in_use.get());
-    let flights = slots.map(|slot| slot.flight.get());
+    let flights = store.flights.get().into_iter();
     flights.filter_map(|it| Some((Wire::between(&it.from, &it.to, is_unfolded)?, it))).collect()
 }
 
