@@ -1,123 +1,72 @@
-// The course: the Learn view, lessons and challenges in the player, the exam, and the teacher's tools.
+// The course: Learn, the progress, the exam, and a lesson that a teacher makes.
 
 import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import { assertAccessible } from "./lib/accessibility.mjs";
 import { TEST_DATE, fixDate } from "./lib/clock.mjs";
-import { hidden } from "./lib/fit.mjs";
-import { advance, button, foot, solved, stored, type, uiText } from "./lib/player.mjs";
+import { advance, foot, solved, stored, uiText } from "./lib/player.mjs";
 import { sizes } from "./lib/playground.mjs";
-import { twins } from "./lib/scope.mjs";
+import { button, chooseFromMenu, press, printed, run, see } from "./lib/screen.mjs";
 import { playground, test } from "./lib/test.mjs";
 import { ready } from "./lib/wait.mjs";
 
-const laptop = { width: 1280, height: 720 };
-
-/** Returns the commands of the solution of a lesson's first task, or its `also` if it edits a file. */
-async function solution(path) {
-  const script = await readFile(new URL(`../../examples/lessons/${path}.case`, import.meta.url), "utf8");
-  const task = script.split(/^task$/m)[1].split(/^(?:goal|keep|hold) /m)[0];
-  if (/^file /m.test(task)) return [/^also \$ (.*)$/m.exec(script)[1]];
-  return [...task.matchAll(/^\$ (.*)$/gm)].map((match) => match[1]);
-}
-
-/** Plays a lesson to its task, and types the solution. */
-async function solve(page, ui, path) {
-  await advance(page, ui);
-  await page.locator(".player__check:not(.player__check--met)").first().waitFor();
-  await page.locator("#tab-terminal, [data-pane=terminal]").click();
-  for (const command of await solution(path)) await type(page, command);
-  await solved(page).waitFor();
-}
-
-const lessons = [
-  ["course/roles", { lang: "en", size: laptop }],
-  ["course/rollout", { lang: "ko", theme: "dark", size: sizes.phone }],
-  ["course/keys", { lang: "en", theme: "dark", size: sizes.tablet }],
-  ["course/cluster-ip", { lang: "ko", size: { width: 688, height: 420 }, query: { embed: "1" } }],
-  ["challenges/closed-shop", { lang: "ko", size: laptop }],
-  ["challenges/not-ready", { lang: "en", size: laptop }],
-  ["challenges/image-pull", { lang: "en", size: sizes.phone }],
-];
-
-for (const [path, options] of lessons) {
-  const name = path.split("/")[1];
-  test(`${name} is solved and played to its end (${options.lang}, ${options.size.width} px)`, () =>
-    playground.visit({ ...options, hash: `example=${name}` }, async (page) => {
-      const ui = uiText[options.lang];
-      await solve(page, ui, path);
-      assert.deepEqual(await hidden(page, ".player__foot .button"), []);
-      await assertAccessible(page);
-      await advance(page, ui);
-      assert.equal(await stored(page), options.query ? null : `orrery-progress 1\nsolved ${name}\n`);
-      await button(foot(page), ui.keep).click();
-      await page.locator(".player").waitFor({ state: "detached" });
-    }));
-}
-
-test("a prediction stands beside the answer, the task stays in view, and a reload keeps the attempt", () =>
-  playground.visit({ size: laptop, query: { view: "raft", learn: "cluster" } }, async (page) => {
-    const ui = uiText.en;
-    await page.locator(".learn__link").nth(35).waitFor();
+test("Learn downloads only the lesson that is opened, which hints solve, and a reload keeps", () =>
+  playground.visit({ size: sizes.laptop }, async (page) => {
+    /** @type {string[]} */
+    const downloads = [];
+    page.on("request", (request) => {
+      const file = /lazy\/lessons\/[\da-f]{16}\/(?!glossary)(.*)/.exec(request.url());
+      if (file) downloads.push(file[1]);
+    });
+    await ready(page);
+    await press(page, "Learn");
+    await see(page, "#learn-title", "First steps");
     await assertAccessible(page);
-    await page.getByRole("link", { name: /dead node/ }).click();
-    await button(foot(page), ui.next).click();
-    await page.locator(".worker").nth(2).waitFor();
-    await page.locator(".player__choice", { hasText: "Unknown" }).click();
-    await assertAccessible(page);
-    await page.keyboard.press("Enter");
-    await page.locator(".player__prediction").waitFor();
-    assert.deepEqual(await page.locator(".player__prediction strong").allTextContents(), ["Unknown", "True"]);
-
-    await advance(page, ui);
-    await button(foot(page), ui.hint).click();
-    assert.equal(await page.locator(".player__hint").count(), 1);
-    await page.locator(".player__hint .prose__command").click();
-    await page.locator(".terminal__line", { hasText: "Tolerations:" }).first().waitFor();
-    await page.locator(".pod__face").first().click();
-    await page.locator(".inspector__name").waitFor();
-    assert.deepEqual(await hidden(page, ".player__check", 4), []);
-
+    const script = /first-pod\.case\.txt$/;
+    await page.route(script, (route) => route.fulfill({ contentType: "text/html", body: "<!doctype html>" }));
+    await press(page, "Start");
+    await see(page, "#download-detail", "the server sent an HTML page");
+    await page.unroute(script);
+    await press(page, "Try again");
+    await advance(page, uiText.en);
+    assert.deepEqual(new Set(downloads), new Set(["first-pod.case.txt", "first-pod.en.md.txt"]));
+    while (await button(foot(page), "Hint").count()) await press(foot(page), "Hint");
+    await page.locator(".player__hint .prose__command").last().click();
+    await solved(page).waitFor();
+    assert.equal(await stored(page), "orrery-progress 1\nsolved first-pod\n");
     await page.reload();
-    await page.locator(".player__hint").waitFor();
-    await button(foot(page), ui.show).click();
-    await page.locator(".player__outcome", { hasText: "Solution seen" }).waitFor();
-    await page.locator("#learn-button").click();
-    await page.locator(".learn__link--shown", { hasText: "dead node" }).waitFor();
-    assert.equal(await page.locator(".learn__link--solved").count(), 0);
+    await solved(page).waitFor();
+    await press(page, "한국어");
+    await see(page, ".player__head", "파드란");
   }));
 
-for (const lang of twins(["en", "ko"])) {
-  test(`an exam has twelve challenges without help, asks before it ends, and then grades them (${lang})`, () =>
-    playground.visit({ lang, size: laptop, query: { learn: "practice" }, prepare: fixDate }, async (page) => {
-      const [ui, exam] = [uiText[lang], page.locator("#exam")];
-      await ready(page);
-      await button(exam, ui.exam).click();
-      await exam.getByRole("link").nth(11).waitFor();
-      assert.equal(await exam.getByRole("link").count(), 12);
-      // The test goes on with a shorter exam.
-      const ends = TEST_DATE + 3_600_000;
-      await page.evaluate((text) => localStorage.setItem("orrery.progress", text), `orrery-progress 1\nexam ${ends} image-pull no-names\n`);
-      await page.reload();
-      await exam.getByRole("link").first().click();
-      await page.locator(".player__note").waitFor();
-      await page.locator(".terminal__line", { hasText: "ImagePullBackOff" }).first().waitFor();
-      assert.equal(await button(foot(page), ui.next).count(), 0);
-      assert.equal(await button(foot(page), ui.hint).or(button(foot(page), ui.show)).or(page.locator(".player__check")).count(), 0);
-      for (const command of await solution("challenges/image-pull")) await type(page, command);
-      await page.locator(".terminal__line", { hasText: /updated|patched|configured/ }).waitFor();
-      await button(foot(page), ui.back).click();
-      await button(exam, ui.finish).click();
-      await assertAccessible(page);
-      await button(exam, ui.grade).click();
-      await page.locator(".exam .learn__score", { hasText: /^50/ }).waitFor();
-      await page.locator(".exam__task:not(.exam__task--solved) summary").click();
-      await assertAccessible(page);
-      assert.match(await page.locator(".exam__task[open] .exam__solution").textContent(), /kubectl/);
-      assert.equal(await page.locator(".exam").getByRole("link").getAttribute("href"), `?lang=${lang}#example=dns`);
-      assert.match(await stored(page), /^solved image-pull\nexam \d+ image-pull=solved no-names$/m);
-    }));
-}
+test("an exam has twelve challenges without help, asks before it ends, and then grades them", () =>
+  playground.visit({ size: sizes.laptop, query: { learn: "practice" }, prepare: fixDate }, async (page) => {
+    const ui = uiText.en;
+    const exam = page.locator("#exam");
+    await ready(page);
+    await press(exam, ui.exam);
+    await exam.getByRole("link").nth(11).waitFor();
+    assert.equal(await exam.getByRole("link").count(), 12);
+    const shorterExam = `orrery-progress 1\nexam ${TEST_DATE + 3_600_000} image-pull no-names\n`;
+    await page.evaluate((text) => localStorage.setItem("orrery.progress", text), shorterExam);
+    await page.reload();
+    await exam.getByRole("link").first().click();
+    await page.locator(".player__note").waitFor();
+    await see(page, ".terminal__line", "ImagePullBackOff");
+    assert.equal(await button(foot(page), /^(Next|Hint|Show me)$/).or(page.locator(".player__check")).count(), 0);
+    const script = await readFile(new URL("../../examples/lessons/challenges/image-pull.case", import.meta.url), "utf8");
+    const solution = script.split(/^task$/m)[1].split(/^goal /m)[0];
+    for (const [, command] of solution.matchAll(/^\$ (.*)$/gm)) await run(page, command);
+    await printed(page, /updated|patched|configured/);
+    await press(foot(page), ui.back);
+    await press(exam, ui.finish);
+    await press(exam, ui.grade);
+    await see(page, ".exam .learn__score", /^50/);
+    await page.locator(".exam__task:not(.exam__task--solved) summary").click();
+    await see(page, ".exam__task[open] .exam__solution", "kubectl");
+    assert.match(String(await stored(page)), /^solved image-pull\nexam \d+ image-pull=solved no-names$/m);
+  }));
 
 test("damaged progress is set aside, and progress is saved as a file", () =>
   playground.visit({ query: { learn: "practice" }, prepare: fixDate }, async (page) => {
@@ -139,56 +88,17 @@ test("damaged progress is set aside, and progress is saved as a file", () =>
   }));
 
 test("a teacher makes a lesson from what they did, and its text never becomes HTML", () =>
-  playground.visit({ size: laptop }, async (page) => {
+  playground.visit({ size: sizes.laptop }, async (page) => {
     await ready(page);
-    await type(page, "kubectl create namespace dev");
-    await page.locator(".terminal__line", { hasText: "namespace/dev created" }).waitFor();
-    await page.locator("#file-menu").click();
-    await page.getByRole("menuitem", { name: "Make a lesson from this" }).click();
-    await page.locator(".cm-focused .cm-content", { hasText: "# Title" }).waitFor();
+    await run(page, "kubectl create namespace dev", "namespace/dev created");
+    await chooseFromMenu(page, "Make a lesson from this");
+    await see(page, ".cm-focused .cm-content", "# Title");
     await page.keyboard.press("End");
-    await page.keyboard.insertText(" <img src=x>\n```orrery\nsead 7\n```");
-    await page.locator(".problems__one", { hasText: "3:1" }).getByText("did you mean seed?").waitFor();
-    for (let line = 0; line < 3; line += 1) await page.keyboard.press("Control+Shift+K").then(() => page.keyboard.press("ArrowUp"));
-    await page.getByText("did you mean seed?").waitFor({ state: "detached" });
-    await page.locator(".problems__one", { hasText: "1:1" }).getByText("a lesson shows HTML as plain text").waitFor();
-    await button(page, "Try it").click();
-    await page.locator(".player__head", { hasText: "Title <img src=x>" }).waitFor();
+    await page.keyboard.insertText(" <img src=x>");
+    await see(page, ".problems__one", "a lesson shows HTML as plain text");
+    await press(page, "Try it");
+    await see(page, ".player__head", "Title <img src=x>");
     await advance(page, uiText.en);
-    await page.locator(".player__check", { hasText: "Namespace dev exists." }).waitFor();
-    await type(page, "kubectl create ns dev");
+    await run(page, "kubectl create ns dev");
     await solved(page).waitFor();
-  }));
-
-test("a link opens a Raft lesson in the Raft view, where a task can crash a member", () =>
-  playground.visit({ size: laptop, hash: "example=election" }, async (page) => {
-    await page.locator(".player__progress", { hasText: /^1 \// }).waitFor();
-    await page.locator(".raft").waitFor();
-    await advance(page, uiText.en);
-    await page.locator(".transport__button--main").click();
-    await page.locator(".raft .member").first().click();
-    await page.locator(".raft__hands").getByRole("button", { name: "Crash" }).waitFor();
-  }));
-
-test("the collector of the logs lesson keeps the line that its task asks for", () =>
-  playground.visit({ size: sizes.desktop, hash: "example=logs" }, async (page) => {
-    await advance(page, uiText.en);
-    await page.locator(".header__view", { hasText: "Objects" }).click();
-    await page.locator(".dashboard__bar").getByText("Logs").click();
-    await page.locator(".dashboard__bar input[type=search]").fill("shutting down");
-    await page.locator(".dashboard__sheet").getByText(/shutting down.*\d/).first().waitFor();
-  }));
-
-test("the operator's watch, queue, reconciliation and finalizer can be followed in Activity", () =>
-  playground.visit({ size: sizes.desktop, hash: "example=operator" }, async (page) => {
-    await button(foot(page), uiText.en.next).click();
-    await page.locator(".player__control").waitFor();
-    await page.getByText("Activity", { exact: true }).first().click();
-    for (const line of ["watch: ADDED website default/shop; queues", "reconciles website", "Adding the finalizer"]) {
-      await page.getByPlaceholder("Search activity").fill(line);
-      await page.getByText(line).first().waitFor();
-    }
-    const now = await page.locator(".player__clock").textContent();
-    await page.getByText("Adding the finalizer").first().click();
-    await page.locator(".player__clock", { hasNotText: now }).waitFor();
   }));

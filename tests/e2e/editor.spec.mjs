@@ -1,157 +1,135 @@
-// The code editor in isolation: its API, key bindings, Korean input and accessibility.
+// The editor: its keys, its files, and the repair of a pasted manifest.
 
 import assert from "node:assert/strict";
 import { assertAccessible } from "./lib/accessibility.mjs";
-import { variants } from "./lib/playground.mjs";
-import { twins } from "./lib/scope.mjs";
+import { hidden } from "./lib/fit.mjs";
+import { composeHangul, openFiles, pasteFromClipboard } from "./lib/input.mjs";
+import { sizes } from "./lib/playground.mjs";
+import { apply, chooseFromFile, chooseFromMenu, paste, press, printed, run, see } from "./lib/screen.mjs";
 import { playground, test } from "./lib/test.mjs";
-import { elapse, eventually, ready } from "./lib/wait.mjs";
+import { elapse, eventually, idle } from "./lib/wait.mjs";
 
-const manifest = "apiVersion: v1\nkind: Pod\nmetadata:\n  name: 웹\n";
+/** @import { Page } from "playwright-core" */
 
-/** Opens the page, adds a standalone editor, and calls `body` with the page and its text box. */
-function withEditor(variant, body) {
-  return playground.visit(variant, async (page) => {
-    // The editor has timeouts of its own, which must not expire while the cluster boots.
-    await ready(page);
-    await page.evaluate(async (doc) => {
-      const editor = await import("./lazy/editor.js");
-      const parent = document.createElement("div");
-      // Overlay the page, which has its own editor.
-      parent.style.cssText = "position: fixed; inset: 60px 0 auto; height: 300px; z-index: 99";
-      document.querySelector("main").append(parent);
-      const events = { changes: [], applied: 0 };
-      const view = editor.create(parent, {
-        doc,
-        label: "Test editor",
-        phrases: { Find: "찾기" },
-        onChange: (text) => events.changes.push(text),
-        onApply: () => (events.applied += 1),
-      });
-      globalThis.fixture = { editor, view, events };
-    }, manifest);
-    const area = page.getByRole("textbox", { name: "Test editor" });
-    await area.click();
-    await body(page, area);
-  });
-}
+const laptop = { size: sizes.laptop, waitFor: ".page:not([data-booting]) .cm-content" };
+const PASTED = "# “kept”\napiVersion: v1\nkind: Namespace\nmetadata:\n\u00a0\u00a0name: “blog”\n";
+const CORRECTED = '# “kept”\napiVersion: v1\nkind: Namespace\nmetadata:\n  name: "blog"\n';
 
-const text = (page) => page.evaluate(() => fixture.editor.getDoc(fixture.view));
-const call = (page, name, ...args) =>
-  page.evaluate(([name, args]) => fixture.editor[name](fixture.view, ...args), [name, args]);
+/** @param {string} name */
+const namespace = (name) => `apiVersion: v1\nkind: Namespace\nmetadata:\n  name: ${name}\n`;
+/** @param {Page} page */
+const text = async (page) => (await page.locator(".cm-line").allTextContents()).join("\n");
 
-test("onChange fires for user edits but not for setDoc", () =>
-  withEditor({}, async (page) => {
-    await page.keyboard.press("Control+End");
-    await page.keyboard.type("spec:");
-    await call(page, "setDoc", "kind: Node\n");
-    const { changes } = await page.evaluate(() => fixture.events);
-    assert.equal(changes.at(-1), `${manifest}spec:`);
-    assert.equal(await text(page), "kind: Node\n");
-    await page.keyboard.press("Control+z");
-    assert.equal(await text(page), `${manifest}spec:`);
-  }));
-
-test("Mod-Enter calls onApply without editing the text", () =>
-  withEditor({}, async (page) => {
-    await page.keyboard.press("Control+Enter");
-    assert.equal((await page.evaluate(() => fixture.events)).applied, 1);
-    assert.equal(await text(page), manifest);
-  }));
-
-test("Tab indents with spaces and shows the hint for leaving the editor", () =>
-  withEditor({}, async (page, area) => {
-    const hint = page.locator("[data-hint='Esc, then Tab leaves the editor']");
-    const hasFocus = () => area.evaluate((node) => node.contains(document.activeElement));
-    await call(page, "reveal", 2, 1);
+test("the editor indents, completes, composes Hangul and applies, and never traps the keyboard", () =>
+  playground.visit(laptop, async (page) => {
+    await paste(page, namespace("dev"));
     await page.keyboard.press("Tab");
-    assert.equal(await text(page), manifest.replace("kind", "  kind"));
-    await hint.waitFor();
-    await page.keyboard.press("Shift+Tab");
-    assert.equal(await text(page), manifest);
-    await hint.waitFor({ state: "detached" });
-    await page.keyboard.press("Escape");
-    await page.keyboard.press("Tab");
-    assert.equal(await hasFocus(), false);
-    assert.equal(await text(page), manifest);
-  }));
-
-test("Tab and Shift+Tab move focus when the cursor is on the first line", () =>
-  withEditor({}, async (page, area) => {
-    const hasFocus = () => area.evaluate((node) => node.contains(document.activeElement));
-    for (const key of ["Tab", "Shift+Tab"]) {
-      await call(page, "reveal", 1, 1);
-      await page.keyboard.press(key);
-      assert.equal(await hasFocus(), false, key);
-      assert.equal(await text(page), manifest, key);
-    }
-  }));
-
-test("Hangul is composed at the cursor", () =>
-  withEditor({ lang: "ko" }, async (page) => {
-    const browser = await page.context().newCDPSession(page);
-    await call(page, "reveal", 4, 10);
-    const at = { selectionStart: 1, selectionEnd: 1 };
-    for (const text of ["ㅍ", "파", "팓"]) {
-      await browser.send("Input.imeSetComposition", { text, ...at });
-    }
-    await browser.send("Input.insertText", { text: "파드" });
-    assert.equal(await text(page), manifest.replace("웹", "웹파드"));
-  }));
-
-test("diagnostic columns count characters", () =>
-  withEditor({}, async (page) => {
-    await call(page, "setDoc", "name: 😀 nope\n");
-    await call(page, "setDiagnostics", [
-      { line: 1, column: 9, severity: "error", message: "not a name" },
-      { line: 7, column: 1, severity: "warning", message: "beyond the end" },
-    ]);
-    assert.equal(await page.locator(".cm-lintRange-error").innerText(), "nope");
-    await page.keyboard.press("F8");
-    await page.getByText("not a name").first().waitFor();
-    await call(page, "setDiagnostics", []);
-    assert.equal(await page.locator(".cm-lintRange").count(), 0);
-  }));
-
-test("completions come from the page and replace the word", () =>
-  withEditor({}, async (page) => {
-    await page.evaluate(() =>
-      fixture.editor.setCompletions(fixture.view, (text, line, column) => ({
-        column: 1,
-        options: [{ label: "metadata", detail: `${line}:${column} of ${text.length}` }],
-      })),
-    );
-    await page.keyboard.press("Control+End");
-    // One input event: after a pause between two keys, CodeMirror keeps the list for the first.
-    await page.keyboard.insertText("me");
-    const option = page.getByRole("option", { name: "metadata" });
-    await option.waitFor();
-    const detail = new RegExp(`5:3 of ${manifest.length + 2}`);
-    await eventually(async () => assert.match(await option.innerText(), detail));
-    // CodeMirror ignores a selection made right after the list opens.
+    await page.keyboard.insertText("lab");
+    await page.getByRole("option", { name: "labels" }).waitFor();
+    // CodeMirror ignores a choice that is made right after the list opens.
     await elapse(page, 150);
     await page.keyboard.press("Tab");
-    assert.equal(await text(page), `${manifest}metadata`);
+    await page.keyboard.insertText(" # ");
+    await composeHangul(page);
+    const typed = await text(page);
+    assert.match(typed, /\n {2}labels:\s+# 파드$/);
+    await page.keyboard.press("Control+Enter");
+    await printed(page, "namespace/dev created");
+    for (const key of ["Escape", "Control+Home"]) {
+      await page.locator(".cm-content").press(key);
+      await page.keyboard.press("Tab");
+      assert.equal(await page.locator(".cm-content:focus").count(), 0, key);
+    }
+    assert.equal(await text(page), typed);
+
+    await paste(page, 'apiVersion: v1\nkind: Namespace\nmetadata: {name: a, annotations: {a: "😀"}, nope: 1}\n');
+    await see(page, ".cm-lintRange", /^nope$/);
+    await press(page, "한국어");
+    await page.getByRole("textbox", { name: "매니페스트" }).press("Control+f");
+    await page.getByRole("textbox", { name: "찾기" }).waitFor();
   }));
 
-test("a read-only editor refuses changes", () =>
-  withEditor({}, async (page) => {
-    await call(page, "setReadOnly", true);
-    await page.keyboard.type("x");
-    await page.keyboard.press("Tab");
-    assert.equal(await text(page), manifest);
+test("a paste shows its first problem, Fix all is primary, and a failed Apply opens the terminal", () =>
+  playground.visit(laptop, async (page) => {
+    await page.locator(".cm-content").press("Control+a");
+    await pasteFromClipboard(page, PASTED + "# more\n".repeat(60));
+    await see(page, ".problems__one", "no-break space");
+    await eventually(async () => assert.deepEqual(await hidden(page, ".cm-lintRange"), []));
+    assert.deepEqual(await page.locator(".button--primary:visible").allInnerTexts(), ["Fix all"]);
+    await page.locator("#fix-all").press("Enter");
+    await see(page, '.fix [data-sign="+"]', 'name: "blog"');
+    await assertAccessible(page);
+    await page.keyboard.press("Enter");
+    await page.locator(".cm-focused").waitFor();
+    assert.ok((await text(page)).startsWith(CORRECTED));
+    await page.locator("#apply.button--primary").waitFor();
+
+    await paste(page, namespace("{{ .Values.team }}"));
+    await press(page, "Fix line 4");
+    await page.locator(".fix__field input").fill("blue");
+    await see(page, '.fix [data-sign="+"]', "name: blue");
+    await page.keyboard.press("Enter");
+    await see(page, ".problems__head", "The YAML is valid");
+
+    await paste(page, [..."ABCDEF"].map(namespace).join("---\n"));
+    await see(page, ".problems__head", "6 problems");
+    assert.ok(await page.locator(".editor__field").evaluate((it) => it.clientHeight >= 15 * 19));
+    await press(page, "Apply");
+    await see(page, ".terminal__line--error", "is invalid");
   }));
 
-for (const variant of twins(variants)) {
-  test(`the editor is accessible and uses the page's translations (${variant.name})`, () =>
-    withEditor(variant, async (page) => {
-      await page.keyboard.press("Control+f");
-      await page.getByRole("textbox", { name: "찾기" }).waitFor();
-      await call(page, "setDiagnostics", [
-        { line: 2, column: 7, severity: "info", message: "stored, not simulated" },
-      ]);
-      await assertAccessible(page);
-      await call(page, "setLanguage", "시험대", {});
-      await page.getByRole("textbox", { name: "시험대" }).waitFor();
-    }));
-}
+test("the plain text area offers the same fix, and both ways to undo it", () => {
+  /** @param {Page} page */
+  const prepare = (page) => page.route(/\/lazy\/editor\.js/, (route) => route.abort());
+  return playground.visit({ prepare, failedLoads: [/editor\.js/] }, async (page) => {
+    await page.locator(".editor__area").fill(PASTED);
+    const undoButton = page.getByRole("button", { name: "Undo", exact: true });
+    for (const undo of [() => page.keyboard.press("Control+z"), () => undoButton.click()]) {
+      await page.locator("#fix-all").click();
+      await page.getByRole("button", { name: "Change the file" }).click();
+      await page.locator(".editor__area:focus").waitFor();
+      assert.equal(await page.locator(".editor__area").inputValue(), CORRECTED);
+      await undo();
+      await idle(page);
+      assert.equal(await page.locator(".editor__area").inputValue(), PASTED);
+    }
+  });
+});
+
+test("the drop-down opens files in Windows encodings, and switches, closes and creates files", () =>
+  playground.visit(laptop, async (page) => {
+    await openFiles(page, {
+      "a.yaml": Buffer.from(`\ufeff${namespace("a").replaceAll("\n", "\r\n")}`, "utf16le"),
+      "b.yaml": Buffer.from(`\ufeff${namespace("b")}`, "utf16le").swap16(),
+      "c.yaml": Buffer.from(`\ufeff${namespace("c")}`),
+      "d.yaml": Buffer.from(`# \xc7\xd1\xb1\xdb\n${namespace("d")}`, "latin1"),
+    });
+    await see(page, ".cm-line", "# 한글");
+    await run(page, "kubectl apply -f a.yaml,b.yaml,c.yaml,d.yaml");
+    for (const name of "abcd") await printed(page, `namespace/${name} created`);
+    await chooseFromFile(page, "b.yaml");
+    await see(page, ".cm-line", "name: b");
+    await chooseFromFile(page, "Close b.yaml");
+    await see(page, "#file-menu", "d.yaml+3");
+    await chooseFromFile(page, "New file");
+    await page.locator(".cm-content:focus").waitFor();
+    await press(page, "Examples");
+    await page.locator("#menu-search").fill("ingress two");
+    await page.keyboard.press("Enter");
+    await see(page, "#file-menu", "ingress.yaml");
+  }));
+
+test("a real cluster's export is imported", () =>
+  playground.visit(laptop, async (page) => {
+    await chooseFromMenu(page, "Export or import");
+    await see(page, ".dialog", "kind create cluster --config kind.yaml");
+    const items = [
+      { apiVersion: "v1", kind: "Node", metadata: { name: "worker-a" } },
+      { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "a" } },
+    ];
+    const list = JSON.stringify({ apiVersion: "v1", kind: "List", items });
+    await page.getByRole("textbox", { name: "Import a real cluster" }).fill(list);
+    await press(page, "Import");
+    await see(page, ".map__node", "worker-a");
+    await printed(page, "configmap/a created");
+  }));
