@@ -29,7 +29,7 @@ use super::widgets::tooltip::TooltipHost;
 use details::DetailsSheet;
 use left::LeftColumn;
 use orrery_i18n::Lang;
-use panel_bar::PanelBar;
+use panel_bar::{FirstApply, PanelBar};
 use terminal::TerminalRow;
 
 pub use state::{LayoutState, TerminalSize};
@@ -58,6 +58,7 @@ fn reveal_panel(page: Page) {
         LayoutPanel::Editor => {
             layout.close_details();
             layout.wants_editor.set(true);
+            untrack(|| page.end_comparison());
         }
         LayoutPanel::Terminal | LayoutPanel::Activity => layout.open_terminal(),
         LayoutPanel::Inspector => layout.wants_details.set(true),
@@ -106,7 +107,7 @@ fn Panels() -> impl IntoView {
                 {left::divider(layout)}
                 <div class="page__stage" id="stage" tabindex="-1"><CentrePanel/></div>
                 <div class="page__toasts"><Toasts/></div>
-                <div class="page__time"><TimeBar/></div>
+                <div class="page__time"><TimeBar/><FirstApply/></div>
                 <TerminalRow/>
                 <MenuHost/>
             </main>

@@ -1,11 +1,14 @@
-//! The tabs with which a phone chooses the editor, the map or the terminal.
+//! A phone's own controls: the tabs of the editor, the map and the terminal, and the first Apply.
 
 use leptos::prelude::*;
 
 use super::left::has_raft_panel;
+use crate::derived::memo;
 use crate::icons::Icon;
-use crate::page::{LayoutPanel, page};
+use crate::page::{Centre, LayoutPanel, page};
 use crate::text::t;
+use crate::widgets::{Button, ButtonKind};
+use crate::{dom, editor};
 use orrery_i18n::{Lang, layout as texts};
 
 const TABS: [(LayoutPanel, &str); 3] = [
@@ -43,4 +46,30 @@ pub fn PanelBar() -> impl IntoView {
         }
     };
     view! { <nav class="panel-bar" aria-label=t(Lang::panels)>{TABS.map(item).collect_view()}</nav> }
+}
+
+/// Apply below the map until the first command, because the editor's own is in another tab.
+#[component]
+pub fn FirstApply() -> impl IntoView {
+    let page = page();
+    let is_offered = memo(move || {
+        page.layout.is_phone.get()
+            && page.panel.get() == LayoutPanel::Stage
+            && page.centre.get() == Centre::Cluster
+            && !page.store.shells.has_lines()
+            && page.queued.with(Vec::is_empty)
+            && !page.store.is_guided()
+            && editor::has_manifest(page)
+    });
+    let apply = move |_| {
+        editor::apply(page);
+        dom::focus("stage");
+    };
+    view! {
+        <Show when=move || is_offered.get()>
+            <div class="page__start">
+                <Button kind=ButtonKind::Primary on_click=apply>{t(Lang::apply)}</Button>
+            </div>
+        </Show>
+    }
 }
