@@ -17,6 +17,7 @@
 
 mod actions;
 mod app;
+mod appearance;
 mod bench;
 mod centre;
 mod close_up;

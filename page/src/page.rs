@@ -24,7 +24,7 @@ use orrery_view::picture::PictureChange;
 use orrery_view::stage::roving::MapKey;
 use orrery_view::subject::{ObjectId, Subject};
 
-use super::dom;
+use super::appearance;
 use super::editor::Files;
 use super::frame::Frame;
 use super::inspector::{self, InspectorState};
@@ -38,8 +38,6 @@ use super::teaching::Grades;
 use super::url::{self, UrlParams};
 use super::widgets::menu::OpenMenu;
 use super::workspace::Workspace;
-
-const DARK_SCHEME: &str = "(prefers-color-scheme: dark)";
 
 /// The view shown in the center of the page.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
@@ -275,48 +273,10 @@ impl Page {
             relay: StoredValue::new_local(Rc::new(RefCell::new(relay))),
             frame: StoredValue::new_local(Frame::default()),
         };
-        page.sync_url();
-        page.follow_color_scheme();
+        appearance::sync_url(page);
+        appearance::follow_color_scheme(page.dark);
         page.drain();
         page
-    }
-
-    /// Follows the color scheme of the system or the host page, until the URL names a theme.
-    fn follow_color_scheme(self) {
-        dom::on_media_change(DARK_SCHEME, move || {
-            if !matches!(url::param("theme").as_str(), "light" | "dark") {
-                self.dark.try_set(dom::media(DARK_SCHEME));
-            }
-        });
-    }
-
-    /// Keeps the root element's attributes and the URL in sync with the page state.
-    fn sync_url(self) {
-        Effect::new(move |before: Option<Lang>| {
-            let lang = self.lang.get();
-            dom::set_root("lang", lang.tag());
-            if before.is_some_and(|before| before != lang) {
-                url::write(&[("lang", Some(lang.tag()))], false);
-            }
-            lang
-        });
-        Effect::new(move |before: Option<bool>| {
-            let dark = self.dark.get();
-            let theme = if dark { "dark" } else { "light" };
-            dom::set_root("data-theme", theme);
-            let is_chosen = dark != dom::media(DARK_SCHEME) || !url::param("theme").is_empty();
-            if is_chosen && before.is_some_and(|before| before != dark) {
-                url::write(&[("theme", Some(theme))], false);
-            }
-            dark
-        });
-        Effect::new(move |before: Option<()>| {
-            let (centre, table) = (self.centre.get(), self.as_table.get());
-            // In an embed, `view` lists the available panes, not the visible one.
-            if before.is_some() && !self.embed {
-                url::write(&[("view", centre.slug()), ("as", table.then_some("table"))], false);
-            }
-        });
     }
 
     /// Switches the center view and pushes a browser history entry.
