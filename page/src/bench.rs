@@ -127,6 +127,7 @@ impl BenchRun {
         if let Some((name, members)) = self.frames.next() {
             let page = self.page;
             if let Some(members) = members {
+                page.raft.is_real_time.set(true);
                 page.centre.set(Centre::Raft);
                 // The sandbox opens only once its view has rendered.
                 set_timeout(

@@ -117,8 +117,11 @@ fn App(examples: Option<String>) -> impl IntoView {
     let page = Page::new(&params, seed, library.unwrap_or_default());
     provide_context(page);
     let document = url::document();
-    let is_first_cluster =
-        document.is_none() && (seed, params.masters, params.members) == (DEFAULT_SEED, None, None);
+    let names_no_cluster = document.is_none() && seed == DEFAULT_SEED && params.masters.is_none();
+    // Such an address opens the sandbox that the Raft tab opens. An embed's host may run kubectl.
+    let opens_sandbox = names_no_cluster && params.centre == page::Centre::Raft && !params.embed;
+    let members = params.members.or(opens_sandbox.then_some(3));
+    let is_first_cluster = names_no_cluster && members.is_none();
     let examples = examples.unwrap_or_default();
     if document.is_some() {
         // The document includes its own files.
@@ -129,7 +132,7 @@ fn App(examples: Option<String>) -> impl IntoView {
         if let Some(masters) = params.masters {
             page.send(Intent::Masters(masters));
         }
-        if let Some(members) = params.members {
+        if let Some(members) = members {
             page.send(Intent::Troupe(SandboxMembers::Alone(members)));
         }
     }

@@ -31,6 +31,7 @@ use super::inspector::{self, InspectorState};
 use super::layout::LayoutState;
 use super::learn::Course;
 use super::playback::Playback;
+use super::raft::RaftState;
 use super::storage::SessionStore;
 use super::store::{ViewStore, set_if_changed};
 use super::stress::Stress;
@@ -164,6 +165,7 @@ pub struct Page {
     pub grades: Grades,
     pub inspector: InspectorState,
     pub stress: Stress,
+    pub raft: RaftState,
     pub(crate) playback: StoredValue<Playback>,
     pub selected: RwSignal<Option<Subject>>,
     /// The focused item on the map.
@@ -235,6 +237,7 @@ impl Page {
             grades: Grades::default(),
             inspector: InspectorState::default(),
             stress: Stress::new(),
+            raft: RaftState::default(),
             lang: RwSignal::new(params.lang),
             dark: RwSignal::new(params.dark),
             centre: RwSignal::new(params.centre),
@@ -284,6 +287,9 @@ impl Page {
         if self.centre.get_untracked() != centre {
             // An embed must not add to the host page's history.
             url::write(&[("view", centre.slug())], !self.embed);
+            if centre == Centre::Raft && !self.embed {
+                self.send(Intent::PreferSandbox);
+            }
         }
         if self.learn.get_untracked() {
             self.show_learn(false);

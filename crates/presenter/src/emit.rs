@@ -41,7 +41,8 @@ impl Presenter {
             };
             self.out.push(Change::Flights(flights));
         }
-        if self.is_due(UpdateSlot::Step) {
+        // In the Raft view, a step's sentence stays until the next step is found.
+        if self.is_due(UpdateSlot::Step) && !(self.sandbox.open && self.work.is_step()) {
             // The Raft view describes single events even between the steps of a lesson.
             let by_events = self.sandbox.open && self.step_size != StepSize::Walkthrough;
             let update = step.as_ref().filter(|_| !by_events).map(Self::step_highlights);

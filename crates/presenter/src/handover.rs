@@ -44,6 +44,7 @@ impl Presenter {
             Intent::Rules(self.network.rules_of),
             Intent::Fold(self.sandbox.skips_heartbeats),
             Intent::ShowRepeats(self.sandbox.shows_repeats),
+            Intent::PlayBySteps(self.sandbox.plays_by_steps),
             Intent::Overview(self.large_map.query),
         ];
         settings.extend(self.sandbox.open.then_some(Intent::Bench(true)));

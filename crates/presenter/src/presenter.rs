@@ -196,7 +196,7 @@ impl Presenter {
 
     /// Returns whether the simulation or a walkthrough is playing.
     fn is_running(&self) -> bool {
-        self.work == Work::Play || self.is_autoplaying()
+        self.work == Work::Play || self.is_autoplaying() || self.sandbox.playback.is_playing()
     }
 
     /// Returns whether this frame updates every view.
@@ -262,6 +262,7 @@ impl Host for Presenter {
         self.interrupt_autoplay(&intent);
         let moves = matches!(intent, Intent::Seek(_) | Intent::Step { .. } | Intent::Branch(_));
         self.follow_caption(&intent);
+        self.sandbox.playback.follow(&intent);
         self.derived.replay.take_if(|_| moves || intent.is_command());
         let Some(intent) = self.interrupt_tutorial(intent, moves) else { return };
         let Some(intent) = self.interrupt_playback(intent) else { return };
@@ -321,6 +322,8 @@ impl Host for Presenter {
             Intent::ShowRepeats(shows) => self.sandbox.shows_repeats = shows,
             Intent::Compare(other) => self.compare_with(other),
             Intent::Troupe(members) => self.set_sandbox_members(members),
+            Intent::PreferSandbox => self.prefer_sandbox(),
+            Intent::PlayBySteps(is_wanted) => self.sandbox.plays_by_steps = is_wanted,
             Intent::MakeLesson(lang) => {
                 let text = scenario::task_draft(&self.session, lang == Lang::Ko);
                 self.out.push(Change::Open(FileView { name: "lesson.md".into(), text }));
@@ -337,6 +340,7 @@ impl Host for Presenter {
             Intent::Raft(action) => self.act_in_sandbox(&action),
             Intent::Tutorial(action) => self.act_in_tutorial(action),
         }
+        self.choose_raft_pace();
     }
 
     fn speed(&self) -> Option<Speed> {
@@ -358,6 +362,7 @@ impl Host for Presenter {
         let before = (self.work, self.session.cluster().moment());
         let slice = self.run_tutorial(budget).or_else(|| self.run_playback(budget));
         let slice = slice.or_else(|| self.advance_autoplay(budget));
+        let slice = slice.or_else(|| self.play_raft_steps(budget));
         let slice = slice.unwrap_or_else(|| self.run_slice(budget));
         let seeks = self.send_deferred()
             | self.stop_at_awaited_step()

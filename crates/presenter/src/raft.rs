@@ -3,6 +3,8 @@
 //! The view is costly, so it is computed only while open. When the members have changed, an update
 //! checks Raft's safety invariants against running members and the stored state of stopped ones.
 
+pub(crate) mod playback;
+
 use std::sync::Arc;
 
 use smol_str::{SmolStr, format_smolstr};
@@ -17,14 +19,15 @@ use orrery_sim::{Duration, HostId, VecMap, VecSet};
 use orrery_timeline::Moment;
 use orrery_view::clock::Speed;
 use orrery_view::raft::{
-    Cables, FollowerProgress, LogCell, LogEdges, RaftMember, RaftMessage, RaftView,
+    CLIENT, Cables, FollowerProgress, LogCell, LogEdges, RaftMember, RaftMessage, RaftView,
     SafetyInvariant, SandboxMembers, Timing,
 };
 
 use super::etcd_log::EtcdLogTail;
 use super::nodes;
 use super::raft_log::{cell, startup_end};
-use super::raft_messages::RaftAnimations;
+use super::raft_messages::{RaftAnimations, client_member, client_messages, last_arrival};
+use playback::StepPlayback;
 
 /// Number of log entries shown.
 const WINDOW: u64 = 12;
@@ -48,6 +51,13 @@ pub(crate) struct RaftSandbox {
     pub shows_repeats: bool,
     /// True if the view showed standalone members when it was closed, and so returns to them.
     pub resumes: bool,
+    /// True if the view showed the user's cluster when it was closed.
+    pub prefers_cluster: bool,
+    /// True if the user's cluster played when it was stashed, and so plays on after the view closes.
+    pub cluster_played: bool,
+    /// True if Play advances by captioned steps.
+    pub plays_by_steps: bool,
+    pub playback: StepPlayback,
     /// Member states observed since the last rewind, restore or branch switch.
     history: History,
     last_moment: Moment,
@@ -74,13 +84,23 @@ impl RaftSandbox {
         let window = (last.saturating_sub(WINDOW - 1).max(1), last);
         let members = 0..member_slots(cluster);
         let members: Vec<_> = members.map(|at| self.member(cluster, at, leader, window)).collect();
-        let is_in_range = |message: &RaftMessage| message.from.max(message.to) < members.len();
         let messages = match running {
             Some(speed) => self.animations.while_playing(cluster, session.timeline(), speed),
             None => self.animations.while_paused(cluster),
         };
+        let paused = running.is_none().then_some(session);
+        let is_drawn = |it: &RaftMessage| {
+            [it.from, it.to].iter().all(|at| *at < members.len() || *at == CLIENT)
+        };
         RaftView {
-            messages: messages.into_iter().filter(is_in_range).collect(),
+            client_member: client_member(session).filter(|at| *at < members.len()),
+            client_messages: paused
+                .into_iter()
+                .flat_map(client_messages)
+                .filter(is_drawn)
+                .collect(),
+            arrived: paused.and_then(last_arrival).filter(is_drawn),
+            messages: messages.into_iter().filter(is_drawn).collect(),
             voters: voters(cluster, leader),
             members,
             window,
@@ -112,6 +132,9 @@ impl RaftSandbox {
             skips_heartbeats: self.skips_heartbeats,
             shows_repeats: self.shows_repeats,
             resumes: self.resumes,
+            prefers_cluster: self.prefers_cluster,
+            cluster_played: self.cluster_played,
+            plays_by_steps: self.plays_by_steps,
             ..Self::default()
         };
     }
@@ -125,7 +148,10 @@ impl RaftSandbox {
         let count = session.done().iter().filter(restored).count();
         let branch = session.active();
         if now < self.last_moment || (count, branch) != (self.restores, self.branch) {
+            // A command in the past starts a branch, on which playback goes on.
+            let playback = std::mem::take(&mut self.playback);
             self.reset();
+            self.playback = playback;
         }
         (self.last_moment, self.restores, self.branch) = (now, count, branch);
         // A bootstrapping member treats its initial entries as committed before any member has

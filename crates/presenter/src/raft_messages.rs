@@ -1,18 +1,18 @@
-//! Raft messages between etcd members, as animated in the Raft sandbox.
+//! Raft messages between etcd members, and those of etcdctl, as the Raft view draws them.
 //!
-//! While paused, in-flight messages are drawn at their actual position. While playing, delivered
+//! While paused, the messages that are actually in flight are drawn. While playing, delivered
 //! messages are animated slowly enough to see, far longer than they took. Each pair of members
 //! therefore shows one message at a time, end to end: a request, then its response, then the latest
 //! message sent since. Only a heartbeat can be preempted, and only by a non-heartbeat.
 //!
 //! Invariant: the view of an animated message does not change until it is removed.
 
-use orrery_cluster::{Cluster, Payload, PayloadSummary, Summary, port};
+use orrery_cluster::{Cluster, Payload, PayloadSummary, Record, Session, Summary, port};
 use orrery_etcd::raft::MessageType;
-use orrery_sim::Time;
+use orrery_sim::{RecordId, Time};
 use orrery_view::clock::Speed;
 use orrery_view::flight::SEEN;
-use orrery_view::raft::{Pose, RaftMessage};
+use orrery_view::raft::{CLIENT, Pose, RaftMessage};
 use orrery_view::subject::MessageId;
 
 use super::events::{Records, label};
@@ -171,6 +171,79 @@ fn message(id: MessageId, summary: &Summary, pose: Pose, lost: bool) -> Option<R
         kind: flights::kind(&summary.said),
         is_response: is_response(&summary.said),
         pose,
+        lost,
+        held: false,
+    })
+}
+
+/// Returns the member that got the user's latest write.
+pub(crate) fn client_member(session: &Session) -> Option<usize> {
+    let write = session.cluster().etcd_writes().last()?;
+    match &session.timeline().get(write.id)?.payload {
+        Record::Message(summary) => Some(endpoints(summary).1),
+        _ => None,
+    }
+}
+
+/// Returns etcdctl's requests and their responses that are in flight.
+pub(crate) fn client_messages(session: &Session) -> Vec<RaftMessage> {
+    let cluster = session.cluster();
+    let sent = cluster.in_flight().filter(|(_, _, packet)| packet.sent <= cluster.now());
+    let messages = sent.filter_map(|(_, number, packet)| {
+        let said = PayloadSummary::of(&packet.payload);
+        let summary = Summary { from: packet.from, to: packet.to, said };
+        client_message(MessageId::UnderWay(number), &summary, cluster, false)
+    });
+    messages.collect()
+}
+
+/// Returns the message that the last event delivered or lost, if the view draws such messages.
+pub(crate) fn last_arrival(session: &Session) -> Option<RaftMessage> {
+    const RECORDS_MAX: usize = 64;
+    let cluster = session.cluster();
+    for id in (0..cluster.next_record().0).rev().take(RECORDS_MAX) {
+        let record = session.timeline().get(RecordId(id)).filter(|it| it.time == cluster.now())?;
+        let summary = match &record.payload {
+            Record::Message(summary) | Record::Lost(summary) => summary,
+            Record::Timer(..) | Record::Command(_) => return None,
+            _ => continue,
+        };
+        let id = MessageId::Arrived(id);
+        let lost = matches!(record.payload, Record::Lost(_));
+        return message(id, summary, Pose::Stands(1.0), lost)
+            .or_else(|| client_message(id, summary, cluster, lost));
+    }
+    None
+}
+
+fn client_message(
+    id: MessageId,
+    summary: &Summary,
+    cluster: &Cluster,
+    lost: bool,
+) -> Option<RaftMessage> {
+    let user = cluster.topology().user_host();
+    let (sender, receiver) = endpoints(summary);
+    let (from, to, label) = match &summary.said {
+        PayloadSummary::Store(..) if summary.from.host == user => {
+            let mut writes = cluster.etcd_writes().iter();
+            let write = writes.find(|write| MessageId::Arrived(write.id.0) == id);
+            let written = write.map(|write| super::raft_writes::label(write).into());
+            (CLIENT, receiver, written.unwrap_or_else(|| label(&summary.said)))
+        }
+        PayloadSummary::Stored(_, succeeded) if summary.to.host == user => {
+            (sender, CLIENT, if *succeeded { "OK".into() } else { label(&summary.said) })
+        }
+        _ => return None,
+    };
+    Some(RaftMessage {
+        id,
+        from,
+        to,
+        label,
+        kind: flights::kind(&summary.said),
+        is_response: to == CLIENT,
+        pose: Pose::Stands(0.5),
         lost,
         held: false,
     })

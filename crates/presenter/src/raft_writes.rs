@@ -36,7 +36,7 @@ fn view(write: &EtcdWrite) -> RaftWrite {
     RaftWrite { label: label(write).into(), outcome, text, entry }
 }
 
-fn label(write: &EtcdWrite) -> String {
+pub(crate) fn label(write: &EtcdWrite) -> String {
     let operations = match &*write.request {
         Request::Txn(txn) if txn.compare.is_empty() => &txn.success[..],
         _ => &[],

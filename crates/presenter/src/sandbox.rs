@@ -8,14 +8,17 @@
 use smol_str::{SmolStr, format_smolstr};
 
 use orrery_cluster::{Config, Session, Style};
-use orrery_protocol::host::Change;
+use orrery_protocol::host::{Change, Slice};
 use orrery_scenario::{Script, escape_token};
+use orrery_sim::Duration;
+use orrery_view::clock::StepSize;
 use orrery_view::document::{NewCluster, OpenError, OpenResult, Provisioning};
 use orrery_view::overview::CARDS_MAX;
 use orrery_view::raft::SandboxMembers;
 
 use super::open::StashedCluster;
 use super::presenter::Presenter;
+use super::raft::playback::Due;
 use super::work::Work;
 
 /// The seed of standalone etcd clusters, chosen so that the first election succeeds immediately.
@@ -32,10 +35,50 @@ impl Presenter {
         }
         if !open {
             self.sandbox.resumes = self.is_in_sandbox() != was_swapping;
+            self.sandbox.prefers_cluster = !self.sandbox.resumes;
+            let plays_on = std::mem::take(&mut self.sandbox.cluster_played) && self.is_in_sandbox();
             self.set_sandbox_members(SandboxMembers::Cluster);
+            if plays_on && self.work == Work::Idle && self.loader.is_none() {
+                self.work = Work::Play;
+            }
         } else if self.sandbox.resumes && self.stashed_members().is_some() {
             self.swap_with_stashed();
         }
+    }
+
+    /// Starts the sandbox in which the Raft view first opens. Only the user writes to its members.
+    pub(super) fn prefer_sandbox(&mut self) {
+        let is_chosen = self.sandbox.prefers_cluster || self.has_lesson() || self.loader.is_some();
+        if !is_chosen && !self.is_in_sandbox() && self.stashed.is_none() {
+            self.set_sandbox_members(SandboxMembers::Alone(3));
+        }
+    }
+
+    /// Plays by steps instead of in real time wherever that applies. A lesson with tasks, a tutorial
+    /// and a walkthrough keep their own pace.
+    pub(super) fn choose_raft_pace(&mut self) {
+        let applies = self.sandbox.open
+            && self.sandbox.plays_by_steps
+            && self.step_size != StepSize::Walkthrough
+            && self.derived.player.is_none()
+            && self.derived.tutorial.is_none();
+        self.sandbox.playback.take_over(applies, &mut self.work);
+    }
+
+    /// Plays by steps for `budget`; `None` if that is off, or other work is under way.
+    pub(super) fn play_raft_steps(&mut self, budget: Duration) -> Option<Slice> {
+        self.choose_raft_pace();
+        if self.work != Work::Idle {
+            return None;
+        }
+        let position = self.session.cluster().moment().position;
+        let (due, simulated) = self.sandbox.playback.advance(budget, position)?;
+        match due {
+            Due::Wait => {}
+            Due::Step => self.step(self.step_size, false),
+            Due::End => self.dirty = true,
+        }
+        Some(Slice { simulated, busy: self.work.is_step(), ..Slice::default() })
     }
 
     pub(super) fn has_lesson(&self) -> bool {
@@ -81,6 +124,9 @@ impl Presenter {
 
     /// Returns the displayed session for the stash. The caller replaces it.
     pub(super) fn take_displayed(&mut self) -> StashedCluster {
+        if !self.is_in_sandbox() {
+            self.sandbox.cluster_played = self.work == Work::Play;
+        }
         let history = std::mem::take(&mut self.derived.history);
         StashedCluster::Session(Box::new(self.session.clone()), history)
     }

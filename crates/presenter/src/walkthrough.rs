@@ -188,6 +188,7 @@ impl Presenter {
                 | Intent::Rules(_)
                 | Intent::Fold(_)
                 | Intent::ShowRepeats(_)
+                | Intent::PlayBySteps(_)
                 | Intent::Compare(_)
         );
         if self.is_autoplaying() && !is_passive {

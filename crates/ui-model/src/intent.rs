@@ -129,6 +129,13 @@ pub enum Intent {
     ShowRepeats(bool),
     /// Replaces the members of the Raft sandbox.
     Troupe(SandboxMembers),
+    /// Starts a Raft sandbox, unless there is one, a lesson is open, or the user last left the Raft
+    /// view on their own cluster.
+    #[doc(hidden)]
+    PreferSandbox,
+    /// Sets whether `Play` advances by captioned steps in the Raft view, or in real time.
+    #[doc(hidden)]
+    PlayBySteps(bool),
     /// Performs an action in the Raft sandbox.
     Raft(RaftAction),
     /// Performs an action in the lesson player.
@@ -217,6 +224,8 @@ impl Intent {
                 | Self::Rules(_)
                 | Self::Fold(_)
                 | Self::ShowRepeats(_)
+                | Self::PreferSandbox
+                | Self::PlayBySteps(_)
                 | Self::SetGrain(_)
                 | Self::SetSpeed(_)
                 | Self::Open(_)

@@ -7,7 +7,8 @@ use crate::editor::Editor;
 use crate::page::{Centre, Page, page};
 use crate::panel::application::problem_line;
 use crate::player::Player;
-use crate::text::{label, t};
+use crate::raft::RaftPanel;
+use crate::text::label;
 use crate::widgets::Split;
 use crate::widgets::split::Axis;
 use orrery_i18n::{Lang, layout as texts};
@@ -24,6 +25,10 @@ pub fn LeftColumn(
     is_covered: Memo<bool>,
 ) -> impl IntoView {
     let page = page();
+    let name = move || match has_raft_panel(page) {
+        true => page.lang.get().view_raft(),
+        false => texts::EDITOR[page.lang.get()],
+    };
     let tab = move || match has_player.get() {
         true if page.layout.wants_editor.get() => "task",
         true => "lesson",
@@ -32,7 +37,8 @@ pub fn LeftColumn(
     view! {
         <div class="page__left" data-tab=tab class:page__left--covered=is_covered>
             <Show when=move || has_player.get()><Player/></Show>
-            <section class="page__editor" aria-label=t(|lang| texts::EDITOR[lang])>
+            <section class="page__editor" aria-label=name>
+                <Show when=move || has_raft_panel(page)><RaftPanel/></Show>
                 <Editor/>
             </section>
             <div class="page__problems">{problem_line(is_covered)}</div>

@@ -4,10 +4,11 @@ use leptos::prelude::*;
 use smol_str::SmolStr;
 use web_sys::MouseEvent;
 
-use crate::derived::memo;
+use crate::derived::{distinct, memo};
 use crate::page::{Page, page};
-use crate::text::t;
+use crate::text::{label, t};
 use crate::widgets::menu::{Group, Item};
+use crate::widgets::{Button, IconButton};
 use orrery_i18n::Lang;
 use orrery_ui_model::intent::Intent;
 use orrery_view::raft::{MemberAction, MessageAction, RaftAction, RaftMember};
@@ -17,14 +18,17 @@ use super::partitions::open_links_menu;
 
 /// The action buttons for the selection.
 #[component]
-pub fn Actions() -> impl IntoView {
+pub fn Actions(
+    /// A unique prefix for element IDs.
+    name: &'static str,
+) -> impl IntoView {
     let page = page();
-    let available = memo(move || available_actions(page));
+    let available = distinct(move || available_actions(page));
     let button = move |(action, label): (RaftAction, String)| {
         view! {
             <button
                 type="button"
-                class="button scene"
+                class="button"
                 on:click=move |_| page.send(Intent::Raft(action.clone()))
             >
                 {label}
@@ -35,10 +39,21 @@ pub fn Actions() -> impl IntoView {
         <div class="raft__hands" role="group" aria-label=t(Lang::raft_actions)>
             {move || match available.get() {
                 None => view! { <p class="raft__hint">{t(Lang::raft_pick)}</p> }.into_any(),
-                Some((name, actions)) => view! {
-                    <strong class="raft__picked">{name}</strong>
+                Some((title, actions)) => view! {
+                    <strong class="raft__picked">{title}</strong>
+                    <IconButton
+                        icon="close"
+                        label=label(Lang::close)
+                        on_click=move |_| {
+                            page.send(Intent::Select(None));
+                            crate::dom::focus("stage");
+                        }
+                    />
                     {actions.into_iter().map(button).collect_view()}
-                    <Menus/>
+                    <Menus name=name/>
+                    <Show when=move || !page.embed>
+                        <Button on_click=move |_| page.show_details()>{t(Lang::inspector)}</Button>
+                    </Show>
                 }
                 .into_any(),
             }}
@@ -53,7 +68,8 @@ fn available_actions(page: Page) -> Option<AvailableActions> {
     let lang = page.lang.get();
     let raft = page.store.raft;
     match page.selected.get()? {
-        // A delivered message has no actions.
+        // A delivered message has only its details.
+        Subject::Message(MessageId::Arrived(_)) => Some((lang.step_message().into(), Vec::new())),
         Subject::Message(id @ MessageId::UnderWay(number)) => raft.with(|raft| {
             let message = raft.messages.iter().find(|message| message.id == id)?;
             let names = [message.from, message.to].map(|at| raft.members[at].name.as_str());
@@ -78,7 +94,7 @@ fn available_actions(page: Page) -> Option<AvailableActions> {
 
 /// The links and disk menus of the selected member.
 #[component]
-fn Menus() -> impl IntoView {
+fn Menus(name: &'static str) -> impl IntoView {
     let page = page();
     let member = memo(move || match page.selected.get() {
         Some(Subject::Place(Location::Part(host, Part::Etcd))) => Some(host),
@@ -88,8 +104,8 @@ fn Menus() -> impl IntoView {
         view! {
             <button
                 type="button"
-                id=id
-                class="button scene"
+                id=format!("{name}-{id}")
+                class="button"
                 aria-haspopup="menu"
                 on:click=move |event| {
                     if let Some(name) = member.get_untracked() {
@@ -103,8 +119,8 @@ fn Menus() -> impl IntoView {
     };
     view! {
         <Show when=move || member.with(Option::is_some)>
-            {menu("raft-cables", Lang::raft_cables, open_links_menu)}
-            {menu("raft-disk", Lang::raft_disk, open_disk_menu)}
+            {menu("cables", Lang::raft_cables, open_links_menu)}
+            {menu("disk", Lang::raft_disk, open_disk_menu)}
         </Show>
     }
 }

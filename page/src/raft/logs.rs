@@ -45,7 +45,7 @@ pub fn Logs() -> impl IntoView {
             class:raft__logs--long=move || { columns.with(Vec::len) as u64 > COLUMNS_MIN }
         >
             <p class="raft__title">
-                {t(Lang::raft_logs)}
+                {t(|lang| labels::MEMBERS_LOGS[lang])}
                 <button
                     type="button"
                     class="logs__startup"

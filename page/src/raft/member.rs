@@ -50,7 +50,7 @@ fn position_style(Point { x, y }: Point, drag: Option<Drag>) -> String {
     }
 }
 
-/// A member. A click inspects its etcd, and the context menu has that component's actions.
+/// A member. A click selects it, and the context menu has its etcd's actions.
 #[component]
 pub fn Member(
     /// The member's index.

@@ -1,70 +1,75 @@
-//! The Raft sandbox: members on a ring with their messages and timers, and their logs below.
+//! The Raft view: a picture of the members, their client and their logs, and a panel beside it.
 //!
 //! The engine computes it only while it is visible.
 
 mod actions;
+mod client;
+mod experiments;
 mod logs;
 mod member;
+mod messages;
 mod notes;
+mod panel;
 mod partitions;
 mod ring;
 mod settings;
-mod story;
-mod toolbar;
 mod writes;
 
 use leptos::prelude::*;
 
-use super::derived::distinct;
-use super::dom;
+use super::derived::{distinct, memo};
 use super::keys::press;
 use super::page::page;
 use orrery_ui_model::intent::Intent;
 use orrery_ui_model::keys::Area;
 
+pub use panel::RaftPanel;
+
+/// The settings that the picture and the panel share.
+#[derive(Clone, Copy, Default)]
+pub struct RaftState {
+    /// Whether Play runs in real time instead of by steps.
+    pub is_real_time: RwSignal<bool>,
+    /// Whether the logs show the leader's match and next index for each follower.
+    shows_progress: RwSignal<bool>,
+}
+
+/// The picture. Where the panel is not beside it, a toolbar has the panel's actions.
 #[component]
 pub fn RaftSandbox() -> impl IntoView {
     let page = page();
     page.send(Intent::Bench(true));
     on_cleanup(move || page.send(Intent::Bench(false)));
-    let raft = page.store.raft;
-    let style = distinct(move || {
-        raft.with(|raft| format!("--members:{};--name:{}", raft.members.len(), raft.name_chars()))
+    Effect::new(move || {
+        let by_steps = !page.raft.is_real_time.get();
+        untrack(|| page.send(Intent::PlayBySteps(by_steps)));
     });
-    let in_walkthrough = distinct(move || page.store.has_lesson());
-    let unfolded = RwSignal::new(None::<&'static str>);
-    let on_key =
-        move |event: web_sys::KeyboardEvent| match (event.key().as_str(), unfolded.get_untracked())
-        {
-            ("Escape", Some(section)) => {
-                event.prevent_default();
-                unfolded.set(None);
-                dom::focus(&format!("raft-{section}"));
-            }
-            _ => press(page, Area::Bench, &event, |_| ()),
-        };
+    let size = distinct(move || page.store.raft.with(|it| (it.members.len(), it.name_chars())));
+    // Messages travel faster when steps follow each other faster.
+    let haste = distinct(move || page.store.clock.with(|it| (it.speed.thousandths / 1000).max(1)));
+    let style = move || {
+        let (members, name_chars) = size.get();
+        format!("--members:{members};--name:{name_chars};--haste:{}", haste.get())
+    };
+    let has_lesson = memo(move || page.store.has_lesson());
     view! {
         <section
             class="raft"
-            class:raft--lesson=in_walkthrough
-            data-unfolded=unfolded
+            class:raft--lesson=has_lesson
+            class:raft--many=move || { size.get().0 > 5 }
+            class:raft--progress=page.raft.shows_progress
             style=style
-            on:keydown=on_key
+            on:keydown=move |event| press(page, Area::Bench, &event, |_| ())
         >
             <div class="raft__main">
-                <div class="raft__tools">
-                    <toolbar::Toolbar unfolded=unfolded/>
-                    <toolbar::Lessons unfolded=unfolded/>
-                    <settings::Settings/>
-                </div>
                 <ring::Ring/>
-                <actions::Actions/>
-                <story::LastWrite/>
-                <logs::Logs/>
-                <div class="raft__notes" tabindex="0">
-                    <notes::EtcdOutput/>
-                    <notes::Invariants/>
+                <div class="raft__side">
+                    <logs::Logs/>
+                    <writes::Writes/>
                 </div>
+                <Show when=move || page.embed || has_lesson.get() || page.layout.is_phone.get()>
+                    <panel::Toolbar/>
+                </Show>
             </div>
         </section>
     }

@@ -56,8 +56,8 @@ pub fn EtcdOutput() -> impl IntoView {
         }
     };
     view! {
-        <details class="sayings">
-            <summary class="raft__title">{t(Lang::raft_log_lines)}</summary>
+        <div class="sayings">
+            <p class="raft__title">{t(Lang::raft_log_lines)}</p>
             <Show
                 when=move || lines.with(|lines| !lines.is_empty())
                 fallback=move || view! { <p class="raft__hint">{t(Lang::raft_quiet)}</p> }
@@ -66,6 +66,6 @@ pub fn EtcdOutput() -> impl IntoView {
                     {move || lines.get().into_iter().map(line).collect_view()}
                 </ul>
             </Show>
-        </details>
+        </div>
     }
 }

@@ -1,21 +1,20 @@
-//! The Raft ring: the members, the links between them and the messages in flight.
+//! The Raft ring: the members and their client, the links between them and the messages in flight.
 
 use leptos::html;
 use leptos::prelude::*;
 
 use crate::derived::{distinct, memo};
 use crate::dom;
-use crate::icons::Icon;
 use crate::page::page;
 use crate::text::t;
 use orrery_i18n::Lang;
 use orrery_i18n::raft_labels::ELECTION_TIMER;
-use orrery_view::flight::{FlightKind, SEEN};
-use orrery_view::raft::{Pose, RING, RaftMessage, RaftView, RingLayout};
+use orrery_view::raft::{CLIENT, RING, RaftView, RingLayout};
 use orrery_view::stage::Point;
-use orrery_view::subject::Subject;
 
+use super::client::Client;
 use super::member::{Member, leads};
+use super::messages::Messages;
 use super::partitions::Drag;
 
 #[component]
@@ -23,9 +22,9 @@ pub fn Ring() -> impl IntoView {
     let page = page();
     let raft = page.store.raft;
     let members = distinct(move || raft.with(|raft| (raft.members.len(), raft.name_chars())));
-    let messages = distinct(move || raft.with(|raft| raft.messages.clone()));
     provide_context(RwSignal::new(None::<Drag>));
-    let (node, size) = (NodeRef::<html::Div>::new(), RwSignal::new(RING));
+    let node = NodeRef::<html::Div>::new();
+    let size = RwSignal::new(RING);
     Effect::new(move || {
         if let Some(element) = node.get() {
             dom::on_resize(&element, move |width, height| size.set((width, height)));
@@ -33,7 +32,7 @@ pub fn Ring() -> impl IntoView {
     });
     let layout = memo(move || {
         let (count, name_chars) = members.get();
-        RingLayout::new(count, name_chars, size.get())
+        RingLayout::beside_client(count, name_chars, size.get())
     });
     let style = move || {
         let (width, height) = layout.with(|layout| layout.member);
@@ -44,23 +43,19 @@ pub fn Ring() -> impl IntoView {
             class="ring"
             node_ref=node
             class:ring--compact=move || layout.with(|layout| layout.is_compact)
-            class:ring--many=move || { members.get().0 > 5 }
             style=style
             role="group"
             aria-label=t(Lang::raft_ring)
         >
             <Links layout=layout/>
+            <Client/>
             <p class="ring__legend">{move || *page.lang.get().pick(&ELECTION_TIMER)}</p>
             <For
                 each=move || 0..members.get().0
                 key=|at| *at
                 children=move |at| view! { <Member at=at layout=layout/> }
             />
-            <For
-                each=move || messages.get()
-                key=|message| (message.id, matches!(message.pose, Pose::Flies(_)))
-                children=move |message| view! { <Message message=message layout=layout/> }
-            />
+            <Messages layout=layout/>
         </div>
     }
 }
@@ -69,10 +64,11 @@ pub fn Ring() -> impl IntoView {
 #[component]
 fn Links(layout: Memo<RingLayout>) -> impl IntoView {
     let raft = page().store.raft;
-    // Redraw the lines only when the cuts, the sides or the leader change.
+    // Redraw the lines only when the cuts, the sides, the leader or the client's member change.
     let snapshot = distinct(move || {
         raft.with(|raft| {
-            (raft.cuts.clone(), raft.sides(), raft.members.iter().map(leads).collect::<Vec<_>>())
+            let leaders: Vec<bool> = raft.members.iter().map(leads).collect();
+            (raft.cuts.clone(), raft.sides(), leaders, raft.client_member)
         })
     });
     let drawn = move || {
@@ -110,7 +106,9 @@ fn links_svg(raft: &RaftView, layout: &RingLayout) -> String {
         };
         stroke(class, from, to) + &half
     };
-    hulls(raft, layout) + &pairs.map(line).collect::<String>()
+    let to_member = |at| stroke("way way--client", layout.seat(CLIENT), layout.seat(at));
+    hulls(raft, layout)
+        + &pairs.map(line).chain(raft.client_member.map(to_member)).collect::<String>()
 }
 
 fn stroke(class: &str, from: Point, to: Point) -> String {
@@ -137,89 +135,4 @@ fn hulls(raft: &RaftView, layout: &RingLayout) -> String {
         format!("<path class=\"hull\" data-side=\"{side}\" d=\"M{path}Z\"/>")
     };
     (0..=last).map(hull).collect()
-}
-
-/// A message in flight.
-#[component]
-fn Message(
-    /// The message's initial state.
-    message: RaftMessage,
-    layout: Memo<RingLayout>,
-) -> impl IntoView {
-    let page = page();
-    let (id, from, to) = (message.id, message.from, message.to);
-    let select = move |_| page.select(Subject::Message(id));
-    let (base_class, text) = (message_class(&message), message.label.clone());
-    // The arrow's matrix turns it from pointing right to pointing at the receiver.
-    let turn = move || {
-        let Point { x, y } = layout.with(|layout| layout.direction((from, to)));
-        format!("transform:matrix({x:.2},{y:.2},{:.2},{x:.2},0,0)", -y)
-    };
-    let label = view! {
-        {move || page.lang.get().raft_label(&text)}
-        <span class="pill__arrow" style=turn><Icon name="right"/></span>
-    };
-    let at = move |fraction| layout.with(|layout| layout.message((from, to), fraction));
-    if let Pose::Flies(progress) = message.pose {
-        // A moving message is short-lived, so it is not reactive and is not a tab stop.
-        let style = untrack(|| flight_style(at, progress, message.lost));
-        let class = format!("{base_class} ring__message--flies");
-        return view! {
-            <button type="button" class=class style=style tabindex="-1" on:click=select>
-                {label}
-            </button>
-        }
-        .into_any();
-    }
-    let snapshot = distinct(move || {
-        page.store.raft.with(|raft| {
-            let message = raft.messages.iter().find(|message| message.id == id);
-            message.map(|message| (message.pose, message.held))
-        })
-    });
-    let style = move || {
-        let paused_at = match snapshot.get() {
-            Some((Pose::Stands(fraction), _)) => fraction,
-            _ => 1.0,
-        };
-        // Messages that have just left one member would cover each other.
-        point_vars("", at(0.35 + 0.65 * paused_at))
-    };
-    let held = move || snapshot.get().is_some_and(|(_, held)| held);
-    view! {
-        <button type="button" class=base_class class:pill--held=held style=style on:click=select>
-            {label}
-        </button>
-    }
-    .into_any()
-}
-
-const fn message_class(message: &RaftMessage) -> &'static str {
-    match (message.lost, message.kind) {
-        (true, _) => "pill ring__message pill--lost",
-        (_, FlightKind::Vote) if message.is_response => {
-            "pill ring__message pill--vote pill--response"
-        }
-        _ if message.is_response => "pill ring__message pill--raft pill--response",
-        (_, FlightKind::Vote) => "pill ring__message pill--vote",
-        _ => "pill ring__message pill--raft",
-    }
-}
-
-/// Returns CSS variables for a point; `suffix` selects the end of the path.
-fn point_vars(suffix: &str, Point { x, y }: Point) -> String {
-    format!("--x{suffix}:{x:.1}px;--y{suffix}:{y:.1}px;")
-}
-
-/// Returns the CSS animation of a moving message, starting at `progress`. A lost message stops
-/// halfway.
-fn flight_style(at: impl Fn(f64) -> Point, progress: f64, lost: bool) -> String {
-    let end = if lost { 0.5 } else { 1.0 };
-    let total_ms = SEEN.as_secs_f64() * 1000.0;
-    let times = format!(
-        "animation-duration:{:.0}ms;animation-delay:-{:.0}ms",
-        total_ms * end,
-        total_ms * progress
-    );
-    point_vars("-from", at(0.0)) + &point_vars("", at(end)) + &times
 }

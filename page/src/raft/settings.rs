@@ -3,11 +3,10 @@
 use leptos::prelude::*;
 
 use crate::derived::distinct;
-use crate::page::page;
-use crate::text::t;
+use crate::page::{Page, page};
+use crate::text::{Message, t};
 use crate::widgets::Slider;
-use orrery_i18n::Lang;
-use orrery_i18n::raft_labels::FOLD_REPEATS;
+use orrery_i18n::{Lang, raft_labels as labels};
 use orrery_ui_model::intent::Intent;
 use orrery_view::raft::{Cables, RaftAction, RaftView, Timing};
 
@@ -78,7 +77,7 @@ pub fn Settings() -> impl IntoView {
     let warning = distinct(move || raft.with(|raft| raft.cables.stability_warning(raft.timing)));
     view! {
         <div class="dials">
-            {fold_repeats()}
+            {SWITCHES.map(checkbox).collect_view()}
             <div class="dials__timers">
                 <span class="raft__title">{t(Lang::raft_timers)}</span>
                 <TimersButton aligned=true label=Lang::raft_align hint=Lang::raft_align_hint/>
@@ -112,7 +111,7 @@ fn TimersButton(
     view! {
         <button
             type="button"
-            class="button scene"
+            class="button"
             data-tip=t(hint)
             on:click=move |_| page.send(Intent::Raft(RaftAction::Timers { aligned }))
         >
@@ -158,15 +157,49 @@ fn SettingSlider(
     }
 }
 
-/// Renders the checkbox without which every heartbeat is a step, even before a timeout.
-fn fold_repeats() -> AnyView {
+struct Switch {
+    label: Message,
+    /// Whether it has an effect at present.
+    applies: fn(Page) -> bool,
+    read: fn(Page) -> bool,
+    write: fn(Page, bool),
+}
+
+const SWITCHES: [Switch; 4] = [
+    Switch {
+        label: |lang| labels::REAL_TIME[lang],
+        applies: |page| !page.store.has_player(),
+        read: |page| page.raft.is_real_time.get(),
+        write: |page, is_on| page.raft.is_real_time.set(is_on),
+    },
+    Switch {
+        label: Lang::raft_fold,
+        applies: |_| true,
+        read: |page| page.store.raft.with(|raft| raft.folds),
+        write: |page, is_on| page.send(Intent::Fold(is_on)),
+    },
+    Switch {
+        label: |lang| labels::FOLD_REPEATS[lang],
+        applies: |page| !page.store.has_lesson(),
+        read: |page| page.store.raft.with(|raft| !raft.shows_repeats),
+        write: |page, is_on| page.send(Intent::ShowRepeats(!is_on)),
+    },
+    Switch {
+        label: |lang| labels::SHOW_PROGRESS[lang],
+        applies: |_| true,
+        read: |page| page.raft.shows_progress.get(),
+        write: |page, is_on| page.raft.shows_progress.set(is_on),
+    },
+];
+
+fn checkbox(Switch { label, applies, read, write }: Switch) -> AnyView {
     let page = page();
-    let folds = distinct(move || page.store.raft.with(|raft| !raft.shows_repeats));
-    let toggle = move |_| page.send(Intent::ShowRepeats(folds.get_untracked()));
+    let is_on = distinct(move || read(page));
+    let toggle = move |_| write(page, !is_on.get_untracked());
     view! {
-        <label class="dials__fold">
-            <input type="checkbox" prop:checked=folds on:change=toggle/>
-            {move || *page.lang.get().pick(&FOLD_REPEATS)}
+        <label class="dials__switch" hidden=move || !applies(page)>
+            <input type="checkbox" prop:checked=is_on on:change=toggle/>
+            {t(label)}
         </label>
     }
     .into_any()

@@ -1,13 +1,55 @@
-//! The list of the user's writes, each with its outcome.
+//! The user's writes: the stages of the last one, and the outcome of each.
 
 use leptos::prelude::*;
 
-use crate::derived::distinct;
-use crate::page::Page;
-use orrery_i18n::raft_labels as labels;
+use super::client::{ClientCommand, last_command};
+use crate::console::terminal::TraceButton;
+use crate::derived::{distinct, memo};
+use crate::page::{Page, page};
+use crate::text::t;
+use orrery_i18n::{Lang, raft_labels as labels};
 use orrery_view::raft::RaftWrite;
+use orrery_view::story::{ActivityEvent, WriteStage};
 
-pub fn list(page: Page) -> AnyView {
+#[component]
+pub fn Writes() -> impl IntoView {
+    let page = page();
+    let command = last_command(page);
+    let current = memo(move || match page.store.last_event.get() {
+        Some(ActivityEvent::Explained(stage, _)) => stage,
+        _ => None,
+    });
+    let stage = move |stage: WriteStage| {
+        let is_current = move || (current.get() == Some(stage)).then_some("step");
+        view! { <li aria-current=is_current>{move || page.lang.get().write_stage(stage)}</li> }
+    };
+    let progress = move |command: ClientCommand| {
+        let is_read = command.write().is_none();
+        let ClientCommand { line, answer, subject } = command;
+        let is_done = answer.as_deref() == Some("OK");
+        view! {
+            <p class="raft__command">
+                <code>{line}</code>
+                {subject.map(|subject| view! { <TraceButton subject=subject/> })}
+                <samp>
+                    {answer}
+                    {move || page.store.busy.get().then(|| page.lang.get().raft_no_response())}
+                </samp>
+            </p>
+            <ol
+                class="raft__stages"
+                class:raft__stages--done=is_done
+                hidden=is_read
+                aria-label=t(Lang::raft_stages)
+            >
+                {WriteStage::ALL.map(stage).collect_view()}
+            </ol>
+        }
+    };
+    view! { <div class="raft__write">{move || command.get().map(progress)}{list(page)}</div> }
+}
+
+fn list(page: Page) -> AnyView {
     let writes = distinct(move || page.store.raft.with(|raft| raft.writes.clone()));
     let item = move |write: RaftWrite| {
         view! {

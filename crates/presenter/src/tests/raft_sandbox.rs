@@ -1,7 +1,7 @@
 //! The Raft sandbox across views and reloads, and its folded steps.
 
 use orrery_view::document::{OpenAt, Workspace};
-use orrery_view::raft::{RaftAction, SandboxMembers};
+use orrery_view::raft::{CLIENT, MemberAction, RaftAction, SandboxMembers};
 
 use super::*;
 
@@ -100,5 +100,84 @@ fn the_heartbeats_before_a_timeout_are_one_step_unless_all_are_wanted() {
         }
         page.send(Intent::ShowRepeats(true));
         assert!(rounds(&step_until(&mut page, "timer runs out")) >= 7);
+    }
+}
+
+/// Lets `seconds` pass in frames, and returns the caption at each new position.
+fn watch(page: &mut Page, seconds: u64) -> Vec<String> {
+    let mut captions = Vec::new();
+    for _ in 0..seconds * 10 {
+        let position = page.clock.position;
+        page.host.run(Duration::from_millis(100));
+        page.work();
+        captions.extend((page.clock.position != position).then(|| page.caption()));
+    }
+    captions
+}
+
+#[test]
+fn play_shows_each_step_of_an_election_for_about_a_second() {
+    let [mut played, mut stepped] = [sandbox(1, 3), sandbox(1, 3)];
+    for page in [&mut played, &mut stepped] {
+        act(page, Intent::Raft(RaftAction::Member("m3".into(), MemberAction::Crash)));
+    }
+    played.send(Intent::PlayBySteps(true));
+    played.send(Intent::Play);
+    let captions = watch(&mut played, 30);
+    assert!(played.clock.playing && captions.len() == 25, "{captions:#?}");
+    assert!(captions.iter().any(|it| it.contains("wins term 3")), "{captions:#?}");
+    for caption in captions {
+        assert_eq!(caption, stepped.next_step());
+    }
+    let before = played.clock.time;
+    played.send(Intent::PlayBySteps(false));
+    watch(&mut played, 2);
+    played.send(Intent::Pause);
+    assert!(played.clock.time > before + Duration::from_secs(1));
+}
+
+#[test]
+fn play_by_steps_ends_at_a_pause_and_when_nothing_follows() {
+    for intent in [Intent::Pause, Intent::Fold(true)] {
+        let mut page = sandbox(1, 3);
+        page.send(Intent::PlayBySteps(true));
+        page.send(Intent::Play);
+        page.send(intent);
+        assert!(watch(&mut page, 2).is_empty() && !page.clock.playing);
+    }
+}
+
+#[test]
+fn a_write_travels_from_the_client_and_its_answer_back() {
+    let arrival = |page: &Page| {
+        let message = page.raft.arrived.clone().unwrap();
+        (message.from, message.to, message.label)
+    };
+    let mut page = sandbox(1, 3);
+    act(&mut page, Intent::Raft(RaftAction::Write));
+    assert_eq!(page.raft.client_member, Some(2));
+    assert_eq!(arrival(&page), (CLIENT, 2, "x=1".into()));
+    step_until(&mut page, "Response");
+    assert_eq!(arrival(&page), (2, CLIENT, "OK".into()));
+    act(&mut page, Intent::Step { grain: StepSize::Message, back: true });
+    assert_eq!(page.raft.client_messages.len(), 1);
+}
+
+#[test]
+fn the_raft_view_opens_a_sandbox_until_the_user_chooses_otherwise() {
+    let mut page = Page::new();
+    let open = |page: &mut Page| {
+        act(page, Intent::PreferSandbox);
+        act(page, Intent::Bench(true));
+        page.raft.troupe
+    };
+    page.send(Intent::Play);
+    assert_eq!(open(&mut page), SandboxMembers::Alone(3));
+    assert!(!page.clock.playing);
+    for members in [SandboxMembers::Alone(5), SandboxMembers::Cluster] {
+        act(&mut page, Intent::Troupe(members));
+        act(&mut page, Intent::Bench(false));
+        assert_eq!(page.clock.playing, members != SandboxMembers::Cluster);
+        assert_eq!(open(&mut page), members);
     }
 }

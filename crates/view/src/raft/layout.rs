@@ -1,16 +1,21 @@
 //! The layout of the Raft ring in a box of any size: discs if they fit, otherwise small cards.
 
+use super::CLIENT;
 use super::ring::{member_radius, on_way, seat};
 use crate::stage::Point;
 
 /// The height of a card.
-const CARD_HEIGHT: f64 = 30.0;
+const CARD_HEIGHT: f64 = 32.0;
 /// The diameter below which a disc cannot hold a name, a role and a term.
 const DISC_MIN: f64 = 72.0;
 /// The width by which the longest label exceeds the one that `on_way` leaves space for.
 const MESSAGE_EXCESS: f64 = 48.0;
 /// Maximum number of members for which there is space for a tag below each.
 const TAGGED_MAX: usize = 5;
+/// The center of the client's laptop.
+const CLIENT_SEAT: Point = Point { x: 46.0, y: 30.0 };
+/// Maximum number of messages that stand apart on one route. Further ones cover the last.
+const STACKED_MAX: usize = 3;
 
 /// The size and positions of the members, in pixels.
 #[derive(Clone, PartialEq, Debug)]
@@ -33,7 +38,7 @@ impl RingLayout {
             Self { seats, member: (diameter, diameter), is_compact: false }
         };
         let cards = || {
-            let width = (56.0 + 7.0 * name_chars as f64).max(84.0);
+            let width = (60.0 + 7.0 * name_chars as f64).max(88.0);
             let tag = if count <= TAGGED_MAX { 17.0 } else { 6.0 };
             let margins = [width / 2.0 + 8.0, CARD_HEIGHT / 2.0 + 6.0, CARD_HEIGHT / 2.0 + tag];
             let seats = spread(count, size, margins, 5.0);
@@ -42,6 +47,38 @@ impl RingLayout {
         let largest = 2.0 * member_radius(count);
         let mut candidates = [largest, largest.min(DISC_MIN)].into_iter().map(discs);
         candidates.find(|layout| layout.has_room(size)).unwrap_or_else(cards)
+    }
+
+    /// Fits the members into the box as `new` does, but keeps the client's corner free.
+    #[doc(hidden)]
+    pub fn beside_client(count: usize, name_chars: usize, (width, height): (f64, f64)) -> Self {
+        let corner = match count {
+            // A triangle leaves the corner free.
+            0..=3 => Point::default(),
+            4 | 5 if height >= 300.0 => Point::default(),
+            _ if width >= 450.0 => Point { x: 76.0, y: 0.0 },
+            _ => Point { x: 0.0, y: (height - 150.0).clamp(0.0, 44.0) },
+        };
+        let mut layout = Self::new(count, name_chars, (width - corner.x, height - corner.y));
+        for seat in &mut layout.seats {
+            seat.x += corner.x;
+            seat.y += corner.y;
+        }
+        layout
+    }
+
+    /// Returns where a message waits between two steps: just past the middle of its route, clear of
+    /// the opposite direction, and ahead of the `later` messages that follow it.
+    #[doc(hidden)]
+    pub fn resting_place(&self, route: (usize, usize), later: usize) -> Point {
+        let from = self.seat(route.0);
+        let to = self.seat(route.1);
+        let direction = self.direction(route);
+        let is_steep = direction.y.abs() > 0.5;
+        let distance = 12.0 + 23.0 * later.min(STACKED_MAX - 1) as f64;
+        let down = distance.copysign(if is_steep { direction.y } else { direction.x });
+        let right = if is_steep { down * direction.x / direction.y } else { 0.0 };
+        Point { x: (from.x + to.x) / 2.0 + right, y: (from.y + to.y) / 2.0 + down }
     }
 
     /// Returns whether discs lie inside a box of `size`, far enough apart.
@@ -57,7 +94,10 @@ impl RingLayout {
 
     /// Returns the center of member `at`, or the origin if there is no such member.
     pub fn seat(&self, at: usize) -> Point {
-        self.seats.get(at).copied().unwrap_or_default()
+        match at {
+            CLIENT => CLIENT_SEAT,
+            _ => self.seats.get(at).copied().unwrap_or_default(),
+        }
     }
 
     /// Returns the unit vector from one member to another.
@@ -134,6 +174,6 @@ mod tests {
     #[test]
     fn discs_shrink_before_they_become_cards() {
         let member = |height| RingLayout::new(3, 8, (520.0, height)).member;
-        assert_eq!([400.0, 230.0, 150.0].map(member), [(92.0, 92.0), (72.0, 72.0), (112.0, 30.0)]);
+        assert_eq!([400.0, 230.0, 150.0].map(member), [(92.0, 92.0), (72.0, 72.0), (116.0, 32.0)]);
     }
 }

@@ -59,7 +59,20 @@ pub struct RaftView {
     /// Whether stepping by message stops at heartbeats that only repeat until a timeout.
     #[doc(hidden)]
     pub shows_repeats: bool,
+    /// The member that got the user's latest write.
+    #[doc(hidden)]
+    pub client_member: Option<usize>,
+    /// The messages in flight between [`CLIENT`] and a member, while time stands still.
+    #[doc(hidden)]
+    pub client_messages: Vec<RaftMessage>,
+    /// The message that the last event delivered or lost, while time stands still.
+    #[doc(hidden)]
+    pub arrived: Option<RaftMessage>,
 }
+
+/// The index that stands for etcdctl as the sender or the receiver of a message.
+#[doc(hidden)]
+pub const CLIENT: usize = 255;
 
 /// A side of a split network.
 #[doc(hidden)]

@@ -1,0 +1,74 @@
+//! The four things to try in the Raft view.
+
+use leptos::prelude::*;
+
+use crate::derived::distinct;
+use crate::icons::Icon;
+use crate::page::page;
+use crate::text::{Message, t};
+use orrery_i18n::{Lang, Texts, raft_labels as labels};
+use orrery_ui_model::intent::Intent;
+use orrery_view::raft::{MemberAction, RaftAction, RaftView};
+use orrery_view::story::Fault;
+
+struct Experiment {
+    icon: &'static str,
+    label: Message,
+    hint: Texts,
+    /// Returns what to send, if the experiment is possible now.
+    intent: fn(&RaftView) -> Option<Intent>,
+}
+
+const EXPERIMENTS: [Experiment; 4] = [
+    Experiment {
+        icon: "plus",
+        label: Lang::raft_write,
+        hint: labels::WRITE_HINT,
+        intent: |_| Some(Intent::Raft(RaftAction::Write)),
+    },
+    Experiment {
+        icon: "break",
+        label: Lang::raft_crash_leader,
+        hint: labels::CRASH_HINT,
+        intent: |raft| {
+            Some(Intent::Raft(RaftAction::Member(raft.leader()?.name.clone(), MemberAction::Crash)))
+        },
+    },
+    Experiment {
+        icon: "cut",
+        label: Lang::raft_split_label,
+        hint: labels::SPLIT_HINT,
+        intent: |raft| {
+            let groups = Some(raft.split()).filter(|[minority, _]| !minority.is_empty())?;
+            Some(Intent::Raft(RaftAction::Groups(groups.into())))
+        },
+    },
+    Experiment {
+        icon: "check",
+        label: |lang| labels::REPAIR[lang],
+        hint: labels::REPAIR_HINT,
+        intent: |_| Some(Intent::Fault(Fault::HealAll)),
+    },
+];
+
+#[component]
+pub fn Experiments() -> impl IntoView {
+    let page = page();
+    let button = move |Experiment { icon, label, hint, intent }: Experiment| {
+        let intent = distinct(move || page.store.raft.with(|raft| intent(raft)));
+        // `disabled` would take the focus away, and the keys with it.
+        view! {
+            <button
+                type="button"
+                class="button"
+                aria-disabled=move || intent.with(Option::is_none).then_some("true")
+                on:click=move |_| intent.get_untracked().into_iter().for_each(|it| page.send(it))
+            >
+                <Icon name=icon/>
+                <span>{t(label)}</span>" "
+                <small>{move || hint[page.lang.get()]}</small>
+            </button>
+        }
+    };
+    view! { <div class="raft__experiments">{EXPERIMENTS.map(button).collect_view()}</div> }
+}

@@ -1,0 +1,149 @@
+//! The messages on the Raft ring.
+//!
+//! Between two steps, a message rests halfway. It travels there in the step that sends it, and on
+//! to its receiver in the step that delivers it. In real time it flies the whole way.
+
+use leptos::prelude::*;
+
+use crate::derived::{distinct, memo};
+use crate::icons::Icon;
+use crate::page::{Page, page};
+use orrery_view::flight::{FlightKind, SEEN};
+use orrery_view::raft::{CLIENT, Pose, RaftMessage, RingLayout};
+use orrery_view::stage::Point;
+use orrery_view::subject::{MessageId, Subject};
+
+#[component]
+pub fn Messages(layout: Memo<RingLayout>) -> impl IntoView {
+    let page = page();
+    let all = distinct(move || {
+        page.store.raft.with(|raft| {
+            let all = raft.arrived.iter().chain(&raft.messages).chain(&raft.client_messages);
+            all.cloned().collect::<Vec<_>>()
+        })
+    });
+    view! {
+        <For
+            each=move || all.get()
+            key=|it| (it.id, it.from, it.to, it.label.clone(), matches!(it.pose, Pose::Flies(_)))
+            children=move |message| match message.pose {
+                Pose::Flies(progress) => flying(page, layout, &message, progress),
+                Pose::Stands(_) => stepped(page, layout, &message, all),
+            }
+        />
+    }
+}
+
+/// Renders a message in real time, from `progress` on. It is short-lived, so it is not reactive and
+/// is not a tab stop. A lost message stops halfway.
+fn flying(page: Page, layout: Memo<RingLayout>, message: &RaftMessage, progress: f64) -> AnyView {
+    let id = message.id;
+    let at = |part| layout.with_untracked(|it| it.message((message.from, message.to), part));
+    let end = if message.lost { 0.5 } else { 1.0 };
+    let total_ms = SEEN.as_secs_f64() * 1000.0;
+    let style = format!(
+        "{}animation-duration:{:.0}ms;animation-delay:-{:.0}ms",
+        path_style(at(0.0), at(end)),
+        total_ms * end,
+        total_ms * progress
+    );
+    view! {
+        <button
+            type="button"
+            class="ring__message ring__message--flies"
+            data-look=look(message)
+            style=style
+            tabindex="-1"
+            on:click=move |_| page.select(Subject::Message(id))
+        >
+            {label(page, layout, message)}
+        </button>
+    }
+    .into_any()
+}
+
+/// Renders a message that rests, or that the last step delivered.
+fn stepped(
+    page: Page,
+    layout: Memo<RingLayout>,
+    message: &RaftMessage,
+    all: ReadSignal<Vec<RaftMessage>>,
+) -> AnyView {
+    let RaftMessage { id, from, to, lost, .. } = *message;
+    let has_arrived = matches!(id, MessageId::Arrived(_));
+    let follows = move |other: &&RaftMessage| {
+        let is_later = matches!(other.id, MessageId::UnderWay(_)) && (has_arrived || other.id > id);
+        is_later && (other.from, other.to) == (from, to)
+    };
+    let style = memo(move || {
+        let later = all.with(|all| all.iter().filter(follows).count());
+        layout.with(|layout| {
+            let rest = layout.resting_place((from, to), later);
+            match has_arrived {
+                false => path_style(layout.seat(from), rest),
+                true if lost => path_style(rest, rest),
+                // A write's first step ends with its arrival.
+                true if from == CLIENT => path_style(layout.seat(from), layout.seat(to)),
+                true => path_style(rest, layout.seat(to)),
+            }
+        })
+    });
+    let label = label(page, layout, message);
+    if has_arrived || from == CLIENT || to == CLIENT {
+        let class = if has_arrived { "ring__arrival" } else { "ring__message" };
+        return view! {
+            <span class=class data-look=look(message) style=move || style.get() aria-hidden="true">
+                {label}
+            </span>
+        }
+        .into_any();
+    }
+    let is_held = move || all.with(|all| all.iter().any(|it| it.id == id && it.held));
+    view! {
+        <button
+            type="button"
+            class="ring__message"
+            data-look=look(message)
+            data-held=is_held
+            aria-pressed=move || (page.selected.get() == Some(Subject::Message(id))).to_string()
+            style=move || style.get()
+            on:click=move |_| page.select(Subject::Message(id))
+        >
+            {label}
+        </button>
+    }
+    .into_any()
+}
+
+/// Renders a message's name, and an arrow that points at its receiver.
+fn label(page: Page, layout: Memo<RingLayout>, message: &RaftMessage) -> AnyView {
+    let route = (message.from, message.to);
+    let text = message.label.clone();
+    let text = move || match route.0 == CLIENT || route.1 == CLIENT {
+        true => text.to_string(),
+        false => page.lang.get().raft_label(&text),
+    };
+    let turn = move || {
+        let Point { x, y } = layout.with(|layout| layout.direction(route));
+        format!("transform:matrix({x:.2},{y:.2},{:.2},{x:.2},0,0)", -y)
+    };
+    view! { {text}<span class="ring__arrow" style=turn><Icon name="right"/></span> }.into_any()
+}
+
+/// Returns the value of `data-look`.
+const fn look(message: &RaftMessage) -> &'static str {
+    match (message.kind, message.is_response) {
+        _ if message.lost => "lost",
+        (FlightKind::Vote, true) => "vote response",
+        (FlightKind::Vote, false) => "vote",
+        (_, true) => "response",
+        (_, false) => "request",
+    }
+}
+
+fn path_style(from: Point, to: Point) -> String {
+    format!(
+        "--x-from:{:.0}px;--y-from:{:.0}px;--x:{:.0}px;--y:{:.0}px;",
+        from.x, from.y, to.x, to.y
+    )
+}

@@ -1,0 +1,153 @@
+//! The Raft view's text and controls: the left column's panel, and the toolbar that replaces it.
+
+use leptos::prelude::*;
+use web_sys::KeyboardEvent;
+
+use super::actions::Actions;
+use super::experiments::Experiments;
+use super::notes::{EtcdOutput, Invariants};
+use super::settings::Settings;
+use crate::derived::distinct;
+use crate::dom;
+use crate::learn::open_lesson;
+use crate::page::{Page, page};
+use crate::text::{Message, label, t};
+use crate::widgets::IconButton;
+use orrery_i18n::{Lang, raft_labels as labels};
+use orrery_ui_model::intent::Intent;
+use orrery_view::editor::ExampleView;
+use orrery_view::library::RAFT;
+use orrery_view::raft::SandboxMembers;
+
+/// The `id` of the toolbar's button that unfolds the settings.
+const SETTINGS: &str = "raft-settings";
+
+#[component]
+pub fn RaftPanel() -> impl IntoView {
+    let page = page();
+    view! {
+        <div class="raft-panel">
+            <h2>{t(|lang| labels::TITLE[lang])}</h2>
+            <p>{t(|lang| labels::ABOUT[lang])}</p>
+            <p>{t(|lang| labels::GUIDE[lang])}</p>
+            <Members/>
+            <h3 class="raft__title">{t(|lang| labels::TRY[lang])}</h3>
+            <Experiments/>
+            <Actions name="raft-panel"/>
+            {fold(page, Lang::raft_lessons, lessons)}
+            {fold(page, Lang::raft_settings, |_| view! { <Settings/> }.into_any())}
+            {notes(page)}
+        </div>
+    }
+}
+
+/// One row with the things to try, or with the actions of the selection.
+#[component]
+pub fn Toolbar() -> impl IntoView {
+    let page = page();
+    let is_open = RwSignal::new(false);
+    let close = move |event: KeyboardEvent| {
+        if event.key() == "Escape" && is_open.get_untracked() {
+            event.prevent_default();
+            event.stop_propagation();
+            is_open.set(false);
+            dom::focus(SETTINGS);
+        }
+    };
+    view! {
+        <div class="raft__tools" on:keydown=close>
+            <Actions name="raft-tools"/>
+            <Experiments/>
+            <IconButton
+                icon="more"
+                id=SETTINGS
+                label=label(Lang::raft_settings)
+                pressed=Signal::derive(move || is_open.get())
+                on_click=move |_| is_open.update(|it| *it = !*it)
+            />
+            <Show when=move || is_open.get()>
+                <div class="raft__popover">
+                    <Show when=move || !page.store.has_lesson()><Members/></Show>
+                    <Settings/>
+                    {notes(page)}
+                </div>
+            </Show>
+        </div>
+    }
+}
+
+/// Renders a folded section, whose content exists only while it is open.
+fn fold(page: Page, title: Message, content: fn(Page) -> AnyView) -> AnyView {
+    let is_open = RwSignal::new(false);
+    let follow = move |event: web_sys::Event| {
+        is_open.set(event_target::<web_sys::Element>(&event).has_attribute("open"));
+    };
+    view! {
+        <details class="raft__fold" on:toggle=follow>
+            <summary>{t(title)}</summary>
+            {move || is_open.get().then(|| content(page))}
+        </details>
+    }
+    .into_any()
+}
+
+fn notes(page: Page) -> AnyView {
+    fold(page, |lang| labels::NOTES[lang], |_| view! { <Invariants/><EtcdOutput/> }.into_any())
+}
+
+/// The choice between a sandbox of some size and the etcd of the user's cluster.
+#[component]
+fn Members() -> impl IntoView {
+    let page = page();
+    let raft = page.store.raft;
+    let chosen = distinct(move || raft.with(|raft| raft.troupe));
+    let voters = distinct(move || raft.with(|raft| (raft.quorum(), raft.voters)));
+    let majority = move || {
+        let (quorum, voters) = voters.get();
+        (voters > 0).then(|| labels::majority_of(quorum, voters).text(page.lang.get()))
+    };
+    let option = move |members: SandboxMembers| {
+        let lang = page.lang.get();
+        let (value, text) = match members {
+            SandboxMembers::Cluster => (String::new(), labels::OWN_CLUSTER[lang].to_owned()),
+            SandboxMembers::Alone(count) => {
+                (count.to_string(), labels::sandbox_of(count.into()).text(lang))
+            }
+        };
+        let is_chosen = members == chosen.get();
+        view! { <option value=value prop:selected=is_chosen>{text}</option> }
+    };
+    let options = move || {
+        // An address can ask for a size that is not offered.
+        let other = Some(chosen.get()).filter(|it| !SandboxMembers::ALL.contains(it));
+        SandboxMembers::ALL.into_iter().chain(other).map(option).collect_view()
+    };
+    let choose = move |event: web_sys::Event| {
+        let count = event_target_value(&event).parse();
+        page.send(Intent::Troupe(count.map_or(SandboxMembers::Cluster, SandboxMembers::Alone)));
+    };
+    view! {
+        <div class="raft__members">
+            <label>{t(Lang::raft_members)}<select on:change=choose>{options}</select></label>
+            <span class="raft__hint">{majority}</span>
+        </div>
+    }
+}
+
+fn lessons(page: Page) -> AnyView {
+    let button = move |ExampleView { id, title, about, .. }: ExampleView| {
+        let lang = page.lang.get();
+        let name = id.to_string();
+        view! {
+            <button type="button" data-scene=name on:click=move |_| open_lesson(page, &id)>
+                <strong>{title[lang].to_string()}</strong>" "
+                <span>{about[lang].to_string()}</span>
+            </button>
+        }
+    };
+    let lessons = page.store.examples.with(|groups| {
+        groups.iter().find(|group| group.id == RAFT).map(|group| group.examples.clone())
+    });
+    let buttons = lessons.into_iter().flatten().map(button).collect_view();
+    view! { <div class="raft__lessons">{buttons}</div> }.into_any()
+}
