@@ -30,6 +30,7 @@ use super::frame::Frame;
 use super::inspector::{self, InspectorState};
 use super::layout::LayoutState;
 use super::learn::Course;
+use super::network::NetworkState;
 use super::playback::Playback;
 use super::raft::RaftState;
 use super::storage::SessionStore;
@@ -48,7 +49,7 @@ pub enum Centre {
     /// Pods on their nodes.
     #[default]
     Cluster,
-    /// Services and requests.
+    /// The close-up of a Service, which has no tab.
     Network,
     /// Objects by owner.
     Objects,
@@ -166,6 +167,7 @@ pub struct Page {
     pub inspector: InspectorState,
     pub stress: Stress,
     pub raft: RaftState,
+    pub network: NetworkState,
     pub(crate) playback: StoredValue<Playback>,
     pub selected: RwSignal<Option<Subject>>,
     /// The focused item on the map.
@@ -238,6 +240,7 @@ impl Page {
             inspector: InspectorState::default(),
             stress: Stress::new(),
             raft: RaftState::default(),
+            network: NetworkState::default(),
             lang: RwSignal::new(params.lang),
             dark: RwSignal::new(params.dark),
             centre: RwSignal::new(params.centre),

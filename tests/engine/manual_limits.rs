@@ -393,9 +393,9 @@ crates/presenter/src/panels/cloud.rs ROWS_MAX rows
 crates/presenter/src/panels/machine.rs CONTAINERS_MAX containers
     Machine panel | The rest are not shown
 crates/view/src/network/grid.rs COLUMNS_MAX columns
-    Nodes in the Network view | The last column holds the rest
+    Nodes in a Service's close-up | The last column holds the rest
 crates/presenter/src/network/grid.rs REQUESTS_MAX rows
-    Requests in the Network view | The rest are not shown
+    Requests in a Service's close-up | The rest are not shown
 crates/presenter/src/network/grid.rs RULE_SERVICES_MAX count
     Services whose rules are listed for a node | The rest are not shown
 crates/presenter/src/inspect/causes.rs CAUSES_MAX count

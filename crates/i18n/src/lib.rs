@@ -38,7 +38,7 @@ pub mod manual;
 #[doc(hidden)]
 pub mod map;
 mod message;
-mod network;
+pub mod network;
 mod operations;
 mod overview;
 mod panels;

@@ -1,4 +1,4 @@
-//! Messages for the Network view.
+//! Messages for the close-up of a Service.
 
 use super::{Lang, messages, phrases, traffic};
 use orrery_view::format::span;
@@ -32,6 +32,20 @@ messages! {
     rules_none = "no rules", "규칙 없음";
     rules_up_to_date = "up to date", "최신 상태";
     no_destination = "no destination", "대상 없음";
+}
+
+crate::texts! {
+    TITLE = "Inside a Service", "서비스 내부";
+    SERVICE = "Service", "서비스";
+    CHOOSE = "Choose a Service", "서비스 선택";
+    EXTERNAL = "External", "외부 주소";
+    PORTS = "Ports", "포트";
+    SELECTOR = "Selector", "셀렉터";
+    ENDPOINTS = "Endpoints", "엔드포인트";
+    PODS = "Pods", "파드";
+    ALLOWED = "Access", "접근";
+    DNS_ROLE = "resolves its name", "이름을 주소로 변환";
+    ready_of(ready: usize, all: usize) = "{ready} of {all} ready", "{all}개 중 {ready}개 준비됨";
 }
 
 phrases! {

@@ -68,7 +68,13 @@ impl Presenter {
         self.recheck();
         self.out.extend(self.derived.applied.update(&self.session));
         self.emit_sandbox();
-        self.emit_network();
+        if self.network.open && self.is_due(UpdateSlot::Network) {
+            let hides_causes = self.hides_causes();
+            let inspector = &mut self.derived.inspector;
+            let picture = self.pictures.current();
+            let view = self.network.update(&self.session, picture, inspector, hides_causes);
+            self.out.push(Change::Network(view.into()));
+        }
         self.emit_traffic();
         self.emit_app();
         self.inspect();

@@ -42,6 +42,7 @@ impl Presenter {
             Intent::Network(self.network.open),
             Intent::App(self.app.query),
             Intent::Rules(self.network.rules_of),
+            Intent::Service(self.network.chosen),
             Intent::Fold(self.sandbox.skips_heartbeats),
             Intent::ShowRepeats(self.sandbox.shows_repeats),
             Intent::PlayBySteps(self.sandbox.plays_by_steps),

@@ -316,6 +316,7 @@ impl Host for Presenter {
             Intent::Network(open) => self.network = NetworkState::new(open),
             Intent::App(query) => self.set_app_query(query),
             Intent::SetCall(choice, drafts) => self.set_call(&choice, drafts),
+            Intent::Service(id) => self.network.chosen = id,
             Intent::Rules(node) => self.network.rules_of = node,
             Intent::Beat { back } => self.step_walkthrough(back),
             Intent::Fold(enabled) => self.sandbox.skips_heartbeats = enabled,

@@ -186,6 +186,7 @@ impl Presenter {
                 | Intent::Network(_)
                 | Intent::App(_)
                 | Intent::Rules(_)
+                | Intent::Service(_)
                 | Intent::Fold(_)
                 | Intent::ShowRepeats(_)
                 | Intent::PlayBySteps(_)

@@ -113,9 +113,12 @@ pub enum Intent {
     Stream(StreamQuery),
     /// Sets whether the Raft sandbox is visible.
     Bench(bool),
-    /// Sets whether the Network view is visible.
+    /// Sets whether a Service's close-up is visible.
     Network(bool),
-    /// Chooses the node whose kube-proxy rules the Network view shows, if any.
+    /// Chooses the Service of the close-up; `None` leaves the choice to the engine.
+    #[doc(hidden)]
+    Service(Option<ObjectId>),
+    /// Chooses the node whose kube-proxy rules the close-up shows, if any.
     Rules(Option<SmolStr>),
     /// Moves to the next or previous walkthrough step.
     Beat {
@@ -222,6 +225,7 @@ impl Intent {
                 | Self::Network(_)
                 | Self::App(_)
                 | Self::Rules(_)
+                | Self::Service(_)
                 | Self::Fold(_)
                 | Self::ShowRepeats(_)
                 | Self::PreferSandbox

@@ -13,14 +13,14 @@ use orrery_ui_model::keys::latin_key;
 use orrery_view::stage::roving::MapKey;
 use orrery_view::subject::{ObjectId, Subject};
 
-/// Returns the pod that `subject` is, if it is one.
-fn as_pod(subject: &Subject) -> Option<ObjectId> {
-    subject.object().filter(|id| id.kind == "Pod").cloned()
+/// Returns the pod or the Service that `subject` is, if it is one.
+fn zoomable(subject: &Subject) -> Option<ObjectId> {
+    subject.object().filter(|id| matches!(id.kind.as_str(), "Pod" | "Service")).cloned()
 }
 
-/// Renders the zoom button of the Details header, if `subject` is a pod.
+/// Renders the zoom button of the Details header, if `subject` has a close-up.
 pub fn details_button(page: Page, subject: &Subject) -> Option<AnyView> {
-    Some(zoom_button(page, as_pod(subject)?, Some("inspect-zoom")))
+    Some(zoom_button(page, zoomable(subject)?, Some("inspect-zoom")))
 }
 
 /// Renders the button that opens a pod's close-up. Without an `id` it is that of a map's card,
@@ -46,8 +46,11 @@ pub fn zoom_button(page: Page, pod: ObjectId, id: Option<&'static str>) -> AnyVi
 }
 
 impl Page {
-    /// Opens a pod's close-up, and moves the focus into it.
-    pub fn zoom(self, pod: ObjectId) {
+    /// Opens the close-up of a pod or a Service, and moves the focus into it.
+    pub fn zoom(self, id: ObjectId) {
+        if id.kind == "Service" {
+            return crate::network::look_inside(self, id);
+        }
         if self.store.close_up.with_untracked(Option::is_none) {
             let opener = document().active_element().map(|it| it.id());
             self.zoom_opener.set_value(opener.unwrap_or_default());
@@ -57,7 +60,7 @@ impl Page {
         }
         self.end_comparison();
         self.panel.set(LayoutPanel::Stage);
-        self.send(Intent::Zoom(Some(pod)));
+        self.send(Intent::Zoom(Some(id)));
         self.after_worker(Box::new(|| dom::focus_soon(super::BACK)));
     }
 
@@ -71,10 +74,10 @@ impl Page {
         }
     }
 
-    /// Returns the menu group that opens the close-up of `subject`, if that is a pod without one.
+    /// Returns the menu group that opens the close-up of `subject`, unless that is open.
     pub fn zoom_group(self, subject: &Subject) -> Option<Group> {
         let open = self.store.close_up.get_untracked().map(|it| it.pod.object());
-        let pod = as_pod(subject).filter(|pod| Some(pod) != open.as_ref())?;
+        let pod = zoomable(subject).filter(|pod| Some(pod) != open.as_ref())?;
         let item = Item {
             label: self.lang.get_untracked().pick(&texts::ZOOM).to_string(),
             detail: String::new(),

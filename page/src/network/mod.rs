@@ -1,88 +1,132 @@
-//! The Network view: a grid of Services by node, the requests through it, and kube-proxy's rules.
+//! The close-up of a Service: its sheet, the nodes with their rules and its pods, and requests.
 //!
 //! The engine computes it only while it is visible, and it appears once the engine has loaded.
 
-mod card;
-mod grid;
+mod choice;
+mod nodes;
+mod pods;
 mod requests;
 mod rules;
 mod service;
-mod users;
 
 use leptos::prelude::*;
+use smol_str::SmolStr;
+use web_sys::KeyboardEvent;
 
 use super::derived::memo;
+use super::icons::Icon;
 use super::keys::press;
-use super::page::{Page, page};
+use super::page::{Centre, Page, page};
 use super::text::t;
-use super::widgets::{Button, ButtonKind, Empty};
-use orrery_i18n::Lang;
+use orrery_i18n::{network as texts, pod_card};
 use orrery_ui_model::intent::Intent;
 use orrery_ui_model::keys::Area;
+use orrery_view::network::{NetworkView, PathHop, RequestPath};
+use orrery_view::walkthrough::current_step;
 
+pub use choice::{NetworkState, look_inside};
 pub use rules::MatchedRules;
 
-/// The ID of the example with a Service and a client pod.
-const EXAMPLE: &str = "caller";
-
-/// The `id` of the grid's scroll container.
-pub const GRID: &str = "network-grid";
+/// The `id` of the button that closes the close-up.
+const BACK: &str = "network-back";
 
 #[component]
 pub fn Network() -> impl IntoView {
     let page = page();
     page.send(Intent::Network(true));
     on_cleanup(move || page.send(Intent::Network(false)));
-    let is_empty = memo(move || {
-        page.store.network.with(|view| {
-            // There are no columns until the engine's first update.
-            !view.columns.is_empty() && view.services.is_empty() && view.requests.is_empty()
-        })
+    choice::follow(page);
+    provide_context(Trace::new(page));
+    let expanded = RwSignal::new(None::<SmolStr>);
+    Effect::new(move || {
+        let node = expanded.get();
+        untrack(|| page.send(Intent::Rules(node)));
     });
-    let text = |text: fn(Lang) -> &'static str| {
-        let text = t(text);
-        Signal::derive(move || text().to_string())
+    // An embed that opens with the close-up has no other picture to go back to.
+    let origin = page.network.origin().or((!page.embed).then_some(Centre::Cluster));
+    let on_key = move |event: KeyboardEvent| match (event.key().as_str(), origin) {
+        ("Escape", _) if expanded.with_untracked(Option::is_some) => {
+            event.prevent_default();
+            rules::close(expanded);
+        }
+        ("Escape", Some(origin)) => {
+            event.prevent_default();
+            choice::leave(page, origin);
+        }
+        _ => press(page, Area::Bench, &event, |_| ()),
+    };
+    let back = move |origin: Centre| {
+        let label = match origin {
+            Centre::App => pod_card::BACK_TO_APP,
+            _ => pod_card::BACK_TO_MAP,
+        };
+        let leave = move |_| choice::leave(page, origin);
+        view! {
+            <button type="button" id=BACK class="button button--quiet" on:click=leave>
+                <Icon name="zoom-out"/><span>{move || label[page.lang.get()]}</span>
+            </button>
+        }
     };
     view! {
-        <section
-            class="network"
-            aria-label=t(Lang::view_network)
-            on:keydown=move |event| press(page, Area::Bench, &event, |_| ())
-        >
-            <Show
-                when=move || !is_empty.get()
-                fallback=move || view! {
-                    <Empty
-                        icon="network"
-                        title=text(Lang::network_empty)
-                        hint=text(Lang::network_empty_hint)
-                    >
-                        <Button
-                            kind=ButtonKind::Primary
-                            icon="play"
-                            on_click=move |_| run_example(page)
-                        >
-                            {t(Lang::empty_cluster_action)}
-                        </Button>
-                    </Empty>
-                }
-            >
-                <div class="network__grid" id=GRID><grid::Grid/></div>
+        <section class="network" aria-label=t(|lang| texts::TITLE[lang]) on:keydown=on_key>
+            <div class="network__main">
+                <div class="network__bar">
+                    <h2>{t(|lang| texts::TITLE[lang])}</h2>
+                    <choice::ServiceChoice/>
+                    <service::SendButton/>
+                    {origin.map(back)}
+                </div>
+                <service::Service/>
+                <nodes::Nodes expanded=expanded/>
+                <rules::RulesPanel expanded=expanded/>
                 <requests::Requests/>
-            </Show>
+            </div>
         </section>
     }
 }
 
-/// Opens the example, applies it and starts playback.
-fn run_example(page: Page) {
-    let example = page.store.examples.with_untracked(|groups| {
-        let mut all = groups.iter().flat_map(|group| &group.examples);
-        all.find(|example| example.id == EXAMPLE).cloned()
-    });
-    if let Some(example) = example {
-        page.files.open(example.file.clone(), example.text.clone());
-        page.send(Intent::Apply { file: example.file, text: example.text });
-        page.send(Intent::Play);
+/// Returns a memo of `read` applied to the close-up's content.
+fn network_memo<T>(page: Page, read: impl Fn(&NetworkView) -> T + Send + Sync + 'static) -> Memo<T>
+where
+    T: PartialEq + Send + Sync + 'static,
+{
+    memo(move || page.store.network.with(|view| read(view)))
+}
+
+/// How far the selected request has come.
+#[derive(Clone, Copy)]
+struct Trace {
+    path: Memo<Option<RequestPath>>,
+    /// The current step of the request's walkthrough.
+    now: Memo<Option<usize>>,
+}
+
+impl Trace {
+    fn new(page: Page) -> Self {
+        let now = memo(move || {
+            let inspector = page.store.inspector.get()?;
+            let cursor = page.store.clock.with(|clock| clock.cursor());
+            current_step(&inspector.walkthrough.as_ref()?.steps, cursor)
+        });
+        Self { path: network_memo(page, |view| view.path.clone()), now }
+    }
+
+    /// Returns whether the trace has reached a step.
+    fn is_past(self, step: Option<usize>) -> bool {
+        step.zip(self.now.get()).is_some_and(|(step, now)| step <= now)
+    }
+
+    /// Returns the value of `data-hop` for a place, if the request has passed or stopped there.
+    fn mark(self, hop: PathHop, is_here: impl Fn(&RequestPath) -> bool) -> Option<&'static str> {
+        let path = self.path.get().filter(is_here)?;
+        if path.stopped_at == Some(hop) && self.is_past(path.end) {
+            return Some("stopped");
+        }
+        let has_passed = match hop {
+            PathHop::Client => true,
+            PathHop::Rules => self.is_past(path.rules),
+            PathHop::Target => self.is_past(path.arrival),
+        };
+        has_passed.then_some("passed")
     }
 }

@@ -1,4 +1,4 @@
-//! The request list. The selected request is drawn in the grid and traced in the inspector.
+//! The request list. The selected request is drawn on the nodes, hop by hop.
 
 use leptos::prelude::*;
 use wasm_bindgen::JsCast;
@@ -14,8 +14,7 @@ use orrery_view::network::RequestRow;
 use orrery_view::pod::PodDisplayState;
 use orrery_view::subject::Subject;
 
-use super::GRID;
-use super::grid::network_memo;
+use super::network_memo;
 
 /// Seconds after which a request is shown as past.
 const RECENT_SECONDS: u64 = 10;
@@ -26,16 +25,14 @@ pub fn Requests() -> impl IntoView {
     let page = page();
     // Rows are keyed by index, so a row keeps its element as similar requests are added.
     let rows = network_memo(page, |view| (0..view.requests.len()).collect::<Vec<usize>>());
-    let has_users = network_memo(page, |view| !view.users.is_empty());
     view! {
         <section class="asked" aria-label=t(Lang::network_requests)>
-            <h2 class="zone-title">{t(Lang::network_requests)}</h2>
-            {super::users::requests(page)}
+            <h3>{t(Lang::network_requests)}</h3>
             <Show
                 when=move || rows.with(|rows| !rows.is_empty())
-                fallback=move || (!has_users.get()).then(|| view! {
+                fallback=move || view! {
                     <p class="asked__none">{t(Lang::network_no_requests)}</p>
-                })
+                }
             >
                 <ol on:keydown=move |event| select_adjacent(page, &event)>
                     <For
@@ -66,8 +63,8 @@ fn RequestItem(
     let is = move |read: fn(&RequestRow) -> bool| {
         memo(move || request.with(|request| request.as_ref().is_some_and(read)))
     };
-    let (is_chosen, is_later, is_bad) =
-        (is(|it| it.is_selected), is(|it| it.is_future), is(|it| it.failed > 0));
+    let is_chosen = is(|it| it.is_selected);
+    let is_later = is(|it| it.is_future);
     let state = Signal::derive(move || {
         request.with(|request| {
             request.as_ref().map_or(PodDisplayState::Waiting, RequestRow::display_state)
@@ -93,7 +90,6 @@ fn RequestItem(
                 class="ask"
                 class:ask--on=is_chosen
                 class:ask--later=is_later
-                class:ask--bad=is_bad
                 class:ask--old=move || age.get().is_some()
                 tabindex=move || if is_tab_stop() { "0" } else { "-1" }
                 aria-current=move || is_chosen.get().then_some("true")
@@ -119,10 +115,6 @@ fn select_row(page: Page, row: usize) {
     let id = page.store.network.with_untracked(|view| view.requests.get(row).map(|it| it.id));
     if let Some(id) = id {
         page.select(Subject::Request(id));
-        // The request path starts at the top of the grid.
-        if let Some(grid) = document().get_element_by_id(GRID) {
-            grid.set_scroll_top(0);
-        }
     }
 }
 

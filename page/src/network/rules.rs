@@ -1,49 +1,60 @@
 //! A summary of a node's kube-proxy rules, with matched rules highlighted.
 
 use leptos::prelude::*;
+use smol_str::SmolStr;
 
+use crate::dom;
 use crate::page::{Centre, page};
-use crate::text::t;
+use crate::text::{label, t};
 use crate::widgets::IconButton;
 use orrery_i18n::Lang;
-use orrery_ui_model::intent::Intent;
 use orrery_view::network::{Chain, NodeRules, Rule};
 use orrery_view::walkthrough::{StepContent, TraceStep};
 
-use super::grid::network_memo;
+use super::network_memo;
 
 /// The expanded rules of one node.
 #[component]
 pub fn RulesPanel(
     /// The node whose rules are expanded.
-    expanded: RwSignal<Option<String>>,
+    expanded: RwSignal<Option<SmolStr>>,
 ) -> impl IntoView {
     let page = page();
     let rules = network_memo(page, move |view| {
         expanded.with(|node| node.as_ref().and_then(|node| view.rules_of(node).cloned()))
     });
-    let close = t(Lang::close);
+    let chains = move || match rules.get().filter(|rules| !rules.chains.is_empty()) {
+        Some(rules) => view! { <Chains rules=rules/> }.into_any(),
+        None => page.lang.get().rules_none().into_any(),
+    };
     move || {
-        expanded.with(Option::is_some).then(|| rules.get()).flatten().map(|rules| {
-            let node = rules.node.clone();
-            view! {
-                <section class="net__reader">
-                    <header>
-                        <h2>{move || page.lang.get().rules_of_node(&node)}</h2>
-                        <IconButton
-                            icon="close"
-                            class="icon-button--small"
-                            label=Signal::derive(move || close().to_string())
-                            on_click=move |_| {
-                                page.send(Intent::Rules(None));
-                                expanded.set(None);
-                            }
-                        />
-                    </header>
-                    <Chains rules=rules/>
-                </section>
-            }
+        let node = expanded.get()?;
+        Some(view! {
+            <section class="net__reader">
+                <header>
+                    <h3>{move || page.lang.get().rules_of_node(&node)}</h3>
+                    <IconButton
+                        icon="close"
+                        label=label(Lang::close)
+                        on_click=move |_| close(expanded)
+                    />
+                </header>
+                {chains}
+            </section>
         })
+    }
+}
+
+/// Returns the `id` of the button that expands a node's rules.
+pub fn button_id(node: &str) -> String {
+    format!("rules-of-{node}")
+}
+
+/// Folds the expanded rules, and returns the focus to their button.
+pub fn close(expanded: RwSignal<Option<SmolStr>>) {
+    if let Some(node) = expanded.get_untracked() {
+        expanded.set(None);
+        dom::focus(&button_id(&node));
     }
 }
 
@@ -73,7 +84,7 @@ fn RuleItem(rule: Rule) -> impl IntoView {
 }
 
 /// The rules a packet traversed on a node, shown under its trace step: the candidate rules (in the
-/// Network view only) and the matched rules verbatim.
+/// close-up only) and the matched rules verbatim.
 #[component]
 pub fn MatchedRules(
     /// The step's content; only a routing step renders anything.
@@ -84,7 +95,7 @@ pub fn MatchedRules(
         return ().into_any();
     };
     let rules = network_memo(page, move |view| view.rules_of(&node).cloned());
-    let hit = |rule: smol_str::SmolStr| view! { <li>{rule.to_string()}</li> };
+    let hit = |rule: SmolStr| view! { <li>{rule.to_string()}</li> };
     view! {
         <div class="met">
             {move || {

@@ -1,174 +1,161 @@
-//! A Service's row in the network grid: its address, allowed clients, and pods on each node.
+//! The Service in its close-up: its sheet, its name in DNS, and the button that tests it.
 
 use leptos::prelude::*;
 
+use super::{Trace, network_memo};
 use crate::derived::memo;
 use crate::icons::Icon;
 use crate::page::{Page, page};
-use crate::panel::TopicPanel;
 use crate::text::t;
-use orrery_i18n::{Lang, traffic};
-use orrery_ui_model::actions::MenuAction;
+use crate::widgets::Button;
+use orrery_i18n::{Lang, network as texts, traffic};
 use orrery_ui_model::intent::Intent;
-use orrery_ui_model::panel::Topic;
-use orrery_view::network::{IngressPolicy, REQUEST_COUNT, ServiceRow};
+use orrery_view::network::{IngressPolicy, REQUEST_COUNT, ServiceSheet};
 use orrery_view::subject::ObjectId;
 
-use super::card::Cell;
-use super::grid::{GridContext, network_memo};
+/// The ID of the example with a Service and a client pod.
+const EXAMPLE: &str = "caller";
 
 #[component]
-pub fn Service(
-    /// The Service's index.
-    row: usize,
-    id: ObjectId,
-) -> impl IntoView {
+pub fn Service() -> impl IntoView {
     let page = page();
-    let grid: GridContext = expect_context();
-    let field = move |read: fn(&ServiceRow) -> String| {
-        let value =
-            network_memo(page, move |view| view.services.get(row).map(read).unwrap_or_default());
-        move || value.get()
-    };
-    let slot =
-        network_memo(page, move |view| view.services.get(row).and_then(|it| it.slot).unwrap_or(7));
-    let no_endpoints = network_memo(page, move |view| {
-        view.services.get(row).and_then(|it| it.no_endpoints.clone())
-    });
-    let columns = network_memo(page, |view| view.columns.len());
-    let is_on = move || {
-        grid.path
-            .with(|path| path.as_ref().and_then(|path| path.target).is_some_and(|it| it.row == row))
-    };
-    let node_port =
-        field(|row| row.node_port.map(|it| format!("NodePort {it}")).unwrap_or_default());
-    let only_connects =
-        network_memo(page, move |view| view.services.get(row).is_some_and(|it| it.only_connects));
-    let send_label = move || match only_connects.get() {
-        true => traffic::open_connections(REQUEST_COUNT).text(page.lang.get()),
-        false => page.lang.get().send_test_requests(),
-    };
-    let name = short_name(&id);
-    let ingresses = ingresses(page, id.clone());
-    let near_matches = Topic::NearMatches(id.clone());
-    let send = move |_| {
-        let line = page
-            .store
-            .network
-            .with_untracked(|view| view.services.get(row).map(|it| it.send_command.clone()));
-        if let Some(line) = line {
-            page.act(MenuAction::Send(Intent::Run(line)));
-        }
-    };
-    view! {
-        <section
-            class="net__row net__row--service"
-            class:net__row--on=is_on
-            style=move || format!("--owner:var(--owner-{})", slot.get())
-        >
-            <div class="net__label net__service">
-                <h3>
-                    <button type="button" on:click=move |_| page.select(id.clone().into())>
-                        {name}
-                    </button>
-                </h3>
-                <span class="net__address">{field(|row| row.address.to_string())}</span>
-                <span class="net__address">{node_port}</span>
-                {ingresses}
-                <Show when=move || no_endpoints.with(Option::is_none)><Policies row=row/></Show>
-                <button type="button" class="button net__send" on:click=send>
-                    {send_label}
-                </button>
+    let service = network_memo(page, |view| view.service.clone());
+    let content = move || match service.get() {
+        Some(service) => (sheet(page, &service), dns(&service.id)).into_any(),
+        None => view! {
+            <div class="net__sheet net__sheet--none">
+                <h3>{t(Lang::network_empty)}</h3>
+                <Show when=move || !page.store.has_lesson()>
+                    <p>{t(Lang::network_empty_hint)}</p>
+                    <Button icon="play" on_click=move |_| run_example(page)>
+                        {t(Lang::empty_cluster_action)}
+                    </Button>
+                </Show>
             </div>
-            {move || match no_endpoints.get() {
-                Some(reason) => view! {
-                    <div class="net__deserted">
-                        <p>{move || page.lang.get().no_endpoints(&reason)}</p>
-                        <TopicPanel topic=near_matches.clone()/>
-                    </div>
-                }
-                .into_any(),
-                None => (0..columns.get())
-                    .map(|column| view! { <Cell row=row + 1 column=column/> })
-                    .collect_view()
-                    .into_any(),
-            }}
-        </section>
-    }
-}
-
-/// The clients that NetworkPolicies allow to reach a Service's pods.
-#[component]
-fn Policies(
-    /// The Service's index.
-    row: usize,
-) -> impl IntoView {
-    let page = page();
-    let policies = network_memo(page, move |view| {
-        view.services.get(row).map(|service| service.policies.clone()).unwrap_or_default()
-    });
-    move || {
-        let policies = policies.get();
-        let is_open = policies.is_empty() || policies.iter().any(|entry| entry.allows_all);
-        let allowed = policies.iter().flat_map(|entry| &entry.allowed_peers);
-        let allowed: Vec<String> = allowed.map(ToString::to_string).collect();
-        let rest = match () {
-            () if is_open => None,
-            () if allowed.is_empty() => Some(Lang::all_denied as fn(Lang) -> &'static str),
-            () => Some(Lang::all_others as fn(Lang) -> &'static str),
-        };
-        view! {
-            <ul class="net__guards">
-                {is_open.then(|| view! { <li><Icon name="check"/>{t(Lang::all_allowed)}</li> })}
-                {(!is_open).then(|| allowed.into_iter().map(|peer| view! {
-                    <li><Icon name="check"/><span class="mono">{peer}</span></li>
-                }).collect_view())}
-                {rest.map(|rest| view! {
-                    <li class="net__closed"><Icon name="close"/>{t(rest)}</li>
-                })}
-                {policies.into_iter().map(|entry| policy_link(page, entry)).collect_view()}
-            </ul>
         }
-    }
+        .into_any(),
+    };
+    view! { <div class="net__service">{content}</div> }
 }
 
-/// Renders a link to a NetworkPolicy.
-fn policy_link(page: Page, entry: IngressPolicy) -> impl IntoView {
-    let name = entry.policy.name.to_string();
+fn sheet(page: Page, service: &ServiceSheet) -> AnyView {
+    let lang = page.lang.get();
+    let is_alias = service.kind == "ExternalName";
+    let endpoints = texts::ready_of(service.ready, service.endpoints).text(lang);
+    let facts = [
+        (if is_alias { "CNAME" } else { "Cluster IP" }, service.address.to_string()),
+        (texts::EXTERNAL[lang], service.external.join("\n")),
+        (texts::PORTS[lang], service.ports.join("\n")),
+        (texts::SELECTOR[lang], service.selector.to_string()),
+        (texts::ENDPOINTS[lang], if is_alias { String::new() } else { endpoints }),
+    ];
+    let facts = facts.into_iter().filter(|(_, value)| !value.is_empty());
+    let facts = facts.map(|(name, value)| view! { <dt>{name}</dt><dd>{value}</dd> }).collect_view();
+    let policies = (!service.policies.is_empty()).then(|| policies(page, &service.policies));
+    let color = format!("--owner:var(--owner-{})", service.slot.unwrap_or(7));
     view! {
-        <li>
-            <button
-                type="button"
-                class="sentence__link"
-                on:click=move |_| page.select(entry.policy.clone().into())
-            >
-                {name}
-            </button>
-        </li>
+        <div class="net__sheet" style=color>
+            <h3>
+                <small>{texts::SERVICE[lang]}</small>" "
+                {link(page, service.id.clone(), service.id.name.to_string())}" "
+                <small>{service.kind.to_string()}</small>
+            </h3>
+            <dl>{facts}{policies}</dl>
+            {ingresses(page, service.id.clone())}
+        </div>
     }
+    .into_any()
+}
+
+/// Renders CoreDNS with the Service's full name.
+fn dns(id: &ObjectId) -> AnyView {
+    let trace: Trace = expect_context();
+    let mark = move || trace.is_past(trace.path.get()?.lookup).then_some("passed");
+    view! {
+        <p class="net__dns" data-hop=mark>
+            <span class="net__disc"><Icon name="book"/></span>
+            <span><strong>"CoreDNS"</strong>" "{t(|lang| texts::DNS_ROLE[lang])}</span>
+            <span>{format!("{}.{}.svc.cluster.local", id.name, id.namespace)}</span>
+        </p>
+    }
+    .into_any()
+}
+
+/// Renders the clients that NetworkPolicies allow to reach the Service's pods.
+fn policies(page: Page, policies: &[IngressPolicy]) -> AnyView {
+    let lang = page.lang.get();
+    let peers = policies.iter().flat_map(|policy| &policy.allowed_peers);
+    let mut verdicts: Vec<_> = peers.map(|peer| ("check", peer.to_string())).collect();
+    if policies.iter().any(|policy| policy.allows_all) {
+        verdicts = vec![("check", lang.all_allowed().to_owned())];
+    } else {
+        let rest = if verdicts.is_empty() { lang.all_denied() } else { lang.all_others() };
+        verdicts.push(("close", rest.to_owned()));
+    }
+    let verdict = |(icon, who): (&'static str, String)| {
+        view! { <span data-verdict=icon><Icon name=icon/>{who}</span> }
+    };
+    let links = policies.iter().map(|it| link(page, it.policy.clone(), it.policy.name.to_string()));
+    view! {
+        <dt>{texts::ALLOWED[lang]}</dt>
+        <dd class="net__guards">
+            {verdicts.into_iter().map(verdict).collect_view()}
+            {links.collect_view()}
+        </dd>
+    }
+    .into_any()
+}
+
+fn link(page: Page, id: ObjectId, text: String) -> AnyView {
+    let select = move |_| page.select(id.clone().into());
+    view! { <button type="button" class="net__link" on:click=select>{text}</button> }.into_any()
 }
 
 /// Renders the Ingresses that route to a Service, each with its address.
 fn ingresses(page: Page, service: ObjectId) -> impl IntoView {
     let found = memo(move || {
         page.store.revision.track();
+        let lang = page.lang.get();
         page.store.picture.with_value(|picture| {
             let routing = picture.objects.values().filter(|it| it.targets.contains(&service));
-            routing.map(|it| (it.id.clone(), it.note.to_string())).collect::<Vec<_>>()
+            let named = routing.map(|it| (it.id.clone(), lang.ingress_at(&it.id.name, &it.note)));
+            named.collect::<Vec<_>>()
         })
     });
-    let link = move |(id, address): (ObjectId, String)| {
-        let text = page.lang.get().ingress_at(&id.name, &address);
-        let select = move |_| page.select(id.clone().into());
-        view! { <button type="button" class="net__ingress" on:click=select>{text}</button> }
-    };
-    move || found.get().into_iter().map(link).collect_view()
+    move || found.get().into_iter().map(|(id, text)| link(page, id, text)).collect_view()
 }
 
-/// Returns the shortest name under which a pod in `default` finds a Service.
-fn short_name(id: &ObjectId) -> String {
-    match id.namespace.as_str() {
-        "default" => id.name.to_string(),
-        namespace => format!("{}.{namespace}", id.name),
+/// The button that sends the Service requests from a pod.
+#[component]
+pub fn SendButton() -> impl IntoView {
+    let page = page();
+    let only_connects = network_memo(page, |view| Some(view.service.as_ref()?.only_connects));
+    let label = move || match only_connects.get() {
+        Some(true) => traffic::open_connections(REQUEST_COUNT).text(page.lang.get()),
+        _ => page.lang.get().send_test_requests(),
+    };
+    let send = move |_: web_sys::MouseEvent| {
+        if let Some(service) = page.store.network.with_untracked(|view| view.service.clone()) {
+            page.network.chosen.set(Some(service.id));
+            page.run_command(Intent::Run(service.send_command));
+        }
+    };
+    view! {
+        <Show when=move || only_connects.get().is_some()>
+            <button type="button" class="button" on:click=send>{label}</button>
+        </Show>
+    }
+}
+
+/// Opens the example, applies it and starts playback.
+fn run_example(page: Page) {
+    let example = page.store.examples.with_untracked(|groups| {
+        let mut all = groups.iter().flat_map(|group| &group.examples);
+        all.find(|example| example.id == EXAMPLE).cloned()
+    });
+    if let Some(example) = example {
+        page.files.open(example.file.clone(), example.text.clone());
+        page.send(Intent::Apply { file: example.file, text: example.text });
+        page.send(Intent::Play);
     }
 }

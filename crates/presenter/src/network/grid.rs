@@ -1,6 +1,6 @@
-//! Lays out the Network view: the grid of pods, the request list and the selected request's path.
+//! Lays out a Service's close-up: the pods, the request list and the selected request's path.
 
-use smol_str::{SmolStr, ToSmolStr, format_smolstr};
+use smol_str::{SmolStr, ToSmolStr};
 
 use orrery_api::Key;
 use orrery_cluster::{CallError, Hop, Session};
@@ -8,7 +8,7 @@ use orrery_network_policy as cni;
 use orrery_sim::{RecordId, SharedSort, VecMap, VecSet};
 use orrery_view::network::{
     Cell, Column, GridPod, NetworkView, NodeRules, PathHop, RequestOutcome, RequestPath,
-    RequestRow, RulesSync, ServiceRow, TargetPod, columns, send_command,
+    RequestRow, RulesSync, ServiceSheet, columns, send_command,
 };
 use orrery_view::order::natural;
 use orrery_view::picture::Picture;
@@ -19,25 +19,23 @@ use orrery_view::walkthrough::{StepContent, TraceStep};
 use super::call_view::CallTarget;
 use super::calls::{Call, Calls};
 use super::rules::{self, MatchedRules};
-use super::services::{PodWithIp, ServiceBackends};
-use super::users;
+use super::services::{PodWithIp, ServiceBackends, with_ip};
 
 /// Maximum number of pods drawn per cell.
 const PODS_MAX: usize = 3;
-/// Number of Service rows visible without scrolling.
-const ROWS_MAX: usize = 3;
 /// Maximum number of request rows.
 const REQUESTS_MAX: usize = 30;
 /// Maximum number of Services whose rules are listed for a node.
 const RULE_SERVICES_MAX: usize = 12;
 
-/// The inputs of the Network view.
+/// The inputs of the close-up.
 #[derive(Clone, Copy)]
 pub(super) struct GridBuilder<'a> {
     pub session: &'a Session,
     pub picture: &'a Picture,
     pub calls: &'a Calls,
     pub selected: Option<(RecordId, &'a Call)>,
+    pub service: Option<&'a ServiceBackends>,
     pub backends: &'a [ServiceBackends],
     pub idle_clients: &'a [PodWithIp],
 }
@@ -53,19 +51,14 @@ impl<'a> GridBuilder<'a> {
     pub(super) fn view(self, rules_of: Option<&SmolStr>) -> NetworkView {
         let bursts = self.bursts();
         let callers = self.callers(&bursts);
-        let columns = self.columns(&callers);
-        let mut backends: Vec<&ServiceBackends> = self.backends.iter().collect();
-        if backends.len() > ROWS_MAX {
-            // The selected call's Service goes first, so it is visible without scrolling.
-            let cluster = self.session.cluster();
-            let selected = self.selected.and_then(|(_, call)| call.target(cluster).service);
-            backends.shared_sort_by_key(|backends| Some(&backends.id) != selected.as_ref());
-        }
-        let services = backends.into_iter().map(|backends| self.row(backends, &columns, &bursts));
+        let endpoints = self.endpoints(&callers);
+        let columns = self.columns(&callers, &endpoints);
+        let destination = self.selected.and_then(|(_, call)| destination(call));
         let mut view = NetworkView {
-            users: users::rows(self.session.cluster()),
             clients: self.cells(&callers, self.caller(), &columns, &VecMap::new()),
-            services: services.collect(),
+            endpoints: self.cells(&endpoints, destination, &columns, &self.received(&bursts)),
+            service: self.service.map(|service| self.sheet(service, &bursts)),
+            services: self.backends.iter().map(|it| it.sheet.id.clone()).collect(),
             requests: self.requests(&bursts),
             columns,
             path: None,
@@ -102,7 +95,7 @@ impl<'a> GridBuilder<'a> {
         bursts
     }
 
-    /// Returns the idle client pods, and the backend pods that have made calls.
+    /// Returns the idle client pods, and the others that have made calls and are no endpoints.
     fn callers(self, bursts: &[Burst<'_>]) -> Vec<PodWithIp> {
         let mut callers = self.idle_clients.to_vec();
         let past_callers: VecSet<&Key> = bursts
@@ -110,26 +103,39 @@ impl<'a> GridBuilder<'a> {
             .flat_map(|burst| &burst.calls)
             .filter_map(|it| it.1.caller.as_ref())
             .collect();
-        for pod in self.backends.iter().flat_map(|service| &service.pods) {
-            let key = Key::new(&pod.0.namespace, &pod.0.name);
-            if past_callers.contains(&key) && callers.iter().all(|other| other.0.id != pod.0.id) {
-                callers.push(pod.clone());
+        let endpoints = self.service.map_or(&[][..], |service| &service.pods[..]);
+        for pod in self.picture.pods.values() {
+            if past_callers.contains(&Key::new(&pod.namespace, &pod.name))
+                && callers.iter().chain(endpoints).all(|(other, _)| other.id != pod.id)
+            {
+                callers.extend(with_ip(self.session.cluster(), pod));
             }
         }
-        // The selected caller goes last because the path leaves from below it.
-        let selected = self.caller();
-        callers.shared_sort_by_key(|(pod, _)| Some(&pod.name) == selected.as_ref());
         callers
     }
 
-    fn columns(self, callers: &[PodWithIp]) -> Vec<Column> {
-        let pods = self.backends.iter().flat_map(|service| &service.pods).chain(callers);
-        let used = pods.filter_map(|(pod, _)| pod.node.clone());
-        let nodes: VecSet<SmolStr> = used.chain(self.picture.workers.keys().cloned()).collect();
+    /// Returns the Service's pods, or without a Service the user's pods that are no `callers`.
+    fn endpoints(self, callers: &[PodWithIp]) -> Vec<PodWithIp> {
+        if let Some(service) = self.service {
+            return service.pods.clone();
+        }
+        let pods = self.picture.pods.values().filter(|pod| !pod.is_system());
+        let others = pods.filter(|pod| callers.iter().all(|(caller, _)| caller.id != pod.id));
+        others.filter_map(|pod| with_ip(self.session.cluster(), pod)).collect()
+    }
+
+    fn columns(self, callers: &[PodWithIp], endpoints: &[PodWithIp]) -> Vec<Column> {
+        let pods = endpoints.iter().chain(callers);
+        let used: Vec<SmolStr> = pods.filter_map(|(pod, _)| pod.node.clone()).collect();
+        let nodes: VecSet<SmolStr> =
+            used.iter().chain(self.picture.workers.keys()).cloned().collect();
         let mut nodes: Vec<SmolStr> = nodes.into_iter().collect();
         nodes.shared_sort_by(|one, other| natural(one, other));
         let on_path = self.selected.map(|(_, call)| self.nodes_of(call)).unwrap_or_default();
-        let shown = columns(&nodes, &on_path);
+        let mut shown = columns(&nodes, &used);
+        if on_path.iter().any(|node| nodes.contains(node) && !shown.contains(node)) {
+            shown = columns(&nodes, &on_path);
+        }
         let column = |name: &SmolStr| super::column(self.session, self.picture, name);
         let mut all: Vec<Column> = shown.iter().map(column).collect();
         let rest: Vec<Column> =
@@ -150,9 +156,8 @@ impl<'a> GridBuilder<'a> {
     fn nodes_of(self, call: &Call) -> Vec<SmolStr> {
         let from = self.session.cluster().topology().name(call.host).clone();
         let name = destination(call);
-        let pods = self.backends.iter().flat_map(|service| &service.pods);
-        let to = pods.filter(|(pod, _)| Some(&pod.name) == name.as_ref());
-        [from].into_iter().chain(to.filter_map(|(pod, _)| pod.node.clone())).collect()
+        let to = self.picture.pods.values().filter(|pod| Some(&pod.name) == name.as_ref());
+        [from].into_iter().chain(to.filter_map(|pod| pod.node.clone())).collect()
     }
 
     /// Distributes pods over cells, always including `wanted`. `received` has each pod's request
@@ -182,60 +187,36 @@ impl<'a> GridBuilder<'a> {
                 }
             }
             let (received, blocked_client) = received.get(&pod.name).cloned().unwrap_or_default();
-            cell.pods.push(pod_tile(pod, ip, received, blocked_client));
+            cell.pods.push(GridPod {
+                // A pod's look also changes without a write, as when its node stops.
+                pod: self.picture.pods.get(&pod.id).unwrap_or(pod).clone(),
+                short_name: short_name(pod),
+                ip: ip.clone(),
+                received,
+                blocked_client,
+            });
         }
         cells
     }
 
-    fn row(
-        self,
-        backends: &ServiceBackends,
-        columns: &[Column],
-        bursts: &[Burst<'_>],
-    ) -> ServiceRow {
+    fn sheet(self, service: &ServiceBackends, bursts: &[Burst<'_>]) -> ServiceSheet {
+        let ServiceBackends { sheet, port, .. } = service;
+        let sender = self.sender(bursts);
+        let send_command = send_command(&sheet.id, *port, sheet.only_connects, sender.as_ref());
+        ServiceSheet { send_command, ..sheet.clone() }
+    }
+
+    /// Returns the `request_counts` of the selected burst, or else of the Service's latest.
+    fn received(self, bursts: &[Burst<'_>]) -> VecMap<SmolStr, (u32, Option<SmolStr>)> {
         let is_selected = |burst: &&Burst<'_>| {
             self.selected.is_some_and(|(id, _)| burst.calls.iter().any(|call| call.0 == id))
         };
-        let service_bursts =
-            || bursts.iter().filter(|it| it.target.service.as_ref() == Some(&backends.id));
-        let has_begun = |burst: &&Burst<'_>| burst.calls[0].1.hops[0].position <= self.position();
-        let shown = service_bursts().find(is_selected).or_else(|| service_bursts().find(has_begun));
-        let mut received = shown.map(|burst| self.request_counts(burst)).unwrap_or_default();
-        if !shown.is_some_and(|burst| is_selected(&burst)) {
-            for (pod, ip) in &backends.pods {
-                if let Some(answers) = users::answers_of(self.session.cluster(), pod, ip) {
-                    received.entry(pod.name.clone()).or_default().0 += answers;
-                }
-            }
-        }
-        let caller = self.sender(bursts);
-        // The destination pod goes first because the path enters there.
-        let destination = self.selected.and_then(|(_, call)| destination(call));
-        let mut pods = backends.pods.clone();
-        pods.shared_sort_by_key(|(pod, _)| Some(&pod.name) != destination.as_ref());
-        ServiceRow {
-            id: backends.id.clone(),
-            address: match backends.ip.as_str() {
-                "" => SmolStr::default(),
-                ip if ip.parse::<std::net::Ipv4Addr>().is_ok() => {
-                    format_smolstr!("{ip}:{}", backends.port)
-                }
-                other => other.into(),
-            },
-            slot: backends.pods.first().map(|(pod, _)| pod.owner.slot),
-            cells: self.cells(&pods, destination, columns, &received),
-            no_endpoints: backends.no_endpoints.clone(),
-            policies: backends.ingress_policies.clone(),
-            sent: received.values().map(|(received, _)| received).sum(),
-            send_command: send_command(
-                &backends.id,
-                backends.port,
-                backends.only_connects,
-                caller.as_ref(),
-            ),
-            only_connects: backends.only_connects,
-            node_port: backends.node_port,
-        }
+        let has_begun_here = |burst: &&Burst<'_>| {
+            burst.target.service.as_ref() == self.service.map(|it| &it.sheet.id)
+                && burst.calls[0].1.hops[0].position <= self.position()
+        };
+        let shown = bursts.iter().find(is_selected).or_else(|| bursts.iter().find(has_begun_here));
+        shown.map(|burst| self.request_counts(burst)).unwrap_or_default()
     }
 
     /// Returns each pod's request count so far in `burst`, and the client that a NetworkPolicy
@@ -307,24 +288,9 @@ impl<'a> GridBuilder<'a> {
                 |step| matches!(&step.content, StepContent::Trace(content) if is_match(content)),
             )
         };
-        let service = call.target(cluster).service;
-        let row = view.services.iter().position(|row| Some(&row.id) == service.as_ref());
-        let name = destination(call);
-        let destination = row.zip(name).and_then(|(row, name)| {
-            let is_match = |tile: &GridPod| tile.pod.name == name;
-            let cells = view.services[row].cells.iter().enumerate();
-            let mut matches =
-                cells.filter_map(|(at, cell)| Some((at, cell.pods.iter().position(is_match)?)));
-            matches.next().map(|(column, index)| TargetPod { row, column, index })
-        });
-        let from = self.caller();
-        let mut callers = view.clients.iter().enumerate();
-        let caller = callers.find_map(|(column, cell)| {
-            let is_match = |tile: &GridPod| Some(&tile.pod.name) == from.as_ref();
-            Some((column, cell.pods.iter().position(is_match)?))
-        });
-        let picked =
-            destination.map(|it| &view.services[it.row].cells[it.column].pods[it.index].ip);
+        let destination = position(&view.endpoints, destination(call).as_ref());
+        let caller = position(&view.clients, self.caller().as_ref());
+        let picked = destination.map(|(column, index)| &view.endpoints[column].pods[index].ip);
         let rules = step(|content| matches!(content, TraceStep::Forwarded(..)));
         let stopped = matches!(call.outcome(), RequestOutcome::Failed(_)).then(|| {
             match (destination, rules) {
@@ -370,9 +336,11 @@ impl<'a> GridBuilder<'a> {
         let target = self.selected.and_then(|(_, call)| call.target(cluster).service);
         let sender_rules = sender
             .and_then(|node| Some(rules::summarize(agent(node)?, &[target.as_ref()?], matched)));
-        let read = rules_of.filter(|node| Some(*node) != sender).and_then(|node| {
+        let is_listed = |node: &SmolStr| sender_rules.is_some() && Some(node) == sender;
+        let read = rules_of.filter(|node| !is_listed(node)).and_then(|node| {
+            let listed = self.service.map_or(self.backends, std::slice::from_ref);
             let services: Vec<&ObjectId> =
-                self.backends.iter().take(RULE_SERVICES_MAX).map(|it| &it.id).collect();
+                listed.iter().take(RULE_SERVICES_MAX).map(|it| &it.sheet.id).collect();
             Some(rules::summarize(agent(node)?, &services, MatchedRules::default()))
         });
         sender_rules.into_iter().chain(read).collect()
@@ -393,7 +361,7 @@ fn count_outcomes(outcomes: impl Iterator<Item = RequestOutcome>) -> Vec<(Reques
 }
 
 /// Returns the name of a call's destination pod, if known.
-fn destination(call: &Call) -> Option<SmolStr> {
+pub(super) fn destination(call: &Call) -> Option<SmolStr> {
     call.hops.iter().rev().find_map(|timed| match &*timed.hop {
         Hop::Reached(pod, _) => Some(pod.clone()),
         Hop::Failed(CallError::Policy(refusal)) if refusal.way == cni::Way::Into => {
@@ -403,29 +371,18 @@ fn destination(call: &Call) -> Option<SmolStr> {
     })
 }
 
-fn pod_tile(
-    pod: &PodView,
-    ip: &SmolStr,
-    received: u32,
-    blocked_client: Option<SmolStr>,
-) -> GridPod {
-    GridPod {
-        pod: pod.object(),
-        short_name: short_name(pod),
-        node: pod.node.clone().unwrap_or_default(),
-        ip: ip.clone(),
-        state: pod.look,
-        slot: pod.owner.slot,
-        received,
-        blocked_client,
-    }
+/// Returns the column of the pod `name`, and its index in the cell.
+fn position(cells: &[Cell], name: Option<&SmolStr>) -> Option<(usize, usize)> {
+    cells.iter().enumerate().find_map(|(column, cell)| {
+        Some((column, cell.pods.iter().position(|it| Some(&it.pod.name) == name)?))
+    })
 }
 
-/// Elides the template hash from a pod name: `web-…-m8d2q`.
+/// Returns the random end of the name of a Deployment's pod, and any other pod's whole name.
 fn short_name(pod: &PodView) -> SmolStr {
-    let (name, owner) = (&pod.name, &pod.owner.id.name);
-    match name.strip_prefix(owner.as_str()).and_then(|rest| rest.rsplit_once('-')) {
-        Some((hash, suffix)) if !hash.is_empty() => format_smolstr!("{owner}-…-{suffix}"),
-        _ => name.clone(),
+    let rest = pod.name.strip_prefix(pod.owner.id.name.as_str());
+    match rest.and_then(|rest| rest.rsplit_once('-')) {
+        Some((hash, suffix)) if !hash.is_empty() => suffix.into(),
+        _ => pod.name.clone(),
     }
 }

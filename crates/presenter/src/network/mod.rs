@@ -1,8 +1,8 @@
-//! The Network view, computed from the stored objects and the timeline.
+//! The close-up of a Service, computed from the stored objects and the timeline.
 //!
 //! `services` finds Services and their backends, `calls` groups hops into calls, `call_view`
 //! describes a call, `rules` summarizes kube-proxy's rules, and `grid` lays out pods and request
-//! paths. `users` adds steady traffic.
+//! paths.
 //!
 //! Invariant: it costs nothing while the view is closed.
 
@@ -11,34 +11,34 @@ pub(crate) mod calls;
 mod grid;
 mod rules;
 mod services;
-mod users;
 
 use smol_str::SmolStr;
 
 use orrery_api::{Collection, Resource};
 use orrery_cluster::{Record, Session};
 use orrery_etcd as etcd;
-use orrery_protocol::host::Change;
-use orrery_sim::{Duration, RecordId};
+use orrery_sim::Duration;
 use orrery_view::network::{Column, NetworkView, NoEndpoints, RequestOutcome, RulesSync};
 use orrery_view::node::NodeCondition;
 use orrery_view::picture::Picture;
+use orrery_view::subject::ObjectId;
 
-use super::inspect::HIDDEN_REASON;
+use super::inspect::{HIDDEN_REASON, Inspector};
 use super::names::id_from_store_key;
-use super::presenter::{Presenter, UpdateSlot};
-use calls::Calls;
+use calls::{Call, Calls};
 use grid::GridBuilder;
 use services::{InputVersions, PodWithIp, ServiceBackends};
 
 /// Maximum number of writes scanned for the oldest one that a node's kube-proxy has missed.
 const WRITES_MAX: usize = 2000;
 
-/// Network view state kept between updates.
+/// The close-up's state, kept between updates.
 #[derive(Default)]
 pub(crate) struct NetworkState {
-    /// True while the Network view is open.
+    /// True while the close-up is open.
     pub open: bool,
+    /// The Service that the user or a lesson chose.
+    pub chosen: Option<ObjectId>,
     /// The node whose rules are displayed.
     pub rules_of: Option<SmolStr>,
     versions: InputVersions,
@@ -52,13 +52,13 @@ impl NetworkState {
         Self { open, ..Self::default() }
     }
 
-    /// Returns the current view, with the path of the call whose first record is `selected`.
+    /// Returns the current view, with the path of the selected request.
     pub(crate) fn update(
         &mut self,
         session: &Session,
         picture: &Picture,
-        calls: &Calls,
-        selected: Option<RecordId>,
+        inspector: &mut Inspector,
+        hides_causes: bool,
     ) -> NetworkView {
         let cluster = session.cluster();
         let versions = services::input_versions(cluster);
@@ -68,30 +68,64 @@ impl NetworkState {
             self.backends = services::all(cluster, picture);
             self.idle_clients = services::idle_clients(cluster, picture, &self.backends);
         }
+        let selected = inspector.request();
+        let calls = inspector.calls(session);
+        let selected = selected.and_then(|id| Some((id, calls.get(id)?)));
         let builder = GridBuilder {
             session,
             picture,
             calls,
-            selected: selected.and_then(|id| Some((id, calls.get(id)?))),
+            selected,
+            service: self.shown(session, calls, selected.map(|(_, call)| call)),
             backends: &self.backends,
             idle_clients: &self.idle_clients,
         };
-        builder.view(self.rules_of.as_ref())
-    }
-}
-
-impl Presenter {
-    /// Emits the Network view if it is open and due.
-    pub(super) fn emit_network(&mut self) {
-        if self.network.open && self.is_due(UpdateSlot::Network) {
-            let (session, selected) = (&self.session, self.derived.inspector.request());
-            let calls = self.derived.inspector.calls(session);
-            let mut view = self.network.update(session, self.pictures.current(), calls, selected);
-            if self.hides_causes() {
-                hide_reasons(&mut view);
-            }
-            self.out.push(Change::Network(view.into()));
+        let mut view = builder.view(self.rules_of.as_ref());
+        if hides_causes {
+            hide_reasons(&mut view);
         }
+        view
+    }
+
+    /// Returns the Service that matters: that of the selected request, the chosen one, the one that
+    /// was called last, or the user's first.
+    fn shown(
+        &self,
+        session: &Session,
+        calls: &Calls,
+        selected: Option<&Call>,
+    ) -> Option<&ServiceBackends> {
+        let cluster = session.cluster();
+        let find = |id: &ObjectId| self.backends.iter().find(|it| it.sheet.id == *id);
+        let called = |call: &Call| match call.target(cluster).service {
+            Some(id) => find(&id),
+            None => {
+                let name = grid::destination(call)?;
+                let mut candidates = self.chosen.iter().filter_map(find).chain(&self.backends);
+                candidates.find(|it| it.pods.iter().any(|(pod, _)| pod.name == name))
+            }
+        };
+        let last_called = || {
+            // Only a command's first call counts, so that pods that call in a loop change nothing.
+            let command = session.done().last().map_or(0, |it| it.at.position);
+            let mut last = None;
+            for (_, call) in calls.all() {
+                let position = call.hops.first().map_or(0, |hop| hop.position);
+                let service = called(call).filter(|it| it.is_users());
+                if service.is_some() && position <= cluster.moment().position {
+                    last = service;
+                    if position >= command {
+                        break;
+                    }
+                }
+            }
+            last
+        };
+        selected
+            .and_then(called)
+            .or_else(|| find(self.chosen.as_ref()?))
+            .or_else(last_called)
+            .or_else(|| self.backends.iter().find(|it| it.is_users()))
     }
 }
 
@@ -103,8 +137,9 @@ fn hide_reasons(view: &mut NetworkView) {
             *reason = HIDDEN_REASON;
         }
     }
-    let reasons = view.services.iter_mut().filter_map(|row| row.no_endpoints.as_mut());
-    reasons.for_each(|reason| *reason = NoEndpoints::Hidden);
+    if let Some(reason) = view.service.as_mut().and_then(|it| it.no_endpoints.as_mut()) {
+        *reason = NoEndpoints::Hidden;
+    }
 }
 
 /// Returns the grid column for a node.

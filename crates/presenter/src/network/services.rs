@@ -1,15 +1,15 @@
-//! Finds the user's Services, their backend pods and the NetworkPolicies that apply to them.
+//! Finds the Services, their backend pods and the NetworkPolicies that apply to them.
 
 use smol_str::{SmolStr, ToSmolStr, format_smolstr};
 
 use orrery_api::labels::Selector;
-use orrery_api::types::{self, EndpointSlice, LabelSelector, Service};
+use orrery_api::types::{self, EndpointSlice, LabelSelector, Service, ServicePort};
 use orrery_api::{Codec, Collection, Key, Object, Resource, Value};
 use orrery_cluster::Cluster;
 use orrery_images as images;
 use orrery_network_policy::{View, Way};
 use orrery_sim::{SharedSort, VecMap};
-use orrery_view::network::{IngressPolicy, NoEndpoints};
+use orrery_view::network::{IngressPolicy, NoEndpoints, ServiceSheet};
 use orrery_view::picture::Picture;
 use orrery_view::pod::{PodDisplayState, PodId, PodView};
 use orrery_view::subject::ObjectId;
@@ -17,20 +17,23 @@ use orrery_view::subject::ObjectId;
 /// A Service with its backends.
 #[derive(Clone, Debug)]
 pub(super) struct ServiceBackends {
-    pub id: ObjectId,
-    /// The cluster IP (the string "None" for a headless Service), or the external name.
-    pub ip: SmolStr,
+    /// What the close-up says of it, but for the command that tests it.
+    pub sheet: ServiceSheet,
     /// The first port.
     pub port: u16,
-    pub node_port: Option<u16>,
-    /// Whether the server behind that port has no HTTP.
-    pub only_connects: bool,
     /// The backend pods, sorted by name.
     pub pods: Vec<PodWithIp>,
-    /// The reason that there are no backends.
-    pub no_endpoints: Option<NoEndpoints>,
-    /// The NetworkPolicies that restrict ingress to the first backend.
-    pub ingress_policies: Vec<IngressPolicy>,
+}
+
+impl ServiceBackends {
+    pub(super) fn is_users(&self) -> bool {
+        is_users(&self.sheet.id)
+    }
+}
+
+/// Returns whether a Service is other than `default/kubernetes` and those in `kube-system`.
+fn is_users(id: &ObjectId) -> bool {
+    id.namespace != "kube-system" && (id.namespace != "default" || id.name != "kubernetes")
 }
 
 /// A pod and its IP.
@@ -52,7 +55,7 @@ pub(super) fn input_versions(cluster: &Cluster) -> InputVersions {
     INPUT_RESOURCES.map(|resource| cluster.collection(resource).map_or(0, Collection::version))
 }
 
-/// Returns all Services except `default/kubernetes` and those in `kube-system`.
+/// Returns all Services: first the user's, and of those first the ones in `default`.
 pub(super) fn all(cluster: &Cluster, picture: &Picture) -> Vec<ServiceBackends> {
     let none = Collection::default();
     let of = |resource| cluster.collection(resource).unwrap_or(&none);
@@ -64,12 +67,7 @@ pub(super) fn all(cluster: &Cluster, picture: &Picture) -> Vec<ServiceBackends> 
     }
     let view =
         View { policies: of(Resource::NETWORKPOLICIES), namespaces: of(Resource::NAMESPACES) };
-    let is_user_service = |service: &&Object| {
-        let key = (service.namespace(), service.name());
-        service.namespace() != "kube-system" && key != ("default", "kubernetes")
-    };
-    let services = of(Resource::SERVICES).iter().filter(is_user_service);
-    let backends = services.filter_map(|object| {
+    let backends = of(Resource::SERVICES).iter().filter_map(|object| {
         let service = object.get::<Service>()?;
         let id = ObjectId::new("Service", object.namespace(), object.name());
         let slices = slices.get(&object.key()).map_or(&[][..], Vec::as_slice);
@@ -78,29 +76,69 @@ pub(super) fn all(cluster: &Cluster, picture: &Picture) -> Vec<ServiceBackends> 
         pods.dedup_by(|one, other| one.0.id == other.0.id);
         let first = pods.first().map(|(pod, _)| Key::new(&pod.namespace, &pod.name));
         let first = first.and_then(|key| of(Resource::PODS).get(&key));
-        let node_port = service.spec.ports.first().and_then(|it| it.node_port.try_into().ok());
-        Some(ServiceBackends {
-            node_port: node_port.filter(|port| *port != 0),
-            only_connects: crate::traffic::lacks_http(cluster, object),
-            no_endpoints: pods
-                .is_empty()
-                .then(|| no_endpoints_reason(object, service, of(Resource::PODS))),
-            ingress_policies: first.map(|pod| ingress_policies(&view, pod)).unwrap_or_default(),
-            ip: match service.spec.kind.as_str() {
-                "ExternalName" => service.spec.external_name.clone(),
-                _ => service.spec.cluster_ip.clone(),
+        let (ready, endpoints) = count_endpoints(slices);
+        let is_alias = service.spec.kind == "ExternalName";
+        let balancers = service.status.load_balancer.ingress.iter();
+        let external = balancers.flat_map(|it| [it.at("ip").text(), it.at("hostname").text()]);
+        let sheet = ServiceSheet {
+            kind: service.spec.kind.clone(),
+            address: match is_alias {
+                true => service.spec.external_name.clone(),
+                false => service.spec.cluster_ip.clone(),
             },
-            port: service
-                .spec
-                .ports
-                .first()
-                .and_then(|port| port.port.try_into().ok())
-                .unwrap_or(80),
+            external: external.filter(|it| !it.is_empty()).map(SmolStr::from).collect(),
+            ports: service.spec.ports.iter().map(port_text).collect(),
+            selector: selector_text(service),
+            endpoints,
+            ready,
+            slot: pods.first().map(|(pod, _)| pod.owner.slot),
+            no_endpoints: (endpoints == 0 && !is_alias)
+                .then(|| no_endpoints_reason(object, service, of(Resource::PODS))),
+            policies: first.map(|pod| ingress_policies(&view, pod)).unwrap_or_default(),
+            send_command: String::new(),
+            only_connects: !is_users(&id) || crate::traffic::lacks_http(cluster, object),
             id,
-            pods,
-        })
+        };
+        let port = service.spec.ports.first().and_then(|it| it.port.try_into().ok());
+        Some(ServiceBackends { sheet, port: port.unwrap_or(80), pods })
     });
-    backends.collect()
+    let mut backends: Vec<ServiceBackends> = backends.collect();
+    backends.shared_sort_by_key(|it| {
+        (!it.is_users(), it.sheet.id.is_system(), it.sheet.id.namespace != "default")
+    });
+    backends
+}
+
+/// Counts the ready addresses in a Service's EndpointSlices, and all of them.
+fn count_endpoints(slices: &[&Object]) -> (usize, usize) {
+    let slices = slices.iter().filter_map(|slice| slice.get::<EndpointSlice>());
+    let endpoints = slices.flat_map(|slice| slice.body.endpoints.iter());
+    let addresses: std::collections::BTreeMap<_, bool> =
+        endpoints.map(|it| (it.addresses.first(), it.conditions.ready != Some(false))).collect();
+    (addresses.values().filter(|is_ready| **is_ready).count(), addresses.len())
+}
+
+fn port_text(port: &ServicePort) -> SmolStr {
+    let mut text = format!("{} → {}", port.port, port.target_port);
+    if port.protocol != "TCP" {
+        text += &format!(" {}", port.protocol);
+    }
+    if port.node_port != 0 {
+        text += &format!(", nodePort {}", port.node_port);
+    }
+    text.into()
+}
+
+fn selector_text(service: &Service) -> SmolStr {
+    let labels = service.spec.selector.iter().map(|(key, value)| format!("{key}={value}"));
+    labels.collect::<Vec<_>>().join(",").into()
+}
+
+/// Returns a pod with its IP, if it has one.
+pub(super) fn with_ip(cluster: &Cluster, pod: &PodView) -> Option<PodWithIp> {
+    let object = cluster.collection(Resource::PODS)?.get(&Key::new(&pod.namespace, &pod.name))?;
+    let ip = &object.get::<types::Pod>()?.status.pod_ip;
+    (!ip.is_empty()).then(|| (pod.clone(), ip.clone()))
 }
 
 /// Returns the ready user pods that back no Service and have busybox's programs, including `wget`.
@@ -144,13 +182,11 @@ fn no_endpoints_reason(object: &Object, service: &Service, pods: &Collection) ->
     if selector.is_empty() {
         return NoEndpoints::NoSelector;
     }
-    let labels = selector.iter().map(|(key, value)| format!("{key}={value}"));
-    let labels = labels.collect::<Vec<_>>().join(",");
     let selector = Selector::from_map(selector);
     let mut candidates = pods.in_namespace(object.namespace());
     match candidates.any(|pod| selector.matches(&pod.meta().labels)) {
         true => NoEndpoints::PodsNotRunning,
-        false => NoEndpoints::NoMatchingPods(labels.into()),
+        false => NoEndpoints::NoMatchingPods(selector_text(service)),
     }
 }
 

@@ -1,13 +1,15 @@
-//! Tests of the Network view: requests, their destinations and their failures.
+//! Tests of a Service's close-up: requests, their destinations and their failures.
 
 use super::Page;
 use orrery_i18n::Lang;
 use orrery_ui_model::intent::Intent;
-use orrery_view::network::{NoEndpoints, PathHop, RequestOutcome, RuleMatch, RulesSync};
+use orrery_view::network::{
+    NoEndpoints, PathHop, RequestOutcome, RuleMatch, RulesSync, ServiceSheet,
+};
 use orrery_view::story::plain;
-use orrery_view::subject::Subject;
+use orrery_view::subject::{ObjectId, Subject};
 
-/// Returns a page with the Network view open and an example's pods running.
+/// Returns a page with a Service's close-up open and an example's pods running.
 fn network_page(example: &str) -> Page {
     let mut page = Page::new();
     page.send(Intent::Network(true));
@@ -16,9 +18,13 @@ fn network_page(example: &str) -> Page {
     page
 }
 
-/// Sends requests to a Service as its button does, and waits for the results.
-fn send(page: &mut Page, service: usize) {
-    page.send(Intent::Run(page.network.services[service].send_command.clone()));
+fn sheet(page: &Page) -> &ServiceSheet {
+    page.network.service.as_ref().unwrap()
+}
+
+/// Sends requests to the Service as its button does, and waits for the results.
+fn send(page: &mut Page) {
+    page.send(Intent::Run(sheet(page).send_command.clone()));
     page.work();
 }
 
@@ -31,17 +37,21 @@ fn captions(page: &Page) -> Vec<String> {
 #[test]
 fn twenty_requests_spread_over_the_pods_of_a_service() {
     let mut page = network_page("caller");
-    let web = &page.network.services[0];
-    assert_eq!((web.id.name.as_str(), web.no_endpoints.as_ref(), web.sent), ("web", None, 0));
+    let web = sheet(&page);
+    assert_eq!((web.id.name.as_str(), web.no_endpoints.as_ref(), web.ready), ("web", None, 3));
     assert!(web.send_command.starts_with("kubectl exec shop -- "), "{}", web.send_command);
-    let tiles = web.cells.iter().flat_map(|cell| &cell.pods);
+    let tiles = page.network.endpoints.iter().flat_map(|cell| &cell.pods);
     assert_eq!(tiles.count(), 3);
     assert!(page.network.columns.iter().all(|column| column.rules == RulesSync::UpToDate));
-    send(&mut page, 0);
-    let web = &page.network.services[0];
-    let received: Vec<u32> =
-        web.cells.iter().flat_map(|cell| &cell.pods).map(|tile| tile.received).collect();
-    assert_eq!((received.iter().sum::<u32>(), web.sent), (20, 20));
+    send(&mut page);
+    let received: Vec<u32> = page
+        .network
+        .endpoints
+        .iter()
+        .flat_map(|cell| &cell.pods)
+        .map(|tile| tile.received)
+        .collect();
+    assert_eq!(received.iter().sum::<u32>(), 20);
     assert!(received.iter().all(|received| *received > 0), "{received:?}");
     let [request] = &page.network.requests[..] else { panic!("{:#?}", page.network.requests) };
     assert_eq!(Lang::En.request_endpoints(&request.from, &request.to), "shop → web");
@@ -51,7 +61,7 @@ fn twenty_requests_spread_over_the_pods_of_a_service() {
 #[test]
 fn request_steps_hop_by_hop_and_marks_its_rule() {
     let mut page = network_page("caller");
-    send(&mut page, 0);
+    send(&mut page);
     let request = page.network.requests[0].id;
     page.send(Intent::Select(Some(Subject::Request(request))));
     let steps = captions(&page);
@@ -70,9 +80,8 @@ fn request_steps_hop_by_hop_and_marks_its_rule() {
 
     let path = page.network.path.clone().unwrap();
     assert!(path.client.is_some() && path.stopped_at.is_none(), "{path:?}");
-    let destination = path.target.unwrap();
-    let pod =
-        &page.network.services[destination.row].cells[destination.column].pods[destination.index];
+    let (column, index) = path.target.unwrap();
+    let pod = &page.network.endpoints[column].pods[index];
     assert_eq!(pod.ip, path.chosen_address);
     let [services, choices] = &page.network.rules[0].chains[..] else {
         panic!("{:#?}", page.network.rules)
@@ -90,9 +99,9 @@ fn request_steps_hop_by_hop_and_marks_its_rule() {
 #[test]
 fn service_without_endpoints_explains_the_failure_and_recovers() {
     let mut page = network_page("service-selector");
-    let web = &page.network.services[0];
+    let web = sheet(&page);
     assert_eq!(web.no_endpoints, Some(NoEndpoints::NoMatchingPods("app=wbe".into())));
-    send(&mut page, 0);
+    send(&mut page);
     let request = page.network.requests[0].clone();
     let RequestOutcome::Failed([en, ko]) = &request.outcome else { panic!("{request:?}") };
     assert_eq!(en, "Service web selects app=wbe, and no pod has that label");
@@ -102,7 +111,7 @@ fn service_without_endpoints_explains_the_failure_and_recovers() {
     assert_eq!(page.network.path.as_ref().unwrap().stopped_at, Some(PathHop::Rules));
     page.apply("caller");
     page.play(3);
-    send(&mut page, 0);
+    send(&mut page);
     assert!(page.network.requests[0].is_success(), "{:#?}", page.network.requests);
 }
 
@@ -119,11 +128,11 @@ spec:
     page.send(Intent::Apply { file: "policy.yaml".into(), text: policy.into() });
     page.work();
     page.play(2);
-    let guard = &page.network.services[0].policies[0];
+    let guard = &sheet(&page).policies[0];
     assert_eq!((&guard.allowed_peers[..], guard.allows_all), (&["app=cart".into()][..], false));
-    send(&mut page, 0);
+    send(&mut page);
     page.play(3);
-    let tiles = page.network.services[0].cells.iter().flat_map(|cell| &cell.pods);
+    let tiles = page.network.endpoints.iter().flat_map(|cell| &cell.pods);
     let refused: Vec<_> = tiles.filter_map(|tile| tile.blocked_client.clone()).collect();
     assert!(!refused.is_empty() && refused.iter().all(|client| client == "shop"), "{refused:?}");
     page.send(Intent::Select(Some(Subject::Request(page.network.requests[0].id))));
@@ -139,7 +148,7 @@ fn client_pod_is_created_if_none_exists_and_deleted_afterwards() {
     page.send(Intent::Run(line.into()));
     page.work();
     page.play(2);
-    send(&mut page, 0);
+    send(&mut page);
     let request = &page.network.requests[0];
     assert_eq!((request.from.as_str(), request.to.as_str()), ("caller", "front"));
     assert!(request.is_success() && request.count == 20, "{request:?}");
@@ -162,4 +171,35 @@ fn shell_requests_are_attributed_to_its_pod() {
         requests.collect::<Vec<_>>(),
         [("shop → web".to_owned(), 1), ("shop → web".to_owned(), 1)]
     );
+}
+
+#[test]
+fn the_close_up_shows_the_service_that_matters() {
+    let mut page = network_page("caller");
+    page.run("kubectl expose deployment web --name=alias --port=81 --target-port=80");
+    page.play(2);
+    assert_eq!(sheet(&page).id.name, "alias");
+    assert_eq!(sheet(&page).ports, ["81 → 80"]);
+    page.run("kubectl exec shop -- wget -qO- web");
+    assert_eq!(sheet(&page).id.name, "web");
+    page.send(Intent::Service(Some(ObjectId::new("Service", "kube-system", "kube-dns"))));
+    assert_eq!(sheet(&page).address, "10.96.0.10");
+    page.send(Intent::Select(Some(Subject::Request(page.network.requests[0].id))));
+    assert_eq!(sheet(&page).id.name, "web");
+}
+
+#[test]
+fn requests_and_rules_are_shown_without_a_service() {
+    let mut page = network_page("caller");
+    page.run("kubectl delete service web");
+    page.play(2);
+    assert_eq!(page.network.service, None);
+    let ip = page.network.endpoints.iter().flat_map(|cell| &cell.pods).next().unwrap().ip.clone();
+    page.run(&format!("kubectl exec shop -- wget -qO- {ip}"));
+    page.send(Intent::Select(Some(Subject::Request(page.network.requests[0].id))));
+    let path = page.network.path.clone().unwrap();
+    assert!(path.client.is_some() && path.target.is_some() && path.rules.is_none(), "{path:?}");
+    let node = page.network.columns[path.from.unwrap()].name.clone();
+    page.send(Intent::Rules(Some(node.clone())));
+    assert!(!page.network.rules_of(&node).unwrap().chains.is_empty());
 }

@@ -8,7 +8,7 @@ use orrery_api::{Key, Path, Resource};
 use orrery_i18n::Lang;
 use orrery_ui_model::intent::Intent;
 use orrery_view::clock::SeekTo;
-use orrery_view::network::{RequestOutcome, ServiceRow};
+use orrery_view::network::{RequestOutcome, ServiceSheet};
 use orrery_view::pod::PodDisplayState;
 use orrery_view::story::Fault;
 use orrery_view::subject::Subject;
@@ -81,8 +81,10 @@ fn latest_failure(page: &mut Page) -> Arc<FailureView> {
     page.show_failure(page.traffic.requests.last_failure)
 }
 
-fn row<'a>(page: &'a Page, service: &str) -> &'a ServiceRow {
-    page.network.services.iter().find(|row| row.id.name == service).unwrap()
+fn sheet(page: &mut Page, service: &str) -> ServiceSheet {
+    let id = page.network.services.iter().find(|id| id.name == service).cloned();
+    page.send(Intent::Service(id));
+    page.network.service.clone().unwrap()
 }
 
 /// Presses the first repair of a failure, and checks that requests stop failing.
@@ -219,26 +221,23 @@ fn a_lost_controller_is_the_cause_and_its_service_is_charted() {
 
 #[test]
 fn users_enter_by_the_node_port_and_are_a_client_in_the_network_view() {
-    let page = shop(
+    let mut page = shop(
         "$ kubectl expose deployment web --name=www --type=NodePort\nwait 3s\n\
          $ traffic start www --path /cart\nwait 2s",
     );
     assert_eq!(page.traffic.view.targets[0].id.name, "www");
     let stream = stream(&page);
-    let www = row(&page, "www");
-    assert_eq!(stream.way[0], format!("From outside, by node port {}", www.node_port.unwrap()));
+    let www = sheet(&mut page, "www");
+    let (_, node_port) = www.ports[0].split_once("nodePort ").unwrap();
+    assert_eq!(stream.way[0], format!("From outside, by node port {node_port}"));
     assert_eq!(stream.rules, Some(("node-1".into(), false)));
     assert_eq!(stream.restart(5, 0), "traffic start www --path /cart --rate 5");
-    let [users] = &page.network.users[..] else { panic!("{:?}", page.network.users) };
-    assert!(users.answered > 40 && users.way == stream.way, "{users:?}");
-    let pod = www.cells.iter().flat_map(|cell| &cell.pods).next().unwrap();
-    assert_eq!(u64::from(pod.received), users.answered);
 }
 
 #[test]
 fn what_the_ingress_controller_forwards_for_users_is_not_listed_again() {
     let page = shop(INGRESS);
-    assert!(page.network.users[0].answered > 20);
+    assert!(page.traffic.requests.answered > 20);
     assert_eq!(page.network.requests, []);
 }
 
@@ -260,8 +259,9 @@ fn the_network_view_counts_each_reason() {
 #[test]
 fn a_database_is_tested_by_connecting() {
     let mut page = shop("");
-    assert!(row(&page, "db").only_connects && !row(&page, "api").only_connects);
-    page.run(&row(&page, "db").send_command.clone());
+    let database = sheet(&mut page, "db");
+    assert!(database.only_connects && !sheet(&mut page, "api").only_connects);
+    page.run(&database.send_command);
     let request = &page.network.requests[0];
     assert_eq!(request.outcome, RequestOutcome::Connected);
     assert_eq!(Lang::En.outcome(request), "20 requests, all succeeded");

@@ -24,7 +24,6 @@ use orrery_view::clock::Speed;
 use orrery_view::rollout::Rollouts;
 use orrery_view::traffic::{RequestsView, TrafficView};
 
-pub(crate) use entry::way_in;
 pub(crate) use failure::SelectedFailure;
 pub(crate) use fronts::likeliest_front;
 pub(crate) use picture::lane;

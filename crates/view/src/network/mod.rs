@@ -1,9 +1,9 @@
-//! The Network view: Services, their clients, recent requests and the kube-proxy rules they
-//! matched.
+//! The close-up of a Service: its clients, its endpoints, recent requests and the kube-proxy rules
+//! that they matched.
 //!
-//! The view is a grid with a column per node, a row per Service, and pods in the cells. One request
-//! is drawn at a time. It passes through the rules of the sender's node, never "through the
-//! Service", because a Service is not a machine.
+//! Each node is a column, with clients above its rules and endpoints below. One request is drawn at
+//! a time. It passes through the rules of the sender's node, never "through the Service", because a
+//! Service is not a machine.
 
 mod command;
 mod grid;
@@ -13,22 +13,24 @@ use std::time::Duration;
 use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
 
-use super::pod::{OwnerSlot, PodDisplayState};
+use super::pod::{OwnerSlot, PodDisplayState, PodView};
 use super::subject::ObjectId;
 
 pub use command::{REQUEST_COUNT, send_command};
-pub use grid::{Direction, GridPosition, adjacent, columns, tab_stop};
+pub use grid::{Wires, columns};
 
-/// The content of the Network view.
+/// The content of the close-up.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 pub struct NetworkView {
     pub columns: Vec<Column>,
-    /// The streams of steady traffic that run.
-    pub users: Vec<UsersRow>,
     /// The client pods, by column.
     pub clients: Vec<Cell>,
-    /// The Services that users created.
-    pub services: Vec<ServiceRow>,
+    /// The Service's pods, by column. Without a Service, these are the user's other pods.
+    pub endpoints: Vec<Cell>,
+    /// The Service that is shown.
+    pub service: Option<ServiceSheet>,
+    /// The Services to choose from, the user's first.
+    pub services: Vec<ObjectId>,
     /// Recent requests, newest first.
     pub requests: Vec<RequestRow>,
     /// The path of the selected request.
@@ -36,17 +38,6 @@ pub struct NetworkView {
     /// The rules to show: those that the selected request passed through, and those of the node
     /// that the user chose.
     pub rules: Vec<NodeRules>,
-}
-
-/// The users of one target of steady traffic.
-#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
-pub struct UsersRow {
-    pub target: ObjectId,
-    /// How they reach it, in English and Korean.
-    pub way: [SmolStr; 2],
-    pub answered: u64,
-    pub degraded: u64,
-    pub failed: u64,
 }
 
 /// A node, or the overflow column for all remaining nodes.
@@ -83,42 +74,44 @@ pub struct Cell {
 /// A pod in the grid.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct GridPod {
-    pub pod: ObjectId,
-    /// The abbreviated name: `web-…-m8d2q`.
+    pub pod: PodView,
+    /// The name, or its random end if a workload chose it: `m8d2q`.
     pub short_name: SmolStr,
-    pub node: SmolStr,
     pub ip: SmolStr,
-    pub state: PodDisplayState,
-    /// The color of the pod's workload.
-    pub slot: OwnerSlot,
     /// The number of the Service's recent requests that this pod received.
     pub received: u32,
     /// The client that a NetworkPolicy blocked from reaching this pod.
     pub blocked_client: Option<SmolStr>,
 }
 
-/// A Service's row.
+/// What the close-up says of its Service.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
-pub struct ServiceRow {
+pub struct ServiceSheet {
     pub id: ObjectId,
-    /// The address and port: `10.96.113.20:80`.
+    /// `ClusterIP`, `NodePort`, `LoadBalancer` or `ExternalName`.
+    pub kind: SmolStr,
+    /// The cluster IP, `None` for a headless Service, or the external name.
     pub address: SmolStr,
+    /// The addresses of its load balancer.
+    pub external: Vec<SmolStr>,
+    /// Each port with its target: `80 → 8080, nodePort 30080`.
+    pub ports: Vec<SmolStr>,
+    /// The selector: `app=web`.
+    pub selector: SmolStr,
+    /// The number of addresses in its EndpointSlices.
+    pub endpoints: usize,
+    /// The number of those that are ready.
+    pub ready: usize,
     /// The color of the Service's pods.
     pub slot: Option<OwnerSlot>,
-    /// The Service's pods, by column.
-    pub cells: Vec<Cell>,
     /// The reason that the Service has no endpoints, if it has none.
     pub no_endpoints: Option<NoEndpoints>,
     /// The NetworkPolicies that restrict ingress to the pods; empty allows all clients.
     pub policies: Vec<IngressPolicy>,
-    /// The number of recent requests to the Service.
-    pub sent: u32,
     /// The command line that sends the Service test requests.
     pub send_command: String,
     /// Whether its server has no HTTP, so that the test only connects.
     pub only_connects: bool,
-    /// The node port of its first port.
-    pub node_port: Option<u16>,
 }
 
 /// The reason that a Service has no endpoints.
@@ -190,8 +183,8 @@ pub struct RequestPath {
     pub from: Option<usize>,
     /// The client pod: its column and its index in the cell.
     pub client: Option<(usize, usize)>,
-    /// The destination, if known.
-    pub target: Option<TargetPod>,
+    /// The destination pod, likewise.
+    pub target: Option<(usize, usize)>,
     /// The address that the rules chose.
     pub chosen_address: SmolStr,
     /// The step of the DNS lookup.
@@ -214,17 +207,6 @@ pub enum PathHop {
     Rules,
     /// The destination pod.
     Target,
-}
-
-/// A Service's pod, by its indices in the view.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
-pub struct TargetPod {
-    /// The Service's row.
-    pub row: usize,
-    /// The node's column.
-    pub column: usize,
-    /// The pod's index in the cell.
-    pub index: usize,
 }
 
 /// A node's kube-proxy rules for the Services shown.
@@ -281,14 +263,6 @@ impl RequestRow {
             RequestOutcome::Succeeded(_) | RequestOutcome::Connected => PodDisplayState::Ready,
             RequestOutcome::ErrorStatus(_) | RequestOutcome::Failed(_) => PodDisplayState::Failed,
         }
-    }
-}
-
-impl RequestPath {
-    /// Returns whether the destination pod is directly below the rules that chose it.
-    pub fn is_straight(&self) -> bool {
-        let below = |column| Some(TargetPod { row: 0, column, index: 0 });
-        self.from.is_some_and(|from| self.target == below(from))
     }
 }
 

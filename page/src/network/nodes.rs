@@ -1,0 +1,155 @@
+//! The nodes in a Service's close-up: clients, kube-proxy and endpoints, and the wires between them.
+
+use leptos::prelude::*;
+use smol_str::SmolStr;
+
+use super::pods::{Pods, Row};
+use super::{Trace, network_memo, rules};
+use crate::derived::memo;
+use crate::page::{Page, page};
+use crate::panel::TopicPanel;
+use crate::text::t;
+use orrery_i18n::{Lang, network as texts};
+use orrery_ui_model::panel::Topic;
+use orrery_view::network::{NetworkView, PathHop, RulesSync, Wires};
+use orrery_view::node::Power;
+
+#[component]
+pub fn Nodes(
+    /// The node whose rules are expanded.
+    expanded: RwSignal<Option<SmolStr>>,
+) -> impl IntoView {
+    let page = page();
+    let names = network_memo(page, |view| {
+        view.columns.iter().map(|it| it.name.clone()).enumerate().collect::<Vec<_>>()
+    });
+    let has_service = network_memo(page, |view| view.service.is_some());
+    let targets = move || if has_service.get() { texts::ENDPOINTS } else { texts::PODS };
+    view! {
+        <div class="net" style=move || format!("--columns:{}", names.with(Vec::len).max(1))>
+            <p class="net__label net__label--clients">{t(Lang::network_clients)}</p>
+            <p class="net__label net__label--rules">{t(Lang::network_rules)}</p>
+            <p class="net__label net__label--endpoints">{move || targets()[page.lang.get()]}</p>
+            <For
+                each=move || names.get()
+                key=|column| column.clone()
+                children=move |(at, name)| view! { <Node at=at name=name expanded=expanded/> }
+            />
+            {wires(page, PathHop::Client, Wires::from_clients)}
+            {wires(page, PathHop::Target, Wires::to_endpoints)}
+            {no_endpoints(page)}
+        </div>
+    }
+}
+
+/// Renders the wires between the rules and the pods at one end of a request.
+fn wires(page: Page, end: PathHop, read: fn(&NetworkView) -> Wires) -> AnyView {
+    let trace: Trace = expect_context();
+    let wires = network_memo(page, read);
+    let view_box = network_memo(page, |view| format!("0 0 {} 100", view.columns.len() * 100));
+    let class = if end == PathHop::Client { "net__wires" } else { "net__wires net__wires--out" };
+    view! {
+        <svg class=class viewBox=view_box preserveAspectRatio="none" aria-hidden="true">
+            <path d=move || wires.get().all/>
+            <path d=move || wires.get().taken data-hop=move || trace.mark(end, |_| true)/>
+        </svg>
+    }
+    .into_any()
+}
+
+/// Renders why the Service has no endpoints, with the labels that nearly match its selector.
+fn no_endpoints(page: Page) -> impl IntoView {
+    let found = network_memo(page, |view| {
+        let service = view.service.as_ref()?;
+        Some((service.id.clone(), service.no_endpoints.clone()?))
+    });
+    move || {
+        let (id, reason) = found.get()?;
+        Some(view! {
+            <div class="net__deserted">
+                <p>{move || page.lang.get().no_endpoints(&reason)}</p>
+                <TopicPanel topic=Topic::NearMatches(id)/>
+            </div>
+        })
+    }
+}
+
+#[component]
+fn Node(
+    /// The column's index.
+    at: usize,
+    /// The node's name; empty for the column of all remaining nodes.
+    name: SmolStr,
+    expanded: RwSignal<Option<SmolStr>>,
+) -> impl IntoView {
+    let page = page();
+    let column = network_memo(page, move |view| view.columns.get(at).cloned());
+    let title = memo(move || column.get().map(|it| page.lang.get().network_column(&it)));
+    let worker = page.store.workers.cell(&name);
+    let is_off =
+        memo(move || worker.as_ref().is_some_and(|it| it.with(|it| it.power == Power::Off)));
+    let is_ready = memo(move || column.get().is_some_and(|it| it.is_ready));
+    let state = move || match is_ready.get() {
+        _ if is_off.get() => page.lang.get().power_off_short(),
+        true => "Ready",
+        false => "NotReady",
+    };
+    view! {
+        <div
+            class="net__node"
+            role="group"
+            aria-label=move || title.get()
+            style=format!("grid-column:{}", at + 2)
+        >
+            <Pods row=Row::Clients column=at/>
+            <Proxy at=at node=name expanded=expanded/>
+            <Pods row=Row::Endpoints column=at/>
+            <p class="net__chassis" data-unwell=move || is_off.get() || !is_ready.get()>
+                <strong>{move || title.get()}</strong>" "<span>{state}</span>
+            </p>
+        </div>
+    }
+}
+
+/// A node's kube-proxy: whether its rules are up to date, or what they pick for the selected request.
+#[component]
+fn Proxy(at: usize, node: SmolStr, expanded: RwSignal<Option<SmolStr>>) -> impl IntoView {
+    let page = page();
+    let trace: Trace = expect_context();
+    let sync = network_memo(page, move |view| {
+        view.columns.get(at).map_or(RulesSync::Missing, |column| column.rules)
+    });
+    let mark = memo(move || trace.mark(PathHop::Rules, |path| path.from == Some(at)));
+    let state = move || {
+        let lang = page.lang.get();
+        match mark.get().and(trace.path.get()) {
+            Some(path) if !path.chosen_address.is_empty() => lang.rules_pick(&path.chosen_address),
+            Some(path) if path.rules.is_none() => lang.no_destination().to_owned(),
+            _ => lang.rules_sync(sync.get()),
+        }
+    };
+    let id = rules::button_id(&node);
+    let is_rest = node.is_empty();
+    let node = StoredValue::new(node);
+    let is_expanded = move || expanded.get() == Some(node.get_value());
+    view! {
+        <button
+            type="button"
+            id=id
+            class="net__proxy"
+            disabled=is_rest
+            data-hop=move || mark.get()
+            data-stale=move || sync.get() != RulesSync::UpToDate
+            aria-expanded=move || is_expanded().to_string()
+            on:click=move |_| expanded.set((!is_expanded()).then(|| node.get_value()))
+        >
+            <span class="net__disc">
+                <svg class="map__glyph" viewBox="0 0 24 24" aria-hidden="true">
+                    <use_ href="#g-kube-proxy"></use_>
+                </svg>
+            </span>
+            <strong>"kube-proxy"</strong>" "
+            <span>{state}</span>
+        </button>
+    }
+}

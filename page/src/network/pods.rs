@@ -1,0 +1,87 @@
+//! The pods in a Service's close-up, each with its address and the requests that it received.
+
+use leptos::prelude::*;
+
+use super::{Trace, network_memo};
+use crate::derived::memo;
+use crate::page::{Page, page};
+use crate::pod_card::PodCard;
+use orrery_view::network::{GridPod, PathHop};
+use orrery_view::pod::PodDisplayState;
+use orrery_view::pod_card::CardSize;
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Row {
+    Clients,
+    Endpoints,
+}
+
+/// The pods of one row on one node.
+#[component]
+pub fn Pods(row: Row, column: usize) -> impl IntoView {
+    let page = page();
+    let cell = network_memo(page, move |view| {
+        let cells = if row == Row::Clients { &view.clients } else { &view.endpoints };
+        cells.get(column).cloned().unwrap_or_default()
+    });
+    let more = move || {
+        let lang = page.lang.get();
+        cell.with(|cell| match cell.more {
+            0 => None,
+            more if cell.pods.is_empty() => Some(lang.pods_count(more)),
+            more => Some(lang.more_pods(more)),
+        })
+    };
+    let draw = move |(index, first): (usize, GridPod)| {
+        let current = memo(move || {
+            cell.with(|it| it.pods.iter().find(|it| it.pod.id == first.pod.id).cloned())
+                .unwrap_or_else(|| first.clone())
+        });
+        pod(page, row, (column, index), current)
+    };
+    view! {
+        <div class="net__pods" class:net__pods--endpoints={row == Row::Endpoints}>
+            <For
+                each=move || cell.get().pods.into_iter().enumerate()
+                key=|it| (it.0, it.1.pod.id.clone())
+                children=draw
+            />
+            {move || more().map(|text| view! { <span class="net__more">{text}</span> })}
+        </div>
+    }
+}
+
+fn pod(page: Page, row: Row, position: (usize, usize), shown: Memo<GridPod>) -> AnyView {
+    let trace: Trace = expect_context();
+    let mark = move || match row {
+        Row::Clients => trace.mark(PathHop::Client, |path| path.client == Some(position)),
+        Row::Endpoints => trace.mark(PathHop::Target, |path| path.target == Some(position)),
+    };
+    let pod = memo(move || shown.with(|it| it.pod.clone()));
+    let note = move || {
+        shown.with(|it| match (&it.blocked_client, it.pod.look) {
+            (Some(client), _) => Some(page.lang.get().client_blocked(client)),
+            (None, PodDisplayState::Ready | PodDisplayState::Succeeded) => None,
+            (None, PodDisplayState::NotReady) => Some("NotReady".to_owned()),
+            (None, _) => Some(it.pod.status.to_string()),
+        })
+    };
+    let received = move || {
+        let count = Some(shown.with(|it| it.received)).filter(|count| *count > 0)?;
+        let label = page.lang.get().requests_received(count);
+        let tip = label.clone();
+        Some(view! { <b class="net__got" role="img" aria-label=label data-tip=tip>{count}</b> })
+    };
+    view! {
+        <div class="net__pod" data-hop=mark>
+            <div class="net__cube">
+                <PodCard pod=pod size=Signal::stored(CardSize::Tile) is_tab_stop=true/>
+                {received}
+            </div>
+            <strong aria-hidden="true">{move || shown.with(|it| it.short_name.to_string())}</strong>
+            <span class="net__ip">{move || shown.with(|it| it.ip.to_string())}</span>
+            <span class="net__note">{note}</span>
+        </div>
+    }
+    .into_any()
+}
