@@ -5,7 +5,7 @@ import { assertAccessible } from "./lib/accessibility.mjs";
 import { hidden, resize } from "./lib/fit.mjs";
 import { link } from "./lib/link.mjs";
 import { sizes } from "./lib/playground.mjs";
-import { apply, chooseFromMenu, openDetails, openView, output, pods, press, run, see } from "./lib/screen.mjs";
+import { apply, chooseFrom, chooseFromMenu, openDetails, openView, output, pods, press, printed, run, see } from "./lib/screen.mjs";
 import { playground, test } from "./lib/test.mjs";
 import { idle, ready } from "./lib/wait.mjs";
 
@@ -148,4 +148,21 @@ test("a phone has three tabs and shows the map after Apply, and a tablet shows e
       await resize(page, size);
       assert.deepEqual(await hidden(page, "#stage, #apply, #terminal-input, #main-menu", 4), []);
     }
+  }));
+
+test("a phone starts from the map with one press, and is not offered more workers than it can run", () =>
+  playground.visit({ size: sizes.phone, waitFor: ".page:not([data-booting])" }, async (page) => {
+    assert.deepEqual(await page.locator(".button--primary:visible").allInnerTexts(), ["Apply"]);
+    await press(page, "Apply");
+    await printed(page, "storefront created");
+    await page.locator(".page__start").waitFor({ state: "detached" });
+    await chooseFrom(page, "#view-menu", "Objects");
+    await page.locator(".dashboard").waitFor();
+
+    await page.evaluate(() => Reflect.deleteProperty(Navigator.prototype, "deviceMemory"));
+    const browser = await page.context().newCDPSession(page);
+    await browser.send("Emulation.setTouchEmulationEnabled", { enabled: true });
+    await chooseFromMenu(page, "New cluster");
+    await page.locator("#workers").fill("5000");
+    await see(page, ".dialog", "Choose at most");
   }));

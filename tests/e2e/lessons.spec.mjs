@@ -66,7 +66,7 @@ test("a prediction stands beside its answer, cited output is in view, and text h
     const body = page.locator(".player__body");
     assert.deepEqual(await body.locator("b, a, i, td").allTextContents(), ["a", "b", "g"]);
     await body.getByText("[c](javascript:d) <i>e</i>").waitFor();
-    await page.locator(".player__choice", { hasText: "One." }).click();
+    await page.locator(".player__choice", { hasText: /One/ }).click();
     await press(page, "Play and find out");
     await see(page, ".player__prediction", /One\..*None\./);
     await eventually(async () => assert.deepEqual(await hidden(page, ".terminal .cited"), []));

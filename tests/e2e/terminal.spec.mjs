@@ -53,13 +53,13 @@ test("Apply runs beside a watch, output can be scrolled and selected, and Activi
     await run(page, "kubectl get pods -w");
     await apply(page);
     await see(page, shell(2), "created");
-    await see(page, shell(1), "Running");
+    await see(page, shell(1), "ContainerCreating");
+    await press(page, "Pause");
     await page.locator("#terminal-input").press("Control+c");
     await press(page, "Close shell 2");
     await run(page, "kubectl cordon node01");
     await press(page, "Use node-1 instead");
     await printed(page, "cordoned");
-    await press(page, "Pause");
 
     await run(page, `true ${"word ".repeat(40)}last`);
     await press(page, "Whole command");

@@ -34,8 +34,11 @@ fn height(page: Page) -> f64 {
         true => WORK_HEIGHT,
         false => layout.needed_height.get(),
     };
-    // A quarter of the spare height, in whole lines of 16 pixels.
-    let spare = ((layout.height.get() - LAPTOP_HEIGHT).max(0.0) / 64.0).floor() * 16.0;
+    // A quarter of the spare height, in lines of 16 pixels. An upright window gives it to the text.
+    let spare = match layout.height.get() > layout.width.get() {
+        true => 0.0,
+        false => ((layout.height.get() - LAPTOP_HEIGHT).max(0.0) / 64.0).floor() * 16.0,
+    };
     match size(layout) {
         TerminalSize::Closed => PROMPT_HEIGHT,
         TerminalSize::Open => {
