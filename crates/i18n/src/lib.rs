@@ -15,6 +15,7 @@ pub mod application;
 pub mod behavior;
 #[doc(hidden)]
 pub mod blocks;
+pub mod caption;
 mod chrome;
 #[doc(hidden)]
 pub mod compare;

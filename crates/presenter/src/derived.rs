@@ -19,6 +19,7 @@ use super::history::History;
 use super::inspect::Inspector;
 use super::presenter::Presenter;
 use super::stored::StoredState;
+use super::story::{FirstApply, Story};
 use super::traffic::{Replay, ReplayResult, SelectedFailure};
 use super::tutorial::Tutorial;
 use super::walkthrough::WalkthroughState;
@@ -45,6 +46,8 @@ pub(crate) struct Derived {
     pub folds_repeats: bool,
     pub branches: usize,
     pub walkthrough: WalkthroughState,
+    pub story: Option<Story>,
+    pub first_apply: FirstApply,
     /// The name of the library's entry that the session was opened from; may be empty.
     pub example: SmolStr,
     /// The lesson with predictions or tasks that is being taken.
@@ -67,6 +70,7 @@ impl Derived {
     pub(crate) fn removals(self) -> impl Iterator<Item = Change> {
         let removals = [
             Some(Change::Inspector(None)),
+            self.story.map(|_| Change::Story(None)),
             self.comparison.map(|_| Change::Comparison(None)),
             self.failure.map(|_| Change::Failure(None)),
             self.tutorial.map(|_| Change::Tutorial(TutorialChange::Cleared)),

@@ -78,7 +78,7 @@ impl Lesson {
             Step { branch: elsewhere.then_some(clock::BranchId(branch as u32)), ..step }
         });
         let title = self.titles.each_ref().map(|title| title.as_str().into());
-        WalkthroughView { title, steps: steps.collect(), created: Vec::new(), is_ongoing: false }
+        WalkthroughView { title, steps: steps.collect(), is_ongoing: false }
     }
 }
 

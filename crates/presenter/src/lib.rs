@@ -19,8 +19,8 @@
 //! - In-flight messages: `flights` and `raft_messages`.
 //! - Saving and loading a session: `document` and `open`; `handover` leaves a large one to a
 //!   worker.
-//! - Step-by-step playback: `walkthrough`, with the steps of a lesson in `lesson`; `player`
-//!   connects the lesson player.
+//! - Step-by-step playback: `walkthrough`, with the steps of a lesson in `lesson` and those of a
+//!   command in `story`; `player` connects the lesson player.
 //! - `tutorial` connects the runner of a page's code blocks.
 //! - `derived` holds the state that is replaced with the session.
 //!
@@ -82,6 +82,7 @@ mod source_line;
 mod stepping;
 mod steps;
 mod stored;
+mod story;
 mod stress;
 mod teaching;
 mod throttle;

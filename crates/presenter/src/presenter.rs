@@ -234,7 +234,7 @@ impl Presenter {
         let is_walkthrough =
             matches!(subject, Some(Subject::Command(_) | Subject::Request(_) | Subject::Script));
         self.leave_step();
-        match (is_walkthrough, self.step_size) {
+        match (is_walkthrough || self.derived.story.is_some(), self.step_size) {
             (true, _) => self.step_size = StepSize::Walkthrough,
             (false, StepSize::Walkthrough) => self.step_size = StepSize::default(),
             (false, _) => {}
@@ -259,6 +259,7 @@ impl Host for Presenter {
         }
         self.dirty |= intent.concerns_cluster();
         self.needs_full_update |= intent.concerns_cluster();
+        self.interrupt_story(&intent);
         self.interrupt_autoplay(&intent);
         let moves = matches!(intent, Intent::Seek(_) | Intent::Step { .. } | Intent::Branch(_));
         self.follow_caption(&intent);
@@ -318,6 +319,7 @@ impl Host for Presenter {
             Intent::SetCall(choice, drafts) => self.set_call(&choice, drafts),
             Intent::Service(id) => self.network.chosen = id,
             Intent::Rules(node) => self.network.rules_of = node,
+            Intent::Story(action) => self.act_in_story(action),
             Intent::Beat { back } => self.step_walkthrough(back),
             Intent::Fold(enabled) => self.sandbox.skips_heartbeats = enabled,
             Intent::ShowRepeats(shows) => self.sandbox.shows_repeats = shows,
@@ -356,6 +358,9 @@ impl Host for Presenter {
         }
         if self.continue_replay() || self.continue_setup() {
             return Slice { busy: true, ..Slice::default() };
+        }
+        if self.continue_outline() {
+            return Slice { busy: true, is_loading: true, ..Slice::default() };
         }
         if self.wanted_download().is_some() {
             return Slice { simulated: budget, ..Slice::default() };

@@ -121,7 +121,7 @@ impl Presenter {
         let terminal = self.session.cluster().terminal();
         let is_full =
             terminal.unused_shell().is_none() && !terminal.shells().any(|it| it.is_free());
-        let is_paused = self.work == Work::Idle;
+        let is_paused = self.work == Work::Idle && self.derived.story.is_none();
         let text = match run.state {
             RunState::Waiting if is_full => texts::all_busy,
             RunState::Waiting if is_paused => texts::paused_before,

@@ -58,6 +58,9 @@ pub(crate) fn step(
         if step.parts.len() == 2 && step.parts.iter().any(outside) {
             step.parts.push(Location::Balancer);
         }
+        if view.event.omits_its_pod() {
+            step.changed.extend(view.subject);
+        }
         step.deed = match view.event {
             // A command that resumes is not worth a caption.
             ActivityEvent::Woke(_, WakeReason::GoOn) => None,
@@ -67,7 +70,7 @@ pub(crate) fn step(
             deed => Some(deed),
         };
     }
-    step.changed = event().filter_map(|record| changed(record, records, cluster)).collect();
+    step.changed.extend(event().filter_map(|record| changed(record, records, cluster)));
     step
 }
 
@@ -148,13 +151,7 @@ fn is_notable(event: &ActivityEvent) -> bool {
             matches!(actor, Actor::Client(_))
                 || matches!(id.kind.as_str(), "Pod" | "ReplicaSet" | "Job")
         }
-        E::Applied(_)
-        | E::Fault(_)
-        | E::Did(_)
-        | E::Scheduled(..)
-        | E::Pulling(..)
-        | E::Started(..)
-        | E::BecameLeader(..) => true,
+        E::Applied(_) | E::Fault(_) | E::Did(_) | E::BecameLeader(..) => true,
         _ => false,
     }
 }

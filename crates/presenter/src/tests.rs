@@ -21,6 +21,7 @@ mod raft_sandbox;
 mod raft_writes;
 mod sentences;
 mod shells;
+mod story;
 mod traffic;
 mod traffic_truth;
 mod truth;

@@ -34,6 +34,7 @@ use orrery_view::raft::RaftView;
 use orrery_view::review::{FixPreview, Review};
 use orrery_view::rollout::Rollouts;
 use orrery_view::stored::{CommandEffects, Contents};
+use orrery_view::story::StoryView;
 use orrery_view::stream::StreamWindow;
 use orrery_view::subject::Subject;
 use orrery_view::traffic::failure::FailureView;
@@ -111,6 +112,9 @@ pub enum Change {
     Flights(Vec<Flight>),
     /// The effects of the last step.
     Step(StepView),
+    /// The open story, or `None` when it ends.
+    #[doc(hidden)]
+    Story(Option<Arc<StoryView>>),
     /// The playback state.
     Clock(ClockView),
     /// The timeline lanes, sent at most a few times a second.

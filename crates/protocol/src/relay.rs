@@ -20,6 +20,7 @@ use orrery_view::editor::{Caret, Suggestions};
 use orrery_view::library::Library;
 use orrery_view::picture::PictureChange;
 use orrery_view::player::PlayerAction;
+use orrery_view::story::StoryAction;
 use orrery_view::subject::Subject;
 
 /// Maximum number of queued intents.
@@ -247,8 +248,9 @@ impl Host for Relay {
             return Slice { simulated: simulated + slice.simulated, is_loading: true, ..slice };
         }
         // The engine is no longer busy, so the cluster is up.
-        if take(&mut self.is_opening) {
-            // The user should see what follows the saved moment, so nothing is caught up.
+        let story = self.queue.iter().rfind(|intent| matches!(intent, Intent::Story(_)));
+        if take(&mut self.is_opening) || story == Some(&Intent::Story(StoryAction::PlayFirst)) {
+            // The user should see the story, or what follows the saved moment, at its own pace.
             self.missed = Duration::ZERO;
         }
         (self.is_up, self.has_booted) = (true, true);

@@ -19,7 +19,7 @@ use orrery_view::overview::OverviewQuery;
 use orrery_view::player::PlayerAction;
 use orrery_view::raft::{RaftAction, SandboxMembers};
 use orrery_view::review::FixRequest;
-use orrery_view::story::Fault;
+use orrery_view::story::{Fault, StoryAction};
 use orrery_view::stream::StreamQuery;
 use orrery_view::subject::{ObjectId, Subject};
 use orrery_view::tutorial::TutorialAction;
@@ -125,6 +125,9 @@ pub enum Intent {
         /// Whether to move backward.
         back: bool,
     },
+    /// Starts or ends the story of a command.
+    #[doc(hidden)]
+    Story(StoryAction),
     /// Sets whether stepping by message skips heartbeats and ticks.
     Fold(bool),
     /// Sets whether steps in the Raft view stop at heartbeats that only repeat until a timeout.

@@ -14,6 +14,7 @@
 pub mod actions;
 pub mod announce;
 pub mod app_faults;
+pub mod caption;
 pub mod component_status;
 pub mod console;
 #[doc(hidden)]
@@ -29,3 +30,4 @@ pub mod panel;
 pub mod pod_picture;
 pub mod share;
 pub mod shells;
+pub mod timebar;

@@ -10,7 +10,7 @@ use super::pod::PodDisplayState;
 use super::raft::MessageView;
 use super::story::Explanation;
 use super::subject::Subject;
-use super::walkthrough::{CreatedObjects, Step};
+use super::walkthrough::Step;
 
 /// The scheduler's result for one node.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
@@ -187,8 +187,6 @@ pub struct WalkthroughView {
     /// The title in English and Korean.
     pub title: [SmolStr; 2],
     pub steps: Vec<Step>,
-    /// The objects created so far.
-    pub created: Vec<CreatedObjects>,
     /// Whether more steps may follow.
     pub is_ongoing: bool,
 }

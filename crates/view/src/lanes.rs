@@ -1,12 +1,10 @@
 //! The timeline: the history as lanes, and the geometry for drawing them.
 //!
 //! There are two coordinate spaces: simulated time since the start, and pixels from the left edge
-//! of the lanes. Only a [`Scale`] converts between them; in a walkthrough's scale, all steps are
-//! equally wide. The size of the output is bounded by the width of the lanes, however long the
-//! history is.
+//! of the lanes. Only a [`Scale`] converts between them. The size of the output is bounded by the
+//! width of the lanes, however long the history is.
 
 use std::fmt::Write as _;
-use std::sync::Arc;
 use std::time::Duration;
 
 use crate::traffic::lane::RequestsLane;
@@ -223,9 +221,9 @@ impl Window {
 /// A mapping between simulated time and pixels.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Scale {
-    /// Times that are evenly spaced on screen, from the left edge to the right. The scale is linear
-    /// between neighbors; a plain time scale has only two.
-    knots: Arc<[Duration]>,
+    /// The times at the left and the right edge.
+    from: Duration,
+    to: Duration,
     /// The width of the lanes in pixels.
     pub width: f64,
 }
@@ -265,73 +263,27 @@ impl Scale {
     /// pixels.
     pub fn new(window: Window, extent: Duration, width: f64) -> Self {
         let (from, to) = window.bounds(extent);
-        Self { knots: Arc::new([from, to]), width: width.max(1.0) }
+        Self { from, to, width: width.max(1.0) }
     }
 
-    /// Creates a scale on which all walkthrough steps are equally wide. The last step extends to
-    /// the end of the history.
-    pub fn of_steps(steps: &[Duration], extent: Duration, width: f64) -> Self {
-        let (_, end) = Window::All.bounds(extent);
-        let end = steps.last().map_or(end, |last| end.max(*last));
-        let knots = match steps {
-            [] => Arc::new([Duration::ZERO, end]),
-            steps => steps.iter().copied().chain([end]).collect::<Arc<[_]>>(),
-        };
-        Self { knots, width: width.max(1.0) }
-    }
-
-    /// Returns the time at the left edge.
-    fn start(&self) -> Duration {
-        self.knots[0]
-    }
-
-    /// Returns the time at the right edge.
-    fn end(&self) -> Duration {
-        self.knots[self.knots.len() - 1]
-    }
-
-    /// Returns the number of linear segments.
-    fn segment_count(&self) -> usize {
-        self.knots.len() - 1
-    }
-
-    /// Returns a segment's start and length, in seconds.
-    fn segment(&self, number: usize) -> (f64, f64) {
-        let [from, to] = [number, number + 1].map(|knot| self.knots[knot].as_secs_f64());
-        (from, (to - from).max(1e-6))
+    /// Returns the length of the visible range.
+    fn seconds(&self) -> f64 {
+        self.to.saturating_sub(self.from).as_secs_f64().max(1e-6)
     }
 
     /// Converts a time to pixels. Times out of view are negative or exceed the width.
     pub fn x(&self, at: Duration) -> f64 {
-        let begun = self.knots.partition_point(|knot| *knot <= at);
-        let number = begun.saturating_sub(1).min(self.segment_count() - 1);
-        let (from, length) = self.segment(number);
-        let fraction = (at.as_secs_f64() - from) / length;
-        (number as f64 + fraction) / self.segment_count() as f64 * self.width
+        (at.as_secs_f64() - self.from.as_secs_f64()) / self.seconds() * self.width
     }
 
     /// Converts pixels to a time, clamped to the visible range.
     pub fn time(&self, x: f64) -> Duration {
-        let position = (x / self.width).clamp(0.0, 1.0) * self.segment_count() as f64;
-        let number = (position as usize).min(self.segment_count() - 1);
-        let (_, length) = self.segment(number);
-        self.knots[number] + Duration::from_secs_f64(length * (position - number as f64))
+        self.from + Duration::from_secs_f64(self.seconds() * (x / self.width).clamp(0.0, 1.0))
     }
 
     /// Returns the duration covered by `pixels` centered on `x`.
     pub fn span(&self, x: f64, pixels: f64) -> Duration {
         self.time(x + pixels / 2.0).saturating_sub(self.time(x - pixels / 2.0))
-    }
-
-    /// Converts a time to pixels within walkthrough step `step`. The step is needed because several
-    /// steps can share a time.
-    pub fn x_at_step(&self, step: usize, at: Duration) -> f64 {
-        let width = self.width / self.segment_count() as f64;
-        let left = step as f64 * width;
-        if self.knots.get(step).is_none_or(|begins| at <= *begins) {
-            return left;
-        }
-        self.x(at).clamp(left, left + width)
     }
 
     /// Returns the visible term bands.
@@ -353,7 +305,7 @@ impl Scale {
 
     /// Buckets `times` into ticks two pixels wide, and returns each tick's position and count.
     pub fn ticks(&self, times: &[Duration]) -> Vec<(f64, u32)> {
-        let start = times.partition_point(|&at| at < self.start());
+        let start = times.partition_point(|&at| at < self.from);
         let mut ticks: Vec<(f64, u32)> = Vec::new();
         for &at in &times[start..] {
             let x = self.x(at);
@@ -400,7 +352,7 @@ impl Scale {
         let right = self.x(end).min(self.width);
         let left = points.first().map_or(right, |point| self.x(point.at).max(0.0).min(right));
         let line = |amount: fn(&ReadyPoint) -> u32| {
-            let before = points.partition_point(|point| point.at <= self.start());
+            let before = points.partition_point(|point| point.at <= self.from);
             let first = points.get(before.saturating_sub(1)).map_or(0, amount);
             let mut path = format!("M{left:.0} {:.1}", y(first));
             let mut last = first;
@@ -445,24 +397,14 @@ impl Scale {
         shapes
     }
 
-    /// Returns axis ticks at least `gap` pixels apart: round times, or a walkthrough's step times.
+    /// Returns axis ticks at least `gap` pixels apart, at round times.
     pub fn axis(&self, gap: f64) -> Vec<AxisTick> {
-        if self.segment_count() > 1 {
-            let width = self.width / self.segment_count() as f64;
-            let every = ((gap / width).ceil() as usize).max(1);
-            let steps = self.knots[..self.segment_count()].iter().enumerate().step_by(every);
-            let tick = |(step, at): (usize, &Duration)| AxisTick {
-                x: step as f64 * width,
-                label: format::instant(*at),
-            };
-            return steps.map(tick).collect();
-        }
         const STEPS_MS: [u64; 19] = [
             1, 2, 5, 10, 20, 50, 100, 200, 500, 1_000, 2_000, 5_000, 10_000, 30_000, 60_000,
             300_000, 600_000, 1_800_000, 3_600_000,
         ];
-        let (from, to) = (self.start(), self.end());
-        let min_step_ms = self.segment(0).1 * gap / self.width * 1000.0;
+        let Self { from, to, .. } = *self;
+        let min_step_ms = self.seconds() * gap / self.width * 1000.0;
         let step = (STEPS_MS.into_iter())
             .find(|&step| step as f64 >= min_step_ms)
             .unwrap_or((min_step_ms / 3_600_000.0).ceil() as u64 * 3_600_000);
@@ -510,23 +452,6 @@ mod tests {
         }
         assert_eq!(scale.time(-5.0), ms(2000));
         assert_eq!(scale.time(5000.0), ms(4000));
-    }
-
-    #[test]
-    fn walkthrough_steps_are_equally_wide_and_labeled_with_their_times() {
-        let steps = [1000, 1000, 1100, 5000].map(ms);
-        let scale = Scale::of_steps(&steps, ms(6000), 800.0);
-        assert_eq!(steps.map(|at| scale.x(at)), [200.0, 200.0, 400.0, 600.0]);
-        assert!((scale.x(ms(1050)) - 300.0).abs() < 0.01);
-        assert_eq!(scale.time(300.0), ms(1050));
-        assert!(scale.x(ms(500)) < 0.0, "earlier times are out of view");
-        // Two steps with the same time still have distinct positions.
-        assert_eq!((scale.x_at_step(0, ms(1000)), scale.x_at_step(1, ms(1000))), (0.0, 200.0));
-        assert!((scale.x_at_step(1, ms(1050)) - 300.0).abs() < 0.01);
-        let labels: Vec<String> = scale.axis(84.0).into_iter().map(|tick| tick.label).collect();
-        assert_eq!(labels, ["1.000 s", "1.000 s", "1.100 s", "5.000 s"]);
-        assert_eq!(scale.axis(250.0).len(), 2);
-        assert!(Scale::of_steps(&[], ms(0), 0.0).x(ms(0)).is_finite());
     }
 
     #[test]

@@ -1,4 +1,4 @@
-//! Events and explanations as language-neutral data.
+//! Events and explanations as language-neutral data, and the story of a command.
 //!
 //! Kubernetes' own messages are carried verbatim. Orrery's own sentences are variants here, which
 //! `i18n` renders in every language.
@@ -6,7 +6,46 @@
 use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
 
+use super::source_line::SourceLine;
 use super::subject::{Location, ObjectId, Subject};
+use super::walkthrough::Step;
+
+/// A request to start or end a story: a command's trace, played one sentence at a time.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub enum StoryAction {
+    /// Plays the story of the Apply that was just sent, if that is a new cluster's first.
+    PlayFirst,
+    /// Opens the story of the command with this index, at its first step.
+    Open(u32),
+    /// Returns to the present.
+    End,
+}
+
+/// The open story.
+#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+pub struct StoryView {
+    /// The command's index in the session.
+    pub command: u32,
+    /// The outline, which follows one pod. It is empty until it is known, and while the steps are
+    /// those of the selected command's whole trace.
+    pub steps: Vec<Step>,
+}
+
+/// A step of a story's outline. Its texts are in English and Korean.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct StoryStep {
+    /// A word or two, for the time bar.
+    pub label: [SmolStr; 2],
+    /// The sentence, in which backticks enclose names.
+    pub text: [SmolStr; 2],
+    /// The object that the sentence is about.
+    pub object: ObjectId,
+    pub is_failure: bool,
+    /// The node that the scheduler chose in this step.
+    pub chosen_node: Option<SmolStr>,
+    /// The field of the manifest that matters to the step.
+    pub line: Option<SourceLine>,
+}
 
 /// The user or component that performed an action.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
@@ -91,6 +130,16 @@ pub enum ActivityEvent {
     Explained(Option<WriteStage>, [SmolStr; 2]),
     /// A node or a pod was updated in a way that has a name of its own.
     Changed(Actor, ObjectId, StateChange),
+}
+
+impl ActivityEvent {
+    /// Returns whether the event is about a pod that its sentence does not name.
+    pub const fn omits_its_pod(&self) -> bool {
+        matches!(
+            self,
+            Self::Scheduled(..) | Self::NotScheduled(_) | Self::Pulling(..) | Self::Started(..)
+        )
+    }
 }
 
 /// What an update did to a node or a pod.

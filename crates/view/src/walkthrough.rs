@@ -8,13 +8,13 @@
 use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
-use smol_str::{SmolStr, format_smolstr};
+use smol_str::SmolStr;
 
 use super::clock::BranchId;
 use super::clock::SeekTo;
 use super::flight::FlightKind;
 use super::focus::Focus;
-use super::story::{ActivityEvent, Actor};
+use super::story::{ActivityEvent, Actor, StoryStep};
 use super::subject::{Location, MessageId, ObjectId, Subject};
 
 /// One step of a walkthrough.
@@ -43,6 +43,8 @@ pub enum StepContent {
     Trace(TraceStep),
     /// Text written by a lesson's author.
     Lesson(Box<LessonText>),
+    /// A step of a story's outline.
+    Story(Box<StoryStep>),
 }
 
 /// The text of a lesson step, in English and Korean.
@@ -161,16 +163,6 @@ pub struct StepMessage {
     pub kind: FlightKind,
 }
 
-/// Objects that a command created.
-#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
-pub struct CreatedObjects {
-    pub count: u32,
-    /// The first object.
-    pub first: ObjectId,
-    /// The index of the step that created it.
-    pub step: usize,
-}
-
 impl Step {
     /// Creates a step for a single event.
     pub fn from_event(at: Duration, position: u64, event: ActivityEvent) -> Self {
@@ -195,7 +187,15 @@ impl Step {
     pub const fn event(&self) -> Option<&ActivityEvent> {
         match &self.content {
             StepContent::Event(event) => Some(event),
-            StepContent::Trace(_) | StepContent::Lesson(_) => None,
+            _ => None,
+        }
+    }
+
+    /// Returns the step's content, if it is part of a story's outline.
+    pub fn story(&self) -> Option<&StoryStep> {
+        match &self.content {
+            StepContent::Story(story) => Some(story),
+            _ => None,
         }
     }
 
@@ -205,16 +205,7 @@ impl Step {
             StepContent::Event(event) => matches!(event, ActivityEvent::NotScheduled(_)),
             StepContent::Trace(trace) => trace.is_failure(),
             StepContent::Lesson(_) => false,
-        }
-    }
-}
-
-impl CreatedObjects {
-    /// Returns the name of a single object, or the count of several.
-    pub fn name(&self) -> SmolStr {
-        match self.count {
-            1 => self.first.name.clone(),
-            count => format_smolstr!("{count}"),
+            StepContent::Story(story) => story.is_failure,
         }
     }
 }

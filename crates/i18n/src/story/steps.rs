@@ -18,6 +18,7 @@ impl Lang {
             (_, StepContent::Lesson(lesson)) => {
                 SentenceBuilder::default().text(&lesson.heading[self as usize]).0
             }
+            (_, StepContent::Story(story)) => parse_code_spans(&story.text[self]).0,
             (Self::En, StepContent::Trace(trace)) => en(trace).0,
             (Self::Ko, StepContent::Trace(trace)) => ko(trace).0,
         }
@@ -29,6 +30,7 @@ impl Lang {
             StepContent::Event(ActivityEvent::Explained(Some(stage), _)) => {
                 self.write_stage(*stage).to_string()
             }
+            StepContent::Story(story) => story.label[self].to_string(),
             StepContent::Event(event) => plain(&self.event(event)),
             StepContent::Lesson(lesson) => lesson.heading[self as usize].to_string(),
             StepContent::Trace(TraceStep::Reconciled(Actor::Controller(name), _)) => match self {
@@ -43,7 +45,7 @@ impl Lang {
     /// Returns a step's explanation for learners, or Kubernetes' own message for a failure.
     pub fn step_note(self, content: &StepContent) -> Sentence {
         match content {
-            StepContent::Event(_) => Sentence::new(),
+            StepContent::Event(_) | StepContent::Story(_) => Sentence::new(),
             StepContent::Lesson(lesson) => parse_code_spans(&lesson.text[self as usize]).0,
             StepContent::Trace(trace) => {
                 SentenceBuilder::default().text(&notes(trace)[self as usize]).0

@@ -164,7 +164,7 @@ impl Call {
         }
         let title = [Lang::En, Lang::Ko]
             .map(|lang| lang.request_endpoints(&self.caller_name(), &target.name).into());
-        WalkthroughView { title, steps, created: Vec::new(), is_ongoing: !self.is_finished() }
+        WalkthroughView { title, steps, is_ongoing: !self.is_finished() }
     }
 }
 

@@ -1,14 +1,13 @@
 //! The time bar's lane of answered and failed requests.
 
-use std::fmt::Write as _;
 use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
 use crate::lanes::Scale;
 
-/// The least width of a bar.
-const BAR_PX: f64 = 5.0;
+/// The time for which a failure counts as recent.
+const RECENT: Duration = Duration::from_secs(3);
 /// The distance below which failures share a mark.
 const MARK_GAP_PX: f64 = 52.0;
 
@@ -41,30 +40,13 @@ impl RequestsLane {
         scale.x(self.start + self.period * period as u32)
     }
 
-    /// Returns the SVG paths of the answered requests and, above them, of the failed ones.
-    pub fn bars(&self, scale: &Scale, height: f64) -> [String; 2] {
-        let width = (self.x(scale, self.counts.len()) - self.x(scale, 0)).max(0.001);
-        let per_bar = (BAR_PX * self.counts.len() as f64 / width).ceil().max(1.0) as usize;
-        let rates = |periods: &[[u32; 2]]| {
-            let sum = |kind: usize| periods.iter().map(|it| f64::from(it[kind])).sum::<f64>();
-            [0, 1].map(|kind| sum(kind) / periods.len() as f64)
+    /// Returns whether a request failed in the seconds before `at`.
+    pub fn has_recent_failure(&self, at: Duration) -> bool {
+        let period_of = |at: Duration| {
+            (at.saturating_sub(self.start).as_micros() / self.period.as_micros().max(1)) as usize
         };
-        let rates: Vec<[f64; 2]> = self.counts.chunks(per_bar).map(rates).collect();
-        let most = rates.iter().map(|it| it[0] + it[1]).fold(f64::MIN_POSITIVE, f64::max);
-        let mut paths = [String::new(), String::new()];
-        for (at, rates) in rates.iter().enumerate() {
-            let left = self.x(scale, at * per_bar);
-            let width = self.x(scale, ((at + 1) * per_bar).min(self.counts.len())) - left - 1.0;
-            let mut bottom = height;
-            for (path, rate) in paths.iter_mut().zip(rates) {
-                if *rate > 0.0 && left + width >= 0.0 && left <= scale.width {
-                    let (tall, wide) = ((rate / most * (height - 2.0)).max(2.0), width.max(1.0));
-                    _ = write!(path, "M{left:.1} {bottom:.1}v-{tall:.1}h{wide:.1}v{tall:.1}z");
-                    bottom -= tall;
-                }
-            }
-        }
-        paths
+        let past = self.counts.iter().take(period_of(at) + 1);
+        past.skip(period_of(at.saturating_sub(RECENT))).any(|[_, failed]| *failed > 0)
     }
 
     /// Returns the marks in view. Together they count every failure there.
@@ -101,6 +83,7 @@ mod tests {
         let scale = Scale::new(Window::All, Duration::from_secs(100), 400.0);
         let marks: Vec<_> = lane.marks(&scale).iter().map(|it| (it.first, it.count)).collect();
         assert_eq!((marks, lane.failed()), (vec![(1, 5), (6, 1)], 6));
-        assert_eq!(lane.bars(&scale, 18.0)[1].matches('M').count(), 3);
+        let is_recent = [4, 7, 12].map(|at| lane.has_recent_failure(Duration::from_secs(at)));
+        assert_eq!(is_recent, [false, true, false]);
     }
 }

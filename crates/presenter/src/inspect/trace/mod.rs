@@ -18,7 +18,7 @@ use smol_str::{SmolStr, ToSmolStr};
 
 use crate::command_events::command_event;
 use crate::events::{self, Records};
-use crate::names::{address_location, component_location, id_from_store_key, instant};
+use crate::names::{address_location, component_location, id_from_store_key, instant, object_id};
 use crate::raft_steps::requested_key;
 use orrery_api::Key;
 use orrery_apiserver::{self as apiserver, CompletedRequest, RequestInfo};
@@ -31,12 +31,14 @@ use orrery_sim::{RecordId, VecSet};
 use orrery_terminal as terminal;
 use orrery_timeline as timeline;
 use orrery_view::inspector::WalkthroughView;
+use orrery_view::story::Actor;
 use orrery_view::subject::{Location, Part};
-use orrery_view::walkthrough::{Step, TraceStep};
+use orrery_view::walkthrough::{Step, StepMessage, TraceStep};
 
 use replication::Replication;
 use steps::{DeliveredMessage, TraceSteps};
 pub(crate) use traffic::{error_texts, hop_step};
+pub(crate) use writes::{TracedWrite, request_behind};
 
 type Entry = timeline::Record<Record>;
 
@@ -55,7 +57,7 @@ pub(crate) struct CommandTrace {
     entered: RecordId,
     line: LineState,
     /// The program that the line started most recently.
-    program: SmolStr,
+    pub program: SmolStr,
     /// Records caused by the command, which may cause others.
     caused: VecSet<RecordId>,
     /// Pods that the command creates, deletes or directly updates.
@@ -77,6 +79,12 @@ pub(crate) struct CommandTrace {
     /// The line's first write to etcd itself.
     replication: Option<Replication>,
     steps: TraceSteps,
+    /// The first writes, oldest first.
+    pub writes: Vec<TracedWrite>,
+    /// The line's latest mutating request.
+    request: Option<StepMessage>,
+    /// The first creation or update that the apiserver refused, with its message.
+    pub refusal: Option<(TracedWrite, SmolStr)>,
 }
 
 /// The progress of a typed line.
@@ -130,6 +138,9 @@ impl CommandTrace {
             rejection: None,
             replication: None,
             steps,
+            writes: Vec::new(),
+            request: None,
+            refusal: None,
         })
     }
 
@@ -286,6 +297,7 @@ impl CommandTrace {
                     self.steps.add_step(record, position, terminal_location, content, session);
                 self.steps.add_request(step, delivered, session);
                 if is_mutating(request) {
+                    self.request = Some(delivered.view(session));
                     let location = address_location(message.to, topology);
                     let content = TraceStep::Admitted(host_of(&location), Vec::new());
                     self.steps.add_step(record, position + 1, Some(location), content, session);
@@ -309,11 +321,27 @@ impl CommandTrace {
                 if let Some(Record::Apiserver(at, apiserver::Record::Answered(response))) = response
                 {
                     let location = component_location(Component::Apiserver(*at), topology);
+                    self.read_refusal(delivered.id, response);
                     self.read_response(record, response, location, session);
                 }
             }
             _ => {}
         }
+    }
+
+    fn read_refusal(&mut self, outcome: RecordId, response: &CompletedRequest) {
+        let RequestInfo { verb, resource, key, .. } = &response.what;
+        if self.refusal.is_some() || !matches!(*verb, "create" | "update" | "patch") {
+            return;
+        }
+        let write = self.request.take().map(|request| TracedWrite {
+            writer: Actor::Client(self.program.clone()),
+            is_creation: *verb == "create",
+            object: object_id(*resource, key),
+            request,
+            outcome,
+        });
+        self.refusal = write.zip(response.refusal.clone());
     }
 
     fn read_response(

@@ -11,18 +11,15 @@ use orrery_timeline as timeline;
 use orrery_view::inspector::WalkthroughView;
 use orrery_view::story::Actor;
 use orrery_view::subject::{Location, MessageId, ObjectId};
-use orrery_view::walkthrough::{
-    CreatedObjects, ObjectWrites, Step, StepContent, StepMessage, TraceStep, Verb,
-};
+use orrery_view::walkthrough::{ObjectWrites, Step, StepContent, StepMessage, TraceStep, Verb};
 
 /// Maximum number of requests kept per step.
 const REQUESTS_MAX: usize = 12;
 
-/// The steps in insertion order, and the objects that they created.
+/// The steps in insertion order.
 #[derive(Debug, Default)]
 pub(super) struct TraceSteps {
     pub all: Vec<Step>,
-    pub created: Vec<CreatedObjects>,
     /// The (actor, verb, object) triples already counted.
     counted: VecSet<(Actor, Verb, ObjectId)>,
     /// The number of additions so far; the trace's version.
@@ -45,6 +42,21 @@ impl<'a> DeliveredMessage<'a> {
             _ => None,
         }
     }
+
+    pub(super) fn view(self, session: &Session) -> StepMessage {
+        let Self { id, record, message } = self;
+        let topology = session.cluster().topology();
+        StepMessage {
+            id: MessageId::Arrived(id.0),
+            at: instant(session.cluster(), record.time),
+            position: record.position,
+            from: address_location(message.from, topology),
+            to: address_location(message.to, topology),
+            description: message.said.to_smolstr(),
+            label: label(&message.said),
+            kind: flights::kind(&message.said),
+        }
+    }
 }
 
 impl TraceSteps {
@@ -61,7 +73,7 @@ impl TraceSteps {
         self.additions += 1;
         let merged = self.all.iter_mut().position(|step| match &mut step.content {
             StepContent::Trace(existing) => merge(existing, &content),
-            StepContent::Event(_) | StepContent::Lesson(_) => false,
+            _ => false,
         });
         let number = merged.unwrap_or_else(|| {
             let at = instant(session.cluster(), record.time);
@@ -88,7 +100,7 @@ impl TraceSteps {
     pub(super) fn find(&self, predicate: impl Fn(&TraceStep) -> bool) -> Option<usize> {
         self.all.iter().position(|step| match &step.content {
             StepContent::Trace(content) => predicate(content),
-            StepContent::Event(_) | StepContent::Lesson(_) => false,
+            _ => false,
         })
     }
 
@@ -98,33 +110,11 @@ impl TraceSteps {
         delivered: DeliveredMessage<'_>,
         session: &Session,
     ) {
-        let DeliveredMessage { id, record, message } = delivered;
         self.additions += 1;
         let step = &mut self.all[step];
         step.messages_total += 1;
         if step.messages.len() < REQUESTS_MAX {
-            let topology = session.cluster().topology();
-            step.messages.push(StepMessage {
-                id: MessageId::Arrived(id.0),
-                at: instant(session.cluster(), record.time),
-                position: record.position,
-                from: address_location(message.from, topology),
-                to: address_location(message.to, topology),
-                description: message.said.to_smolstr(),
-                label: label(&message.said),
-                kind: flights::kind(&message.said),
-            });
-        }
-    }
-
-    /// Records an object that a step created.
-    pub(super) fn add_created(&mut self, step: usize, object: ObjectId) {
-        let same = |created: &&mut CreatedObjects| {
-            (created.step, &created.first.kind) == (step, &object.kind)
-        };
-        match self.created.iter_mut().find(same) {
-            Some(created) => created.count += 1,
-            None => self.created.push(CreatedObjects { count: 1, first: object, step }),
+            step.messages.push(delivered.view(session));
         }
     }
 
@@ -148,17 +138,10 @@ impl TraceSteps {
                 StepContent::Trace(TraceStep::Rejected(..) | TraceStep::LocalOnly(_))
             )
         };
-        let index_of =
-            |step: usize| order.iter().position(|number| *number == step).unwrap_or(step);
         WalkthroughView {
             title: Default::default(),
-            is_ongoing: !self.created.is_empty() || !self.all.last().is_some_and(is_end),
+            is_ongoing: !self.counted.is_empty() || !self.all.last().is_some_and(is_end),
             steps: order.iter().map(|number| self.all[*number].clone()).collect(),
-            created: self
-                .created
-                .iter()
-                .map(|created| CreatedObjects { step: index_of(created.step), ..created.clone() })
-                .collect(),
         }
     }
 }

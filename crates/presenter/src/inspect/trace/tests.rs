@@ -47,14 +47,6 @@ The scheduler assigns 2 Pods to nodes
 The kubelets start 2 Pods
 The kubelets report 2 Pods as Running";
     assert_eq!(captions(&trace), expected);
-    let created = trace
-        .created
-        .iter()
-        .map(|created| (created.first.kind.as_str(), created.count, created.step));
-    assert_eq!(
-        created.collect::<Vec<_>>(),
-        [("Deployment", 1, 2), ("ReplicaSet", 1, 3), ("Pod", 2, 4)]
-    );
     assert!(trace.steps.is_sorted_by_key(|step| step.position));
     let request_text = |step: usize| trace.steps[step].messages[0].description.to_string();
     assert_eq!(request_text(0), "create deployments.apps default/web");

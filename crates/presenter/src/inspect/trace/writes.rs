@@ -9,11 +9,30 @@ use orrery_etcd::{KeyChange, raft};
 use orrery_sim::RecordId;
 use orrery_view::story::Actor;
 use orrery_view::subject::ObjectId;
-use orrery_view::walkthrough::{TraceStep, Verb};
+use orrery_view::walkthrough::{StepMessage, TraceStep, Verb};
 
 use super::super::causes::disconnects_node;
 use super::steps::DeliveredMessage;
 use super::{CommandTrace, Entry, LineState, NEAR_MAX, message_at};
+
+/// Maximum number of writes that are kept for a story.
+const WRITES_MAX: usize = 500;
+
+/// A creation or an update that the command asked for, or that a controller made because of it.
+#[derive(Clone, Debug)]
+pub(crate) struct TracedWrite {
+    pub writer: Actor,
+    pub is_creation: bool,
+    pub object: ObjectId,
+    pub request: StepMessage,
+    /// The record of the write, or of the response that refused it.
+    pub outcome: RecordId,
+}
+
+/// Returns the request that led to a write, as a step's message.
+pub(crate) fn request_behind(write: &Entry, session: &Session) -> Option<StepMessage> {
+    Some(request_of(write, session.timeline())?.0.view(session))
+}
 
 /// A delivered request message and the API request in it.
 type TracedRequest<'a> = (DeliveredMessage<'a>, &'a RequestInfo);
@@ -58,19 +77,27 @@ impl CommandTrace {
         }
         // The apiserver also makes side writes, such as the IP allocation for a Service.
         let is_requested = request.is_none_or(|(_, info)| info.resource.info().kind == object.kind);
+        let is_notable = match &writer {
+            Some(Actor::Controller(name)) => is_notable_write(name, verb, &object, request),
+            _ => is_direct && is_requested,
+        };
+        if is_notable && verb != Verb::Delete && self.writes.len() < WRITES_MAX {
+            let write = writer.clone().zip(request).map(|(writer, (request, _))| TracedWrite {
+                writer,
+                is_creation: verb == Verb::Create,
+                object: object.clone(),
+                request: request.view(session),
+                outcome: id,
+            });
+            self.writes.extend(write);
+        }
         match writer {
-            _ if is_direct && is_requested => {
-                self.add_consensus_step(record, (verb, object), session)
+            Some(actor @ Actor::Controller(_)) if is_notable => {
+                let work = self.steps.work(&actor, verb, &object);
+                let content = TraceStep::Reconciled(actor, vec![work]);
+                self.add_request_step(record, content, request, session);
             }
-            Some(Actor::Controller(name)) if is_notable_write(&name, verb, &object, request) => {
-                self.add_controller_write(
-                    record,
-                    Actor::Controller(name),
-                    (verb, object),
-                    request,
-                    session,
-                );
-            }
+            _ if is_notable => self.add_consensus_step(record, (verb, object), session),
             Some(Actor::Scheduler) => {
                 // This is the binding; the scheduling decision already has a step.
                 let scheduling_step =
@@ -94,27 +121,6 @@ impl CommandTrace {
         self.started.contains(pod) && !self.exited.contains(pod)
     }
 
-    /// Adds a controller's write.
-    fn add_controller_write(
-        &mut self,
-        record: &Entry,
-        actor: Actor,
-        (verb, object): (Verb, ObjectId),
-        request: Option<TracedRequest<'_>>,
-        session: &Session,
-    ) {
-        let work = self.steps.work(&actor, verb, &object);
-        let step = self.add_request_step(
-            record,
-            TraceStep::Reconciled(actor, vec![work]),
-            request,
-            session,
-        );
-        if verb == Verb::Create {
-            self.steps.add_created(step, object);
-        }
-    }
-
     /// Adds a step for a request, positioned while the request is in flight.
     fn add_request_step(
         &mut self,
@@ -122,7 +128,7 @@ impl CommandTrace {
         content: TraceStep,
         request: Option<TracedRequest<'_>>,
         session: &Session,
-    ) -> usize {
+    ) {
         let position =
             request.map_or(record.position + 1, |(delivered, _)| delivered.record.position);
         let topology = session.cluster().topology();
@@ -132,7 +138,6 @@ impl CommandTrace {
         request
             .into_iter()
             .for_each(|(delivered, _)| self.steps.add_request(step, delivered, session));
-        step
     }
 
     /// Adds the etcd consensus step for a write, with its `MsgApp` messages.
@@ -157,9 +162,6 @@ impl CommandTrace {
         self.steps.all[step].locations =
             members.map(|member| component_location(member, topology)).collect();
         appends.into_iter().for_each(|delivered| self.steps.add_request(step, delivered, session));
-        if verb == Verb::Create {
-            self.steps.add_created(step, object);
-        }
     }
 }
 

@@ -1,0 +1,100 @@
+//! The caption's sentence on the state of the user's pods.
+//!
+//! Invariant: it is derived from the picture that the map draws, so the two agree.
+
+use orrery_i18n::{Lang, Message, caption as texts};
+use orrery_view::picture::Picture;
+use orrery_view::pod::{PodDisplayState, PodView};
+use orrery_view::rollout::{Rollout, Rollouts};
+use orrery_view::story::{Sentence, TextSpan};
+
+/// The state of the user's pods.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct PodsState {
+    /// A sentence or two, in which backticks enclose what is emphasized.
+    pub text: String,
+    /// Whether all pods are ready, and no rollout is under way.
+    pub is_settled: bool,
+}
+
+/// Describes the user's pods; `None` if there are none, and no workload wants any.
+pub fn pods_state(picture: &Picture, rollouts: &Rollouts, lang: Lang) -> Option<PodsState> {
+    let has_ended = |pod: &&PodView| {
+        matches!(pod.look, PodDisplayState::Succeeded | PodDisplayState::Terminating)
+    };
+    let own = picture.pods.values().filter(|pod| !pod.is_system());
+    let (ended, pods): (Vec<&PodView>, Vec<&PodView>) = own.partition(has_ended);
+    let total = pods.len().max(wanted(picture, &pods));
+    let problem = problem(picture, &pods);
+    if total == 0 {
+        let last = ended.last().map(|pod| texts::has_status(&pod.name, &pod.status));
+        return Some(PodsState { text: problem.or(last)?.brief(lang), is_settled: true });
+    }
+    let ready = pods.iter().filter(|pod| pod.look == PodDisplayState::Ready).count();
+    let count = match (rollouts.in_progress.first(), ready) {
+        (Some(rollout), _) => rolling_out(rollout, rollouts, &pods),
+        _ if ready == total => all_ready(&pods),
+        (_, 0) => texts::NONE_READY.into(),
+        (_, 1) => texts::first_ready(total),
+        _ => texts::some_ready(ready, total),
+    };
+    let is_settled = ready == total && problem.is_none() && rollouts.in_progress.is_empty();
+    let sentences: Vec<String> = [count].iter().chain(&problem).map(|it| it.brief(lang)).collect();
+    Some(PodsState { text: sentences.join(" "), is_settled })
+}
+
+/// Counts the replicas that workloads want, and the pods of Jobs and of no workload.
+fn wanted(picture: &Picture, pods: &[&PodView]) -> usize {
+    let has_replicas = |kind: &str| !matches!(kind, "Pod" | "Job" | "CronJob");
+    let workloads = picture.objects.values().filter(|it| it.slot.is_some());
+    let counts = workloads.filter(|it| has_replicas(&it.id.kind)).filter_map(|it| it.ready);
+    let replicas = counts.map(|(_, wanted)| wanted as usize);
+    let others = pods.iter().filter(|pod| !has_replicas(&pod.owner.id.kind)).count();
+    replicas.fold(others, usize::saturating_add)
+}
+
+fn all_ready(pods: &[&PodView]) -> Message {
+    match pods {
+        [pod] => texts::one_ready(&pod.name, pod.node.as_deref().unwrap_or_default()),
+        [first, others @ ..] if others.iter().all(|pod| pod.owner.id == first.owner.id) => {
+            texts::all_ready_of(pods.len(), &first.owner.id.name)
+        }
+        _ => texts::all_ready(pods.len()),
+    }
+}
+
+fn rolling_out(rollout: &Rollout, rollouts: &Rollouts, pods: &[&PodView]) -> Message {
+    let own = pods.iter().filter(|pod| pod.owner.id == rollout.workload);
+    let ready = own.filter(|pod| pod.look == PodDisplayState::Ready);
+    let old = ready.filter(|pod| rollouts.revision(&pod.id).is_some_and(|it| it.is_old)).count();
+    texts::rolling_out(&rollout.workload.name, rollout.ready, old, rollout.wanted)
+}
+
+/// Names one pod or workload that the count alone would not explain.
+fn problem(picture: &Picture, pods: &[&PodView]) -> Option<Message> {
+    if let Some(pod) = pods.iter().find(|pod| pod.is_last_reported) {
+        return Some(texts::is_silent(&pod.name));
+    }
+    if let Some(pod) = pods.iter().find(|pod| pod.look == PodDisplayState::Failed) {
+        return Some(texts::has_status(&pod.name, &pod.status));
+    }
+    if let Some(pod) = pods.iter().find(|pod| pod.node.is_none() && !pod.message.is_empty()) {
+        return Some(texts::has_no_node(&pod.name));
+    }
+    let refused = picture.objects.values().find(|it| it.uncreated.is_some())?;
+    Some(texts::lacks_pods(&refused.id.name))
+}
+
+/// Splits a text in which backticks enclose what is emphasized.
+pub fn emphasized(text: &str) -> Sentence {
+    let span = |(at, part): (usize, &str)| match at % 2 {
+        0 => TextSpan::Text(part.into()),
+        _ => TextSpan::Strong(part.into()),
+    };
+    text.split('`').enumerate().map(span).collect()
+}
+
+/// Estimates the width of a text in Latin letters. A Hangul syllable is as wide as two.
+pub fn columns(text: &str) -> usize {
+    text.chars().map(|it| if it.len_utf8() < 3 { 1 } else { 2 }).sum()
+}
