@@ -19,7 +19,7 @@ import { lintGutter, lintKeymap, setDiagnostics as showDiagnostics } from "@code
 import { highlightSelectionMatches, search, searchKeymap } from "@codemirror/search";
 import { Annotation, Compartment, EditorState, Prec, StateField } from "@codemirror/state";
 import {
-  EditorView, highlightActiveLine, highlightActiveLineGutter, keymap, lineNumbers,
+  Decoration, EditorView, highlightActiveLine, highlightActiveLineGutter, keymap, lineNumbers,
 } from "@codemirror/view";
 import { theme } from "./theme.js";
 
@@ -28,6 +28,7 @@ const language = new Compartment();
 const editability = new Compartment();
 const syntax = new Compartment();
 const completions = new Compartment();
+const marks = new Compartment();
 
 const yamlSyntax = yaml();
 
@@ -64,6 +65,7 @@ export function create(parent, options) {
       language.of(localization(label, phrases)),
       editability.of(EditorState.readOnly.of(readOnly)),
       completions.of([]),
+      marks.of([]),
       EditorView.updateListener.of((update) => {
         const byPage = update.transactions.some((change) => change.annotation(fromPage));
         if (update.docChanged && !byPage) onChange?.(update.state.doc.toString());
@@ -149,6 +151,27 @@ export function scrollToLine(editor, line) {
   const port = editor.scrollDOM.getBoundingClientRect();
   if (box && box.top >= port.top && box.bottom <= port.bottom) return;
   editor.dispatch({ effects: EditorView.scrollIntoView(at, { y: "center" }) });
+}
+
+/**
+ * Highlights a line and those indented below it, until the text changes.
+ *
+ * @param {EditorView} editor
+ * @param {number} line 0 highlights nothing.
+ */
+export function markField(editor, line) {
+  const { doc } = editor.state;
+  const indent = (/** @type {number} */ number) => doc.line(number).text.search(/\S/);
+  const mark = Decoration.line({ class: "cm-marked" });
+  const ranges = [];
+  for (let number = line; number > 0 && number <= doc.lines; number += 1) {
+    if (number > line && indent(number) <= indent(line)) break;
+    ranges.push(mark.range(doc.line(number).from));
+  }
+  const marked = Decoration.set(ranges);
+  const extension = EditorView.decorations.of((view) => (view.state.doc === doc ? marked : Decoration.none));
+  editor.dispatch({ effects: marks.reconfigure(extension) });
+  if (ranges.length) scrollToLine(editor, line + Math.min(ranges.length - 1, 3));
 }
 
 /**

@@ -60,6 +60,7 @@ mod share;
 mod storage;
 mod store;
 mod stored;
+mod story;
 mod stress;
 mod teaching;
 mod text;
@@ -138,6 +139,7 @@ fn App(examples: Option<String>) -> impl IntoView {
     }
     spawn_local_scoped_with_cancellation(connect(page, seed, examples, is_first_cluster));
     page.follow_language();
+    story::follow(page);
     picture_choice::follow(page);
     if page.embed {
         // The loading shell stays until the embed is ready to replace it.

@@ -168,6 +168,7 @@ pub struct Page {
     pub stress: Stress,
     pub raft: RaftState,
     pub network: NetworkState,
+    pub story: crate::story::StoryState,
     pub(crate) playback: StoredValue<Playback>,
     pub selected: RwSignal<Option<Subject>>,
     /// The focused item on the map.
@@ -241,6 +242,7 @@ impl Page {
             stress: Stress::new(),
             raft: RaftState::default(),
             network: NetworkState::default(),
+            story: Default::default(),
             lang: RwSignal::new(params.lang),
             dark: RwSignal::new(params.dark),
             centre: RwSignal::new(params.centre),

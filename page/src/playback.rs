@@ -6,9 +6,11 @@ use leptos::prelude::*;
 
 use crate::page::{Centre, Page};
 use crate::storage::TAB;
+use crate::story;
 use orrery_ui_model::intent::Intent;
-use orrery_view::clock::SeekTo;
+use orrery_view::clock::{SeekTo, StepSize};
 use orrery_view::player::{Phase, PlayerView};
+use orrery_view::story::StoryAction;
 use orrery_view::subject::Subject;
 
 /// The name of the user's pause in the tab's storage.
@@ -19,15 +21,13 @@ const STORED: &str = "paused";
 pub struct Playback {
     /// Whether the user has paused, stepped or rewound since time last played.
     is_paused: bool,
-    /// Whether time played, and `is_paused`, before a command's trace rewound it from the present.
-    before_trace: Option<(bool, bool)>,
 }
 
 impl Playback {
     /// Returns the state from before a reload. An embed stores nothing.
     pub fn restore(is_embed: bool) -> Self {
         let is_paused = !is_embed && TAB.find(STORED).is_some();
-        Self { is_paused, before_trace: None }
+        Self { is_paused }
     }
 }
 
@@ -35,9 +35,7 @@ impl Page {
     /// Runs a command of the user's in the terminal, and lets time run unless they paused it. A
     /// lesson and the Raft view keep their own pace.
     pub fn run_command(self, intent: Intent) {
-        if self.playback.get_value().before_trace.is_some() {
-            self.send(Intent::Select(None));
-        }
+        story::interrupt(self);
         let is_held = self.playback.get_value().is_paused
             || self.steps_raft()
             || untrack(|| {
@@ -49,23 +47,26 @@ impl Page {
         if !is_held && !self.store.playing.get_untracked() {
             self.send(Intent::Play);
         }
+        let is_apply = matches!(intent, Intent::Apply { .. });
         self.send(intent);
+        if is_apply && !is_held {
+            story::play_first(self);
+        }
     }
 
-    /// Opens the trace of a command at its first step. Closing it returns to the present.
+    /// Opens the story of a command at its first step. Closing it returns to the present.
     pub fn open_trace(self, command: Subject) {
-        let Playback { is_paused, before_trace } = self.playback.get_value();
-        let (is_rewound, playing) =
-            self.store.clock.with_untracked(|it| (it.is_rewound(), it.playing));
-        let before_trace = before_trace.or((!is_rewound).then_some((playing, is_paused)));
-        self.select(command);
-        self.send(Intent::Seek(SeekTo::Step(0)));
-        self.playback.update_value(|playback| playback.before_trace = before_trace);
+        if let Subject::Command(number) = command {
+            self.send(Intent::Story(StoryAction::Open(number)));
+        }
     }
 
     /// Notes what an intent that was just sent means for the playback.
     pub(crate) fn follow_playback(self, intent: &Intent) {
         match intent {
+            // A pause within a story ends with it.
+            _ if self.store.story.with_untracked(Option::is_some) => {}
+            Intent::Step { grain: StepSize::Walkthrough, .. } => {}
             Intent::Play | Intent::CreateCluster(_) | Intent::Seek(SeekTo::Now) => {
                 self.set_paused(
                     matches!(intent, Intent::Seek(_)) && self.playback.get_value().is_paused,
@@ -73,16 +74,6 @@ impl Page {
             }
             Intent::Pause | Intent::Step { .. } | Intent::Seek(_) if !self.steps_raft() => {
                 self.set_paused(true)
-            }
-            Intent::Select(subject) => {
-                let before = self.playback.try_update_value(|it| it.before_trace.take()).flatten();
-                if let (None, Some((playing, is_paused))) = (subject, before) {
-                    self.send(Intent::Seek(SeekTo::Now));
-                    self.set_paused(is_paused);
-                    if playing {
-                        self.send(Intent::Play);
-                    }
-                }
             }
             _ => {}
         }

@@ -41,7 +41,7 @@ use orrery_view::pod_detail::CloseUp;
 use orrery_view::raft::{RaftView, SandboxMembers};
 use orrery_view::review::{FixPreview, Review};
 use orrery_view::rollout::Rollouts;
-use orrery_view::story::ActivityEvent;
+use orrery_view::story::{ActivityEvent, StoryView};
 use orrery_view::stream::StreamWindow;
 use orrery_view::subject::{ObjectId, Subject};
 use orrery_view::walkthrough::current_step;
@@ -123,6 +123,8 @@ pub struct ViewStore {
     pub step: RwSignal<StepView>,
     /// The last step's event, for the caption. Kept separate because it changes more often.
     pub last_event: RwSignal<Option<ActivityEvent>>,
+    /// The story of a command, while one is open.
+    pub story: RwSignal<Option<Arc<StoryView>>>,
     /// The current position in the timeline.
     pub clock: RwSignal<ClockView>,
     /// Whether the simulation is playing. Split out of `clock`, since most readers need only this.
@@ -233,10 +235,11 @@ impl ViewStore {
 
     /// Returns whether the trace of a command or a request is open.
     pub fn has_trace(&self) -> bool {
-        self.inspector.with(|view| {
-            view.as_ref()
-                .is_some_and(|it| it.walkthrough.is_some() && it.subject != Subject::Script)
-        })
+        self.story.with(Option::is_some)
+            || self.inspector.with(|view| {
+                view.as_ref()
+                    .is_some_and(|it| it.walkthrough.is_some() && it.subject != Subject::Script)
+            })
     }
 
     pub fn new() -> Self {
@@ -270,6 +273,7 @@ impl ViewStore {
             cuts: RwSignal::new(Vec::new()),
             step: RwSignal::new(StepView::default()),
             last_event: RwSignal::new(None),
+            story: RwSignal::new(None),
             clock,
             playing: RwSignal::new(false),
             by_steps: RwSignal::new(false),
@@ -346,6 +350,7 @@ impl ViewStore {
                 set_if_changed(self.clock, clock);
                 self.update_by_steps();
             }
+            Change::Story(story) => set_if_changed(self.story, story),
             Change::Lanes(lanes) => self.lanes.set(lanes),
             Change::Branches(branches) => set_if_changed(self.branches, branches),
             Change::Comparison(comparison) => set_if_changed(self.comparison, comparison),

@@ -8,17 +8,8 @@ use orrery_view::pod::{PodDisplayState, PodView};
 use orrery_view::rollout::{Rollout, Rollouts};
 use orrery_view::story::{Sentence, TextSpan};
 
-/// The state of the user's pods.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub struct PodsState {
-    /// A sentence or two, in which backticks enclose what is emphasized.
-    pub text: String,
-    /// Whether all pods are ready, and no rollout is under way.
-    pub is_settled: bool,
-}
-
 /// Describes the user's pods; `None` if there are none, and no workload wants any.
-pub fn pods_state(picture: &Picture, rollouts: &Rollouts, lang: Lang) -> Option<PodsState> {
+pub fn pods_state(picture: &Picture, rollouts: &Rollouts, lang: Lang) -> Option<String> {
     let has_ended = |pod: &&PodView| {
         matches!(pod.look, PodDisplayState::Succeeded | PodDisplayState::Terminating)
     };
@@ -28,7 +19,7 @@ pub fn pods_state(picture: &Picture, rollouts: &Rollouts, lang: Lang) -> Option<
     let problem = problem(picture, &pods);
     if total == 0 {
         let last = ended.last().map(|pod| texts::has_status(&pod.name, &pod.status));
-        return Some(PodsState { text: problem.or(last)?.brief(lang), is_settled: true });
+        return Some(problem.or(last)?.brief(lang));
     }
     let ready = pods.iter().filter(|pod| pod.look == PodDisplayState::Ready).count();
     let count = match (rollouts.in_progress.first(), ready) {
@@ -38,9 +29,8 @@ pub fn pods_state(picture: &Picture, rollouts: &Rollouts, lang: Lang) -> Option<
         (_, 1) => texts::first_ready(total),
         _ => texts::some_ready(ready, total),
     };
-    let is_settled = ready == total && problem.is_none() && rollouts.in_progress.is_empty();
     let sentences: Vec<String> = [count].iter().chain(&problem).map(|it| it.brief(lang)).collect();
-    Some(PodsState { text: sentences.join(" "), is_settled })
+    Some(sentences.join(" "))
 }
 
 /// Counts the replicas that workloads want, and the pods of Jobs and of no workload.

@@ -1,78 +1,220 @@
-//! The caption above the stage: a countdown, a rollout or the latest event, and the playback state.
+//! The caption: the one sentence above the picture, and the button that goes with it.
+
+use std::time::Duration;
 
 use leptos::prelude::*;
 
 use crate::derived::{distinct, memo};
 use crate::page::{Centre, Page, page};
 use crate::panel::{blocks, panel_memo};
-use crate::text::{RichText, t};
-use crate::widgets::{Button, ButtonKind};
-use orrery_i18n::Lang;
+use crate::text::RichText;
+use crate::widgets::Button;
+use crate::{story, url};
+use orrery_i18n::{Lang, caption as texts};
+use orrery_ui_model::caption::{columns, emphasized, pods_state};
 use orrery_ui_model::intent::Intent;
 use orrery_ui_model::panel::Topic;
 use orrery_view::clock::SeekTo;
-use orrery_view::pod::PodDisplayState;
-use orrery_view::rollout::Rollout;
-use orrery_view::story::TextSpan;
-use orrery_view::subject::Subject;
+use orrery_view::embed::Pane;
+use orrery_view::lanes::{Marker, MarkerKind};
+use orrery_view::stored::CommandEffects;
+use orrery_view::story::{ActivityEvent, Sentence, TextSpan, plain};
+use orrery_view::walkthrough::{Step, StepContent};
+
+/// The simulated time for which the caption says what the user has just done.
+const RECENT: Duration = Duration::from_secs(5);
+
+/// What the sentence is chosen by, as signals that rarely change.
+#[derive(Clone, Copy)]
+struct Situation {
+    /// The current step of a story or a trace. The player shows those of a lesson.
+    step: Memo<Option<Step>>,
+    /// Whether the user has stepped to one event.
+    is_stepping: Memo<bool>,
+    is_booting: ReadSignal<bool>,
+    requests_fail: ReadSignal<bool>,
+    /// The command or the fault of the last seconds.
+    recent: ReadSignal<Option<Marker>>,
+}
+
+impl Situation {
+    fn new(page: Page, current: Memo<Option<usize>>) -> Self {
+        let store = page.store;
+        let now = move || store.clock.with(|clock| clock.time);
+        Self {
+            step: memo(move || {
+                let at = current.get()?;
+                let step = story::with_steps(page, |steps| steps.get(at).cloned());
+                step.filter(|it| !matches!(it.content, StepContent::Lesson(_)))
+            }),
+            is_stepping: memo(move || {
+                store.step.with(|it| !it.parts.is_empty()) && store.last_event.with(Option::is_some)
+            }),
+            is_booting: distinct(move || store.clock.with(|clock| clock.booting)),
+            requests_fail: distinct(move || {
+                store.traffic.is_on.get()
+                    && store.traffic.last_failure.get() > 0
+                    && store.lanes.with(|it| it.requests.has_recent_failure(now()))
+            }),
+            recent: distinct(move || {
+                let now = now();
+                let lanes = store.lanes.get();
+                let mut recent = lanes.markers.iter().rev().take_while(|it| now < it.at + RECENT);
+                recent.find(|it| it.at <= now && it.kind <= MarkerKind::Fault).cloned()
+            }),
+        }
+    }
+}
 
 #[component]
 pub fn Caption() -> impl IntoView {
     let page = page();
-    let rollout = distinct(move || {
-        let first = page.store.rollouts.with(|it| it.in_progress.first().cloned());
-        first.filter(|_| page.centre.get() == Centre::Cluster)
+    let current = story::current(page);
+    let situation = Situation::new(page, current);
+    let Situation { step, is_stepping, .. } = situation;
+    let outlook = panel_memo(page, move || {
+        let is_guided = page.store.is_guided() || page.store.has_trace() || is_stepping.get();
+        (page.centre.get() != Centre::Raft && !is_guided).then_some(Topic::Outlook)
     });
-    // Someone who steps wants the step's event instead.
-    let is_watched = memo(move || page.store.playing.get() || page.store.traffic.is_on.get());
-    let is_unguided = move || page.centre.get() != Centre::Raft && !page.store.is_guided();
-    let outlook = panel_memo(page, move || is_unguided().then_some(Topic::Outlook));
     let has_outlook = memo(move || outlook.with(|panel| !panel.blocks.is_empty()));
-    let is_stepping = memo(move || page.store.step.with(|step| !step.parts.is_empty()));
-    let ready = memo(move || {
-        let (ready, all) = is_unguided().then(|| ready_pods(page))??;
-        Some(page.lang.get().ready_pods(ready, all))
-    });
-    let of_app = memo(move || {
-        let is_shown = page.centre.get() == Centre::App && (is_watched.get() || !is_stepping.get());
-        let text = page.store.app.with(|it| page.lang.get().pick(&it.caption).clone());
-        (is_shown && !text.is_empty()).then(|| with_names(&text))
-    });
-    let sentence = move || {
-        let lang = page.lang.get();
-        // During a walkthrough the map shows nothing else, so its title is the caption. The Raft
-        // view can also be stepped through event by event.
-        let by_events = page.centre.get() == Centre::Raft && !page.store.by_steps.get();
-        let walkthrough_title = page.store.inspector.with(|view| {
-            let view = view.as_ref().filter(|_| !by_events)?;
-            let title = view.walkthrough.as_ref()?.title[lang].clone();
-            // The player has a lesson's title.
-            Some(Vec::from_iter((view.subject != Subject::Script).then_some(TextSpan::Mono(title))))
-        });
-        let progress = || {
-            let Rollout { workload, ready, wanted } = rollout.get()?;
-            Some(vec![TextSpan::Text(lang.rollout_progress(&workload.name, ready, wanted).into())])
-        };
-        walkthrough_title
-            .or_else(|| of_app.get())
-            .or_else(|| progress().filter(|_| is_watched.get()))
-            .or_else(|| {
-                page.store.last_event.with(|event| event.as_ref().map(|event| lang.event(event)))
-            })
-            .or_else(progress)
-            .or_else(|| Some(vec![TextSpan::Text(ready.get()?.into())]))
+    let sentence = memo(move || sentence(page, situation));
+    let text = memo(move || sentence.with(|it| plain(it)));
+    let number = move || {
+        let is_failure = step.with(|it| it.as_ref().map(Step::is_failure))?;
+        let total = story::with_steps(page, |steps| steps.len());
+        let text = texts::step_of(current.get()? + 1, total).text(page.lang.get());
+        Some(
+            view! { <span class="caption__step" class:caption__step--failed=is_failure>{text}</span> },
+        )
     };
+    let content = move || {
+        match has_outlook.get() {
+        true => blocks::all(page, outlook.get().blocks).into_any(),
+        false => view! {
+            <p class="caption__sentence" title=text style=move || format!("--columns:{}", columns(&text.get()))>
+                {move || view! { <RichText sentence=sentence.get()/> }}
+            </p>
+        }
+        .into_any(),
+    }
+    };
+    let is_announced = memo(move || page.store.has_trace() || is_stepping.get());
     view! {
         <div class="caption">
-            <PlaybackState/>
-            <div class="caption__text">
-                <Show when=move || !has_outlook.get() || is_stepping.get()>
-                    {move || sentence().map(|sentence| view! { <RichText sentence=sentence/> })}
-                </Show>
-                {move || (!is_stepping.get()).then(|| blocks::all(page, outlook.get().blocks))}
+            {number}
+            <div class="caption__text" aria-live=move || if is_announced.get() { "polite" } else { "off" }>
+                {content}
             </div>
+            {move || step.get().and_then(|step| step_button(page, &step))}
+            <Rewound/>
         </div>
     }
+}
+
+fn sentence(page: Page, situation: Situation) -> Sentence {
+    let lang = page.lang.get();
+    let store = page.store;
+    if let Some(step) = situation.step.get() {
+        return step
+            .story()
+            .map_or_else(|| lang.step(&step.content), |it| emphasized(&it.text[lang]));
+    }
+    if situation.is_booting.get() {
+        let invitation = invitation(page).filter(|_| page.queued.with(Vec::is_empty));
+        return invitation.unwrap_or_else(|| emphasized(lang.state_booting()));
+    }
+    if situation.is_stepping.get() || page.centre.get() == Centre::Raft || store.has_trace() {
+        return store.last_event.get().map(|event| of_event(page, &event)).unwrap_or_default();
+    }
+    if page.centre.get() == Centre::App {
+        let text = store.app.with(|it| it.caption[lang].clone());
+        if !text.is_empty() {
+            return emphasized(&text);
+        }
+    }
+    let state = of_state(page, situation);
+    match situation.requests_fail.get() {
+        true => [emphasized(&format!("{} ", texts::REQUESTS_FAIL[lang])), state].concat(),
+        false => state,
+    }
+}
+
+/// Says what the user has just done, or else how the pods are.
+fn of_state(page: Page, situation: Situation) -> Sentence {
+    let lang = page.lang.get();
+    let store = page.store;
+    let recent = situation.recent.get();
+    if let Some(fault) = recent.as_ref().filter(|it| matches!(it.deed, ActivityEvent::Fault(_))) {
+        return lang.event(&fault.deed);
+    }
+    if let Some(overview) = store.overview.get() {
+        return emphasized(&lang.overview_sentence(&overview));
+    }
+    store.revision.track();
+    let rollouts = store.rollouts.get();
+    let pods = store.picture.with_value(|picture| pods_state(picture, &rollouts, lang));
+    let command = store.stored.command.get().filter(|command| match &pods {
+        // The count of pods says more than the write that changed it.
+        Some(_) => recent.is_some() && !changes_pods(command),
+        // A tutorial's reader takes longer than a few seconds.
+        None => recent.is_some() || command.wrote() || page.embed || store.has_lesson(),
+    });
+    let command = command.map(|it| orrery_i18n::stored::sentence(&it, lang));
+    command
+        .or(pods)
+        .map(|text| emphasized(&text))
+        .or_else(|| invitation(page))
+        .unwrap_or_else(|| emphasized(texts::NO_PODS[lang]))
+}
+
+fn changes_pods(command: &CommandEffects) -> bool {
+    let runs_pods = |kind: &str| {
+        matches!(kind, "Pod" | "Deployment" | "ReplicaSet" | "StatefulSet" | "DaemonSet" | "Job")
+    };
+    !command.is_refused()
+        && command.objects.iter().any(|(id, effect)| effect.is_write() && runs_pods(&id.kind))
+}
+
+fn of_event(page: Page, event: &ActivityEvent) -> Sentence {
+    let lang = page.lang.get();
+    let mut sentence = lang.event(event);
+    let pod = page.store.step.with(|step| step.changed.first()?.object().cloned());
+    if let Some(pod) = pod.filter(|_| event.omits_its_pod()) {
+        sentence.extend(emphasized(&texts::of_pod(&pod.name).brief(lang)));
+    }
+    sentence
+}
+
+/// Invites the first Apply, where that button is.
+fn invitation(page: Page) -> Option<Sentence> {
+    let has_editor = !page.embed || Pane::parse(&url::param("view")).contains(&Pane::Yaml);
+    let is_new = page.store.applied.with(Vec::is_empty) && !page.store.has_lesson();
+    (has_editor && is_new && page.centre.get() != Centre::Raft)
+        .then(|| emphasized(texts::INVITATION[page.lang.get()]))
+}
+
+/// Renders the button that says more about a step, if there is more.
+fn step_button(page: Page, step: &Step) -> Option<AnyView> {
+    let lang = page.lang.get();
+    let Some(content) = step.story() else {
+        return Some(button(texts::ALL_STEPS[lang], Box::new(move || story::show_all_steps(page))));
+    };
+    let object = content.object.clone();
+    if content.is_failure {
+        return Some(button(texts::WHY[lang], Box::new(move || story::explain(page, &object))));
+    }
+    let label = texts::why_node(content.chosen_node.as_ref()?).brief(lang);
+    Some(button(&label, Box::new(move || page.select(object.clone().into()))))
+}
+
+fn button(label: &str, on_click: Box<dyn Fn() + Send + Sync>) -> AnyView {
+    let label = label.to_owned();
+    view! {
+        <Button icon="zoom-in" on_click=move |_| on_click()>
+            <span class="caption__label">{label}</span>
+        </Button>
+    }
+    .into_any()
 }
 
 /// Splits a text in which backticks enclose names.
@@ -84,74 +226,21 @@ pub fn with_names(text: &str) -> Vec<TextSpan> {
     text.split('`').enumerate().map(span).collect()
 }
 
-/// Counts the user's ready pods and all of them, if there are any and the map shows them all.
-pub fn ready_pods(page: Page) -> Option<(u32, u32)> {
-    page.store.revision.track();
-    let [mut ready, mut all] = [0, 0];
-    page.store.picture.with_value(|picture| {
-        for pod in picture.pods.values().filter(|pod| !pod.is_system()) {
-            ready += u32::from(pod.look == PodDisplayState::Ready);
-            all += u32::from(!matches!(
-                pod.look,
-                PodDisplayState::Succeeded | PodDisplayState::Terminating
-            ));
-        }
-    });
-    (all > 0 && !page.store.is_large.get()).then_some((ready, all))
-}
-
-/// The playback state (booting, seeking, playing or paused) as a label and a shape.
-#[component]
-fn PlaybackState() -> impl IntoView {
-    let page = page();
-    let clock = page.store.clock;
-    let state = distinct(move || {
-        clock.with(|clock| (clock.playing, clock.is_rewound(), clock.seeking_percent))
-    });
-    let booting = distinct(move || clock.with(|clock| clock.booting));
-    let class = move || match state.get() {
-        (_, _, Some(_)) => "caption__state caption__state--seeking",
-        (true, _, _) => "caption__state caption__state--playing",
-        (false, true, _) => "caption__state caption__state--rewound",
-        (false, false, _) => "caption__state",
-    };
-    let label = move || {
-        let lang = page.lang.get();
-        match state.get() {
-            _ if booting.get() => lang.state_booting().to_string(),
-            (_, _, Some(percent)) => lang.seeking(percent),
-            (true, _, _) => lang.state_playing().to_string(),
-            (false, _, _) => lang.state_paused().to_string(),
-        }
-    };
-    view! { <span class=class>{label}</span> }
-}
-
 /// The button that jumps to the present, shown while paused in the past.
 #[component]
-pub fn Rewound() -> impl IntoView {
+fn Rewound() -> impl IntoView {
     let page = page();
-    let clock = page.store.clock;
-    let behind = distinct(move || {
-        clock.with(|clock| {
-            let rewound = clock.is_rewound() && !clock.playing;
-            rewound.then(|| clock.position_end - clock.position)
-        })
+    let store = page.store;
+    let is_shown = distinct(move || {
+        store.clock.with(|it| it.is_rewound() && !it.playing)
+            && !store.has_trace()
+            && !store.has_lesson()
     });
-    let tip = move || {
-        let lang = page.lang.get();
-        let events = behind.get().unwrap_or(0);
-        format!("{}. {}", lang.rewound_by(events), lang.rewound_hint())
-    };
     view! {
-        <Show when=move || behind.get().is_some()>
-            <span class="rewound" data-tip=tip>
-                <Button
-                    kind=ButtonKind::Quiet
-                    icon="return"
-                    on_click=move |_| page.send(Intent::Seek(SeekTo::Now))
-                >
-                    {t(Lang::back_to_now)}
+        <Show when=move || is_shown.get()>
+            <span class="rewound" data-tip=move || page.lang.get().rewound_hint()>
+                <Button icon="return" on_click=move |_| page.send(Intent::Seek(SeekTo::Now))>
+                    <span class="caption__label">{crate::text::t(Lang::back_to_now)}</span>
                 </Button>
             </span>
         </Show>

@@ -21,7 +21,6 @@ use super::picture_choice::ShowEverything;
 use super::raft::RaftSandbox;
 use super::stress::{RunBar, is_watching};
 use super::text::t;
-use super::walkthrough::CreatedSoFar;
 use super::widgets::Button;
 use orrery_i18n::{Lang, layout};
 
@@ -70,7 +69,7 @@ pub fn CentrePanel() -> impl IntoView {
                 Centre::Network => has_engine().then(|| view! { <Network/> }).into_any(),
                 Centre::Objects => has_engine().then(|| view! { <Dashboard/> }).into_any(),
             }}
-            {move || has_engine().then(|| view! { <CreatedSoFar/><machine::MachinePanels/> })}
+            {move || has_engine().then(|| view! { <machine::MachinePanels/> })}
         </div>
     }
 }

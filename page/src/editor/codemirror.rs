@@ -115,6 +115,11 @@ impl CodeMirror {
         self.call("scrollToLine", &[&line.into()]);
     }
 
+    /// Highlights the field that starts at a line, or none.
+    pub fn mark_field(&self, line: Option<u32>) {
+        self.call("markField", &[&line.unwrap_or(0).into()]);
+    }
+
     fn call(&self, name: &str, arguments: &[&JsValue]) {
         let all: Vec<&JsValue> =
             std::iter::once(&self.handle).chain(arguments.iter().copied()).collect();

@@ -38,6 +38,11 @@ pub fn Field(vi: Vi, history: FixHistory) -> impl IntoView {
     sync_area(page, area, has_rich, had_focus);
     sync_editor(page, rich, has_rich);
     reveal_on_request(area, rich);
+    let marked = crate::story::marked_line(page);
+    Effect::new(move || {
+        let line = marked.get().filter(|_| has_rich.get());
+        rich.with_value(|rich| rich.iter().for_each(|rich| rich.mark_field(line)));
+    });
     Effect::new(move || {
         if let Some(line) = page.scroll_to.get().filter(|_| has_rich.get()) {
             page.scroll_to.set(None);

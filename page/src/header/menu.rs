@@ -90,7 +90,7 @@ fn view(page: Page, lang: Lang) -> Group {
 }
 
 fn time(page: Page) -> Vec<Group> {
-    centre::branch_menu(page)
+    [crate::timebar::menu_groups(page, BUTTON), centre::branch_menu(page)].concat()
 }
 
 fn help(page: Page, lang: Lang) -> Group {

@@ -38,6 +38,7 @@ pub use state::{LayoutState, TerminalSize};
 #[component]
 pub fn Layout() -> impl IntoView {
     application::provide(page());
+    crate::story::open_details_afterwards(page());
     crate::console::apply_output::show_map_after_apply(page());
     crate::keys::listen(page());
     reveal_panel(page());

@@ -1,40 +1,72 @@
-//! The time bar: playback controls on the left, history lanes on the right.
-//!
-//! Where space is short, the stylesheet folds it into one row and shows a button that unfolds it.
+//! The time bar: back, play and next, then the scrubber or the steps of a story.
 
-mod lanes;
+mod marks;
+mod menu;
 mod preview;
-mod requests;
 mod scrubber;
 mod steps;
 mod transport;
 
+use std::time::Duration;
+
 use leptos::prelude::*;
 
-pub use steps::Steps;
-pub use transport::Buttons;
+pub use menu::menu_groups;
+pub use transport::{Buttons, PLAY_BUTTON};
 
-use super::text::t;
-use super::widgets::IconButton;
+use crate::derived::{distinct, memo};
+use crate::page::{Page, page};
+use crate::text::t;
 use orrery_i18n::Lang;
+use orrery_view::lanes::MarkerKind;
 
 #[component]
 pub fn TimeBar() -> impl IntoView {
-    let is_open = RwSignal::new(false);
-    let (unfold, fold) = (t(Lang::time_bar_unfold), t(Lang::time_bar_fold));
-    let label = Signal::derive(move || if is_open.get() { fold() } else { unfold() }.to_string());
+    let page = page();
+    let store = page.store;
+    let start = start_time(page);
+    menu::keep_step_size_offered(page);
+    let by_steps = memo(move || {
+        let has_outline = store.story.with(Option::is_some) && !store.has_walkthrough();
+        has_outline || store.by_steps.get()
+    });
+    let has_trace = memo(move || store.has_trace());
+    let track = move || match by_steps.get() {
+        true => steps::Steps().into_any(),
+        false => view! {
+            <scrubber::Scrubber start=start/>
+            <transport::SpeedButton/>
+            <transport::Clock start=start/>
+        }
+        .into_any(),
+    };
     view! {
-        <footer class="time-bar" class:time-bar--open=is_open aria-label=t(Lang::time_bar)>
-            <div class="time-bar__row">
-                <transport::Transport/>
-                <lanes::Lanes/>
-            </div>
-            <IconButton
-                icon="chevron-down"
-                class="time-bar__fold"
-                label=label
-                on_click=move |_| is_open.update(|open| *open = !*open)
-            />
-        </footer>
+        <div
+            class="time-bar"
+            role="group"
+            aria-label=t(Lang::time_bar)
+            data-playing=move || store.playing.get().then_some("")
+        >
+            <Buttons/>
+            {track}
+            {move || has_trace.get().then(transport::Skip)}
+        </div>
     }
+}
+
+/// Returns the time at which the scrubber begins. It leaves out the cluster's boot, until the user
+/// goes back there.
+fn start_time(page: Page) -> ReadSignal<Duration> {
+    let earliest = StoredValue::new(Duration::MAX);
+    distinct(move || {
+        let clock = page.store.clock.get();
+        if clock.booting {
+            earliest.set_value(Duration::MAX);
+        } else if clock.seeking_percent.is_none() {
+            earliest.set_value(earliest.get_value().min(clock.time));
+        }
+        let lanes = page.store.lanes.get();
+        let first = lanes.markers.iter().find(|marker| marker.kind <= MarkerKind::Fault);
+        first.map_or(clock.time_end, |marker| marker.at).min(earliest.get_value())
+    })
 }

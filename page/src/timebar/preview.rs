@@ -4,23 +4,21 @@ use leptos::prelude::*;
 
 use crate::page::page;
 use crate::text::PlainText;
-use orrery_i18n::Lang;
 use orrery_view::format::instant;
-use orrery_view::lanes::MarkerKind;
-
-use super::lanes::LaneContext;
+use orrery_view::lanes::Scale;
 
 /// Half of the preview's maximum width.
 const HALF_PX: f64 = 130.0;
 
-/// A small card above the lanes.
+/// A small card above the scrubber.
 #[component]
 pub fn Preview(
-    /// The pointer's offset from the left edge of the lanes, in pixels.
+    /// The pointer's offset from the left edge of the scrubber, in pixels.
     at_px: RwSignal<Option<f64>>,
+    scale: Memo<Scale>,
 ) -> impl IntoView {
     let page = page();
-    let LaneContext { lanes, scale, .. } = expect_context();
+    let lanes = page.store.lanes;
     let content = move || {
         let x = at_px.get()?;
         let scale = scale.get();
@@ -34,7 +32,7 @@ pub fn Preview(
                 None => lang.electing().to_string(),
             });
             let ready = preview.ready.map(|(ready, desired)| lang.ready_of(ready, desired));
-            let marker = preview.marker.map(|marker| (marker.kind, lang.event(&marker.deed)));
+            let marker = preview.marker.map(|marker| lang.event(&marker.deed));
             (term, ready, marker)
         });
         let left =
@@ -43,12 +41,10 @@ pub fn Preview(
     };
     move || {
         content().map(|(left, time, (term, ready, marker))| {
-            let marker = marker.map(|(kind, sentence)| view! {
-                <p class="preview__marker">
-                    <span class=format!("lanes__marker lanes__marker--{} preview__sign", kind.slug())></span>
-                    <span class="unseen">{kind_label(kind, page.lang.get())}</span>
-                    <span><PlainText sentence=sentence/></span>
-                </p>
+            let marker = marker.map(|sentence| {
+                view! {
+                    <p class="preview__marker"><PlainText sentence=sentence/></p>
+                }
             });
             view! {
                 <div class="preview" style=format!("left:{left:.1}px") aria-hidden="true">
@@ -59,15 +55,5 @@ pub fn Preview(
                 </div>
             }
         })
-    }
-}
-
-fn kind_label(kind: MarkerKind, lang: Lang) -> &'static str {
-    match kind {
-        MarkerKind::Command => lang.marker_command(),
-        MarkerKind::Fault => lang.marker_fault(),
-        MarkerKind::Leader => lang.marker_leader(),
-        MarkerKind::Trouble => lang.marker_unschedulable(),
-        MarkerKind::Pod | MarkerKind::PodFailure => lang.pick::<&str>(&orrery_i18n::pod_state::POD),
     }
 }

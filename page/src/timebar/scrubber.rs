@@ -1,4 +1,4 @@
-//! The scrubber: the draggable playhead that spans all lanes.
+//! The scrubber: the history as a line, with a playhead to drag.
 
 use std::time::Duration;
 
@@ -9,7 +9,8 @@ use web_sys::{KeyboardEvent, PointerEvent};
 use crate::derived::memo;
 use crate::dom;
 use crate::keys::press;
-use crate::page::page;
+use crate::page::{Page, page};
+use crate::store::set_if_changed;
 use crate::text::t;
 use crate::widgets::drag;
 use orrery_i18n::Lang;
@@ -17,17 +18,22 @@ use orrery_ui_model::intent::Intent;
 use orrery_ui_model::keys::Area;
 use orrery_view::clock::SeekTo;
 use orrery_view::format::instant;
+use orrery_view::lanes::{Scale, Window};
 
-use super::lanes::LaneContext;
+use super::marks::{Failures, Marks};
 use super::preview::Preview;
+
+/// The least range of the whole history, so that the first seconds do not rescale it.
+const RANGE_MIN: Duration = Duration::from_secs(10);
 
 /// The timeline slider: one tab stop, video player keys and a preview on hover.
 #[component]
-pub fn Scrubber() -> impl IntoView {
+pub fn Scrubber(start: ReadSignal<Duration>) -> impl IntoView {
     let page = page();
-    let LaneContext { lanes, scale, .. } = expect_context();
+    let lanes = page.store.lanes;
     let node: NodeRef<html::Div> = NodeRef::new();
-    // The pointer's position over the lanes, in pixels.
+    let scale = scale(page, node, start);
+    // The pointer's position, in pixels.
     let hover = RwSignal::new(None::<f64>);
     let x_of = move |event: &PointerEvent| {
         let rect = node.get_untracked().map(|element| dom::rect(&element)).unwrap_or_default();
@@ -64,67 +70,61 @@ pub fn Scrubber() -> impl IntoView {
         });
         page.lang.get().timeline_value(position, &instant(time), leader.as_deref())
     };
+    let head = memo(move || {
+        let scale = scale.get();
+        scale.x(clock.with(|clock| clock.time)).clamp(0.0, scale.width).round()
+    });
     view! {
-        <div
-            class="scrubber"
-            class:scrubber--dragging=page.scrubbing
-            node_ref=node
-            role="slider"
-            tabindex="0"
-            aria-label=t(Lang::timeline)
-            aria-valuemin="0"
-            aria-valuemax=move || clock.with(|clock| clock.position_end)
-            aria-valuenow=move || clock.with(|clock| clock.position)
-            aria-valuetext=value
-            on:pointerdown=on_down
-            on:pointermove=on_move
-            on:pointerup=release
-            on:pointercancel=release
-            on:pointerleave=move |_| hover.set(None)
-            on:keydown=on_key
-        >
-            <FutureOverlay/>
-            <Playhead hover=hover/>
+        <div class="time-bar__track">
+            <div
+                class="scrubber"
+                class:scrubber--dragging=page.scrubbing
+                node_ref=node
+                role="slider"
+                tabindex="0"
+                aria-label=t(Lang::timeline)
+                aria-valuemin="0"
+                aria-valuemax=move || clock.with(|clock| clock.position_end)
+                aria-valuenow=move || clock.with(|clock| clock.position)
+                aria-valuetext=value
+                on:pointerdown=on_down
+                on:pointermove=on_move
+                on:pointerup=release
+                on:pointercancel=release
+                on:pointerleave=move |_| hover.set(None)
+                on:keydown=on_key
+            >
+                <span class="scrubber__past" style=move || format!("transform:scaleX({})", head.get())></span>
+                <Marks scale=scale/>
+                <span class="scrubber__head" style=move || format!("transform:translateX({}px)", head.get())></span>
+            </div>
+            <Failures scale=scale/>
+            <Preview at_px=hover scale=scale/>
         </div>
-        <Preview at_px=hover/>
     }
 }
 
-/// The overlay that dims the history after the playhead.
-#[component]
-fn FutureOverlay() -> impl IntoView {
-    let LaneContext { lanes, scale, head } = expect_context();
-    // The style stays constant while playing at the end of the history.
-    let style = memo(move || {
-        let scale = scale.get();
-        let left = head.get().clamp(0.0, scale.width);
-        let right = scale.x(lanes.with(|lanes| lanes.end)).clamp(0.0, scale.width);
-        match right > left {
-            true => format!("transform:translateX({left:.1}px) scaleX({:.1})", right - left),
-            false => "visibility:hidden".to_string(),
+/// Returns the mapping from time to the pixels of `node`, which keeps the playhead in view.
+fn scale(page: Page, node: NodeRef<html::Div>, start: ReadSignal<Duration>) -> Memo<Scale> {
+    let lanes = page.store.lanes;
+    let width = RwSignal::new(700.0);
+    Effect::new(move || {
+        if let Some(element) = node.get() {
+            dom::on_resize(&element, move |new, _| _ = width.try_set(new));
         }
     });
-    view! { <span class="scrubber__future" style=move || style.get()></span> }
-}
-
-/// The playhead, and a faint line under the pointer.
-#[component]
-fn Playhead(
-    /// The pointer's position in pixels.
-    hover: RwSignal<Option<f64>>,
-) -> impl IntoView {
-    let store = page().store;
-    let LaneContext { scale, head, .. } = expect_context();
-    let at = |x: Option<f64>| match x {
-        Some(x) => format!("transform:translateX({x:.1}px)"),
-        None => "visibility:hidden".to_string(),
-    };
-    let head = move || {
-        let (x, width) = (head.get(), scale.with(|scale| scale.width));
-        at((0.0..=width + 0.5).contains(&x).then_some(x))
-    };
-    view! {
-        <span class="scrubber__hover" style=move || at(hover.get())></span>
-        <span class="scrubber__head" class:scrubber__head--runs=store.playing style=head></span>
-    }
+    Effect::new(move || {
+        let now = page.store.clock.with(|clock| clock.time);
+        let extent = lanes.with_untracked(|lanes| lanes.extent());
+        set_if_changed(page.window, page.window.get_untracked().following(now, extent));
+    });
+    memo(move || {
+        let end = lanes.with(|lanes| lanes.end);
+        let (_, range) = Window::All.bounds(end.saturating_sub(start.get()).max(RANGE_MIN));
+        let window = match page.window.get() {
+            Window::All => Window::Span(start.get(), start.get() + range),
+            zoomed => zoomed,
+        };
+        Scale::new(window, end, width.get())
+    })
 }

@@ -1,4 +1,4 @@
-//! A walkthrough's steps as a lane of equal-width bands. On phones it replaces the time bar.
+//! The steps of a story, a trace or a narrated lesson, as named segments of equal width.
 
 use leptos::prelude::*;
 use wasm_bindgen::JsCast;
@@ -8,28 +8,23 @@ use crate::derived::memo;
 use crate::dom;
 use crate::keys::press;
 use crate::page::{Page, page};
+use crate::story::{current, with_steps};
 use crate::text::t;
-use crate::walkthrough::{StepBadge, now};
 use orrery_i18n::Lang;
 use orrery_ui_model::intent::Intent;
 use orrery_ui_model::keys::Area;
 use orrery_view::clock::SeekTo;
-use orrery_view::inspector::WalkthroughView;
 use orrery_view::story::plain;
 use orrery_view::walkthrough::Step;
 
-/// The steps lane. It is one tab stop; the arrow keys move between steps.
+/// The segments. They are one tab stop; the arrow keys move between steps.
 #[component]
 pub fn Steps() -> impl IntoView {
     let page = page();
-    let now = now(page);
-    let positions = memo(move || {
-        let positions =
-            |story: &WalkthroughView| story.steps.iter().map(|step| step.position).collect();
-        with_story(page, positions).unwrap_or_else(Vec::<u64>::new)
-    });
+    let now = current(page);
+    let count = memo(move || with_steps(page, |steps| steps.len()));
     let on_key = move |event: KeyboardEvent| {
-        let last = positions.with_untracked(Vec::len).saturating_sub(1);
+        let last = count.get_untracked().saturating_sub(1);
         let here = focused(&event).unwrap_or(0);
         let to = match event.key().as_str() {
             _ if event.ctrl_key() || event.alt_key() || event.meta_key() => return,
@@ -47,16 +42,12 @@ pub fn Steps() -> impl IntoView {
     view! {
         <ol class="steps" aria-label=t(Lang::lane_steps) on:keydown=on_key>
             <For
-                each=move || positions.get().into_iter().enumerate()
+                each=move || 0..count.get()
                 key=|step| *step
-                children=move |(number, _)| view! { <StepBand number=number now=now/> }
+                children=move |number| view! { <Segment number=number now=now/> }
             />
         </ol>
     }
-}
-
-fn with_story<T>(page: Page, read: impl FnOnce(&WalkthroughView) -> T) -> Option<T> {
-    page.store.inspector.with(|view| view.as_ref()?.walkthrough.as_ref().map(read))
 }
 
 fn dom_id(step: usize) -> String {
@@ -73,9 +64,8 @@ fn seek_to_step(page: Page, step: usize) {
     page.send(Intent::Seek(SeekTo::Step(step)));
 }
 
-/// A step's band: its number, and a short label if that fits.
 #[component]
-fn StepBand(
+fn Segment(
     /// The step's zero-based index.
     number: usize,
     /// The current step's index.
@@ -83,18 +73,10 @@ fn StepBand(
 ) -> impl IntoView {
     let page = page();
     // A step's content can grow after it first appears.
-    let content = memo(move || {
-        let content =
-            |story: &WalkthroughView| story.steps.get(number).map(|step| step.content.clone());
-        with_story(page, content).flatten()
-    });
-    let is_error =
-        untrack(|| with_story(page, |story| story.steps.get(number).is_some_and(Step::is_failure)));
-    let label = move || content.get().map(|content| page.lang.get().step_short(&content));
-    let sentence = move || {
-        let content = content.get().map(|content| plain(&page.lang.get().step(&content)));
-        content.unwrap_or_default()
-    };
+    let step = memo(move || with_steps(page, |steps| steps.get(number).cloned()));
+    let is_failure = move || step.with(|it| it.as_ref().is_some_and(Step::is_failure));
+    let label = move || step.get().map(|step| page.lang.get().step_short(&step.content));
+    let sentence = move || step.get().map(|step| plain(&page.lang.get().step(&step.content)));
     let is_now = memo(move || now.get() == Some(number));
     let is_later = move || now.get().is_none_or(|now| now < number);
     let is_tab_stop = move || now.get().unwrap_or(0) == number;
@@ -106,15 +88,14 @@ fn StepBand(
                 class="steps__go"
                 class:steps__go--now=is_now
                 class:steps__go--later=is_later
-                class:steps__go--trouble=is_error.unwrap_or(false)
+                class:steps__go--trouble=is_failure
                 tabindex=move || if is_tab_stop() { "0" } else { "-1" }
                 aria-current=move || is_now.get().then_some("step")
                 data-tip=sentence
                 on:click=move |_| seek_to_step(page, number)
             >
-                <StepBadge step=number is_error=is_error.unwrap_or(false) now=now/>
-                <span class="steps__word" aria-hidden="true">{label}</span>
-                <span class="unseen">" "{sentence}</span>
+                <span class="steps__word">{label}</span>
+                <span class="unseen">": "{sentence}</span>
             </button>
         </li>
     }

@@ -3,26 +3,19 @@
 use leptos::prelude::*;
 
 use super::Tutorial;
-use crate::centre::caption::{ready_pods, with_names};
+use crate::centre::caption::with_names;
 use crate::derived::memo;
 use crate::text::PlainText;
 use orrery_i18n::dock as texts;
 use orrery_ui_model::dock;
 
 pub fn caption(tutorial: Tutorial) -> AnyView {
-    let page = tutorial.page();
     let current = memo(move || tutorial.current_number().filter(|_| !tutorial.is_opening.get()));
     let sentence = memo(move || sentence(tutorial));
-    let ready = memo(move || {
-        let text =
-            ready_pods(page).map(|(ready, all)| texts::ready(ready, all).text(page.lang.get()));
-        text.unwrap_or_default()
-    });
     view! {
         <div class="tutorial__caption">
             {number(tutorial, current)}
             <p>{move || view! { <PlainText sentence=with_names(&sentence.get())/> }}</p>
-            <b class="tutorial__ready">{ready}</b>
         </div>
     }
     .into_any()

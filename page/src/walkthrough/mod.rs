@@ -1,12 +1,10 @@
 //! Walkthroughs: the numbered steps of a command trace or a chain of causes.
 
-mod created;
 mod step_badge;
 
 use leptos::html;
 use leptos::prelude::*;
 
-pub use created::CreatedSoFar;
 pub use step_badge::StepBadge;
 
 use super::derived::memo;
@@ -15,7 +13,7 @@ use super::icons::Icon;
 use super::network::MatchedRules;
 use super::page::{Page, page};
 use super::text::{PlainText, t};
-use super::widgets::{Button, ButtonKind, IconButton};
+use super::widgets::{Button, IconButton};
 use orrery_i18n::Lang;
 use orrery_ui_model::intent::Intent;
 use orrery_view::clock::SeekTo;
@@ -168,7 +166,7 @@ fn Requests(
     }
 }
 
-/// The Back, Play and Next buttons. They stay mounted as steps are added.
+/// The Back and Next buttons. They stay mounted as steps are added.
 #[component]
 pub fn WalkthroughFooter() -> impl IntoView {
     let page = page();
@@ -210,9 +208,7 @@ pub fn WalkthroughFooter() -> impl IntoView {
             >
                 {t(Lang::step_before)}
             </Button>
-            <PlayButton/>
             <Button
-                kind=ButtonKind::Primary
                 disabled=Signal::derive(at_end)
                 on_click=move |_| go(false)
             >

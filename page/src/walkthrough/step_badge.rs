@@ -1,4 +1,4 @@
-//! The numbered badge of a step, used in the step list, on the map and in the time bar.
+//! The numbered badge of a step.
 
 use leptos::prelude::*;
 

@@ -156,6 +156,7 @@ impl Story {
             | Intent::Open(_)
             | Intent::Import(_)
             | Intent::Bench(true)
+            | Intent::Network(true)
             | Intent::Troupe(_)
             | Intent::Player(_)
             | Intent::Tutorial(_) => return Some(Interruption::Return),

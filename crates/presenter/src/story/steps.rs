@@ -178,6 +178,7 @@ fn keys(path: &[&str]) -> Vec<api::Step> {
 pub(super) fn short_name(pod: &ObjectId) -> String {
     match pod.name.rsplit_once('-') {
         Some((_, suffix)) if suffix.len() == SUFFIX_LENGTH => suffix.to_owned(),
+        Some((_, suffix)) if pod.name.len() > NAME_MAX => format!("…-{suffix:.NAME_MAX$}"),
         _ => shorten(&pod.name, NAME_MAX),
     }
 }

@@ -232,7 +232,7 @@ fn the_sentence_on_the_state_counts_the_ready_pods() {
         page.run("kubectl create deployment web --image=nginx --replicas=5");
         let text = |page: &Page| {
             let rollouts = crate::rollouts::view(page.host.session.cluster(), &page.picture);
-            pods_state(&page.picture, &rollouts, Lang::En).unwrap().text.replace('`', "")
+            pods_state(&page.picture, &rollouts, Lang::En).unwrap().replace('`', "")
         };
         for _ in 0..15 {
             page.play(1);

@@ -1,0 +1,60 @@
+//! The scrubber's marks: commands, faults and elections, and failed requests.
+
+use leptos::prelude::*;
+
+use crate::derived::memo;
+use crate::page::{Centre, page};
+use crate::text::StateIcon;
+use orrery_ui_model::timebar::{Mark, marks};
+use orrery_view::focus::Part;
+use orrery_view::format::count;
+use orrery_view::lanes::{MarkerKind, Scale};
+use orrery_view::pod::PodDisplayState;
+
+fn left(x: f64) -> String {
+    format!("left:{x:.1}px")
+}
+
+#[component]
+pub fn Marks(scale: Memo<Scale>) -> impl IntoView {
+    let page = page();
+    let shown = memo(move || {
+        let mut all = page.store.lanes.with(|lanes| marks(lanes, &scale.get(), page.lang.get()));
+        let has_control_plane = page.store.focus.with(|it| it.shows(Part::ControlPlane));
+        if !has_control_plane && page.centre.get() != Centre::Raft {
+            all.retain(|mark| !matches!(mark.kind, MarkerKind::Leader | MarkerKind::Trouble));
+        }
+        all
+    });
+    let mark = |Mark { x, kind, label }: Mark| {
+        view! {
+            <span class="scrubber__mark" data-kind=kind.slug() style=left(x)></span>
+            {label.map(|(x, text)| view! { <span class="scrubber__label" style=left(x)>{text}</span> })}
+        }
+    };
+    move || shown.get().into_iter().map(mark).collect_view()
+}
+
+/// A button for each group of failed requests, which explains the first of them.
+#[component]
+pub fn Failures(scale: Memo<Scale>) -> impl IntoView {
+    let page = page();
+    let all = memo(move || page.store.lanes.with(|it| it.requests.marks(&scale.get())));
+    let firsts = move || all.with(|all| all.iter().map(|it| it.first).collect::<Vec<u64>>());
+    let button = move |first: u64| {
+        let mark = memo(move || all.with(|all| all.iter().find(|it| it.first == first).copied()));
+        view! {
+            <button
+                type="button"
+                class="scrubber__failure"
+                style=move || left(mark.get().map_or(0.0, |it| it.x))
+                on:click=move |_| page.show_failure(first)
+            >
+                <StateIcon state=PodDisplayState::Failed/>
+                {move || mark.get().map(|it| count(it.count))}
+                <span class="unseen">" "{move || page.lang.get().failed()}</span>
+            </button>
+        }
+    };
+    view! { <For each=firsts key=|first| *first children=button/> }
+}

@@ -1,0 +1,99 @@
+//! The time bar's part of the menu: the step size, the speed, jumps and the scrubber's zoom.
+
+use leptos::prelude::*;
+
+use crate::derived::memo;
+use crate::page::{Centre, Page};
+use crate::story;
+use crate::widgets::menu::{Group, Item};
+use orrery_i18n::{Lang, caption as texts};
+use orrery_ui_model::intent::Intent;
+use orrery_view::clock::{SeekTo, Speed, StepSize};
+use orrery_view::lanes::Window;
+
+/// Returns the items of the menu that the element with the `id` `opener` opens.
+pub fn menu_groups(page: Page, opener: &'static str) -> Vec<Group> {
+    let lang = page.lang.get();
+    let mut items = Vec::new();
+    if page.store.has_trace() {
+        items.push(Item::new(texts::ALL_STEPS[lang], move || story::show_all_steps(page)));
+    }
+    items.push(Item::submenu(page, lang.step_by(), opener, move || untrack(|| step_sizes(page))));
+    items.push(Item::submenu(page, lang.speed(), opener, move || untrack(|| speeds(page))));
+    items.push(Item::new(lang.to_start(), move || page.send(Intent::Seek(SeekTo::Start))));
+    if page.store.clock.with(|clock| clock.is_rewound()) {
+        items.push(Item::new(lang.back_to_now(), move || page.send(Intent::Seek(SeekTo::Now))));
+    }
+    items.push(Item::new(texts::ZOOM_IN[lang], move || zoom_in(page)));
+    if page.window.get() != Window::All {
+        items.push(Item::new(texts::ZOOM_OUT[lang], move || page.window.set(Window::All)));
+    }
+    vec![Group::new(lang.time_bar(), items)]
+}
+
+/// Shows a quarter of the scrubber's range, around the playhead.
+fn zoom_in(page: Page) {
+    let extent = page.store.lanes.with_untracked(|lanes| lanes.extent());
+    let now = page.store.clock.with_untracked(|clock| clock.time);
+    page.window.update(|it| *it = it.zoomed(true, now, extent).zoomed(true, now, extent));
+}
+
+/// Returns the speeds. An embed has no other menu, so it gets the step sizes here too.
+pub(super) fn speeds(page: Page) -> Vec<Group> {
+    let current = page.store.clock.with(|clock| clock.speed);
+    let item = |speed: Speed| Item {
+        checked: speed == current,
+        ..Item::new(&speed.to_string(), move || page.send(Intent::SetSpeed(speed)))
+    };
+    let mut groups = vec![Group::new(page.lang.get().speed(), Speed::STOPS.map(item).into())];
+    if page.embed {
+        groups.extend(step_sizes(page));
+    }
+    groups
+}
+
+fn step_sizes(page: Page) -> Vec<Group> {
+    let lang = page.lang.get();
+    let current = page.store.clock.with(|clock| clock.grain);
+    let item = |&size: &StepSize| {
+        let (name, hint) = describe(size, lang);
+        Item {
+            checked: size == current,
+            detail: hint.to_owned(),
+            ..Item::new(name, move || page.send(Intent::SetGrain(size)))
+        }
+    };
+    vec![Group::new(lang.step_by(), offered(page).iter().map(item).collect())]
+}
+
+fn describe(size: StepSize, lang: Lang) -> (&'static str, &'static str) {
+    match size {
+        StepSize::Message => (lang.step_message(), lang.step_message_hint()),
+        StepSize::Commit => (lang.step_commit(), lang.step_commit_hint()),
+        StepSize::Write => (lang.step_write(), lang.step_write_hint()),
+        StepSize::Action => (lang.step_action(), lang.step_action_hint()),
+        StepSize::Tick => (lang.step_tick(), lang.step_tick_hint()),
+        StepSize::Phase => (lang.step_phase(), lang.step_phase_hint()),
+        StepSize::Term => (lang.step_term(), lang.step_term_hint()),
+        StepSize::Walkthrough => (lang.step_walkthrough(), lang.step_walkthrough_hint()),
+    }
+}
+
+fn offered(page: Page) -> &'static [StepSize] {
+    match (page.centre.get(), page.store.has_walkthrough() || page.store.has_trace()) {
+        (Centre::Raft, true) => &StepSize::RAFT_WALKTHROUGH,
+        (Centre::Raft, false) => &StepSize::RAFT,
+        (_, true) => &StepSize::WALKTHROUGH,
+        (_, false) => &StepSize::CLUSTER,
+    }
+}
+
+/// Returns to steps by message when the view no longer has the chosen size.
+pub(super) fn keep_step_size_offered(page: Page) {
+    let offered = memo(move || offered(page));
+    Effect::new(move || {
+        if !offered.get().contains(&page.store.clock.with_untracked(|clock| clock.grain)) {
+            page.send(Intent::SetGrain(StepSize::Message));
+        }
+    });
+}
