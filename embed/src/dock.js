@@ -6,6 +6,12 @@ import { SLIDE } from "./host.js";
 
 const SIDE_WINDOW_MIN = 1200;
 const FOLDED_HEIGHT = 52;
+const SHEET_HEIGHT = 460;
+/** The width from which the map has etcd beside the API server. A narrower one stacks them. */
+const WIDE_MAP = 640;
+/** The widths that a page needs for its text, and for a sidebar. */
+const TEXT_WIDTH = 700;
+const SIDEBAR_WIDTH = 190;
 
 /**
  * MkDocs Material, VitePress and Docusaurus size their columns by the window. Beside the dock,
@@ -17,12 +23,21 @@ const THEME_CSS = `
 .VPDoc .content, .col[class*=docItemCol] { min-width: 0 !important; max-width: 100% !important; }
 body { --vp-layout-max-width: 100vw; }`;
 
+/** Returns the width of the dock beside the text. */
+function sideWidth() {
+  const bars = [...document.querySelectorAll("nav,aside")];
+  const hasSidebar = bars.some((bar) => bar.clientHeight > 100);
+  const room = innerWidth - TEXT_WIDTH - (hasSidebar ? SIDEBAR_WIDTH : 0);
+  return room >= WIDE_MAP ? Math.min(room, 720) : Math.round(innerWidth * 0.35);
+}
+
 export class Dock {
   element;
   isFolded = false;
   #sheet = styleSheet("");
   #css = "";
   #owner;
+  #side = { window: 0, width: 0 };
   /** @type {Animation[]} */
   #overrides = [];
   /** How much of the window's height the dock covers. */
@@ -43,8 +58,10 @@ export class Dock {
   arrange() {
     const isDeck = document.querySelector(SLIDE);
     const isWide = innerWidth >= (isDeck ? innerHeight : SIDE_WINDOW_MIN);
-    const width = Math.min(500, Math.round(innerWidth * 0.35));
-    const openHeight = Math.min(Math.max(innerHeight * 0.36, 300), innerHeight / 2);
+    // The dock may hide a sidebar, so only another window size changes the choice.
+    if (this.#side.window !== innerWidth) this.#side = { window: innerWidth, width: sideWidth() };
+    const { width } = this.#side;
+    const openHeight = Math.min(SHEET_HEIGHT, innerHeight * (this.#owner ? 0.75 : 0.5));
     const height = this.isFolded ? FOLDED_HEIGHT : openHeight;
     const sheetLayout = this.isFolded ? "folded" : "sheet";
     if (this.#owner) {

@@ -43,6 +43,7 @@ export class Panel {
   #name = addChild(this.#bar, "span", "name");
   #status = addChild(this.#bar, "span");
   #resume = addChild(this.#bar, "button", "quiet");
+  #trace = addChild(this.#bar, "button", "quiet");
   #edit = addChild(this.#bar, "button", "quiet");
   #run = addChild(this.#bar, "button");
   #output = addChild(this.#card, "pre");
@@ -81,6 +82,7 @@ export class Panel {
       field.autocapitalize = "off";
     }
     this.#resume.onclick = () => session.act(this);
+    this.#trace.onclick = () => session.act(this, { action: "trace" });
     this.#run.onclick = () => this.#runOrStop();
     this.#edit.onclick = () => {
       session.edit(this, this.#editor.hidden ? this.block.source.text : undefined);
@@ -151,6 +153,8 @@ export class Panel {
     this.#status.className = isWaiting ? "" : (shown?.state ?? "");
     setText(this.#resume, translate("resume"));
     this.#resume.hidden = !isCurrent || isLive || isLoading || !progress.state;
+    setText(this.#trace, translate("trace"));
+    this.#trace.hidden = !isLive || !view?.hasTrace;
     const start = this.hasRun ? "again" : "run";
     const action = this.#isBusy ? "stop" : start;
     setText(this.#run, translate(action));

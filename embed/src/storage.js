@@ -11,6 +11,7 @@
  * @property {string[]} choices
  * @property {string} prompt
  * @property {string[]} pods
+ * @property {boolean} [hasTrace]
  *
  * @typedef {object} Progress
  * @property {string} state The cluster, as the frame's URL fragment.

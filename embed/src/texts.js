@@ -10,6 +10,7 @@ const TEXTS = {
   run: ["Run", "실행"],
   again: ["Run again", "다시 실행"],
   stop: ["Stop", "중지"],
+  trace: ["Trace", "과정 보기"],
   edit: ["Edit", "편집"],
   undo: ["Undo edits", "편집 취소"],
   resume: ["Resume cluster", "클러스터 다시 열기"],

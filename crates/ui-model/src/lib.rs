@@ -7,7 +7,7 @@
 //! - `component_status`: a component's label on the map. `overview_paint`, `overview_table`: the
 //!   large map as layers of color, and as a table. `announce`: screen reader output.
 //! - `pod_picture`: a pod, from its tile to its close-up.
-//! - `share`: links and embed snippets.
+//! - `share`: links and embed snippets. `embed`: where an embed's panes stand.
 //!
 //! Invariant: no Leptos and no browser here.
 
@@ -18,7 +18,7 @@ pub mod caption;
 pub mod component_status;
 pub mod console;
 #[doc(hidden)]
-pub mod dock;
+pub mod embed;
 pub mod grades;
 pub mod intent;
 pub mod keys;

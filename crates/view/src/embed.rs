@@ -7,7 +7,7 @@
 pub enum Pane {
     /// The map of nodes and pods.
     Placement,
-    /// Service traffic.
+    /// The close-up of a Service.
     Network,
     /// The etcd members.
     Raft,
@@ -29,8 +29,8 @@ pub enum Pane {
 impl Pane {
     /// All panes, in the order the page offers them.
     pub const ALL: [Self; 10] = [
-        Self::App,
         Self::Placement,
+        Self::App,
         Self::Network,
         Self::Raft,
         Self::Objects,
@@ -57,6 +57,12 @@ impl Pane {
         }
     }
 
+    /// Returns the pane with this name in the URL. The map also goes by the name of its view.
+    pub fn named(name: &str) -> Option<Self> {
+        let slug = if name == "cluster" { Self::Placement.slug() } else { name };
+        Self::ALL.into_iter().find(|pane| pane.slug() == slug)
+    }
+
     /// Returns whether this is one of the views that share the center of the page.
     pub const fn is_view(self) -> bool {
         matches!(self, Self::App | Self::Placement | Self::Network | Self::Raft | Self::Objects)
@@ -67,7 +73,7 @@ impl Pane {
     pub fn parse(view: &str) -> Vec<Self> {
         let mut panes = Vec::new();
         for name in view.split(',') {
-            let pane = Self::ALL.into_iter().find(|pane| pane.slug() == name.trim());
+            let pane = Self::named(name.trim());
             panes.extend(pane.filter(|pane| !panes.contains(pane)));
         }
         match panes[..] {

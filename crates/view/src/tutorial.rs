@@ -94,6 +94,8 @@ pub struct BlockView {
     pub prompt: String,
     /// The names of the pods that the block made.
     pub pods: Vec<String>,
+    /// The block's commands that call the cluster: the index in the session, and the first line.
+    pub commands: Vec<(u32, String)>,
     /// The clock's time when the block started, unless it has not run by the moment shown.
     pub time: Option<Duration>,
 }

@@ -25,7 +25,7 @@ pub fn show_map_after_apply(page: Page) {
     const QUIET: Duration = Duration::from_millis(400);
     let output = apply_output(page);
     let hides_map = move || {
-        page.layout.is_phone.get()
+        page.shows_one_panel()
             && page.panel.get() == LayoutPanel::Editor
             && page.store.lesson.with(|it| it.as_ref().is_none_or(|it| it.step.is_action))
     };

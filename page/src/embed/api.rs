@@ -142,8 +142,8 @@ fn handle_request(workspace: Workspace, kind: &str, value: &JsValue) -> Result<J
         "pause" => page.send(Intent::Pause),
         "show" => {
             let name = text(value)?;
-            let pane = Pane::ALL.into_iter().find(|pane| pane.slug() == name);
-            super::show(page, pane.ok_or_else(|| format!("unknown view {name:?}"))?);
+            let pane = Pane::named(&name);
+            super::panes::show(page, pane.ok_or_else(|| format!("unknown view {name:?}"))?);
         }
         "theme" => page.dark.set(text(value)? == "dark"),
         "getState" => return Ok(workspace.document().hash.into()),

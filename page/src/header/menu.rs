@@ -71,7 +71,7 @@ fn operations(page: Page) -> Option<Group> {
     Some(Group::new(&subject.label(), items))
 }
 
-fn view(page: Page, lang: Lang) -> Group {
+pub fn view(page: Page, lang: Lang) -> Group {
     let switch = |state: RwSignal<bool>, turn_on: &str, turn_off: &str| {
         let is_on = state.get();
         Item::new(if is_on { turn_off } else { turn_on }, move || state.set(!is_on))

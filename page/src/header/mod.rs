@@ -1,7 +1,7 @@
 //! The page header: the logo, the views, Learn, faults, sharing, the language and the menu.
 
 mod break_menu;
-mod menu;
+pub mod menu;
 
 use leptos::prelude::*;
 

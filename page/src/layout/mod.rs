@@ -26,13 +26,13 @@ use super::timebar::TimeBar;
 use super::widgets::menu::MenuHost;
 use super::widgets::toast::Toasts;
 use super::widgets::tooltip::TooltipHost;
-use details::DetailsSheet;
 use left::LeftColumn;
 use orrery_i18n::Lang;
 use panel_bar::{FirstApply, PanelBar};
-use terminal::TerminalRow;
 
+pub use details::{DetailsSheet, follow_selection};
 pub use state::{LayoutState, TerminalSize};
+pub use terminal::TerminalRow;
 
 /// The full (not embedded) page.
 #[component]
@@ -53,7 +53,7 @@ pub fn Layout() -> impl IntoView {
 }
 
 /// Opens or uncovers each panel that is asked for.
-fn reveal_panel(page: Page) {
+pub fn reveal_panel(page: Page) {
     let layout = page.layout;
     Effect::new(move |before: Option<()>| match page.panel.get() {
         LayoutPanel::Editor => {

@@ -71,7 +71,7 @@ impl LayoutState {
         let state = Self {
             width: memo(move || window.get().0),
             height: memo(move || window.get().1),
-            is_phone: memo(move || is_phone(window.get())),
+            is_phone: memo(move || !is_embed && is_phone(window.get())),
             left_width: RwSignal::new(f64::from(left_width)),
             terminal: RwSignal::new(terminal.unwrap_or_default()),
             dragged_height: RwSignal::new(Some(f64::from(dragged_height)).filter(|it| *it > 0.0)),

@@ -9,6 +9,7 @@ use web_sys::Element;
 
 use crate::derived::memo;
 use crate::dom;
+use crate::embed::spares_terminal;
 use crate::page::{Centre, LayoutPanel, Page};
 use orrery_ui_model::console::LineKind;
 use orrery_view::layout::terminal_height;
@@ -25,7 +26,7 @@ pub fn begin(page: Page, step: &PlayerStep) {
     let has_room = !page.store.is_large.get_untracked()
         || step.phase == Phase::Working
         || !step.focus.output.is_empty();
-    let lesson = page.store.lesson.get_untracked().filter(|_| has_room);
+    let lesson = page.store.lesson.get_untracked().filter(|_| has_room && !spares_terminal(page));
     page.layout.fit_terminal(lesson.and_then(|it| terminal_height(&it, centre == Centre::Raft)));
     page.layout.close_details();
     show_workplace(page, step);
@@ -41,7 +42,7 @@ pub fn change_phase(page: Page, step: &PlayerStep, before: Phase) {
         if page.shows_one_panel() && !(step.is_action && has_asked_for_output(page)) {
             page.panel.set(LayoutPanel::Stage);
         }
-    } else if step.has_commands && !page.store.is_large.get_untracked() {
+    } else if step.has_commands && !page.store.is_large.get_untracked() && !spares_terminal(page) {
         page.layout.open_terminal();
     }
 }

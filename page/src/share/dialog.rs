@@ -8,14 +8,16 @@ use leptos::prelude::*;
 use web_sys::KeyboardEvent;
 
 use crate::dom;
+use crate::embed::pane_of;
 use crate::icons::Icon;
-use crate::page::{Centre, Page, page};
+use crate::page::page;
 use crate::text::t;
 use crate::widgets::segmented::Choice;
 use crate::widgets::tabs::{panel_id, tab_id};
 use crate::widgets::{Button, Modal, Segmented, Tab, Tabs};
 use crate::workspace::{Workspace, save_script};
 use orrery_i18n::Lang;
+use orrery_ui_model::embed;
 use orrery_ui_model::share::{DisplayOptions, EmbedTarget, SAFE_LINK_CHARS, placeholder};
 use orrery_view::document::{OpenAt, SavedSession};
 use orrery_view::embed::Pane;
@@ -52,7 +54,7 @@ struct ShareOptions {
 impl ShareOptions {
     fn new(workspace: Workspace) -> Self {
         let page = workspace.page;
-        let view = shown_pane(page);
+        let view = pane_of(page.centre.get_untracked());
         let selected = page.selected.get_untracked();
         let walkthrough = selected.clone().filter(|_| untrack(|| page.store.has_walkthrough()));
         // An open drill has a player too, but it belongs to the user's cluster and its fault.
@@ -422,7 +424,7 @@ fn tab(host: EmbedTarget) -> Tab {
 #[component]
 fn Panes(options: ShareOptions) -> impl IntoView {
     let item = move |pane: Pane| {
-        let message = pane_title(pane);
+        let message = embed::title(pane);
         let toggle = move |_| {
             options.panes.update(|panes| match panes.iter().position(|other| *other == pane) {
                 Some(at) => drop(panes.remove(at)),
@@ -445,31 +447,5 @@ fn Panes(options: ShareOptions) -> impl IntoView {
             <span class="share__label" id="share-shows">{t(Lang::share_panels)}</span>
             {Pane::ALL.map(item).into_iter().collect_view()}
         </div>
-    }
-}
-
-/// Returns the pane of the view in the center.
-pub(super) fn shown_pane(page: Page) -> Pane {
-    match page.centre.get_untracked() {
-        Centre::App => Pane::App,
-        Centre::Cluster => Pane::Placement,
-        Centre::Objects => Pane::Objects,
-        Centre::Raft => Pane::Raft,
-        Centre::Network => Pane::Network,
-    }
-}
-
-pub(super) fn pane_title(pane: Pane) -> fn(Lang) -> &'static str {
-    match pane {
-        Pane::App => orrery_i18n::app::title,
-        Pane::Placement => Lang::view_placement,
-        Pane::Network => Lang::view_network,
-        Pane::Raft => Lang::view_raft,
-        Pane::Objects => Lang::view_objects,
-        Pane::Yaml => Lang::panel_editor,
-        Pane::Terminal => Lang::panel_terminal,
-        Pane::Activity => Lang::panel_record,
-        Pane::Inspector => Lang::inspector,
-        Pane::Time => Lang::share_time,
     }
 }

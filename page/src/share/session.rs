@@ -9,12 +9,13 @@ use leptos::prelude::*;
 use wasm_bindgen::JsValue;
 use wasm_bindgen::prelude::Closure;
 
-use super::dialog::{pane_title, shown_pane};
 use crate::dom;
+use crate::embed::pane_of;
 use crate::page::{Centre, LayoutPanel, Page};
 use crate::playback::Playback;
 use crate::store::set_if_changed;
 use crate::workspace::Workspace;
+use orrery_ui_model::embed;
 use orrery_ui_model::intent::Intent;
 use orrery_ui_model::share::DisplayOptions;
 use orrery_view::clock::{ClockView, SeekTo};
@@ -74,7 +75,7 @@ fn promise(work: Pin<Box<dyn Future<Output = JsValue>>>) -> JsValue {
 /// Returns the picture's title and time.
 fn describe(page: Page) -> JsValue {
     let lang = page.lang.get_untracked();
-    let mut title = pane_title(shown_pane(page))(lang).to_owned();
+    let mut title = embed::title(pane_of(page.centre.get_untracked()))(lang).to_owned();
     if let Some(lesson) = page.store.lesson.get_untracked() {
         let heading = lesson.headings.get(lesson.current).map_or("", |it| lang.pick(it).as_str());
         let name = lang.pick(&lesson.title);
@@ -88,7 +89,7 @@ fn describe(page: Page) -> JsValue {
 /// Returns the link to what is on the screen, whatever the dialog's options are.
 fn link(workspace: Workspace) -> String {
     let page = workspace.page;
-    let panes = vec![shown_pane(page)];
+    let panes = vec![pane_of(page.centre.get_untracked())];
     let options = DisplayOptions {
         lang: Some(page.lang.get_untracked()),
         dark: None,

@@ -99,12 +99,13 @@ fn block_event(block: &BlockView, lang: Lang) -> JsValue {
         ("notes", translated(&block.notes).into()),
         ("choices", translated(&block.choices).into()),
         ("prompt", block.prompt.as_str().into()),
+        ("hasTrace", (!block.commands.is_empty()).into()),
         ("pods", block.pods.iter().map(JsValue::from).collect::<Array>().into()),
     ])
 }
 
-/// Returns the name of a state in events and in `data-state`.
-pub const fn state_name(state: BlockState) -> &'static str {
+/// Returns the name of a state in events.
+const fn state_name(state: BlockState) -> &'static str {
     match state {
         BlockState::Idle => "idle",
         BlockState::Asking => "asking",

@@ -1,17 +1,15 @@
 //! The dock of a runnable tutorial: the frame that `embed/tutorial.js` puts beside a page's text.
 //!
-//! `requests` and `events` talk to that script. `dock` arranges the views of the other modules.
+//! `requests` and `events` talk to that script. The dock is an embed below a `header`, whose menu
+//! lists the `blocks`.
 //!
 //! Invariant: the dock adds no history entry, and takes the focus only for a command that waits
 //! for the reader: a download or an edit.
 
 mod blocks;
-mod caption;
-mod dock;
 mod events;
-mod prompt;
+mod header;
 mod requests;
-mod timeline;
 
 use std::sync::Arc;
 
@@ -21,13 +19,16 @@ use web_sys::MessagePort;
 
 use crate::derived::{distinct, memo};
 use crate::editor::UNTITLED;
+use crate::layout::TerminalSize;
 use crate::page::Page;
+use crate::store::set_if_changed;
 use crate::workspace::Workspace;
 use orrery_i18n::Texts;
 use orrery_protocol::host::Notice;
-use orrery_ui_model::dock::caption::Replicas;
 use orrery_ui_model::intent::Intent;
+use orrery_ui_model::shells::ShellLayout;
 use orrery_view::clock::StepSize;
+use orrery_view::embed::Pane;
 use orrery_view::tutorial::{BlockState, BlockView};
 
 /// The values of `data-dock`. The host page chooses one, because it sizes the frame.
@@ -44,9 +45,6 @@ pub struct Tutorial {
     /// The block that started last.
     current: Memo<Option<Arc<BlockView>>>,
     is_opening: ReadSignal<bool>,
-    has_terminal: RwSignal<bool>,
-    /// The block that the reader has just run by itself, and the replicas before it.
-    before_run: StoredValue<Option<(usize, Replicas)>>,
     /// The page's `change_count` after the last reset. There is nothing to save until it grows.
     count_at_reset: StoredValue<u64>,
 }
@@ -67,16 +65,17 @@ pub fn start(workspace: Workspace) -> AnyView {
             layout: RwSignal::new(LAYOUTS[0]),
             current,
             is_opening: distinct(move || workspace.is_in_transition()),
-            has_terminal: RwSignal::new(false),
-            before_run: StoredValue::new(None),
             count_at_reset: StoredValue::new(0),
         };
         tutorial.run_out_of_view();
         close_drafts(page);
+        keep_prompt_free(page);
         dismiss_branch_notices(page);
         page.send(Intent::SetGrain(StepSize::Action));
         crate::embed::api::start(workspace, Some(tutorial));
-        dock::dock(tutorial)
+        Effect::new(move || crate::dom::set_root("data-dock", tutorial.layout.get()));
+        let panes = vec![Pane::Placement, Pane::Terminal, Pane::Time];
+        crate::embed::frame(workspace, panes, Some(header::header(tutorial)))
     })
 }
 
@@ -88,10 +87,6 @@ impl Tutorial {
     fn text(self, texts: &'static Texts) -> Signal<String> {
         let lang = self.page().lang;
         Signal::derive(move || lang.get().pick(texts).to_string())
-    }
-
-    fn current_number(self) -> Option<usize> {
-        self.current.get().map(|block| block.number)
     }
 
     /// Returns whether the reader waits for the simulation.
@@ -127,6 +122,17 @@ fn close_drafts(page: Page) {
         let has_draft = page.files.active().is_some() && page.files.all().iter().any(is_draft);
         if has_draft && page.store.editing.with(Option::is_none) {
             page.files.clear(false);
+        }
+    });
+}
+
+/// Gives the closed terminal the shell that the engine selects. A block that streams keeps its own.
+fn keep_prompt_free(page: Page) {
+    let shells = page.store.shells;
+    Effect::new(move || {
+        if page.layout.terminal.get() == TerminalSize::Closed {
+            let focused = shells.list.with(|list| list.selected);
+            set_if_changed(shells.layout, ShellLayout { focused, beside: None });
         }
     });
 }

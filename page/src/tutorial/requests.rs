@@ -6,10 +6,9 @@ use js_sys::Array;
 use leptos::prelude::*;
 use wasm_bindgen::{JsCast, JsValue};
 
-use super::{LAYOUTS, Tutorial};
+use super::{LAYOUTS, Tutorial, blocks};
 use crate::dom::get;
 use crate::embed::api::{number, text};
-use orrery_ui_model::dock::caption::Replicas;
 use orrery_ui_model::intent::Intent;
 use orrery_view::tutorial::{Block, TutorialAction, TutorialPage};
 
@@ -30,6 +29,7 @@ impl Tutorial {
             "rewind" => TutorialAction::Rewind(block?),
             "choose" => TutorialAction::Choose { block: block?, choice: index(request, "choice")? },
             "input" => TutorialAction::Input { block: block?, line: field(request, "line")? },
+            "trace" => return block.map(|block| untrack(|| blocks::trace(self, block))),
             "layout" => {
                 let name = field(request, "layout")?;
                 self.layout
@@ -44,12 +44,10 @@ impl Tutorial {
 
     pub(super) fn act(self, action: TutorialAction) {
         let page = self.page();
-        self.before_run.set_value(match action {
-            TutorialAction::Run { block, .. } if !untrack(|| self.is_busy()) => {
-                Some((block, self.replicas()))
-            }
-            _ => None,
-        });
+        if !matches!(action, TutorialAction::Page(_)) {
+            crate::story::interrupt(page);
+            page.layout.close_details();
+        }
         if matches!(action, TutorialAction::Page(_) | TutorialAction::Reset) {
             page.store.tutorial.error.set(None);
         }
@@ -63,16 +61,10 @@ impl Tutorial {
     pub(super) fn reset(self) {
         let page = self.page();
         page.end_zoom();
-        self.has_terminal.set(false);
+        page.layout.fit_terminal(None);
         self.act(TutorialAction::Reset);
         self.count_at_reset.set_value(page.change_count.get_untracked());
         self.emit("state", "".into());
-    }
-
-    fn replicas(self) -> Replicas {
-        self.page().store.picture.with_value(|picture| {
-            picture.objects.values().filter_map(|it| Some((it.id.clone(), it.ready?.1))).collect()
-        })
     }
 }
 

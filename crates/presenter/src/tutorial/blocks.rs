@@ -1,5 +1,6 @@
 //! Sends the views of the blocks that have changed, with their pods and hints.
 
+use orrery_cluster::Session;
 use orrery_diagnosis::{assumed_probes, hints};
 use orrery_i18n::blocks as texts;
 use orrery_protocol::host::Change;
@@ -8,6 +9,7 @@ use orrery_terminal::{Hint, Run, Terminal};
 use orrery_tutorial::runner::in_both;
 use orrery_view::tutorial::{BlockState, BlockView, TutorialChange};
 
+use crate::activity;
 use crate::hints::korean_hint;
 use crate::inspect::InspectContext;
 use crate::presenter::Presenter;
@@ -60,6 +62,15 @@ fn printed_hints(terminal: &Terminal) -> Vec<PrintedHint> {
     all
 }
 
+/// Returns the index and the first line of a command that names a client of the cluster.
+fn traceable(run: &Run, session: &Session) -> Option<(u32, String)> {
+    let line = run.line.lines().next()?;
+    let mut words = line.split([' ', '|', '(', ';', '&']);
+    words.find(|word| matches!(*word, "kubectl" | "k" | "helm" | "etcdctl"))?;
+    let number = activity::command(session.timeline().get(run.entered)?, session)?;
+    Some((number, line.to_owned()))
+}
+
 impl Presenter {
     pub(crate) fn emit_blocks(&mut self) {
         let is_full_update = self.is_full_update();
@@ -85,6 +96,7 @@ impl Presenter {
         for view in views.iter_mut().filter(|view| view.time.is_some()) {
             let runs = tutorial.runner.runs_of(view.block, session);
             view.pods = tutorial.pods.made_by(&runs, session);
+            view.commands = runs.iter().filter_map(|run| traceable(run, session)).collect();
             if view.state == BlockState::Asking {
                 continue;
             }

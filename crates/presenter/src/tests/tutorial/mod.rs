@@ -114,3 +114,14 @@ impl Reader {
 fn check(view: &BlockView, state: BlockState, output: &str) {
     assert!(view.state == state && view.output.contains(output), "{view:#?}");
 }
+
+#[test]
+fn a_block_offers_the_trace_of_each_command_that_calls_the_cluster() {
+    let mut reader = Reader::new(&[&format!("{WEB}\necho between\n{POD}")]);
+    let commands = reader.run(0).commands;
+    assert_eq!(commands.iter().map(|it| it.1.as_str()).collect::<Vec<_>>(), [WEB, POD]);
+    for (number, line) in commands {
+        let command = &reader.host.session.commands()[number as usize].command;
+        assert!(format!("{command:?}").contains(&line), "{command:?}");
+    }
+}

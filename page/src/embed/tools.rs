@@ -1,18 +1,49 @@
-//! An embed's link to the full page.
+//! An embed's menu, and its link to the full page.
 
 use leptos::prelude::*;
 use wasm_bindgen::JsValue;
 use web_sys::{Element, Event, MouseEvent};
 
 use crate::icons::Icon;
-use crate::text::t;
+use crate::page::{LayoutPanel, Page};
+use crate::text::{Message, t};
+use crate::widgets::menu::{Group, Item, MenuButton};
 use crate::workspace::Workspace;
 use crate::{dom, url};
-use orrery_i18n::Lang;
+use orrery_i18n::{Lang, layout as texts};
+
+const MENU_BUTTON: &str = "main-menu";
+
+pub fn tools(workspace: Workspace) -> AnyView {
+    let title: Message = |lang| texts::MENU[lang];
+    view! {
+        <div class="embed__tools">
+            <OpenFull workspace=workspace/>
+            <MenuButton id=MENU_BUTTON title=title groups=menu>
+                <Icon name="menu"/>
+                <span class="unseen">{t(title)}</span>
+            </MenuButton>
+        </div>
+    }
+    .into_any()
+}
+
+fn menu(page: Page) -> Vec<Group> {
+    let lang = page.lang.get();
+    let mut parts = crate::header::menu::view(page, lang);
+    // A tutorial's files belong to its blocks.
+    if page.store.tutorial.blocks.with(Vec::is_empty) {
+        parts
+            .items
+            .push(Item::new(texts::EDITOR[lang], move || page.panel.set(LayoutPanel::Editor)));
+    }
+    parts.items.push(Item::new(texts::DETAILS[lang], move || page.show_details()));
+    [vec![parts], crate::timebar::menu_groups(page, MENU_BUTTON)].concat()
+}
 
 /// The link that opens the full page with everything that was done in the embed.
 #[component]
-pub fn OpenFull(workspace: Workspace) -> impl IntoView {
+fn OpenFull(workspace: Workspace) -> impl IntoView {
     let page = workspace.page;
     let href = move || {
         let is_changed = page.change_count.get_untracked() > 0;
@@ -52,20 +83,19 @@ pub fn OpenFull(workspace: Workspace) -> impl IntoView {
         }
     };
     view! {
-        <nav class="embed__links" aria-label=t(Lang::open_full)>
-            <a
-                class="embed__open"
-                href=href()
-                target="_blank"
-                rel="noopener"
-                on:pointerdown=move |event| update(&event)
-                on:focus=move |event| update(&event)
-                on:click=open
-            >
-                <span>{t(Lang::open_full)}</span>
-                <Icon name="maximize"/>
-            </a>
-            {move || blocked_link.get().map(link_as_text)}
-        </nav>
+        <a
+            class="button button--quiet embed__open"
+            data-tip=t(Lang::open_full)
+            href=href()
+            target="_blank"
+            rel="noopener"
+            on:pointerdown=move |event| update(&event)
+            on:focus=move |event| update(&event)
+            on:click=open
+        >
+            <span>{t(Lang::open_full)}</span>
+            <Icon name="maximize"/>
+        </a>
+        {move || blocked_link.get().map(link_as_text)}
     }
 }

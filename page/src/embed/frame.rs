@@ -1,0 +1,124 @@
+//! The frame of an embed and of a tutorial's dock, made of the parts of `layout`.
+//!
+//! Invariant: a selection never changes the picture's box.
+
+use leptos::prelude::*;
+
+use super::panes::{self, Panes};
+use super::tools::tools;
+use crate::centre::CentrePanel;
+use crate::console::Console;
+use crate::derived::{distinct, memo};
+use crate::dialogs::Dialogs;
+use crate::editor::Editor;
+use crate::icons::IconSprite;
+use crate::inspector::Inspector;
+use crate::layout::{self, DetailsSheet, TerminalRow};
+use crate::live::LiveRegion;
+use crate::page::Page;
+use crate::panel::application;
+use crate::player::Player;
+use crate::text::t;
+use crate::timebar::TimeBar;
+use crate::widgets::menu::MenuHost;
+use crate::widgets::toast::Toasts;
+use crate::widgets::tooltip::TooltipHost;
+use crate::workspace::Workspace;
+use orrery_i18n::Lang;
+use orrery_view::embed::Pane;
+
+/// Renders the `listed` panes, below a `header` that has the page's heading.
+pub fn frame(workspace: Workspace, listed: Vec<Pane>, header: Option<AnyView>) -> AnyView {
+    let page = workspace.page;
+    let store = page.store;
+    application::provide(page);
+    crate::console::apply_output::show_map_after_apply(page);
+    crate::keys::listen(page);
+    layout::reveal_panel(page);
+    super::release_focus_on_escape();
+    show_first(page, &listed);
+    let is_time_above = listed.first() == Some(&Pane::Time);
+    let lists_time = listed.contains(&Pane::Time);
+    let panes = Panes::new(page, listed);
+    let has_view = memo(move || panes.places.with(|it| it.has_view()));
+    let has_row = memo(move || has_view.get() && panes.has_terminal.get());
+    let has_trace = memo(move || store.has_trace());
+    let has_player = memo(move || store.has_lesson());
+    let is_booting = distinct(move || store.clock.with(|clock| clock.booting));
+    let heading = header.is_none().then(|| view! { <h1 class="unseen">{t(Lang::app_name)}</h1> });
+    let parts = vec![
+        heading.into_any(),
+        panes::tabs(page, panes),
+        part(has_player, || view! { <div class="page__left"><Player/></div> }.into_any()),
+        texts(page, panes),
+        part(has_view, || view! { <div class="page__stage"><CentrePanel/></div> }.into_any()),
+        part(memo(move || !has_view.get() && panes.has_terminal.get()), || {
+            view! { <div class="embed__console" data-theme="dark"><Console/></div> }.into_any()
+        }),
+        view! { <div class="page__toasts"><Toasts/></div> }.into_any(),
+        part(memo(move || lists_time || has_trace.get()), || {
+            view! { <div class="page__time"><TimeBar/></div> }.into_any()
+        }),
+        tools(workspace),
+        part(has_row, || TerminalRow().into_any()),
+        MenuHost().into_any(),
+    ];
+    let front = move || if panes.front.get().is_view() { "view" } else { panes.front.get().slug() };
+    view! {
+        <IconSprite/>
+        <div
+            class="page embed"
+            id="stage"
+            tabindex="-1"
+            data-front=front
+            data-left=move || panes.places.with(|it| it.left.map(Pane::slug))
+            data-terminal=move || has_row.get().then(|| page.layout.terminal.get().slug())
+            data-time-above=is_time_above.then_some("")
+            data-booting=move || is_booting.get().then_some("")
+            data-walkthrough=move || has_trace.get().then_some("")
+            data-player=move || has_player.get().then_some("")
+        >
+            {header}
+            <main class="page__panels">{parts}</main>
+        </div>
+        <Dialogs/>
+        <TooltipHost/>
+        <LiveRegion/>
+    }
+    .into_any()
+}
+
+/// Starts with the first pane. Activity is open if it is listed without the terminal.
+fn show_first(page: Page, listed: &[Pane]) {
+    if listed.contains(&Pane::Activity) && !listed.contains(&Pane::Terminal) {
+        page.console.set(Pane::Activity.slug());
+        page.layout.open_terminal();
+    }
+    if let Some(first) = listed.iter().find(|pane| **pane != Pane::Time) {
+        panes::show(page, *first);
+    }
+}
+
+/// Renders a part for as long as the embed has it.
+fn part(is_present: Memo<bool>, render: fn() -> AnyView) -> AnyView {
+    (move || is_present.get().then(|| untrack(render))).into_any()
+}
+
+/// Renders the editor, Details and the line of problems.
+fn texts(page: Page, panes: Panes) -> AnyView {
+    let places = panes.places;
+    // The editor is a download of its own, so an embed without it does not render it.
+    let has_editor = memo(move || {
+        places.with(|it| it.has(Pane::Yaml)) || page.store.player.with(Option::is_some)
+    });
+    let is_pinned = memo(move || places.with(|it| it.pins_details()));
+    let shows_details = layout::follow_selection(page);
+    let problems = application::problem_line(is_pinned);
+    vec![
+        part(has_editor, || view! { <div class="page__editor"><Editor/></div> }.into_any()),
+        part(is_pinned, || view! { <div class="embed__details"><Inspector/></div> }.into_any()),
+        part(memo(move || shows_details.get() && !is_pinned.get()), || DetailsSheet().into_any()),
+        view! { <div class="page__problems">{problems}</div> }.into_any(),
+    ]
+    .into_any()
+}

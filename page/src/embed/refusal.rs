@@ -1,0 +1,37 @@
+//! A manifest that kubectl refuses, in an embed without a terminal.
+
+use leptos::prelude::*;
+
+use crate::console::apply_output::apply_output;
+use crate::derived::memo;
+use crate::page::{LayoutPanel, Page};
+use orrery_ui_model::intent::Intent;
+
+/// Shows the editor, which explains the refusal at its line, until the manifest is accepted.
+pub fn open_in_editor(page: Page) {
+    let output = apply_output(page);
+    let is_refused =
+        memo(move || output.get().is_some_and(|it| it.has_failed) && !page.store.has_lesson());
+    Effect::new(move |was_refused: Option<bool>| {
+        if is_refused.get() {
+            // A document that opens shows its picture first.
+            request_animation_frame(move || page.panel.set(LayoutPanel::Editor));
+            if !has_workloads(page) {
+                untrack(|| page.send(Intent::Pause));
+            }
+        } else if was_refused == Some(true) {
+            page.layout.wants_editor.set(false);
+            page.panel.set(LayoutPanel::Stage);
+            untrack(|| page.send(Intent::Play));
+        }
+        is_refused.get()
+    });
+}
+
+/// Returns whether the user has a pod, or an object that creates pods.
+fn has_workloads(page: Page) -> bool {
+    page.store.picture.with_value(|picture| {
+        picture.pods.values().any(|pod| !pod.is_system())
+            || picture.objects.values().any(|object| object.slot.is_some())
+    })
+}
