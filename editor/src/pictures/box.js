@@ -165,6 +165,20 @@ function stroke(style, property) {
   };
 }
 
+/**
+ * Draws a ring whose sides without a border lie outside the box, where they are cut off.
+ * @type {(box: Box, line: Attributes, definitions: Definitions) => string}
+ */
+function openBorder({ style, width, height }, line, definitions) {
+  const thickness = Number(line["stroke-width"]);
+  const [top, right, bottom, left] = SIDES.map((side) =>
+    stroke(style, `border-${side}`) ? 0 : thickness + 1,
+  );
+  const larger = { style, width: width + left + right, height: height + top + bottom };
+  const ring = tag("path", { d: edge(larger, thickness / 2, -left, -top), ...line });
+  return definitions.clip(ring, tag("rect", { width, height }));
+}
+
 /** @type {(box: Box, definitions: Definitions) => string} */
 function borders(box, definitions) {
   const { style, width, height } = box;
@@ -181,6 +195,11 @@ function borders(box, definitions) {
   const [top, right, bottom, left] = SIDES.map((side) =>
     parseFloat(style.getPropertyValue(`border-${side}-width`)),
   );
+  const lines = SIDES.flatMap((side) => stroke(style, `border-${side}`) ?? []);
+  const isOneLine = new Set(lines.map((line) => JSON.stringify(line))).size === 1;
+  // A wire is two or three borders of a box, and keeps its width around their corners.
+  if (isOneLine && style.borderRadius !== "0px" && [top, right, bottom, left].includes(0))
+    return openBorder(box, lines[0], definitions) + outline;
   const outside = [
     [0, 0],
     [width, 0],
