@@ -64,54 +64,57 @@ async function seePoster(page, name) {
   await frame.contentFrame().getByText(`Pod ${name}`).waitFor();
 }
 
-const orders = { before: [hydrate, loadScript], after: [loadScript, hydrate] };
+/** The page keeps its text, and its blocks run. */
+async function checkOrder(page, steps) {
+  const withoutScript = await authorText(page);
+  for (const step of steps) await step(page);
+  assert.equal(await authorText(page), withoutScript);
+  assert.equal(await runButtons(page).count(), 3);
+  await seePoster(page, "element");
 
-for (const [order, steps] of Object.entries(orders)) {
-  test(`a page that hydrates ${order} the script keeps its text, and its blocks run`, () =>
-    visit(async (page) => {
-      const withoutScript = await authorText(page);
-      for (const step of steps) await step(page);
-      assert.equal(await authorText(page), withoutScript);
-      assert.equal(await runButtons(page).count(), 3);
-      await seePoster(page, "element");
-
-      // A button comes between its block and the next link in the tab order.
-      await page.getByRole("link", { name: "a link" }).press("Shift+Tab");
-      await page.keyboard.press("Enter");
-      await seePoster(page, "first");
-      await runButtons(page).first().click();
-      await seePoster(page, "listed");
-    }));
+  // A button comes between its block and the next link in the tab order.
+  await page.getByRole("link", { name: "a link" }).press("Shift+Tab");
+  await page.keyboard.press("Enter");
+  await seePoster(page, "first");
+  await runButtons(page).first().click();
+  await seePoster(page, "listed");
 }
 
-test("a cluster that starts before hydration stays until Vue removes its block", () =>
-  visit(async (page) => {
-    await loadScript(page);
-    await runButtons(page).last().click();
-    await seePoster(page, "optional");
-    const beforeHydration = await authorText(page);
-    await hydrate(page);
-    assert.equal(await authorText(page), beforeHydration);
-    await seePoster(page, "optional");
+/** A cluster that starts before hydration stays until Vue removes its block. */
+async function checkEarlyCluster(page) {
+  await loadScript(page);
+  await runButtons(page).last().click();
+  await seePoster(page, "optional");
+  const beforeHydration = await authorText(page);
+  await hydrate(page);
+  assert.equal(await authorText(page), beforeHydration);
+  await seePoster(page, "optional");
 
-    const toggle = page.getByRole("button", { name: "Toggle" });
-    for (const buttons of [2, 3, 2]) {
-      await toggle.press("Enter");
-      assert.equal(await runButtons(page).count(), buttons);
-      assert.equal(await page.locator("iframe").count(), 1, "only the author's element is left");
-    }
-  }));
+  const toggle = page.getByRole("button", { name: "Toggle" });
+  for (const buttons of [2, 3, 2]) {
+    await toggle.press("Enter");
+    assert.equal(await runButtons(page).count(), buttons);
+    assert.equal(await page.locator("iframe").count(), 1, "only the author's element is left");
+  }
+}
 
-test("tutorial.js keeps the text too, and takes over the blocks from orrery.js", () =>
-  visit(async (page) => {
-    const withoutScript = await page.locator("main").textContent();
-    await loadScript(page);
-    await page.addScriptTag({ url: "tutorial.js" });
-    await hydrate(page);
-    assert.equal(await page.locator("main").textContent(), withoutScript);
-    await seePoster(page, "element");
-    for (const buttons of [2, 3]) {
-      await page.getByRole("button", { name: "Toggle" }).press("Enter");
-      assert.equal(await page.getByRole("button", { name: "Run" }).count(), buttons);
-    }
-  }));
+/** tutorial.js keeps the text too, and takes over the blocks from orrery.js. */
+async function checkTutorial(page) {
+  const withoutScript = await page.locator("main").textContent();
+  await loadScript(page);
+  await page.addScriptTag({ url: "tutorial.js" });
+  await hydrate(page);
+  assert.equal(await page.locator("main").textContent(), withoutScript);
+  await seePoster(page, "element");
+  for (const buttons of [2, 3]) {
+    await page.getByRole("button", { name: "Toggle" }).press("Enter");
+    assert.equal(await page.getByRole("button", { name: "Run" }).count(), buttons);
+  }
+}
+
+test("a server-rendered page stays whole, whether it hydrates before or after the scripts", async () => {
+  await visit((page) => checkOrder(page, [hydrate, loadScript]));
+  await visit((page) => checkOrder(page, [loadScript, hydrate]));
+  await visit(checkEarlyCluster);
+  await visit(checkTutorial);
+});

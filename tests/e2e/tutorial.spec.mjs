@@ -4,7 +4,9 @@ import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import { kindOf } from "../../embed/src/kind.js";
 import { assertAccessible } from "./lib/accessibility.mjs";
+import { hidden } from "./lib/fit.mjs";
 import { sizes } from "./lib/playground.mjs";
+import { button, chooseFrom, pods, printed, run as type, see } from "./lib/screen.mjs";
 import { playground, test } from "./lib/test.mjs";
 
 const POLICY = "default-src 'self'; require-trusted-types-for 'script'";
@@ -12,7 +14,6 @@ const NAMESPACE = "apiVersion: v1\nkind: Namespace\nmetadata:\n  name: shop";
 
 const code = (text, language = "sh") => `<pre class="language-${language}">${text}</pre>`;
 const block = (page, number) => page.locator("orrery-block").nth(number - 1);
-const button = (scope, name) => scope.getByRole("button", { name, exact: true });
 const seeOutput = (panel, hasText) => panel.locator("pre", { hasText }).waitFor();
 const seeWarning = (page, text) => page.getByRole("alert").getByText(text).waitFor();
 const storedText = (page) => page.evaluate(() => localStorage.getItem("orrery.tutorials"));
@@ -59,6 +60,75 @@ function visit({ content, attributes = "", lang = "en", ...options }, body) {
 test("the script and the command agree on which blocks run", async () => {
   const rows = JSON.parse(await read("../tutorials/kinds.json"));
   assert.deepEqual(rows.map((row) => ({ ...row, kind: kindOf(row) })), rows);
+});
+
+test("the dock shows what each block touched, traces it, rewinds to it and resets", () => {
+  const content =
+    code("kubectl create ns shop\nkubectl -n shop create quota small --hard=pods=4") +
+    code("kubectl -n shop create deployment web --image=nginx --replicas=2") +
+    code("kubectl -n shop scale deployment web --replicas=3");
+  return visit({ content, size: sizes.laptop, realTime: false }, async (page) => {
+    const entries = await page.evaluate(() => history.length);
+    await run(block(page, 1), "small created");
+    const dock = page.frames()[1];
+    await dock.locator('.stored__sheet[data-name="small"]').waitFor();
+    await see(dock, ".caption", "small");
+    assert.equal(await dock.locator(":focus").count(), 0);
+    await button(block(page, 1), "Trace").click();
+    await dock.getByRole("menuitem", { name: "create quota" }).click();
+    await see(dock, ".caption__step", /^1 of/);
+    await button(dock, "Skip").click();
+
+    await run(block(page, 2), "web created");
+    await pods(dock, "ready").nth(1).waitFor();
+    await button(block(page, 2), "Trace").click();
+    await see(dock, ".caption__step", /^1 of/);
+    // A block that runs during a trace runs in the present.
+    await run(block(page, 3), "web scaled");
+    await pods(dock, "ready").nth(2).waitFor();
+    assert.deepEqual(await hidden(dock, ".pod-card, .time-bar, #terminal-input", 5), []);
+
+    await chooseFrom(dock, "#block-menu", /^2\./);
+    await pods(dock).nth(2).waitFor({ state: "detached" });
+    await block(page, 2).locator(".current").waitFor();
+    await block(page, 3).locator(".next").waitFor();
+    await button(dock, "Reset").click();
+    await button(block(page, 1), "Run").waitFor();
+    assert.equal(await page.locator(".current").count(), 0);
+    assert.equal(await page.evaluate(() => history.length), entries);
+  });
+});
+
+test("the reader edits, declines a download, and types in a container and beside a watch", () => {
+  const commands = [
+    "echo of-the-page > deployment.yaml\nkubectl run web --image=nginx",
+    "kubectl edit namespace default",
+    "kubectl apply -f https://k8s.io/examples/pod.yaml",
+    "kubectl exec -it web -- sh",
+    "kubectl get nodes -w",
+  ];
+  return visit({ content: commands.map((text) => code(text)).join(""), realTime: false }, async (page) => {
+    await run(block(page, 1), "pod/web created");
+    const dock = page.frames()[1];
+    await button(dock, "Hide the cluster").click();
+    await button(dock, "Show the cluster").waitFor();
+    await button(block(page, 2), "Run").click();
+    await see(dock, ".cm-content", "kind: Namespace");
+    await button(dock, "Discard").click();
+    await pods(dock).waitFor();
+    await button(block(page, 3), "Run").click();
+    await button(dock.getByRole("dialog"), "Cancel").click();
+    await block(page, 3).locator(".failed").waitFor();
+
+    await button(block(page, 4), "Run").click();
+    await block(page, 4).locator("input:focus").waitFor();
+    await page.keyboard.type("hostname; exit\n");
+    await seeOutput(block(page, 4), /^web$/m);
+    await button(block(page, 5), "Run").click();
+    await seeOutput(block(page, 5), "node-1");
+    await dock.locator(".shells__tab", { hasText: "Shell 2" }).waitFor({ state: "attached" });
+    await type(dock, "cat deployment.yaml", /^of-the-page$/);
+  });
 });
 
 test("100 blocks share one engine, which loads on demand, also after a reload", () => {
@@ -125,17 +195,18 @@ test("on a phone without storage, a block runs ahead, stops and is edited above 
   });
 });
 
-test("a course keeps its cluster on the next page, and a separate block has its own", () => {
+test("a course needs its set-up, keeps its cluster on the next page, and a separate block has its own", () => {
   const create = code("kubectl create namespace shop");
   const content = `${create}<!-- orrery: separate -->${create}`;
   const attributes = 'data-course="basics" data-setup="lab.case"';
   const prepare = (page) =>
     page.route("**/lab.case", (route) => route.fulfill({ body: "node worker-a\n" }));
-  return visit({ content, attributes, prepare }, async (page) => {
-    for (const number of [1, 2]) {
-      await button(block(page, number), "Run").click();
-      await seeOutput(block(page, number), "namespace/shop created");
-    }
+  return visit({ content, attributes, prepare, failedLoads: [/lab.case/] }, async (page) => {
+    await page.route("**/lab.case", (route) => route.fulfill({ status: 404 }), { times: 1 });
+    await button(block(page, 1), "Run").click();
+    await page.getByText(/did not load: lab.case .*404/).waitFor();
+    assert.equal(page.frames().length, 1);
+    for (const number of [1, 2]) await run(block(page, number), "namespace/shop created");
     await page.locator("main").evaluate((main) => {
       const pre = document.createElement("pre");
       pre.append("kubectl get nodes,namespaces");
@@ -148,67 +219,22 @@ test("a course keeps its cluster on the next page, and a separate block has its 
   });
 });
 
-test("a block runs although the site replaces it while the cluster loads", () =>
-  visit({ content: code("echo hello") }, async (page) => {
+test("on a slide, a block survives its replacement and a reload, and the remote reaches the deck", () => {
+  const slide = `<section>${code("echo begun; sleep 12; echo ended")}${"<p>Text</p>".repeat(8)}</section>`;
+  return visit({ content: `<div class="marpit">${slide}</div>` }, async (page) => {
     await button(page, "Run").evaluate((run) => {
       run.click();
       const pre = document.querySelector("pre");
       pre.replaceWith(pre.cloneNode(true));
     });
-    await seeOutput(block(page, 1), "hello");
-  }));
-
-test("the reader types on in a container, and a rewind moves the page's current block", () => {
-  const content = code("kubectl run web --image=nginx") + code("kubectl exec -it web -- sh");
-  return visit({ content }, async (page) => {
-    await button(block(page, 1), "Run").click();
-    await seeOutput(block(page, 1), "pod/web created");
-    const shell = block(page, 2);
-    await button(shell, "Run").click();
-    await shell.locator("input:focus").waitFor();
-    await page.keyboard.type("sleep 4; hostname\n");
-    await seeOutput(shell, /^web$/m);
-    await button(shell, "Run again").waitFor();
-    await page.keyboard.type("echo again\n");
-    await seeOutput(shell, /^web$.*^again$/ms);
-
-    await button(page.frameLocator("iframe"), "Rewind to here").click();
-    await block(page, 1).locator(".current").waitFor();
-    await shell.locator(".next").waitFor();
-  });
-});
-
-test("a command that ran during a reload goes on, and Reset leaves no block current", () =>
-  visit({ content: code("echo begun; sleep 12; echo ended") }, async (page) => {
-    await button(page, "Run").click();
     await seeOutput(block(page, 1), "begun");
     await page.reload();
     await button(page, "Resume cluster").click();
     await seeOutput(block(page, 1), "ended");
-    await button(page.frameLocator("iframe"), "Reset").click();
-    await button(page, "Run").waitFor();
-    assert.equal(await page.locator(".current").count(), 0);
-  }));
-
-test("a missing set-up is reported, and nothing runs without it", () => {
-  const attributes = 'data-setup="missing.case"';
-  return visit({ content: code("ls"), attributes, failedLoads: [/missing/] }, async (page) => {
-    await button(page, "Run").click();
-    await page.getByText(/did not load: missing.case .*404/).waitFor();
-    assert.equal(page.frames().length, 1);
-    await button(page, "Edit").click();
-    await assertAccessible(page);
-  });
-});
-
-test("a presenter's remote reaches the deck after a click on Run or on the cluster", () => {
-  const slide = `<section>${code("echo hello")}${"<p>Text</p>".repeat(8)}</section>`;
-  return visit({ content: `<div class="marpit">${slide}</div>` }, async (page) => {
     await page.locator("h1").evaluate((title) => {
       document.onkeydown = ({ code }) => title.append(` ${code}`);
     });
-    await button(page, "Run").click();
-    await seeOutput(block(page, 1), "hello");
+    await button(page, "Run again").click();
     await page.keyboard.press("Space");
     await page.frameLocator("iframe").locator(".tutorial__logo").click();
     await page.keyboard.press("PageDown");
@@ -283,6 +309,6 @@ test("full storage keeps a course of 0.9.2 and other tutorials, and offers a fil
     return readFile(await (await download).path(), "utf8");
   });
   await playground.visit({ hash: new URL(file).hash }, (page) =>
-    page.locator(".terminal__line", { hasText: "get namespace shop -o name" }).waitFor(),
+    printed(page, /^namespace\/shop$/),
   );
 });
