@@ -39,6 +39,8 @@ pub mod manual;
 #[doc(hidden)]
 pub mod map;
 mod message;
+#[cfg(test)]
+mod names_tests;
 pub mod network;
 mod operations;
 mod overview;

@@ -6,7 +6,7 @@ use std::fs;
 use std::path::Path;
 
 /// Returns the text of all files below a folder.
-fn read_all(path: &Path) -> String {
+pub(crate) fn read_all(path: &Path) -> String {
     match fs::read_dir(path) {
         Ok(entries) => entries.map(|it| read_all(&it.unwrap().path())).collect(),
         Err(_) => String::from_utf8_lossy(&fs::read(path).unwrap()).into_owned(),

@@ -1,0 +1,149 @@
+// Details: a workload's slider and rollout, the list of problems, failures, and a node's actions.
+
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { assertAccessible } from "./lib/accessibility.mjs";
+import { link } from "./lib/link.mjs";
+import { sizes } from "./lib/playground.mjs";
+import { apply, button, chooseFrom, openDetails, output, pause, pods, press, printed, run, see } from "./lib/screen.mjs";
+import { playground, test } from "./lib/test.mjs";
+import { ready } from "./lib/wait.mjs";
+
+/** @import { Locator, Page } from "playwright-core" */
+
+const WEB = "$ kubectl create deployment web --image=nginx --replicas=4\nwait 30s\n";
+
+/**
+ * Opens a kubeadm cluster at the end of a script.
+ * @param {string} script
+ * @param {(page: Page, details: Locator) => Promise<void>} body
+ * @param {{ lang?: string, theme?: string }} [variant]
+ */
+function visit(script, body, variant) {
+  const hash = link(`cluster kubeadm\nnodes 3\n${script}`);
+  return playground.visit({ size: sizes.laptop, paused: false, hash, ...variant }, async (/** @type {Page} */ page) => {
+    await ready(page);
+    await body(page, page.locator(".inspector"));
+  });
+}
+
+test("the slider scales once for a drag or a burst of keys, and follows the cluster", () =>
+  visit(WEB, async (page, details) => {
+    await page.locator("#show-details").click();
+    const slider = page.locator("#replicas");
+    await slider.dragTo(slider, { sourcePosition: { x: 24, y: 13 }, targetPosition: { x: 38, y: 13 } });
+    await see(details, ".inspector__ready", "of 8 ready");
+    await Promise.all([1, 2, 3].map(() => page.keyboard.press("ArrowLeft")));
+    await see(details, ".inspector__ready", "of 5 ready");
+    await see(details, ".replicas code", "kubectl scale deployment/web --replicas=5");
+    await output(page, "scaled").nth(1).waitFor({ state: "attached" });
+    assert.equal(await output(page, "scaled").count(), 2);
+    assert.equal(await page.locator(".page").getAttribute("data-terminal"), "closed");
+
+    await run(page, "kubectl scale deployment/web --replicas=2");
+    await see(details, ".replicas code", "--replicas=2");
+    assert.equal(await slider.inputValue(), "2");
+  }));
+
+test("a typed count is checked, and an autoscaler overrides it as announced", () =>
+  visit(`${WEB}$ kubectl autoscale deployment web --min=2 --max=5\nwait 10s\n`, async (page, details) => {
+    await page.locator("#show-details").click();
+    await see(details, ".replicas__note", "keeps it within 2–5");
+    const field = details.getByLabel("Number of replicas");
+    await field.fill("many");
+    await field.press("Enter");
+    await see(page, ".toasts", "from 0 to 1000");
+    await field.fill("7");
+    await field.press("Enter");
+    await printed(page, "scaled");
+    await see(details, ".replicas code", "--replicas=5");
+  }));
+
+test("a bad update stands at its bounds, is explained, and is rolled back", () =>
+  visit(WEB, async (page, details) => {
+    await page.locator("#show-details").click();
+    await press(details, "Update the image");
+    await page.locator(".dialog input:invalid").fill("nginx:nope");
+    await page.keyboard.press("Enter");
+    await see(details, ".update__bounds", "at least 3 ready at most 5 in all");
+    await see(details, ".update__groups", "2 new, not ready");
+    await see(details, ".application__problem", "has no tag");
+    await assertAccessible(page);
+    await press(details, "Why");
+    await see(details, ".walkthrough", "kubectl set image");
+    await details.getByRole("tab", { name: "Overview" }).click();
+    await press(details.locator(".application__next"), "Roll back");
+    await details.locator(".update").waitFor({ state: "detached" });
+  }));
+
+test("one button provides all that a company's file lacks, its image included", () =>
+  visit("$ kubectl get nodes\n", async (page, details) => {
+    await apply(page, readFileSync(new URL("company.yaml", import.meta.url), "utf8"));
+    await page.locator("#problem-line").click();
+    await see(details, ".application__problem li", "A stand-in for image");
+    assert.equal(await details.locator(".application__problem button").count(), 1);
+    await press(details, "Provide what is missing");
+    await see(details, ".inspector__ready", "3 of 3 ready");
+    await run(page, "cat *.yaml | grep image:", "registry.internal/");
+  }));
+
+test("a crash is explained and repaired while time goes on", () =>
+  visit(`${WEB}$ kubectl expose deployment web --port=80\nwait 3s\n`, async (page, details) => {
+    await page.locator("#show-details").click();
+    await press(details, "Send users");
+    await chooseFrom(page, "#break-menu", "Crash web");
+    await see(details, ".application__problem", "You crashed web");
+    await press(details.locator(".application__problem", { hasText: "no endpoint" }), "Why");
+    await see(details, ".root-cause", "You crashed web");
+    await button(page.locator(".time-bar"), "Pause").waitFor();
+    await press(details, "Repair");
+    await printed(page, "deleted");
+    await pods(page, "ready").nth(3).waitFor();
+    assert.equal(await page.locator("#branch-menu").count(), 0);
+  }));
+
+test("a crashing pod leads with its exit code and its log as text", () =>
+  visit(`$ kubectl run job --image=busybox -- sh -c 'echo "<b>no db</b>"; exit 3'\nwait 40s\n`, async (page, details) => {
+    await openDetails(page, page.locator(".pod__face"));
+    await see(details, ".diagnosis", "exited with code 3");
+    await see(details, ".diagnosis", "Last log line: <b>no db</b>");
+    await details.locator(".scores").waitFor({ state: "hidden" });
+    await details.getByText("Scheduling decision").press("Enter");
+    await details.locator(".scores__row--chosen").waitFor();
+    await details.getByRole("tab", { name: "Logs" }).click();
+    await see(details, ".logs", "<b>no db</b>");
+  }));
+
+test("an unknown image is made to crash by keyboard (ko, dark)", () =>
+  visit(
+    "$ kubectl run shop --image=acme/shop:1 --port=80\nwait 40s\n",
+    async (page, details) => {
+      await openDetails(page, page.locator(".pod__face"));
+      await details.getByText("동작 바꾸기").press("Enter");
+      await details.getByLabel("종료 코드").fill("7");
+      await page.keyboard.press("Enter");
+      await see(details, ".diagnosis", "종료 코드 7");
+      assert.equal(await details.getByLabel("종료 코드").inputValue(), "7", "the form stays open");
+      await assertAccessible(page);
+      await button(details, "초기화").press("Enter");
+      await pods(page, "ready").waitFor();
+    },
+    { lang: "ko", theme: "dark" },
+  ));
+
+test("a node shows what is reserved, and is drained, stopped and started again", () =>
+  visit(WEB, async (page, details) => {
+    await run(page, "kubectl get nodes");
+    await openDetails(page, output(page).getByText("node-2"));
+    await see(details, ".inspector__reserved", /Reserved CPU.*\/2/);
+    await press(details, "Drain");
+    await printed(page, "node/node-2 drained");
+    await press(details, "Uncordon");
+    await press(details, "Stop node-2");
+    await see(details, ".walkthrough", "You stopped node-2");
+    await pause(page);
+    await press(details, "1 problem");
+    await press(details, "Start node-2");
+    await press(page.locator(".toasts"), "Play");
+    await details.locator(".application__problem").waitFor({ state: "detached" });
+  }));
