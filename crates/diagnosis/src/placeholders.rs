@@ -297,7 +297,7 @@ impl<'a> Placeholders<'a> {
         let commands: Vec<String> = self.missing.iter().map(|it| self.command(it)).collect();
         found.placeholders = self.missing.iter().map(|it| self.label(it)).collect();
         let line = [&commands, then].concat().join(" && ");
-        found.remedies.splice(0..0, self.ctx.run(texts::CREATE_PLACEHOLDERS, line));
+        found.remedies.splice(0..0, self.ctx.run(orrery_i18n::application::PROVIDE, line));
         found
     }
 

@@ -5,7 +5,9 @@ use std::path::Path;
 use crate::released::read_all;
 
 /// The name of each action, and the names that it must not have.
-const NAMES: [(&str, &[&str]); 16] = [
+const NAMES: [(&str, &[&str]); 18] = [
+    ("Provide what is missing", &["Create placeholders"]),
+    ("없는 것 모두 준비", &["더미 오브젝트 만들기"]),
     ("Scale", &["Scale…"]),
     ("스케일", &["스케일…", "스케일 조정", "스케일 조정…"]),
     ("Update the image", &["Update…", "Set image", "Set image…"]),

@@ -445,6 +445,7 @@ impl Host for Presenter {
             traffic: self.traffic.view(),
             lang,
             is_in_lesson,
+            has_needs: self.panels.lists_needs,
         };
         application::complete(&mut panel, topic, suggester, &self.derived.replays);
         panel

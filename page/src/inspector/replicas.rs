@@ -134,12 +134,18 @@ pub fn Replicas(id: ObjectId) -> impl IntoView {
                 <span>{move || end.get() / 2}</span>
                 <span>{end}</span>
             </div>
-            <code>{move || scale_command(&id.get_value(), count.get())}</code>
+            <code>{move || words(&scale_command(&id.get_value(), count.get()))}</code>
             <p class="replicas__note" id="replicas-note">
                 {move || overrider(page, &id.get_value(), count.get())}
             </p>
         </section>
     }
+}
+
+/// Renders a command so that it breaks between words, and not after the hyphens of a flag.
+fn words(command: &str) -> Vec<AnyView> {
+    let word = |word: &str| view! { <span>{word.to_owned()}</span>" " }.into_any();
+    command.split(' ').map(word).collect()
 }
 
 /// Names the Deployment or the autoscaler that overrides a count.

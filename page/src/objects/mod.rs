@@ -13,6 +13,7 @@ use crate::derived::memo;
 use orrery_i18n::Lang;
 use orrery_view::object::{Leaf, NodeKey, tree_rows};
 use orrery_view::pod::{PodId, PodView};
+use orrery_view::rollout::color;
 use orrery_view::subject::{ObjectId, Subject};
 
 #[component]
@@ -191,7 +192,11 @@ fn pod_cells(page: Page, id: &PodId) -> Cells {
     let state_cell = cell.clone();
     let state = Signal::derive(move || state_cell.with(|pod| pod.look));
     let status = move || cell.with(|pod| pod.status.to_string());
-    let style = format!("--owner:var(--owner-{slot})");
+    let id = id.clone();
+    let style = move || {
+        let revision = page.store.rollouts.with(|it| it.revision(&id)).map_or(0, |it| it.number);
+        format!("--owner:var(--owner-{})", color(slot, revision))
+    };
     Cells {
         name: view! {
             <span class="objects__name owned" style=style>

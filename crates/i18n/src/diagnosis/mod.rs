@@ -83,7 +83,6 @@ use fault_texts;
 crate::texts! {
     open(kind: &str) = "Open the {kind}", "{kind} 보기";
     WHY = "Why", "원인 보기";
-    CREATE_PLACEHOLDERS = "Create placeholders", "더미 오브젝트 만들기";
     PLACEHOLDERS = "The button creates placeholders for:", "버튼을 누르면 다음 오브젝트를 더미로 만듭니다:";
     no_definition(kind: &str) =
         "The {kind} was refused, because the cluster has no CRD for it, and Orrery does not simulate its operator. You can leave it out.",

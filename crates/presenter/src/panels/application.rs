@@ -46,7 +46,7 @@ pub(crate) fn complete(
         }
         _ => return,
     };
-    let has_problems = panel.problems().next().is_some();
+    let has_problems = suggester.has_needs || panel.problems().next().is_some();
     panel.blocks.extend(suggester.block(workload, has_problems));
 }
 

@@ -28,6 +28,8 @@ pub(crate) struct Suggester<'a> {
     pub traffic: &'a TrafficView,
     pub lang: Lang,
     pub is_in_lesson: bool,
+    /// Whether the cluster lacks something that the application needs.
+    pub has_needs: bool,
 }
 
 impl Suggester<'_> {

@@ -148,7 +148,7 @@ pub(super) fn view(
         root_cause: hops::root_cause(session, findings, &explanation.root, met),
         calls: hops::calls(session, findings),
         repairs: hops::repairs(session, findings, &explanation.root),
-        diagram: diagram(findings),
+        diagram: diagram(findings, session.head().time),
         assumption: explanation.assumption,
         assumed_of: explanation.assumed_of.as_ref().map(id),
         fix: explanation.fix,
@@ -158,8 +158,10 @@ pub(super) fn view(
     (view, explanation.change.map(|(change, _)| change), explanation.root)
 }
 
-fn diagram(findings: &Findings) -> Option<Diagram> {
+/// Returns the diagram up to `now`. The examination has simulated further, which has not happened.
+fn diagram(findings: &Findings, now: Time) -> Option<Diagram> {
     let Findings { failure, cluster, samples, .. } = findings;
+    let samples = &samples[..samples.partition_point(|it| it.at <= now)];
     let hop = failure.root_span();
     // Such a hop failed before it came to the endpoints of its Service.
     let service = hop.service.as_ref().filter(|_| hop.symptom != Some(Symptom::UnknownHost))?;
@@ -194,7 +196,7 @@ fn diagram(findings: &Findings) -> Option<Diagram> {
         to: to + margin,
         starts_at_deletion: deleted.is_some(),
         sent,
-        gap: findings.gap().map(|gap| gap.map(millis)),
+        gap: findings.gap().filter(|[_, end]| *end <= now).map(|gap| gap.map(millis)),
         lanes,
     })
 }
