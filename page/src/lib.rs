@@ -141,6 +141,7 @@ fn App(examples: Option<String>) -> impl IntoView {
     page.follow_language();
     story::follow(page);
     picture_choice::follow(page);
+    traffic::follow(page);
     if page.embed {
         // The loading shell stays until the embed is ready to replace it.
         return (move || page.workspace.get().map(embed::embed)).into_any();

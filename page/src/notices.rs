@@ -16,9 +16,6 @@ const OFFER_TIMEOUT: Duration = Duration::from_secs(20);
 impl Page {
     /// Shows a toast. One with a result stays longer.
     pub fn notify(self, notice: Notice) {
-        if matches!(notice, Notice::SeveralWorkloads(_)) {
-            return self.offer_app_view(notice);
-        }
         let seconds = if matches!(notice, Notice::Replayed(..)) { 20 } else { 6 };
         // The notice of a new branch arrives before the clock that is on it.
         let left = self.store.clock.with_untracked(|clock| clock.branch);
@@ -35,19 +32,6 @@ impl Page {
 
     fn play_action(self) -> ToastAction {
         (Lang::play, Arc::new(move || self.send(Intent::Play)))
-    }
-
-    fn offer_app_view(self, notice: Notice) {
-        let is_guided = untrack(|| self.store.is_guided());
-        if self.embed || is_guided || self.centre.get_untracked() != Centre::Cluster {
-            return;
-        }
-        let show = move || {
-            self.show_view(Centre::App);
-            dom::focus_soon("stage");
-        };
-        let open: ToastAction = (|lang| orrery_i18n::app::OPEN[lang], Arc::new(show));
-        self.toast(notice, Some(open), OFFER_TIMEOUT);
     }
 
     /// Says that a remedy cannot take effect while time is paused, if it is.

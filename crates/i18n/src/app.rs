@@ -9,19 +9,23 @@ texts! {
     EMPTY = "No application yet", "아직 애플리케이션이 없습니다";
     EMPTY_HINT = "Apply workloads and Services to see how they connect.",
         "워크로드와 서비스를 적용하면 서로 어떻게 연결되는지 보여 줍니다.";
-    offer(count: usize) = "This file has {count} workloads. See how they connect.",
-        "이 파일에는 워크로드가 {count}개 있습니다. 연결 관계를 확인해 보세요.";
-    OPEN = "Open the App view", "앱 화면 열기";
     USERS = "Users", "사용자";
-    USERS_OFF = "Switch on to send requests through the application.",
-        "켜면 애플리케이션에 요청을 보냅니다.";
+    OUTSIDE = "outside", "외부";
+    INSIDE = "inside", "내부";
+    OUTSIDE_CLUSTER = "Outside the cluster", "클러스터 외부";
+    INSIDE_CLUSTER = "Inside the cluster", "클러스터 내부";
+    DOOR = "The way into the cluster", "클러스터로 들어오는 입구";
+    node_port(ports: &str) = "node port {ports}", "노드 포트 {ports}";
+    would_call(target: &str) = "Requests will go to {target}.", "요청 대상: {target}";
+    would_expose(workload: &str) = "{workload} gets a Service first.", "먼저 {workload}의 서비스를 만듭니다.";
+    cannot_call(workload: &str) = "Orrery found no Service that leads users to {workload}.",
+        "{workload}에 요청을 보낼 서비스를 찾지 못했습니다.";
     NO_TARGET = "No Service can take requests from users.", "사용자 요청을 받을 서비스가 없습니다.";
     ZOOM_IN = "Enlarge the diagram", "다이어그램 확대";
     ZOOM_OUT = "Shrink the diagram", "다이어그램 축소";
     FIT = "Fit the whole diagram", "다이어그램 전체 보기";
     DECLARED = "Declared", "선언됨";
     ASSUMED = "Assumed", "가정";
-    FAILURE_RETURNS = "Failure coming back", "되돌아오는 실패";
     INCOMPLETE = "Programs may make calls that no manifest names.",
         "매니페스트에 드러나지 않는 호출이 더 있을 수 있습니다.";
     more(count: usize) = "{count} more", "{count}개 더 보기";
@@ -30,8 +34,8 @@ texts! {
     warnings(count: usize) = "{count} warnings", "경고 {count}개";
     omitted(count: usize) = "The view is full. Cards and edges left out: {count}.",
         "카드와 연결선이 너무 많아 {count}개는 표시하지 않습니다.";
-    ROOT_CAUSE = "Root cause", "근본 원인";
-    WHY = "Why", "이유 보기";
+    ROOT_CAUSE = "Failures begin here", "실패가 시작된 곳";
+    WHY = "Why", "원인 보기";
 
     PART = "Part", "구성 요소";
     PODS = "Pods", "파드";
@@ -43,6 +47,14 @@ texts! {
     NO_CONTROLLER = "No controller pod", "컨트롤러 파드 없음";
     NO_RUN = "No Job is running", "실행 중인 잡 없음";
     node_is_off(node: &str) = "{node} is off", "{node} 꺼짐";
+    node_is_silent(node: &str) = "{node} is silent", "{node} 응답 없음";
+    SILENT = "silent", "응답 없음";
+    NO_NODE = "no node", "미배정";
+    nodes(count: usize) = "{count} nodes", "노드 {count}개";
+    component_is_down(name: &str) = "{name} is not working", "{name} 동작 안 함";
+    old_pods(count: usize) = "{count} old", "이전 {count}개";
+    new_pods(count: usize) = "{count} new", "신규 {count}개";
+    pods_of_revision(number: u64, count: usize) = "#{number} · pods: {count}", "#{number} · 파드 {count}개";
     restart_count(count: i64) = "Restarts: {count}", "재시작 {count}회";
     restarts(reason: &str, count: i64) = "{reason} · restarts: {count}", "{reason} · 재시작 {count}회";
 
@@ -110,11 +122,14 @@ texts! {
     AWAITING = "Users are waiting for responses.", "사용자가 응답을 기다리고 있습니다.";
     ANSWERED = "Requests are being answered.", "요청에 정상 응답하고 있습니다.";
     EVERY_REQUEST_FAILS = "Every request fails.", "모든 요청이 실패합니다.";
-    requests_fail(percent: u32) = "{percent}% of requests fail.", "요청의 {percent}%가 실패합니다.";
+    requests_fail(percent: u32) = "{percent}% of requests failed in the last second.",
+        "최근 1초 동안 요청의 {percent}%가 실패했습니다.";
     JUST_FAILED = "A request has just failed.", "방금 요청이 실패했습니다.";
     DEGRADED = "Requests are answered, but some of their calls fail.",
         "요청에는 응답하지만 일부 호출이 실패합니다.";
     has_no_ready_pod(name: &str) = "`{name}` has no ready pod.", "`{name}`에 준비된 파드가 없습니다.";
+    has_no_endpoint(name: &str) = "The Service `{name}` has no ready endpoint.",
+        "`{name}` 서비스에 준비된 엔드포인트가 없습니다.";
     began_at(name: &str) = "The latest failure began with a request to `{name}`.",
         "마지막 실패는 `{name}`{으로} 가는 요청에서 시작되었습니다.";
 }

@@ -69,9 +69,8 @@ crate::texts! {
         "From outside, by node port {port}: the load balancer has no address",
         "로드 밸런서에 주소가 없어 외부에서 노드 포트 {port}번으로 접속";
     by_load_balancer(ip: &str) = "From outside, by the load balancer {ip}", "외부에서 로드 밸런서({ip})로 접속";
-    pod_on(node: &str) = "pod on {node}", "{node}의 파드";
-    NO_POD = "no pod", "파드 없음";
-    FAILING = "failing", "실패 중";
+    SEND_USERS = "Send users", "사용자 보내기";
+    STOP_USERS = "Stop users", "사용자 멈추기";
 
     LATENCY = "Latency, p90", "지연 시간 p90";
     LATENCY_HINT =
@@ -84,10 +83,6 @@ crate::texts! {
     per_second(count: &str) = "{count}/s", "{count}건/초";
     fail_per_second(count: u32) = "{count}/s fail", "실패 {count}건/초";
     time_out_per_second(count: u32) = "{count}/s time out", "타임아웃 {count}건/초";
-    UPDATE = "Update…", "업데이트…";
-    SCALE = "Scale…", "스케일…";
-    RESTART = "Restart", "재시작";
-    OPERATIONS = "Update, scale or restart", "업데이트, 스케일, 재시작";
     NO_LEADER =
         "etcd has no leader, so no object can change. Running pods can still serve requests.",
         "etcd에 리더가 없어 오브젝트를 바꿀 수 없습니다. 실행 중인 파드는 계속 요청을 처리할 수 있습니다.";
@@ -96,7 +91,7 @@ crate::texts! {
         "API 서버가 모두 멈춰 오브젝트를 바꿀 수 없습니다. 실행 중인 파드는 계속 요청을 처리할 수 있습니다.";
     truncated(count: u64) = "Requests with more calls than Orrery simulates: {count}",
         "호출이 시뮬레이션 한도를 넘은 요청: {count}건";
-    other_autoscalers(count: usize) = "Autoscalers not shown: {count}", "표시하지 않은 오토스케일러: {count}개";
+    hidden_pods(count: usize) = "Pods on hidden nodes: {count}", "숨긴 노드의 파드: {count}개";
 
     autoscaler_load(load: &str, target: &str, replicas: i64, max: i64) =
         "CPU {load}, target {target} · replicas: {replicas} of at most {max}",

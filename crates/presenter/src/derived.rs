@@ -62,7 +62,6 @@ pub(crate) struct Derived {
     /// The replays with a fix that have ended, one for each of their branches.
     pub replays: Vec<ReplayResult>,
     pub app: AppCache,
-    pub has_offered_app: bool,
 }
 
 impl Derived {

@@ -26,7 +26,6 @@ impl Presenter {
             return self.notify(texts::not_applied(&format!("{file}:{error}")));
         }
         let commands = user_file::apply_commands(&file, &text, apply_line(&file));
-        self.offer_app(&text);
         self.save_file(file, text);
         for command in commands {
             if let Command::Profile { name, .. } = &command {

@@ -211,7 +211,4 @@ pub enum Notice {
     MemoryIsLow,
     /// A replay with a fix has ended. Holds the failed requests without the fix and with it.
     Replayed(u64, u64),
-    /// The applied manifest has this many workloads, which the App view shows best.
-    #[doc(hidden)]
-    SeveralWorkloads(usize),
 }

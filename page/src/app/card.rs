@@ -6,17 +6,19 @@ use web_sys::{KeyboardEvent, MouseEvent};
 
 use super::calls::PopoverState;
 use super::diagram::Scene;
-use super::{card_memo, name_of, show_cause};
+use super::{card_memo, name_of, pods, show_cause};
 use crate::derived::memo;
 use crate::dom;
 use crate::icons::Icon;
 use crate::keys::{LocalAction, press};
 use crate::page::{Page, page};
 use crate::panel::blocks::prose;
-use crate::text::StateIcon;
+use crate::traffic::gauge;
 use orrery_i18n::{Lang, app as texts};
 use orrery_ui_model::keys::Area;
-use orrery_view::app::{CardKind, CardView, Chip, ChipKind, Tile};
+use orrery_view::app::plan::Form;
+use orrery_view::app::{CardKind, CardView, Chip, ChipKind};
+use orrery_view::focus::Part;
 use orrery_view::subject::Subject;
 
 /// Returns the `id` of a card's name.
@@ -24,17 +26,22 @@ pub(super) fn name_id(key: &str) -> String {
     format!("app-{key}")
 }
 
+/// Returns whether a card holds its pods, which otherwise stand on their nodes.
+pub(super) fn has_tiles(card: &CardView, form: Form) -> bool {
+    card.kind == CardKind::Entry || card.kind == CardKind::Workload && form != Form::Nodes
+}
+
 #[component]
 pub(super) fn Card(key: SmolStr, scene: Scene) -> impl IntoView {
     let page = page();
     let card = card_memo(page, key.clone());
-    let style = memo(move || scene.geometry.with(|it| it.card_style(&key)));
+    let style = memo(move || scene.geometry.with(|it| it.card(&key)).unwrap_or_default().style());
     let class = memo(move || {
         let selected = page.selected.get();
         let selected = selected.as_ref().and_then(Subject::object);
         card.with(|card| {
             let modifiers = [
-                ("users", card.kind == CardKind::Users),
+                ("users", card.kind.is_users()),
                 ("entry", card.kind == CardKind::Entry),
                 ("workload", card.kind == CardKind::Workload),
                 ("missing", card.kind == CardKind::Missing),
@@ -44,6 +51,7 @@ pub(super) fn Card(key: SmolStr, scene: Scene) -> impl IntoView {
             dom::classes("app-card", &modifiers)
         })
     });
+    let has_tiles = memo(move || card.with(|it| has_tiles(it, scene.form.get())));
     let on_key = move |event: KeyboardEvent| {
         let CardView { key, object, name, .. } = card.get_untracked();
         press(page, Area::Map, &event, |action| match (action, object) {
@@ -65,29 +73,71 @@ pub(super) fn Card(key: SmolStr, scene: Scene) -> impl IntoView {
     view! {
         <div
             class=move || class.get()
-            style=move || style.get()
+            style=move || format!("{};{}", style.get(), card.with(CardView::color_style))
             role="group"
             aria-label=move || card.with(|it| name_of(it, page.lang.get()))
             on:keydown=on_key
             on:contextmenu=on_menu
         >
-            {move || content(page, scene, &card.get())}
+            {move || head(page, scene.form.get(), &card.get())}
+            {move || has_tiles.get().then(|| pods::tiles(page, scene.order, card))}
+            {move || foot(page, scene, &card.get())}
         </div>
     }
 }
 
-fn content(page: Page, scene: Scene, card: &CardView) -> AnyView {
-    let lang = page.lang.get();
-    if card.kind == CardKind::Users {
-        return view! { <Icon name="users"/>{name(page, card, lang)} }.into_any();
+fn users(page: Page, card: &CardView, lang: Lang) -> AnyView {
+    let (side, tip) = match card.kind {
+        CardKind::Users => (texts::OUTSIDE, texts::OUTSIDE_CLUSTER),
+        _ => (texts::INSIDE, texts::INSIDE_CLUSTER),
+    };
+    view! {
+        {name(page, card, lang)}
+        <span class="app-card__disc"><Icon name="users"/></span>
+        <span class="app-card__side" data-tip=tip[lang]>{side[lang]}</span>
     }
-    let flag = card.is_root_cause.then(|| {
-        view! {
-            <button type="button" class="app-card__flag" on:click=move |_| show_cause(page)>
-                {*lang.pick(&texts::ROOT_CAUSE)}
-            </button>
+    .into_any()
+}
+
+/// Renders the line below a card's name: what is wrong, or else what the card stands for.
+fn summary(page: Page, form: Form, card: &CardView, lang: Lang) -> AnyView {
+    let line = |class: &'static str, text: String| {
+        let tip = text.clone();
+        view! { <p class=class data-tip=tip>{text}</p> }.into_any()
+    };
+    if form != Form::Nodes {
+        return match &card.trouble {
+            Some(trouble) => {
+                line("app-card__line app-card__line--trouble", trouble[lang].to_string())
+            }
+            None => line("app-card__line", card.subtitle.clone()),
+        };
+    }
+    let text = match (card.kind, card.services.first()) {
+        (CardKind::Entry, _) => return ().into_any(),
+        (CardKind::Workload, Some(it)) => {
+            format!("Service → {}", lang.ready_endpoints(it.endpoints.len()))
         }
-    });
+        (_, Some(it)) => lang.ready_endpoints(it.endpoints.len()),
+        _ => match (pods::revisions(page, card), card.tiles.first()) {
+            (Some(revisions), _) => {
+                return view! { <p class="app-card__line">{revisions}</p> }.into_any();
+            }
+            (None, Some(tile)) => {
+                card.trouble.as_ref().map_or(&tile.pod.status, |it| &it[lang]).to_string()
+            }
+            (None, None) => card.without_pods[lang].to_string(),
+        },
+    };
+    line("app-card__line", text)
+}
+
+fn head(page: Page, form: Form, card: &CardView) -> AnyView {
+    let lang = page.lang.get();
+    if card.kind.is_users() {
+        return users(page, card, lang);
+    }
+    let kind = card.object.as_ref().filter(|_| form == Form::Nodes).map(|it| it.kind.to_string());
     let ready = card.ready.map(|(ready, wanted)| {
         let class = dom::classes("app-card__ready", &[("short", ready < wanted)]);
         let tip = texts::ready(ready, wanted).text(lang);
@@ -102,7 +152,48 @@ fn content(page: Page, scene: Scene, card: &CardView) -> AnyView {
             </span>
         }
     });
-    let (chips, more) = scene.form.get().chips(card);
+    view! {
+        <div class="app-card__head">
+            {kind.map(|kind| view! { <span class="app-card__kind">{kind}" "</span> })}
+            {name(page, card, lang)}
+            {ready}
+            {warning}
+        </div>
+        {summary(page, form, card, lang)}
+    }
+    .into_any()
+}
+
+/// Renders the Service's side of the parts that a lesson or a link asks for.
+fn service_parts(page: Page, card: &CardView) -> Option<AnyView> {
+    let focus = page.store.focus.get();
+    let parts = Some(card.asked_parts(&focus)).filter(|parts| !parts.is_empty())?;
+    let tag = |(part, value): (Part, String)| {
+        let class = if focus.highlights(part) { "app-card__part cited" } else { "app-card__part" };
+        view! { <span class=class>{value}</span> }
+    };
+    let tags = parts.into_iter().map(tag).collect_view();
+    Some(view! { <p class="app-card__parts">{tags}</p> }.into_any())
+}
+
+fn foot(page: Page, scene: Scene, card: &CardView) -> AnyView {
+    let lang = page.lang.get();
+    let form = scene.form.get();
+    let flag = card.is_root_cause.then(|| {
+        view! {
+            <button
+                type="button"
+                class="app-card__flag"
+                data-tip=texts::ROOT_CAUSE[lang]
+                on:click=move |_| show_cause(page)
+            >
+                {texts::WHY[lang]}
+            </button>
+        }
+    });
+    let kinds: Vec<ChipKind> = card.chips.iter().map(|chip| chip.kind).collect();
+    let (shown, more) = form.chips(&kinds);
+    let chips = shown.iter().map(|at| chip(page, scene.popover, card, &card.chips[*at]));
     let more = (more > 0).then(|| {
         let show_table = move |_| {
             page.as_table.set(true);
@@ -115,16 +206,8 @@ fn content(page: Page, scene: Scene, card: &CardView) -> AnyView {
         }
     });
     view! {
-        <div class="app-card__head" style=card.color_style()>
-            {(card.kind == CardKind::Entry).then(|| view! { <Icon name="door"/> })}
-            {name(page, card, lang)}
-            {ready}
-            {warning}
-        </div>
-        <p class="app-card__kind" data-tip=card.subtitle.clone()>{card.subtitle.clone()}</p>
-        {card.has_tiles().then(|| tiles(page, card, lang))}
-        {chips.iter().map(|it| chip(page, scene.popover, card, it)).collect_view()}
-        {more}
+        {service_parts(page, card).filter(|_| form == Form::Nodes)}
+        <div class="app-card__chips">{chips.collect_view()}{more}</div>
         {calls_button(scene.popover, card, lang)}
         {flag}
     }
@@ -170,52 +253,12 @@ pub(super) fn calls_button(popover: PopoverState, card: &CardView, lang: Lang) -
     Some(button.into_any())
 }
 
-pub(super) fn tiles(page: Page, card: &CardView, lang: Lang) -> AnyView {
-    let none = card.tiles.is_empty().then(|| {
-        view! { <span class="app-card__none">{lang.pick(&card.without_pods).to_string()}</span> }
-    });
-    let tiles = card.tiles.iter().map(|it| tile(page, it, lang)).collect_view();
-    view! { <div class="app-card__tiles">{tiles}{none}</div> }.into_any()
-}
-
-fn tile(page: Page, tile: &Tile, lang: Lang) -> AnyView {
-    let label = match tile.count {
-        1 => format!("{}: {}", tile.pod.name, tile.status),
-        count => format!("{} +{}: {}", tile.pod.name, count - 1, tile.status),
-    };
-    let tip = label.clone();
-    let headline = match (&tile.detail, tile.count) {
-        (Some(_), 1) => tile.status.to_string(),
-        (Some(_), count) => format!("{count} {}", tile.status),
-        (None, 1) => String::new(),
-        (None, count) => count.to_string(),
-    };
-    let detail = tile.detail.as_ref().map_or(&tile.suffix, |it| lang.pick(it)).to_string();
-    let id = format!("app-tile-{}/{}", tile.pod.namespace, tile.pod.name);
-    let pod = StoredValue::new(tile.pod.clone());
-    let state = tile.state;
-    view! {
-        <button
-            type="button"
-            id=id
-            class=dom::classes("app-tile", &[("wide", tile.detail.is_some())])
-            data-state=state.slug()
-            aria-label=label
-            data-tip=tip
-            on:click=move |_| page.select(pod.get_value().into())
-            on:dblclick=move |_| page.zoom(pod.get_value())
-            on:keydown=move |event| page.zoom_by_key(&event, pod.get_value())
-        >
-            <StateIcon state=state/>
-            {(!headline.is_empty()).then(|| view! { <b>{headline}</b> })}
-            {(!detail.is_empty()).then(|| view! { <small>{detail}</small> })}
-        </button>
-    }
-    .into_any()
-}
-
 pub(super) fn chip(page: Page, popover: PopoverState, card: &CardView, chip: &Chip) -> AnyView {
-    let text = page.lang.get().pick(&chip.text);
+    let autoscaler = chip.object.as_ref().filter(|_| chip.kind == ChipKind::Autoscaler);
+    if let Some(gauge) = autoscaler.and_then(|id| gauge(page, id)) {
+        return gauge;
+    }
+    let text = &chip.text[page.lang.get()];
     let modifiers = [("warning", chip.kind.is_warning()), ("note", chip.kind == ChipKind::Outside)];
     let key = card.key.clone();
     let object = chip.object.clone();

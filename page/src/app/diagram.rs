@@ -1,77 +1,101 @@
-//! The diagram of the App view: its scrolling frame, its zoom and its legend.
+//! The diagram of the App view: its scrolling frame, the cluster's edge, and its zoom.
 
 use leptos::html::Div;
 use leptos::prelude::*;
+use smol_str::SmolStr;
 
 use super::calls::PopoverState;
-use super::card::Card;
+use super::card::{Card, has_tiles};
 use super::edge::Edge;
 use super::localized;
+use super::nodes::{Nodes, Placement};
+use super::notes::Pills;
+use super::pods::PodOrder;
 use crate::derived::memo;
 use crate::dom;
-use crate::page::page;
+use crate::page::{Page, page};
 use crate::store::set_if_changed;
 use crate::text::label;
 use crate::widgets::IconButton;
 use orrery_i18n::app as texts;
-use orrery_view::app::geometry::{Form, Geometry, Plan, Zoom, foldable};
+use orrery_view::app::geometry::Geometry;
+use orrery_view::app::plan::{Form, Plan};
+use orrery_view::stage::Rect;
 
 const ARROWHEADS: &str = concat!(
-    r#"<marker id="app-tip" orient="auto" overflow="visible"><path d="M-4-3L-1 0-4 3"/></marker>"#,
-    r#"<marker id="app-back" orient="auto" overflow="visible"><path d="M-4-3L-1 0-4 3"/></marker>"#,
+    r#"<marker id="app-tip" orient="auto" overflow="visible"><path d="M-4-2L-1 0-4 2z"/></marker>"#,
+    r#"<marker id="app-back" orient="auto" overflow="visible"><path d="M-4-2L-1 0-4 2z"/></marker>"#,
 );
-/// The change of the frame's height that the diagram ignores while it still fits, such as a new
-/// lane of the time bar.
-const HEIGHT_SLACK: f64 = 64.0;
+const ZOOM_STEP: f64 = 1.25;
+/// The room that stays around a card that is scrolled into view.
+const REVEAL_MARGIN: i32 = 40;
 
-/// What the cards and the edges share.
+/// What the cards, the edges and the nodes share.
 #[derive(Clone, Copy)]
 pub(super) struct Scene {
     pub form: Memo<Form>,
     pub geometry: Memo<Geometry>,
+    pub placement: Placement,
+    pub order: PodOrder,
     pub popover: PopoverState,
+}
+
+impl Scene {
+    fn new(
+        page: Page,
+        size: RwSignal<(f64, f64)>,
+        is_folded: RwSignal<bool>,
+        popover: PopoverState,
+    ) -> Self {
+        let store = page.store;
+        let plan = memo(move || store.focus.with(|focus| Plan::of(&store.app.get(), focus)));
+        let geometry = memo(move || plan.with(|it| it.place(size.get(), is_folded.get())));
+        let form = memo(move || geometry.with(|it| it.form));
+        let area = memo(move || {
+            let (width, height) = size.get();
+            let top = geometry.with(|it| it.size().1);
+            (form.get() == Form::Nodes).then(|| Rect::new(0.0, top, width, height - top))
+        });
+        let placement = Placement::new(page, area);
+        let pods = memo(move || {
+            let app = store.app.get();
+            let cards = app.cards.iter().filter(|card| {
+                has_tiles(card, form.get()) && geometry.with(|it| it.card_keys.contains(&card.key))
+            });
+            let tiles = cards.flat_map(|card| &card.tiles).map(|tile| tile.pod.id.clone());
+            placement.pods().into_iter().chain(tiles).collect::<Vec<_>>()
+        });
+        Self { form, geometry, placement, order: PodOrder::new(page, pods), popover }
+    }
 }
 
 #[component]
 pub(super) fn Diagram(popover: PopoverState) -> impl IntoView {
     let page = page();
-    let app = page.store.app;
     let frame = NodeRef::<Div>::new();
     let port = NodeRef::<Div>::new();
-    let size = measure(frame, port);
+    let size = measure(frame);
     let is_folded = RwSignal::new(true);
-    let zoom = RwSignal::new(Zoom::Readable);
-    let stage_form = memo(move || Form::choose(size.get().0, page.embed));
-    let plan = memo(move || app.with(|it| Plan::of(it, stage_form.get(), is_folded.get())));
-    let preferred = memo(move || plan.with(Plan::place));
-    let is_too_large = memo(move || preferred.with(|it| it.is_too_large(size.get())));
-    let compact = memo(move || app.with(|it| Plan::of(it, Form::Compact, false)));
-    let form = memo(move || if is_too_large.get() { Form::Compact } else { stage_form.get() });
-    let geometry =
-        memo(move || if is_too_large.get() { compact.with(Plan::place) } else { preferred.get() });
-    let scale = memo(move || geometry.with(|it| it.scale(zoom.get(), size.get())));
-    let scene = Scene { form, geometry, popover };
-    let card_keys = memo(move || geometry.with(|it| it.card_keys.clone()));
+    let scene = Scene::new(page, size, is_folded, popover);
+    let Scene { form, geometry, placement, .. } = scene;
+    let has_nodes = move || form.get() == Form::Nodes;
+    let whole_scale =
+        memo(
+            move || if has_nodes() { 1.0 } else { geometry.with(|it| it.whole_scale(size.get())) },
+        );
+    let can_zoom = move || whole_scale.get() < 1.0;
+    let zoom = RwSignal::new(1.0_f64);
+    let scale = memo(move || zoom.get().clamp(whole_scale.get(), 1.0));
     let style = move || {
-        let scale = scale.get();
-        format!("{};--room:{}px", geometry.with(|it| it.style(scale)), size.get().1)
+        let (width, lane) = geometry.with(Geometry::size);
+        let height = placement.layout.with(|it| it.nodes.last().map_or(lane, Rect::bottom));
+        format!("--width:{width}px;--height:{height}px;--lane:{lane}px;--scale:{:.3}", scale.get())
     };
-    // A diagram that is larger than its frame starts at the users.
-    let has_cards = memo(move || card_keys.with(|keys| !keys.is_empty()));
-    Effect::new(move || {
-        form.with(|_| ());
-        let Some(port) = port.get().filter(|_| has_cards.get()) else { return };
-        let scale = scale.get_untracked();
-        let (left, top) = geometry.with_untracked(|it| it.start(scale, size.get_untracked()));
-        request_animation_frame(move || {
-            port.set_scroll_left(left);
-            port.set_scroll_top(top);
-        });
-    });
-    reveal_root_cause(port);
+    reveal(page, scene, port, scale);
     view! {
         <div
             class="app__frame"
+            class:app__frame--vertical=move || geometry.with(|it| it.is_vertical)
             node_ref=frame
             data-form=move || form.get().slug()
             data-playing=move || page.store.playing.get().then_some("")
@@ -80,8 +104,9 @@ pub(super) fn Diagram(popover: PopoverState) -> impl IntoView {
             <div class="app__port" node_ref=port on:pointerdown=move |_| popover.dismiss()>
                 <div class="app__sheet" style=style>
                     <div class="app__canvas">
+                        <Outside geometry=geometry/>
                         <For
-                            each=move || card_keys.get()
+                            each=move || geometry.with(|it| it.card_keys.clone())
                             key=|key| key.clone()
                             children=move |key| view! { <Card key=key scene=scene/> }
                         />
@@ -90,51 +115,97 @@ pub(super) fn Diagram(popover: PopoverState) -> impl IntoView {
                             key=|key| key.clone()
                             children=move |key| view! { <Edge key=key scene=scene/> }
                         />
+                        <Show when=has_nodes>
+                            <div class="app__lane">
+                                <Pills/>
+                                <FoldButton geometry=geometry is_folded=is_folded/>
+                            </div>
+                            <Nodes scene=scene/>
+                        </Show>
                     </div>
                 </div>
             </div>
-        </div>
-        <div class="app__foot">
-            <FoldButton form=stage_form is_folded=is_folded/>
-            <ul class="app__legend">
-                <li data-line="declared">{localized(page, texts::DECLARED)}</li>
-                <li data-line="assumed">{localized(page, texts::ASSUMED)}</li>
-                <li data-line="failure">{localized(page, texts::FAILURE_RETURNS)}</li>
-                <li>{localized(page, texts::INCOMPLETE)}</li>
-            </ul>
-            <ZoomButtons zoom=zoom scale=scale/>
+            <Show when=move || !has_nodes()>
+                <div class="app__tools">
+                    <FoldButton geometry=geometry is_folded=is_folded/>
+                    <Show when=can_zoom><ZoomButtons zoom=zoom scale=scale/></Show>
+                </div>
+            </Show>
         </div>
     }
 }
 
-/// Scrolls to a new root cause in a lesson, whose text leaves a phone room for only one card.
-fn reveal_root_cause(port: NodeRef<Div>) {
-    let store = page().store;
-    let cause = memo(move || {
-        let cause = store.app.with(|it| it.cards.iter().position(|card| card.is_root_cause));
-        cause.filter(|_| store.has_lesson())
+/// The area outside the cluster, with the door by which users come in, or else with its name.
+#[component]
+fn Outside(geometry: Memo<Geometry>) -> impl IntoView {
+    let page = page();
+    let way = memo(move || {
+        let lang = page.lang.get();
+        page.store.traffic.stream.with(|stream| {
+            let stream = stream.as_ref().filter(|it| it.is_from_outside);
+            stream.map_or(texts::DOOR[lang].to_owned(), |it| it.way[lang].to_string())
+        })
+    });
+    move || {
+        let outside = geometry.with(|it| it.outside)?;
+        let mark = match geometry.with(Geometry::door) {
+            Some(door) => {
+                let style = format!("left:{}px;top:{}px", door.x, door.y);
+                view! { <i class="app__door" style=style role="img" aria-label=way data-tip=way></i> }
+                    .into_any()
+            }
+            None => {
+                let users = geometry.with(|it| it.cards().next())?;
+                let style = Rect { x: 0.0, w: outside.right(), ..users }.style();
+                let name = localized(page, texts::OUTSIDE_CLUSTER);
+                view! { <p class="app__outside-name" style=style>{name}</p> }.into_any()
+            }
+        };
+        Some(view! { <div class="app__outside" style=outside.style()></div>{mark} })
+    }
+}
+
+/// Scrolls a diagram that is larger than its frame to the users, and then to each new root cause.
+fn reveal(page: Page, scene: Scene, port: NodeRef<Div>, scale: Memo<f64>) {
+    let key = Memo::new(move |before: Option<&Option<SmolStr>>| {
+        let app = page.store.app.get();
+        let cause = app.cards.iter().find(|card| card.is_root_cause).map(|card| card.key.clone());
+        cause.or(before.cloned().flatten()).or(app.cards.first().map(|card| card.key.clone()))
+    });
+    let bounds = memo(move || {
+        let key = key.get().filter(|_| scene.form.get() != Form::Nodes)?;
+        scene.geometry.with(|it| it.card(&key))
     });
     Effect::new(move || {
-        let Some(port) = port.get().filter(|_| cause.get().is_some()) else { return };
+        let Some((port, card)) = port.get().zip(bounds.get()) else { return };
+        let scale = scale.get_untracked();
+        // `scrollIntoView` would also scroll the page around an embed.
+        let offset = move |now: i32, room: i32, from: f64, to: f64| {
+            now.max((to * scale) as i32 + REVEAL_MARGIN - room)
+                .min((from * scale) as i32 - REVEAL_MARGIN)
+        };
         request_animation_frame(move || {
-            let Ok(Some(card)) = port.query_selector(".app-card--cause") else { return };
-            // `scrollIntoView` would also scroll the page around an embed.
-            let card = dom::rect(&card);
-            let frame = dom::rect(&port);
-            let offset = card.y - frame.y - (frame.h - card.h) / 2.0;
-            port.set_scroll_top(port.scroll_top() + offset as i32);
+            port.set_scroll_left(offset(
+                port.scroll_left(),
+                port.client_width(),
+                card.x,
+                card.right(),
+            ));
+            port.set_scroll_top(offset(
+                port.scroll_top(),
+                port.client_height(),
+                card.y,
+                card.bottom(),
+            ));
         });
     });
 }
 
 /// Returns the width and the height of the frame, as they were when it was last visible.
-fn measure(frame: NodeRef<Div>, port: NodeRef<Div>) -> RwSignal<(f64, f64)> {
-    let size = RwSignal::new((dom::window_size().0, 0.0));
+fn measure(frame: NodeRef<Div>) -> RwSignal<(f64, f64)> {
+    let size = RwSignal::new(dom::window_size());
     let resize = move |width: f64, height: f64| {
-        let Some((old_width, old_height)) = size.try_get_untracked() else { return };
-        let is_cut = port.get_untracked().is_some_and(|it| it.scroll_height() > it.client_height());
-        let slack = if is_cut { 0.0 } else { HEIGHT_SLACK };
-        if width > 0.0 && (width != old_width || f64::abs(height - old_height) > slack) {
+        if width > 0.0 && size.try_get_untracked().is_some() {
             set_if_changed(size, (width, height));
         }
     };
@@ -148,18 +219,18 @@ fn measure(frame: NodeRef<Div>, port: NodeRef<Div>) -> RwSignal<(f64, f64)> {
 }
 
 #[component]
-fn FoldButton(form: Memo<Form>, is_folded: RwSignal<bool>) -> impl IntoView {
+fn FoldButton(geometry: Memo<Geometry>, is_folded: RwSignal<bool>) -> impl IntoView {
     let page = page();
-    let count = memo(move || page.store.app.with(|it| foldable(it, form.get()).len()));
+    let count = memo(move || geometry.with(|it| it.foldable));
     let text = move || match is_folded.get() {
         true => texts::more(count.get()).text(page.lang.get()),
-        false => page.lang.get().pick(&texts::FEWER).to_string(),
+        false => texts::FEWER[page.lang.get()].to_owned(),
     };
     view! {
         <Show when=move || count.get() != 0>
             <button
                 type="button"
-                class="button"
+                class="app-pill app-pill--plain"
                 aria-expanded=move || (!is_folded.get()).to_string()
                 on:click=move |_| is_folded.update(|it| *it = !*it)
             >
@@ -170,23 +241,18 @@ fn FoldButton(form: Memo<Form>, is_folded: RwSignal<bool>) -> impl IntoView {
 }
 
 #[component]
-fn ZoomButtons(zoom: RwSignal<Zoom>, scale: Memo<f64>) -> impl IntoView {
-    let step = move |is_closer| zoom.set(Zoom::step(scale.get_untracked(), is_closer));
+fn ZoomButtons(zoom: RwSignal<f64>, scale: Memo<f64>) -> impl IntoView {
     view! {
         <IconButton
             icon="zoom-out"
             label=label(|lang| texts::ZOOM_OUT[lang])
-            on_click=move |_| step(false)
+            on_click=move |_| zoom.set(scale.get_untracked() / ZOOM_STEP)
         />
         <IconButton
             icon="zoom-in"
             label=label(|lang| texts::ZOOM_IN[lang])
-            on_click=move |_| step(true)
+            on_click=move |_| zoom.set(scale.get_untracked() * ZOOM_STEP)
         />
-        <IconButton
-            icon="fit"
-            label=label(|lang| texts::FIT[lang])
-            on_click=move |_| zoom.set(Zoom::Whole)
-        />
+        <IconButton icon="fit" label=label(|lang| texts::FIT[lang]) on_click=move |_| zoom.set(0.0)/>
     }
 }

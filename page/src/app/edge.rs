@@ -27,6 +27,7 @@ pub(super) fn Edge(key: SmolStr, scene: Scene) -> impl IntoView {
     let class = move || {
         edge.with(|edge| {
             let modifiers = [
+                ("route", edge.kind == EdgeKind::Route),
                 ("assumed", edge.is_assumed),
                 ("active", edge.is_active),
                 ("failing", edge.failed_percent > 0),
@@ -96,12 +97,15 @@ fn label(page: Page, scene: Scene, edge: &EdgeView, style: String) -> Option<Any
     let callee = to.key.clone();
     let id = format!("app-edge-{}", edge.key);
     let opener = id.clone();
+    let origin = if edge.is_assumed { texts::ASSUMED } else { texts::DECLARED };
+    let tip = names.map_or(origin[lang].to_owned(), |names| format!("{}: {names}", origin[lang]));
     let button = view! {
         <button
             type="button"
             class="app-edge__label app-edge__label--call"
             id=id
             style=style
+            data-tip=tip
             aria-haspopup="dialog"
             on:click=move |_| scene.popover.open(&caller, Some(callee.clone()), &opener)
         >

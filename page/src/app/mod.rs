@@ -1,5 +1,6 @@
-//! The App view: the application as a `diagram` of `card`s and `edge`s, or as a `table`. `calls`
-//! is the popover that changes a workload's calls.
+//! The App view: the application as a `diagram` of `card`s and `edge`s, or as a `table`. The
+//! `pods` stand in their cards, or in a small application on their `nodes`, at the end of `wires`.
+//! `calls` is the popover that changes a workload's calls.
 //!
 //! The engine computes the view only while it is visible. Cards, edges and rows are keyed, and the
 //! content of each is a plain function of its data, which Leptos rebuilds in place. So an update
@@ -9,7 +10,12 @@ mod calls;
 mod card;
 mod diagram;
 mod edge;
+mod node_case;
+mod nodes;
+mod notes;
+mod pods;
 mod table;
+mod wires;
 
 use leptos::prelude::*;
 use smol_str::SmolStr;
@@ -18,12 +24,12 @@ use crate::derived::memo;
 use crate::icons::Icon;
 use crate::page::{Page, page};
 use crate::text::{label, t};
-use crate::traffic::{UsersBar, UsersSwitch};
+use crate::traffic::UsersBar;
 use crate::widgets::Empty;
 use calls::{Popover, PopoverState};
 use orrery_i18n::{Lang, Texts, app as texts};
 use orrery_ui_model::intent::Intent;
-use orrery_view::app::{AppQuery, CardKind, CardView};
+use orrery_view::app::{AppQuery, CardView};
 
 #[component]
 pub fn AppPanel() -> impl IntoView {
@@ -33,11 +39,6 @@ pub fn AppPanel() -> impl IntoView {
     page.send(Intent::App(AppQuery { is_open: true, calls_of: None }));
     on_cleanup(move || page.send(Intent::App(AppQuery::default())));
     let is_empty = memo(move || app.with(|it| it.cards.len() == 1));
-    let omitted = memo(move || app.with(|it| it.omitted));
-    let note = move || {
-        let text = texts::omitted(omitted.get()).text(page.lang.get());
-        (omitted.get() > 0).then(|| view! { <p class="centre__note">{text}</p> })
-    };
     let body = move || {
         if is_empty.get() {
             let title = label(|lang| texts::EMPTY[lang]);
@@ -51,32 +52,11 @@ pub fn AppPanel() -> impl IntoView {
     };
     view! {
         <section class="app" aria-label=t(texts::title)>
-            <Users/>
-            {note}
+            <UsersBar/>
+            <notes::Notes/>
             {body}
             <Popover popover=popover/>
         </section>
-    }
-}
-
-/// The controls of the traffic. They keep their row while it is off, so that no card moves.
-#[component]
-fn Users() -> impl IntoView {
-    let page = page();
-    let traffic = page.store.traffic;
-    let has_target = memo(move || traffic.targets.with(|all| !all.is_empty()));
-    move || {
-        if traffic.is_on.get() {
-            return view! { <UsersBar/> }.into_any();
-        }
-        let hint = if has_target.get() { texts::USERS_OFF } else { texts::NO_TARGET };
-        view! {
-            <div class="users">
-                {has_target.get().then(|| view! { <UsersSwitch is_on=false/> })}
-                <span class="app__hint">{localized(page, hint)}</span>
-            </div>
-        }
-        .into_any()
     }
 }
 
@@ -126,8 +106,5 @@ fn card_memo(page: Page, key: SmolStr) -> Memo<CardView> {
 }
 
 fn name_of(card: &CardView, lang: Lang) -> String {
-    match card.kind {
-        CardKind::Users => lang.pick(&texts::USERS).to_string(),
-        _ => card.name.to_string(),
-    }
+    if card.kind.is_users() { texts::USERS[lang].to_owned() } else { card.name.to_string() }
 }

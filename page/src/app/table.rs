@@ -4,11 +4,11 @@ use leptos::prelude::*;
 use smol_str::SmolStr;
 
 use super::calls::PopoverState;
-use super::{card, card_memo, edge, localized};
+use super::{card, card_memo, edge, localized, pods};
 use crate::derived::memo;
 use crate::page::{Page, page};
 use orrery_i18n::{Lang, app as texts};
-use orrery_view::app::{AppView, EdgeKind, EdgeView};
+use orrery_view::app::{AppView, EdgeKind, EdgeView, Tile};
 
 #[component]
 pub(super) fn AppTable(popover: PopoverState) -> impl IntoView {
@@ -53,7 +53,8 @@ fn row(page: Page, popover: PopoverState, key: SmolStr) -> AnyView {
             </th>
             <td>
                 {card.ready.map(|(ready, wanted)| texts::ready(ready, wanted).text(lang))}
-                {card.has_tiles().then(|| card::tiles(page, &card, lang))}
+                {card.tiles.iter().map(|it| pod_line(page, it, lang)).collect_view()}
+                <strong>{card.trouble.as_ref().map(|it| it[lang].to_string())}</strong>
             </td>
             <td>
                 {edges.get().into_iter().map(|it| view! { <p>{it}</p> }).collect_view()}
@@ -66,6 +67,19 @@ fn row(page: Page, popover: PopoverState, key: SmolStr) -> AnyView {
         .into_any()
     };
     view! { <tr>{cells}</tr> }.into_any()
+}
+
+fn pod_line(page: Page, tile: &Tile, lang: Lang) -> AnyView {
+    let others = if tile.count > 1 { format!(" +{}", tile.count - 1) } else { String::new() };
+    let text = format!(
+        "{}{others} · {} · {}",
+        tile.pod.name,
+        tile.pod.short_status(),
+        pods::place(tile, lang)
+    );
+    let pod = tile.pod.subject();
+    let select = move |_| page.select(pod.clone());
+    view! { <button type="button" class="app-chip" on:click=select>{text}</button> }.into_any()
 }
 
 /// Returns an edge in words: `db · DB_HOST · Assumed · Required · 20/s · all fail`.

@@ -21,7 +21,7 @@ pub fn begin(page: Page, step: &PlayerStep) {
     let view =
         |name: &str| Centre::ALL.into_iter().find(|it| it.slug().unwrap_or("placement") == name);
     let centre = step.shows.iter().rev().find_map(|name| view(name)).unwrap_or_default();
-    page.centre.set(centre);
+    page.centre.set(crate::traffic::view_for(page, centre));
     // The large map needs its room more than a step that only plays needs its output.
     let has_room = !page.store.is_large.get_untracked()
         || step.phase == Phase::Working

@@ -1,10 +1,10 @@
 //! Steady traffic: the *Users* controls and the details of a failure. Its picture is part of
-//! `stage`, and its lane part of `timebar`.
+//! `app`, and its lane part of `timebar`.
 
 mod autoscalers;
 mod diagram;
 mod failure;
-mod operations;
+mod follow;
 mod plots;
 mod root_cause;
 mod users;
@@ -12,8 +12,10 @@ mod waterfall;
 
 use leptos::prelude::*;
 
+pub use autoscalers::gauge;
 pub use failure::FailureDetails;
-pub use users::{UsersBar, UsersSwitch};
+pub use follow::{follow, view_for};
+pub use users::{UsersBar, send_users};
 
 use crate::derived::memo;
 use crate::page::{Page, page};
@@ -82,12 +84,5 @@ pub fn FailureSteps() -> impl IntoView {
             {button("left", Lang::previous_failure, previous)}
             {button("right", Lang::next_failure, next)}
         </span>
-    }
-}
-
-/// Starts users.
-pub fn send_users(page: Page, _workload: Option<orrery_view::subject::ObjectId>) {
-    if let Some(target) = page.store.traffic.targets.get_untracked().first() {
-        page.run_command(Intent::Run(target.start.clone()));
     }
 }

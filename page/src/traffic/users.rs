@@ -4,22 +4,20 @@ use leptos::prelude::*;
 use web_sys::MouseEvent;
 
 use crate::derived::memo;
-use crate::dom;
 use crate::icons::Icon;
-use crate::page::{Page, page};
+use crate::page::{Centre, Page, page};
 use crate::text::{StateIcon, t};
 use crate::widgets::menu::{Group, Item};
-use orrery_i18n::{Lang, traffic as texts};
+use orrery_i18n::{Lang, app, traffic as texts};
 use orrery_ui_model::actions::MenuAction;
 use orrery_ui_model::intent::Intent;
 use orrery_view::focus::Part;
 use orrery_view::format::grouped;
 use orrery_view::pod::PodDisplayState;
-use orrery_view::traffic::{CONNECTIONS, RATES, Target};
+use orrery_view::subject::ObjectId;
+use orrery_view::traffic::{CONNECTIONS, RATES, StreamView, Target};
 
-const SWITCH: &str = "users-switch";
-
-pub(super) fn run(page: Page, line: String) {
+fn run(page: Page, line: String) {
     page.act(MenuAction::Send(Intent::Run(line)));
 }
 
@@ -29,123 +27,156 @@ fn command_item(page: Page, label: String, line: String, checked: bool) -> Item 
     Item { label, detail, harmful: false, checked, on_choose }
 }
 
-/// Starts traffic to the only Service, or else asks what to call.
-fn start(page: Page, event: &MouseEvent) {
-    let (targets, lang) = (page.store.traffic.targets.get_untracked(), page.lang.get_untracked());
-    if let [Target { start, needs_service: false, .. }] = &targets[..] {
-        return run(page, start.clone());
+/// Returns what the users are calling.
+fn called(page: Page) -> Option<ObjectId> {
+    let stream = page.store.traffic.stream;
+    stream.with(|it| it.as_ref().filter(|it| it.is_running).map(|it| it.target.clone()))
+}
+
+/// Starts users, and opens App. They call `workload`, which may also be a Service or an Ingress, or
+/// else the likeliest front of the application. A workload without a Service gets one first.
+pub fn send_users(page: Page, workload: Option<ObjectId>) {
+    let mut targets = page.store.traffic.targets.get_untracked();
+    if let Some(id) = &workload {
+        targets.retain(|target| target.id == *id || target.workloads.contains(id));
+        if targets.is_empty() {
+            return page
+                .offer(&app::cannot_call(&id.slash()).text(page.lang.get_untracked()), None);
+        }
     }
+    let called = untrack(|| called(page));
+    let is_called = targets.iter().any(|target| Some(&target.id) == called.as_ref());
+    if let Some(target) = targets.first().filter(|_| !is_called) {
+        run(page, target.start.clone());
+    }
+    // In an embed, the address lists the panes and must stay.
+    match page.embed {
+        true => page.centre.set(Centre::App),
+        false => page.show_view(Centre::App),
+    }
+}
+
+fn stop_users(page: Page) {
+    run(page, "traffic stop".to_owned());
+}
+
+fn target_groups(page: Page, lang: Lang) -> [Group; 2] {
+    let targets = page.store.traffic.targets.get_untracked();
+    let called = untrack(|| called(page));
+    let item = |target: &Target| {
+        let label = match target.only_connects {
+            true => texts::only_connects(&target.id.slash()).text(lang),
+            false => target.id.slash(),
+        };
+        let stop = if called.is_some() { "traffic stop; " } else { "" };
+        let is_called = called.as_ref() == Some(&target.id);
+        command_item(page, label, format!("{stop}{}", target.start), is_called)
+    };
     let group = |title: &str, needs_service: bool| {
         let targets = targets.iter().filter(|it| it.needs_service == needs_service);
-        let item = |it: &Target| {
-            let label = match it.only_connects {
-                true => texts::only_connects(&it.id.slash()).text(lang),
-                false => it.id.slash(),
-            };
-            command_item(page, label, it.start.clone(), false)
-        };
         Group { title: title.to_owned(), items: targets.map(item).collect() }
     };
-    let groups = vec![group(lang.users_target(), false), group(lang.users_need_service(), true)];
-    page.open_menu_below(event, lang.users_target().to_owned(), groups);
+    [group(lang.users_target(), false), group(lang.users_need_service(), true)]
 }
 
-/// The switch. It is in `UsersBar` while traffic is drawn, and else in the caption's bar.
-#[component]
-pub fn UsersSwitch(is_on: bool) -> impl IntoView {
-    let page = page();
-    on_cleanup(|| {
-        if document().active_element().is_some_and(|it| it.id() == SWITCH) {
-            dom::focus_soon(SWITCH);
-        }
-    });
-    let toggle = move |event: MouseEvent| match is_on {
-        true => run(page, "traffic stop".to_owned()),
-        false => start(page, &event),
-    };
-    view! {
-        <button
-            type="button"
-            id=SWITCH
-            class="users__switch"
-            role="switch"
-            aria-checked=is_on.to_string()
-            data-tip=t(Lang::users_hint)
-            on:click=toggle
-        >
-            <span class="users__track"></span>
-            {t(Lang::users)}
-        </button>
-    }
-}
-
-/// Opens the menu of the rates and the kinds of connection.
-fn choose_load(page: Page, event: &MouseEvent) {
-    let Some(stream) = page.store.traffic.stream.get_untracked() else { return };
-    let lang = page.lang.get_untracked();
-    let rate = |rate: u32| {
-        let line = stream.restart(rate, stream.connections);
-        command_item(page, lang.requests_per_second(rate), line, rate == stream.rate)
+/// Returns the rates, with one that crosses an autoscaler's target, and the kinds of connection.
+fn load_groups(page: Page, stream: &StreamView, lang: Lang) -> [Group; 2] {
+    let item = |label: String, rate: u32| {
+        command_item(page, label, stream.restart(rate, stream.connections), rate == stream.rate)
     };
     let kind = |label: &str, connections: u32| {
         let is_chosen = (connections > 0) == (stream.connections > 0);
         command_item(page, label.to_owned(), stream.restart(stream.rate, connections), is_chosen)
     };
-    let rates = RATES.into_iter().chain([stream.rate_max]).map(rate).collect();
+    let crossing = stream.autoscalers.iter().filter_map(|it| it.crossing_rate);
+    let crossing = crossing.filter(|rate| *rate <= stream.rate_max);
+    let crossing = crossing.map(|rate| item(texts::cross_target(rate).text(lang), rate));
+    let rates = RATES.into_iter().chain([stream.rate_max]);
+    let rates = rates.map(|rate| item(lang.requests_per_second(rate), rate));
     let kinds = vec![kind(lang.new_connections(), 0), kind(lang.keep_alive(), CONNECTIONS)];
-    let groups = vec![
-        Group { title: String::new(), items: rates },
+    [
+        Group { title: String::new(), items: crossing.chain(rates).collect() },
         Group { title: lang.users_connections().to_owned(), items: kinds },
-    ];
-    page.open_menu_below(event, lang.users_rate().to_owned(), groups);
+    ]
 }
 
+/// The menu of the load and the target. Without users and without a choice, it is a sentence.
+#[component]
+fn Settings() -> impl IntoView {
+    let page = page();
+    let traffic = page.store.traffic;
+    let has_choice = memo(move || traffic.targets.with(|all| all.len() > 1));
+    let load =
+        memo(move || traffic.stream.with(|it| it.as_ref().map(|it| (it.rate, it.connections))));
+    let text = move || {
+        let lang = page.lang.get();
+        traffic.targets.with(|targets| match (load.get(), targets.first()) {
+            (Some((rate, 0)), _) => lang.requests_per_second(rate),
+            (Some((rate, _)), _) => {
+                format!("{} · {}", lang.requests_per_second(rate), lang.keep_alive())
+            }
+            (None, Some(it)) if it.needs_service => app::would_expose(&it.id.slash()).text(lang),
+            (None, Some(it)) => app::would_call(&it.id.slash()).text(lang),
+            (None, None) => app::NO_TARGET[lang].to_owned(),
+        })
+    };
+    let open = move |event: MouseEvent| {
+        let lang = page.lang.get_untracked();
+        let stream = traffic.stream.get_untracked();
+        let mut groups: Vec<Group> =
+            stream.iter().flat_map(|it| load_groups(page, it, lang)).collect();
+        if has_choice.get_untracked() {
+            groups.extend(target_groups(page, lang));
+        }
+        page.open_menu_below(&event, lang.users().to_owned(), groups);
+    };
+    view! {
+        <Show
+            when=move || has_choice.get() || traffic.is_on.get()
+            fallback=move || view! { <span class="app__hint">{text}</span> }
+        >
+            <button type="button" id="users-rate" aria-haspopup="menu" on:click=open>
+                <span>{text}</span>
+                <Icon name="chevron-down"/>
+            </button>
+        </Show>
+    }
+}
+
+/// The row of App's controls and counters. It keeps its height while users are off.
 #[component]
 pub fn UsersBar() -> impl IntoView {
     let page = page();
-    let stream = page.store.traffic.stream;
+    let traffic = page.store.traffic;
     let is_about_cpu = move || page.store.focus.with(|it| it.highlights(Part::Cpu));
-    let is_running = memo(move || stream.with(|it| it.as_ref().is_none_or(|it| it.is_running)));
-    let load = memo(move || {
-        let lang = page.lang.get();
-        stream.with(|stream| {
-            let stream = stream.as_ref()?;
-            let rate = lang.requests_per_second(stream.rate);
-            Some(if stream.connections > 0 {
-                format!("{rate} · {}", lang.keep_alive())
-            } else {
-                rate
-            })
-        })
-    });
-    let truncated = memo(move || {
-        let count = stream.with(|it| Some(it.as_ref()?.truncated)).filter(|count| *count > 0)?;
-        Some(texts::truncated(count).text(page.lang.get()))
-    });
+    let is_running = memo(move || called(page).is_some());
+    let action = move || match is_running.get() {
+        true => texts::STOP_USERS[page.lang.get()],
+        false => texts::SEND_USERS[page.lang.get()],
+    };
+    let toggle = move |_| match is_running.get_untracked() {
+        true => stop_users(page),
+        false => send_users(page, None),
+    };
     view! {
-        <div class="users" class:users--latency=is_about_cpu>
-            <div class="users__row">
-                <div class="users__controls">
-                    {move || view! { <UsersSwitch is_on=is_running.get()/> }}
-                    <button
-                        type="button"
-                        id="users-rate"
-                        class="button"
-                        aria-haspopup="menu"
-                        on:click=move |event| choose_load(page, &event)
-                    >
-                        <span>{move || load.get()}</span>
-                        <Icon name="chevron-down"/>
-                    </button>
-                    {super::operations::buttons(page)}
-                </div>
-                <div class="users__results">
-                    {super::plots::plots(page)}
-                    <div class="users__counts"><Counters/></div>
-                </div>
-            </div>
-            {super::autoscalers::autoscalers(page)}
-            {move || truncated.get().map(|text| view! { <p class="users__note">{text}</p> })}
+        <div class="users" class:users--latency=is_about_cpu class:users--on=traffic.is_on>
+            <button
+                type="button"
+                id="users-switch"
+                class="users__switch"
+                class:users__switch--on=is_running
+                disabled=move || !is_running.get() && traffic.targets.with(Vec::is_empty)
+                aria-label=action
+                on:click=toggle
+            >
+                <i class="users__track"></i>
+                <span>{action}</span>
+            </button>
+            <Settings/>
+            <Show when=move || traffic.is_on.get()>
+                {super::plots::plots(page)}
+                <div class="users__counts"><Counters/></div>
+            </Show>
         </div>
     }
 }
@@ -158,7 +189,7 @@ fn Counters() -> impl IntoView {
     let has_degraded = memo(move || traffic.degraded.get() > 0);
     view! {
         <span class="users__count users__count--answered">
-            <b>{number(traffic.answered)}</b>" "{t(Lang::answered)}
+            <b>{number(traffic.answered)}</b>" "<span>{t(Lang::answered)}</span>
         </span>
         {move || has_degraded.get().then(|| view! {
             <button
@@ -168,7 +199,7 @@ fn Counters() -> impl IntoView {
                 on:click=move |_| page.show_degraded()
             >
                 <Icon name="warning"/>
-                <b>{number(traffic.degraded)}</b>" "{t(|lang| texts::DEGRADED[lang])}
+                <b>{number(traffic.degraded)}</b>" "<span>{t(|lang| texts::DEGRADED[lang])}</span>
             </button>
         })}
         <button

@@ -38,7 +38,7 @@ pub fn Toasts() -> impl IntoView {
         Notice::Imported(imported) => page.lang.get().imported(*imported),
         Notice::MemoryIsLow => page.lang.get().memory_is_low().to_string(),
         Notice::Replayed(before, after) => page.lang.get().replayed(*before, *after),
-        Notice::SeveralWorkloads(count) => orrery_i18n::app::offer(*count).text(page.lang.get()),
+
         Notice::Message(texts) => page.lang.get().pick(texts).clone(),
         Notice::Text(text) => text.to_string(),
     };

@@ -8,16 +8,21 @@ use orrery_app::{Call, Callee, Entry, EntryKind, Graph, ObjectRef, Objects, Sour
 use orrery_cluster::Cluster;
 use orrery_i18n::app as texts;
 use orrery_sim::{SharedSort, VecMap};
-use orrery_view::app::{AppView, CardKind, CardView, EdgeKind, EdgeView};
+use orrery_view::app::{AppView, CardKind, CardView, EdgeKind, EdgeView, SMALL_WORKLOADS_MAX};
 
-use super::{chips, id_of, tiles};
+use super::tiles::LostNodes;
+use super::{chips, id_of, services, tiles};
+use crate::picture::PictureTracker;
 use crate::traffic::likeliest_front;
 
 const WORKLOADS_MAX: usize = 100;
 const CARDS_MAX: usize = 160;
 const EDGES_MAX: usize = 600;
+/// The most cards and pods of an application whose pods can be drawn on their nodes.
+const SMALL_CARDS_MAX: usize = 8;
+const SMALL_PODS_MAX: usize = 150;
 /// The index of the users' card.
-pub(super) const USERS: usize = 0;
+const USERS: usize = 0;
 
 #[derive(Clone, Default)]
 pub(super) struct Diagram {
@@ -69,15 +74,17 @@ impl Diagram {
         graph: &Graph,
         objects: &dyn Objects,
         cluster: &Cluster,
-        stopped_nodes: &[SmolStr],
+        lost: &LostNodes,
+        pictures: &PictureTracker,
     ) -> Self {
         let mut diagram = Self::default();
-        diagram.view.cards.push(CardView { key: "users".into(), ..CardView::default() });
-        diagram.add_entries(graph, objects, stopped_nodes);
+        let kind = if graph.entries.is_empty() { CardKind::Clients } else { CardKind::Users };
+        diagram.view.cards.push(CardView { key: "users".into(), kind, ..CardView::default() });
+        diagram.add_entries(graph, objects, lost, pictures);
         let workloads = drawn_workloads(graph);
         diagram.view.omitted += graph.workloads.len() - workloads.len();
         for workload in workloads {
-            diagram.add_workload(workload, stopped_nodes);
+            diagram.add_workload(workload, lost, pictures);
         }
         for service in &graph.services {
             diagram.add_service(graph, service);
@@ -97,7 +104,29 @@ impl Diagram {
         // Declaring a call changes its place among the calls, which must move no card.
         diagram.view.edges.shared_sort_by_key(|edge| (edge.from, edge.to));
         diagram.finish_cards();
+        let pods: usize = graph.workloads.iter().map(|it| it.pods.len()).sum();
+        let cards = diagram.view.cards.len().max(graph.services.len());
+        if pictures.loads().is_none() && cards <= SMALL_CARDS_MAX && pods <= SMALL_PODS_MAX {
+            diagram.view.can_show_nodes = true;
+            for service in &graph.services {
+                let Some(at) = diagram.card_of_service(&service.key) else { continue };
+                diagram.view.cards[at].services.extend(services::view(cluster, &service.object));
+            }
+        }
         diagram
+    }
+
+    /// Returns the card of the users on one side of the cluster's edge, which is added if it is new.
+    pub(super) fn users(&mut self, is_outside: bool) -> usize {
+        let cards = &mut self.view.cards;
+        let kind = if is_outside { CardKind::Users } else { CardKind::Clients };
+        if is_outside {
+            cards[USERS].kind = kind;
+        }
+        cards.iter().position(|card| card.kind == kind).unwrap_or_else(|| {
+            cards.push(CardView { key: "clients".into(), kind, ..CardView::default() });
+            cards.len() - 1
+        })
     }
 
     pub(super) fn card_of(&self, object: &ObjectRef) -> Option<usize> {
@@ -166,23 +195,26 @@ impl Diagram {
         at
     }
 
-    fn add_entries(&mut self, graph: &Graph, objects: &dyn Objects, stopped_nodes: &[SmolStr]) {
+    fn add_entries(
+        &mut self,
+        graph: &Graph,
+        objects: &dyn Objects,
+        lost: &LostNodes,
+        pictures: &PictureTracker,
+    ) {
         for kind in [EntryKind::Ingress, EntryKind::HttpRoute] {
             let mut controller = None;
             for entry in graph.entries.iter().filter(|it| it.kind == kind) {
                 let Some(at) = self.add_card(&entry.id, CardKind::Entry) else { continue };
                 let card = &mut self.view.cards[at];
                 let pods = controller.get_or_insert_with(|| controller_pods(objects, kind));
-                card.tiles = tiles::of(pods, stopped_nodes);
-                if let [only] = &mut card.tiles[..] {
-                    only.suffix = "controller".into();
-                }
+                tiles::add(card, pods, lost, pictures);
                 card.without_pods = texts::NO_CONTROLLER.map(SmolStr::new_static);
             }
         }
     }
 
-    fn add_workload(&mut self, workload: &Workload, stopped_nodes: &[SmolStr]) {
+    fn add_workload(&mut self, workload: &Workload, lost: &LostNodes, pictures: &PictureTracker) {
         let Some(at) = self.add_card(&workload.id, CardKind::Workload) else { return };
         let card = &mut self.view.cards[at];
         let mut without_pods = texts::NO_PODS;
@@ -195,7 +227,7 @@ impl Diagram {
         }
         card.without_pods = without_pods.map(SmolStr::new_static);
         card.ready = tiles::ready(workload);
-        card.tiles = tiles::of(&workload.pods, stopped_nodes);
+        tiles::add(card, &workload.pods, lost, pictures);
         card.chips = chips::of(workload);
     }
 
@@ -203,7 +235,11 @@ impl Diagram {
         let workloads = service.workloads.iter().map(|at| self.card_of(&graph.workloads[*at].id));
         let workloads: Vec<Option<usize>> = workloads.collect();
         let id = service_ref(&service.key);
-        if let [only] = workloads[..] {
+        // The only Service of a small application has room for a card of its own.
+        let is_alone = graph.services.len() == 1 && graph.workloads.len() <= SMALL_WORKLOADS_MAX;
+        if let [only] = workloads[..]
+            && !is_alone
+        {
             self.cards.insert(id.clone(), only);
         }
         let Some(at) = self.add_card(&id, CardKind::Plain) else { return };

@@ -4,13 +4,13 @@ use smol_str::{SmolStr, format_smolstr};
 
 use orrery_app::{Graph, Workload, workload_of};
 use orrery_cluster::Cluster;
-use orrery_cluster::steady::{Cause, Failure, Rates, Stream};
+use orrery_cluster::steady::{Cause, Failure, Rates, Stream, Way};
 use orrery_i18n::{Lang, Message, app as texts};
 use orrery_sim::{Duration, Time};
 use orrery_view::app::{AppView, CardView, EdgeKind};
 use orrery_view::pod::PodDisplayState;
 
-use super::diagram::{Diagram, USERS, drawn_workloads};
+use super::diagram::{Diagram, drawn_workloads};
 
 /// The time for which a failure counts as current. It covers the second that the rates are of.
 const RECENT: Duration = Duration::from_secs(2);
@@ -33,14 +33,23 @@ fn failed_percent(Rates { sent, failed }: Rates) -> u32 {
 }
 
 fn has_ready_pod(card: &CardView) -> bool {
-    card.tiles.iter().any(|tile| tile.state == PodDisplayState::Ready)
+    card.tiles.iter().any(|tile| tile.pod.look == PodDisplayState::Ready)
+}
+
+/// Returns the edge from a stream's users to its target, which is added if it is new.
+pub(super) fn way_in(diagram: &mut Diagram, stream: &Stream) -> Option<usize> {
+    let entry = diagram.card_of(&stream.plan.entry)?;
+    let users = diagram.users(stream.plan.way != Way::ClusterIp);
+    let edge = diagram.connect(users, entry, EdgeKind::Route)?;
+    diagram.view.edges[edge].is_assumed = false;
+    Some(edge)
 }
 
 /// Returns the rates of a stream, each with the index of its edge.
 fn route_rates(diagram: &mut Diagram, stream: &Stream, now: Time) -> Vec<(usize, Rates)> {
     let mut found = Vec::new();
     let Some(entry) = diagram.card_of(&stream.plan.entry) else { return found };
-    let way_in = diagram.connect(USERS, entry, EdgeKind::Route);
+    let way_in = way_in(diagram, stream);
     for route in &stream.routes {
         let rates = route.meter.rates(now);
         found.extend(way_in.map(|edge| (edge, rates)));
@@ -132,6 +141,9 @@ fn failing(total: Rates, routes: usize) -> Message {
 fn cause(card: &CardView) -> Message {
     match card.ready {
         Some((0, _)) => texts::has_no_ready_pod(&card.name),
+        None if card.services.iter().any(|it| it.endpoints.is_empty()) => {
+            texts::has_no_endpoint(&card.name)
+        }
         _ => texts::began_at(&card.name),
     }
 }

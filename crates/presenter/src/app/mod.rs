@@ -1,5 +1,6 @@
 //! The App view. `diagram` turns the application's graph into cards and edges, with their `tiles`,
-//! `chips` and `calls`. `flow` adds the traffic, and `choice` writes the user's decision on a call.
+//! `chips`, `services` and `calls`. `flow` adds the traffic, and `choice` writes the user's
+//! decision on a call.
 //!
 //! Invariant: it costs nothing while the view is closed, and the graph is computed only when its
 //! inputs have changed.
@@ -9,6 +10,7 @@ mod chips;
 mod choice;
 mod diagram;
 mod flow;
+mod services;
 mod tiles;
 
 use std::sync::Arc;
@@ -16,21 +18,23 @@ use std::sync::Arc;
 use orrery_api::{Collection, Resource, Str};
 use orrery_app::{Graph, ObjectRef, Objects};
 use orrery_cluster::{BranchId, CallError, Cluster};
-use orrery_protocol::host::{Change, Notice};
+use orrery_protocol::host::Change;
 use orrery_sim::{Time, VecMap};
 use orrery_view::app::{AppQuery, AppView, Words};
 use orrery_view::subject::{ObjectId, is_system_namespace};
 
 use crate::names::object_id;
+use crate::picture::PictureTracker;
 use crate::presenter::{Presenter, UPDATE_CYCLE, UpdateSlot};
+use crate::traffic::drawn_stream;
 use crate::work::Work;
 use calls::Quotes;
 use diagram::Diagram;
+use tiles::LostNodes;
 
 /// The frames between two runs of the costly work while time passes: the test of every call, and
 /// the graph of a large cluster.
 const SLOW_CYCLE: u64 = 5 * UPDATE_CYCLE;
-const WORKLOAD_KINDS: [&str; 4] = ["Deployment", "StatefulSet", "DaemonSet", "CronJob"];
 
 /// What the page wants and has of the view.
 #[derive(Default)]
@@ -47,7 +51,7 @@ pub(crate) struct AppCache {
     commands: usize,
     inputs: Vec<Option<u64>>,
     profiles: u64,
-    stopped_nodes: Vec<Str>,
+    lost_nodes: LostNodes,
     graph: Graph,
     diagram: Diagram,
     /// The calls that would not connect, by caller and label, and the time of that test.
@@ -63,6 +67,7 @@ fn input_versions(objects: &dyn Objects) -> Vec<Option<u64>> {
         Resource::CRONJOBS,
         Resource::DAEMONSETS,
         Resource::DEPLOYMENTS,
+        Resource::ENDPOINTSLICES,
         Resource::HORIZONTALPODAUTOSCALERS,
         Resource::INGRESSES,
         Resource::JOBS,
@@ -90,15 +95,23 @@ fn untranslated(text: &str) -> Words {
     [text.into(), text.into()]
 }
 
+fn lost_nodes(cluster: &Cluster, pictures: &PictureTracker) -> LostNodes {
+    let topology = cluster.topology();
+    let off = topology.hosts().filter(|host| !cluster.network().is_up(*host));
+    let unreported = pictures.current().pods.values().filter(|pod| pod.is_last_reported);
+    LostNodes {
+        off: off.map(|host| Str::new(topology.name(host))).collect(),
+        silent: unreported.filter_map(|pod| pod.node.clone()).collect(),
+    }
+}
+
 impl AppCache {
-    fn update_graph(&mut self, cluster: &Cluster, hides_causes: bool) {
-        let topology = cluster.topology();
-        let stopped = topology.hosts().filter(|it| !hides_causes && !cluster.network().is_up(*it));
-        let stopped: Vec<Str> = stopped.map(|it| Str::new(topology.name(it))).collect();
+    fn update_graph(&mut self, cluster: &Cluster, pictures: &PictureTracker, hides_causes: bool) {
+        let lost = if hides_causes { LostNodes::default() } else { lost_nodes(cluster, pictures) };
         let sources = cluster.app_sources();
         let inputs = input_versions(sources.objects);
         let is_unchanged = self.profiles == sources.profiles.version()
-            && self.stopped_nodes == stopped
+            && self.lost_nodes == lost
             && self.inputs == inputs;
         // While no apiserver is running, the last known state stays.
         let is_unknown = sources.objects.collection(Resource::PODS).is_none();
@@ -106,8 +119,8 @@ impl AppCache {
             return;
         }
         self.graph = Graph::of(&sources, &|namespace| !is_system_namespace(namespace));
-        self.diagram = Diagram::of(&self.graph, sources.objects, cluster, &stopped);
-        self.stopped_nodes = stopped;
+        self.diagram = Diagram::of(&self.graph, sources.objects, cluster, &lost, pictures);
+        self.lost_nodes = lost;
         self.inputs = inputs;
         self.profiles = sources.profiles.version();
     }
@@ -161,7 +174,7 @@ impl Presenter {
             cache.tested = None;
         }
         if is_thorough || self.pictures.loads().is_none() || cache.inputs.is_empty() {
-            cache.update_graph(cluster, hides_causes);
+            cache.update_graph(cluster, &self.pictures, hides_causes);
         }
         if hides_causes {
             cache.blocked = VecMap::default();
@@ -170,6 +183,9 @@ impl Presenter {
         }
         let mut diagram = cache.diagram.clone();
         calls::add(&mut diagram, cache, &self.session, self.app.query.calls_of.as_ref());
+        if let Some(stream) = drawn_stream(cluster, self.derived.player.as_deref()) {
+            flow::way_in(&mut diagram, stream);
+        }
         flow::add(&mut diagram, &cache.graph, cluster, hides_causes);
         for card in &mut diagram.view.cards {
             card.color = card.object.as_ref().map(|id| self.pictures.color_of(id));
@@ -182,25 +198,6 @@ impl Presenter {
         if view != *self.app.shown {
             self.app.shown = view.into();
             self.out.push(Change::App(self.app.shown.clone()));
-        }
-    }
-
-    /// Offers the view for the session's first manifest with several workloads.
-    pub(super) fn offer_app(&mut self, manifest: &str) {
-        if self.app.query.is_open || self.derived.has_offered_app {
-            return;
-        }
-        let (documents, None) = orrery_manifest::read(manifest) else { return };
-        let values = documents.iter().map(|it| &it.value);
-        let objects = values.flat_map(|it| it.at("items").items().iter().chain([it]));
-        let workloads = objects.filter(|it| {
-            WORKLOAD_KINDS.contains(&it.at("kind").text())
-                && !is_system_namespace(it.at("metadata").at("namespace").text())
-        });
-        let count = workloads.count();
-        if count > 1 {
-            self.derived.has_offered_app = true;
-            self.out.push(Change::Notice(Notice::SeveralWorkloads(count)));
         }
     }
 }

@@ -3,19 +3,19 @@
 use std::sync::Arc;
 
 use super::Page;
-use orrery_protocol::host::{Change, Notice};
+use orrery_protocol::host::Change;
 use orrery_ui_model::intent::Intent;
-use orrery_view::app::geometry::{Form, Plan, foldable};
+use orrery_view::app::plan::{Form, Plan};
 use orrery_view::app::{AppQuery, AppView, CallChoice, CallNeed, CardKind, CardView, EdgeView};
 use orrery_view::clock::SeekTo;
 use orrery_view::editor::FileView;
+use orrery_view::focus::Focus;
 use orrery_view::story::Fault;
 
 /// What the page has received about the application.
 #[derive(Default)]
 pub(super) struct Shown {
     view: Arc<AppView>,
-    offers: Vec<usize>,
     pub(super) edited: String,
 }
 
@@ -23,7 +23,6 @@ impl Shown {
     pub(super) fn note(&mut self, change: &Change) {
         match change {
             Change::App(view) => self.view = view.clone(),
-            Change::Notice(Notice::SeveralWorkloads(count)) => self.offers.push(*count),
             Change::Edited(file) => self.edited.clone_from(&file.text),
             _ => {}
         }
@@ -46,8 +45,8 @@ impl Shown {
         self.view.cards.iter().filter(|it| it.is_root_cause).map(|it| it.name.as_str()).collect()
     }
 
-    fn plans(&self) -> [Plan; 3] {
-        [Form::Full, Form::Compact, Form::Phone].map(|form| Plan::of(&self.view, form, true))
+    fn plan(&self) -> Plan {
+        Plan::of(&self.view, &Focus::default())
     }
 }
 
@@ -120,10 +119,10 @@ fn choose(page: &mut Page, address: &str, need: CallNeed) {
 #[test]
 fn a_failure_comes_back_from_its_root_cause_and_moves_no_card() {
     let mut page = open(&shop(), "");
-    let plans = page.app.plans();
+    let plan = page.app.plan();
     assert_eq!(page.app.view.caption[0], "Workloads with all pods ready: 3 of 3.");
     assert_eq!(page.app.card("api").subtitle, "Service :8080 · Deployment");
-    assert_eq!(foldable(&page.app.view, Form::Compact), [3]);
+    assert_eq!(plan.place((500.0, 150.0), true).foldable, 1);
 
     run(&mut page, "traffic start api", 4);
     let edge = page.app.edge("api", "db").unwrap();
@@ -134,12 +133,16 @@ fn a_failure_comes_back_from_its_root_cause_and_moves_no_card() {
     assert_eq!(page.app.view.caption[0], "Every request fails. `db` has no ready pod.");
     assert_eq!(page.app.causes(), ["db"]);
     assert!(page.app.view.edges.iter().all(|it| it.failed_percent == 100));
-    assert_eq!(page.app.plans(), plans);
+    assert_eq!(page.app.plan(), plan);
 
     run(&mut page, "kubectl scale deployment db --replicas=7", 30);
     assert!(page.app.causes().is_empty());
-    assert_eq!(page.app.card("db").tiles[0].count, 7);
-    assert_eq!(page.app.plans(), plans);
+    let tiles = &page.app.card("db").tiles;
+    assert_eq!(tiles.iter().map(|it| it.count).sum::<usize>(), 7);
+    assert!(
+        tiles.iter().map(|it| it.pod.node.as_deref().unwrap()).eq(["node-1", "node-2", "node-3"])
+    );
+    assert_eq!(page.app.plan(), plan);
 }
 
 #[test]
@@ -156,6 +159,10 @@ fn a_choice_is_written_to_the_file_and_replayed() {
     assert_eq!(page.host.session.cluster().steady_traffic().history.failed, 0);
     assert!(page.app.view.caption[0].starts_with("Requests are answered, but"));
     assert!(!page.app.edge("api", "db").unwrap().is_assumed);
+    let counts = &page.traffic.requests;
+    let report = page.host.session.cluster().steady_traffic().report();
+    assert!(counts.degraded > 0);
+    assert_eq!(report.at("answered").as_int(), Some((counts.answered + counts.degraded) as i64));
 
     choose(&mut page, "db:5432", CallNeed::NoCall);
     assert_eq!(page.app.edge("api", "db"), None);
@@ -198,13 +205,51 @@ wait 2s";
 }
 
 #[test]
-fn only_a_manifest_with_several_workloads_offers_the_view_and_only_once() {
-    let mut page = Page::new();
-    for text in [tier("api", 8080, ""), shop(), shop()] {
-        page.send(Intent::Apply { file: "app.yaml".into(), text });
-        page.work();
+fn only_users_inside_the_cluster_call_a_cluster_ip() {
+    let callers = |page: &Page| {
+        let AppView { cards, edges, .. } = &*page.app.view;
+        let ways = edges.iter().filter(|it| cards[it.from].kind.is_users());
+        ways.map(|it| format!("{:?} {}", cards[it.from].kind, cards[it.to].name))
+            .collect::<Vec<_>>()
+    };
+    let mut page = open(&shop(), "");
+    assert_eq!(callers(&page), ["Clients api"]);
+    run(&mut page, "kubectl expose deployment api --name=door --type=NodePort", 2);
+    assert_eq!(callers(&page), ["Users api"]);
+    run(&mut page, "traffic start search", 2);
+    assert_eq!(callers(&page), ["Users api", "Clients search"]);
+}
+
+#[test]
+fn a_small_application_shows_its_nodes_and_its_services_endpoints() {
+    let mut page = open(&tier("api", 8080, ""), "$ traffic start api");
+    let plan = page.app.plan();
+    assert_eq!(plan.place((966.0, 344.0), true).form, Form::Nodes);
+    let pod = page.picture.pods.values().find(|it| !it.is_system()).unwrap();
+    let service = &page.app.view.card("Service/default/api").unwrap().services[0];
+    assert_eq!(service.endpoints, [pod.ip.as_str()]);
+
+    run(&mut page, "kubectl scale deployment api --replicas=0", 8);
+    assert_eq!(
+        page.app.view.caption[0],
+        "Every request fails. The Service `api` has no ready endpoint."
+    );
+    assert_eq!(page.app.plan(), plan);
+}
+
+#[test]
+fn a_workload_of_any_kind_is_offered_a_service() {
+    let headless = "$ kubectl create service clusterip web --clusterip=None";
+    for (kind, script) in [("ReplicaSet", ""), ("DaemonSet", ""), ("StatefulSet", headless)] {
+        let manifest = tier("web", 8080, "").replace("Deployment", kind);
+        let mut page = open(manifest.rsplit_once("---").unwrap().0, script);
+        let offer = page.traffic.view.targets[0].clone();
+        assert!(offer.needs_service && offer.workloads[0].kind == kind, "{offer:?}");
+        run(&mut page, &offer.start, 6);
+        assert!(page.traffic.requests.answered > 25 && page.traffic.requests.failed == 0, "{kind}");
+        let [target] = &page.traffic.view.targets[..] else { panic!("{kind}") };
+        assert!(!target.needs_service && target.workloads == offer.workloads, "{target:?}");
     }
-    assert_eq!(page.app.offers, [3]);
 }
 
 #[test]
@@ -242,11 +287,10 @@ fn users_request_a_path_that_causes_calls() {
 }
 
 #[test]
-fn a_tile_does_not_repeat_its_status() {
+fn a_card_does_not_repeat_its_pods_status() {
     let crash = "$ kubectl annotate pods -l app=api orrery.sim/exit-code=1\nwait 25s";
     let app = open(&tier("api", 8080, ""), crash).app;
-    let tile = &app.card("api").tiles[0];
-    let text = format!("{} {}", tile.status, tile.detail.as_ref().unwrap()[0]);
+    let text = &app.card("api").trouble.as_ref().unwrap()[0];
     assert_eq!(text.matches("Error").count(), 1, "{text}");
 }
 
@@ -257,11 +301,11 @@ $ kubectl create ingress door --class=nginx --rule=/=api:8080\nwait 5s
 $ traffic start ingress/door\nwait 3s";
     let mut page = open(&tier("api", 8080, ""), script);
     assert!(page.app.edge("door", "api").unwrap().is_active);
-    let controller = page.traffic.view.stream.as_ref().unwrap().controller.as_ref().unwrap();
-    let node = controller.pods[0].node.clone();
+    assert_eq!(page.traffic.view.targets[0].workloads[0].name, "api");
+    let node = page.app.card("door").tiles[0].pod.node.clone().unwrap();
     page.send(Intent::Fault(Fault::StopHost(node.clone())));
     page.play(6);
-    let detail = page.app.card("door").tiles[0].detail.as_ref().unwrap();
+    let detail = page.app.card("door").trouble.as_ref().unwrap();
     assert_eq!(detail[0], format!("{node} is off"));
     assert!(!page.app.edge("door", "api").unwrap().is_active);
 }

@@ -9,7 +9,6 @@ use orrery_i18n::Lang;
 use orrery_ui_model::intent::Intent;
 use orrery_view::clock::SeekTo;
 use orrery_view::network::{RequestOutcome, ServiceSheet};
-use orrery_view::pod::PodDisplayState;
 use orrery_view::story::Fault;
 use orrery_view::subject::Subject;
 use orrery_view::traffic::StreamView;
@@ -101,15 +100,14 @@ fn assert_repairs(page: &mut Page, failure: &FailureView) {
 #[test]
 fn every_path_of_an_ingress_is_drawn_and_can_fail() {
     let mut page = shop(INGRESS);
-    let StreamView { routes, backends, .. } = stream(&page);
-    let drawn: Vec<_> =
-        routes.iter().map(|it| format!("{} {}", it.paths[0], it.service.name)).collect();
-    assert_eq!(drawn, ["/api api", "/ web"]);
+    let StreamView { services, backends, .. } = stream(&page);
+    assert!(services.iter().map(|it| it.name.as_str()).eq(["api", "web"]));
     assert!(backends.iter().filter(|it| it.answered > 0).map(|it| it.route).eq([0, 1]));
 
     page.run("kubectl scale deployment web --replicas=0");
     page.play(10);
-    assert!(stream(&page).routes.iter().map(|it| it.is_failing).eq([false, true]));
+    let failures = page.traffic.requests.dots.iter().filter(|dot| dot.has_failed);
+    assert_eq!(failures.map(|dot| dot.route).min(), Some(Some(1)));
     let failure = latest_failure(&mut page);
     assert_eq!(failure.address, "GET shop.example/");
     assert_eq!(failure.cause[0], "`ingress-nginx` could not reach `web`, which was scaled to 0.");
@@ -199,10 +197,10 @@ fn a_degraded_request_names_its_optional_call() {
 #[test]
 fn a_lost_controller_is_the_cause_and_its_service_is_charted() {
     let mut page = shop(INGRESS);
-    let node = stream(&page).controller.unwrap().pods[0].node.clone();
+    let controller = page.picture.pods.values().find(|it| it.name.contains("nginx-controller"));
+    let node = controller.unwrap().node.clone().unwrap();
     page.send(Intent::Fault(Fault::StopHost(node.clone())));
     page.play(6);
-    assert_eq!(stream(&page).controller.unwrap().pods[0].state, PodDisplayState::Failed);
     let early = page.traffic.requests.last_failure;
     page.play(70);
     let late = page.traffic.requests.last_failure;

@@ -12,22 +12,19 @@ use orrery_view::traffic::AutoscalerView;
 use super::entry::selector;
 use crate::names::{object_id, resource_of};
 
-/// The most autoscalers that are shown.
+/// The most autoscalers that get a gauge.
 const SHOWN_MAX: usize = 3;
 /// The load of an offered rate, as a multiple of the target. An autoscaler tolerates 1.1.
 const OVERSHOOT: f64 = 1.3;
 
-/// Returns the autoscalers in the stream's namespace, those of the workloads that it calls first,
-/// and the number of those that are left out.
-pub(super) fn all(cluster: &Cluster, stream: &Stream) -> (Vec<AutoscalerView>, usize) {
+/// Returns the autoscalers in the stream's namespace, those of the workloads that it calls first.
+pub(super) fn all(cluster: &Cluster, stream: &Stream) -> Vec<AutoscalerView> {
     let stored = cluster.collection(Resource::HORIZONTALPODAUTOSCALERS).into_iter();
     let stored = stored.flat_map(|all| all.in_namespace(stream.plan.entry.key.namespace()));
     let mut scaled: Vec<_> = stored.filter_map(|it| Some((it, workload(cluster, it)?))).collect();
     scaled.shared_sort_by_key(|(_, workload)| share(cluster, stream, workload) <= 0.0);
     let views = scaled.iter().filter_map(|(it, workload)| view(cluster, stream, it, workload));
-    let shown: Vec<AutoscalerView> = views.take(SHOWN_MAX).collect();
-    let left_out = scaled.len() - shown.len();
-    (shown, left_out)
+    views.take(SHOWN_MAX).collect()
 }
 
 fn workload<'a>(cluster: &'a Cluster, autoscaler: &Object) -> Option<Template<'a>> {

@@ -6,12 +6,14 @@ use orrery_api::{Collection, Key, Resource, Str};
 use orrery_app::{Call, Callee, Graph};
 use orrery_cluster::Cluster;
 use orrery_sim::SharedSort;
-use orrery_view::subject::is_system_namespace;
+use orrery_view::subject::{ObjectId, is_system_namespace};
 
-use super::targets::{is_callable, lacks_http, watched};
+use super::targets::{WORKLOADS, is_callable, lacks_http, watched};
+use crate::names::object_id;
 
 pub(super) struct Front {
     pub service: Key,
+    pub workloads: Vec<ObjectId>,
     /// The first path that causes the most known calls, if `/` would cause none.
     pub path: Option<Str>,
 }
@@ -33,17 +35,20 @@ impl Fronts {
         for resource in [Resource::SERVICES, Resource::CONFIGMAPS, Resource::SECRETS] {
             inputs.push(cluster.collection(resource).map_or(0, Collection::version));
         }
-        for resource in
-            [Resource::DEPLOYMENTS, Resource::STATEFULSETS, Resource::DAEMONSETS, Resource::PODS]
-        {
+        for resource in WORKLOADS {
             let workloads =
                 watched(cluster, resource).filter(|it| it.meta().controller().is_none());
             inputs.extend(workloads.map(|it| it.meta().generation as u64));
         }
         if inputs != self.inputs {
             let graph = Graph::of(&cluster.app_sources(), &|it| !is_system_namespace(it));
+            let id = |at: &usize| {
+                let workload = &graph.workloads[*at].id;
+                object_id(workload.resource, &workload.key)
+            };
             let front = |it: &orrery_app::Service| Front {
                 service: it.key.clone(),
+                workloads: it.workloads.iter().map(id).collect(),
                 path: path(&graph, it),
             };
             self.all = ranked(&graph).into_iter().map(front).collect();

@@ -62,7 +62,10 @@ fn have_changed(known: &mut Vec<Option<u64>>, cluster: &Cluster, resources: &[Re
 
 /// Returns the latest stream that runs. One that was started and stopped in a lesson's step stays
 /// for that step, whose text explains its plots.
-fn drawn_stream<'a>(cluster: &'a Cluster, player: Option<&Player>) -> Option<&'a Stream> {
+pub(crate) fn drawn_stream<'a>(
+    cluster: &'a Cluster,
+    player: Option<&Player>,
+) -> Option<&'a Stream> {
     let streams = &cluster.steady_traffic().streams;
     streams.iter().rfind(|it| it.is_running).or_else(|| {
         let since = player?.watched_since()?;

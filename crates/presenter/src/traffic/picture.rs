@@ -6,7 +6,7 @@ use std::net::Ipv4Addr;
 use orrery_api::types::Pod;
 use orrery_api::{Key, Resource, Str};
 use orrery_cluster::Cluster;
-use orrery_cluster::steady::{History, Plan, PodMeter, RATE_MAX, Second, Stream};
+use orrery_cluster::steady::{History, Plan, PodMeter, RATE_MAX, Second, Stream, Way};
 use orrery_diagnosis::request::is_stand_in;
 use orrery_diagnosis::shell;
 use orrery_sim::{Duration, Time, VecSet};
@@ -153,16 +153,14 @@ pub(super) fn stream(
     let samples: Vec<Sample> = stream.last_seconds(cluster.now()).into_iter().map(sample).collect();
     // The stream has run for only a part of its first second.
     let has_rates = pictures.is_some() && samples.len() > 1;
-    let (autoscalers, other_autoscalers) = autoscalers::all(cluster, stream);
+    let services = entry::services(stream).into_iter().map(|it| object_id(Resource::SERVICES, it));
     StreamView {
         target: object_id(plan.entry.resource, &plan.entry.key),
         is_running: stream.is_running,
-        service_parts: entry::service_parts(cluster, plan).unwrap_or_default(),
         way: entry::way_in(cluster, plan).brief_in_both(),
-        controller: entry::controller(cluster, plan),
-        routes: entry::routes(cluster, stream),
-        autoscalers,
-        other_autoscalers,
+        is_from_outside: plan.way != Way::ClusterIp,
+        services: services.collect(),
+        autoscalers: autoscalers::all(cluster, stream),
         truncated: stream.truncated(),
         samples,
         nodes: if has_rates { node_rates(stream, cluster.now()) } else { Vec::new() },
@@ -171,7 +169,6 @@ pub(super) fn stream(
         rate_max: RATE_MAX,
         connections: plan.connections,
         rules: in_rules.map(|_| (node_name(), cluster.has_stale_endpoints(plan, node))),
-        ready_endpoints: cluster.ready_endpoints(&plan.service).len(),
         backends: all,
         gone,
     }
@@ -180,10 +177,11 @@ pub(super) fn stream(
 /// Returns the counts of a stream, and the requests to draw.
 pub(super) fn requests(cluster: &Cluster, stream: Option<&Stream>, has_dots: bool) -> RequestsView {
     let [answered, failed] = stream.map(Stream::counts).unwrap_or_default();
+    let degraded = stream.map_or(0, Stream::degraded);
     RequestsView {
-        answered,
+        answered: answered.saturating_sub(degraded),
         failed,
-        degraded: stream.map_or(0, Stream::degraded),
+        degraded,
         last_failure: cluster.steady_traffic().history.failed,
         dots: stream.filter(|_| has_dots).map(|it| dots(cluster, it)).unwrap_or_default(),
     }

@@ -1,5 +1,6 @@
-//! What the *Users* switch can call, each with the command line that starts the traffic.
+//! What *Send users* can call, each with the command line that starts the traffic.
 
+use orrery_api::labels::Selector;
 use orrery_api::types::{Container, Service};
 use orrery_api::{Collection, IntOrString, Key, Object, Resource};
 use orrery_app::{Objects, Template, rules_of, workloads_behind};
@@ -8,7 +9,7 @@ use orrery_diagnosis::shell;
 use orrery_images::behavior::Behavior;
 use orrery_images::{Protocol, assumed};
 use orrery_sim::SharedSort;
-use orrery_view::subject::is_system_namespace;
+use orrery_view::subject::{ObjectId, is_system_namespace};
 use orrery_view::traffic::Target;
 
 use super::fronts::{Front, Fronts};
@@ -20,6 +21,15 @@ pub(super) const INPUTS: [Resource; 5] = [
     Resource::INGRESSES,
     Resource::SERVICES,
     Resource::DEPLOYMENTS,
+    Resource::PODS,
+];
+/// The kinds of workload that can serve requests.
+pub(super) const WORKLOADS: [Resource; 6] = [
+    Resource::DEPLOYMENTS,
+    Resource::STATEFULSETS,
+    Resource::DAEMONSETS,
+    Resource::REPLICASETS,
+    Resource::REPLICATIONCONTROLLERS,
     Resource::PODS,
 ];
 /// The most objects of one kind that are looked at.
@@ -63,9 +73,14 @@ pub(super) fn all(cluster: &Cluster, fronts: &mut Fronts) -> Vec<Target> {
         let all = watched(cluster, resource);
         all.filter(|it| is_users(it) && it.meta().controller().is_none()).take(OBJECTS_MAX)
     };
+    let fronts = fronts.get(cluster);
     let target = |object: &Object, start: String, needs_service: bool| Target {
         id: object_id(object.resource(), &object.key()),
         start,
+        workloads: match needs_service {
+            true => vec![object_id(object.resource(), &object.key())],
+            false => served_workloads(cluster, object, fronts),
+        },
         needs_service,
         only_connects: lacks_http(cluster, object),
     };
@@ -75,8 +90,7 @@ pub(super) fn all(cluster: &Cluster, fronts: &mut Fronts) -> Vec<Target> {
     let routed: Vec<Key> = rules.flat_map(|rule| rule.backends).map(|(key, _)| key).collect();
     let stored =
         |front: &Front| Some((super::entry::service(cluster, &front.service)?, front.path.clone()));
-    let mut callable: Vec<_> =
-        fronts.get(cluster).iter().filter_map(stored).take(OBJECTS_MAX).collect();
+    let mut callable: Vec<_> = fronts.iter().filter_map(stored).take(OBJECTS_MAX).collect();
     callable.shared_sort_by_key(|(it, _)| {
         let is_internal = it.get::<Service>().is_some_and(|it| it.spec.kind == "ClusterIP");
         [is_internal, !routed.contains(&it.key())]
@@ -90,19 +104,52 @@ pub(super) fn all(cluster: &Cluster, fronts: &mut Fronts) -> Vec<Target> {
         target(object, start, false)
     });
     let services: Vec<&Object> = of(Resource::SERVICES).collect();
-    let exposed = of(Resource::DEPLOYMENTS).chain(of(Resource::PODS)).filter_map(|object| {
-        let expose = shell::kubectl(
-            "expose",
-            object,
-            &format!("--port={}", port(cluster, object, &services)?),
-        );
+    let exposed = WORKLOADS.into_iter().flat_map(of).filter_map(|object| {
+        // A StatefulSet's headless Service often has its name.
+        let name = match super::entry::service(cluster, &object.key()) {
+            Some(_) => format!("{}-users", object.name()),
+            None => object.name().to_owned(),
+        };
+        let expose = expose_command(object, &name, port(cluster, object, &services)?)?;
         // The rules need up to a second to follow.
-        let start = start_command(object.name(), object.namespace());
+        let start = start_command(&name, object.namespace());
         Some(target(object, format!("{expose} && sleep 2 && {start}"), true))
     });
     let mut targets: Vec<Target> = called.chain(exposed).collect();
     targets.shared_sort_by_key(|it| (it.needs_service, it.only_connects));
     targets
+}
+
+/// Returns the workloads behind a Service, an Ingress or an HTTPRoute.
+fn served_workloads(cluster: &Cluster, target: &Object, fronts: &[Front]) -> Vec<ObjectId> {
+    let services: Vec<Key> = if target.resource() == Resource::SERVICES {
+        vec![target.key()]
+    } else {
+        let backends = rules_of(cluster, target).into_iter().flat_map(|rule| rule.backends);
+        backends.map(|(key, _)| key).collect()
+    };
+    let own = fronts.iter().filter(|front| services.contains(&front.service));
+    own.flat_map(|front| front.workloads.clone()).collect()
+}
+
+/// Returns the command line that gives a workload a Service. `kubectl expose` refuses
+/// StatefulSets, DaemonSets and selectors with expressions.
+fn expose_command(workload: &Object, name: &str, port: u16) -> Option<String> {
+    let is_refused = matches!(workload.resource(), Resource::STATEFULSETS | Resource::DAEMONSETS)
+        || !workload
+            .body_value()
+            .at("spec")
+            .at("selector")
+            .at("matchExpressions")
+            .items()
+            .is_empty();
+    if !is_refused && name == workload.name() {
+        return Some(shell::kubectl("expose", workload, &format!("--port={port}")));
+    }
+    let service = format!("{}{}", shell::word(name), shell::namespace_flag(workload.namespace()));
+    let selector = Selector::from_map(&Template::of(workload)?.meta.labels).to_string();
+    let create = format!("kubectl create service clusterip {service} --tcp={port}");
+    Some(format!("{create} && kubectl set selector service {service} {}", shell::word(&selector)))
 }
 
 fn is_users(object: &Object) -> bool {
@@ -152,12 +199,13 @@ fn protocol(cluster: &Cluster, service: &Object, port: i32) -> Option<Protocol> 
     Some(known.map_or_else(|| assumed::protocol(&spec, target as u16, &[port]), |it| it.1))
 }
 
-/// Returns the port on which a Deployment or a pod serves HTTP, if it still needs a Service.
+/// Returns the port on which a workload serves HTTP, if it still needs a Service.
 fn port(cluster: &Cluster, workload: &Object, services: &[&Object]) -> Option<u16> {
     let template = Template::of(workload).filter(|it| !it.meta.labels.is_empty())?;
     let is_in_the_way = |service: &&Object| {
         let selects = |it: &Service| template.is_selected_by(&it.spec.selector);
-        service.namespace() == workload.namespace()
+        is_callable(service)
+            && service.namespace() == workload.namespace()
             && (service.name() == workload.name() || service.get().is_some_and(selects))
     };
     if services.iter().any(is_in_the_way) {

@@ -1,177 +1,33 @@
-//! The sizes of the App view's cards and labels, their places, and the scale of the diagram. The
-//! heights here are those of `style/app-diagram.css`.
-//!
-//! Invariant: a [`Plan`] reads no pod and no rate, so a change of state moves no card.
+//! The places of the App view's cards and edges, and of the cluster's edge.
 
 use smol_str::SmolStr;
 
-use super::{AppView, CardKind, CardView, Chip, EdgeKind, EdgeView};
-use crate::app_layout::{self, Card, Direction, Edge, Layout, Rect, Route};
-use crate::stage;
+use super::plan::Form;
+use crate::app_layout::{Layout, Rect, Route};
+use crate::stage::path::Path;
 use crate::stage::roving::Direction as Arrow;
+use crate::stage::{self, Point};
 
-/// The most chips on a card. The table has all.
-const CHIPS_MAX: usize = 5;
 /// The free room around the diagram.
-const MARGIN: f64 = 14.0;
-/// The scale below which small print is hard to read.
-const READABLE_SCALE: f64 = 0.7;
-/// The smallest scale at which a diagram opens whole. A larger diagram scrolls.
-const OVERVIEW_SCALE: f64 = 0.4;
-/// The letters for which the users' way in has room. Its name changes with a load balancer's state.
-const WAY_LETTERS: usize = "NodePort 30000".len();
-const SCALE_MIN: f64 = 0.1;
-const SCALE_MAX: f64 = 2.0;
-const ZOOM_STEP: f64 = 1.25;
-
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Form {
-    Full,
-    /// Names, tiles and rates.
-    Compact,
-    /// From top to bottom.
-    Phone,
-}
-
-impl Form {
-    pub fn choose(stage_width: f64, is_embed: bool) -> Self {
-        match stage_width {
-            ..480.0 => Self::Phone,
-            860.0.. if !is_embed => Self::Full,
-            _ => Self::Compact,
-        }
-    }
-
-    pub const fn slug(self) -> &'static str {
-        match self {
-            Self::Full => "full",
-            Self::Compact => "compact",
-            Self::Phone => "phone",
-        }
-    }
-
-    /// Returns the chips that a card shows, and the number of those behind its last row.
-    pub fn chips(self, card: &CardView) -> (&[Chip], usize) {
-        match card.chips.len() {
-            _ if self == Self::Compact => (&[], 0),
-            ..=CHIPS_MAX => (&card.chips, 0),
-            all => (&card.chips[..CHIPS_MAX - 1], all + 1 - CHIPS_MAX),
-        }
-    }
-
-    fn card_width(self, card: &CardView) -> i32 {
-        let letters = card.name.chars().count().min(32) as i32;
-        let subtitle = card.subtitle.chars().count().min(64) as i32 * 11 / 2 + 28;
-        match (self, card.kind) {
-            (Self::Full, CardKind::Users) => 76,
-            (Self::Full, CardKind::Entry) if card.chips.is_empty() => {
-                (letters * 9 + 48).max(subtitle).clamp(116, 200)
-            }
-            (Self::Full, _) => (letters * 9 + 72).max(subtitle).clamp(184, 360),
-            (Self::Compact, CardKind::Users) => 54,
-            (Self::Compact, _) => (letters * 8 + 44).clamp(88, 220),
-            (Self::Phone, _) => 256,
-        }
-    }
-
-    fn card_height(self, card: &CardView) -> i32 {
-        let frame = match (self, card.kind) {
-            (Self::Full, CardKind::Users) => 84,
-            (Self::Compact, CardKind::Users) => 68,
-            (Self::Phone, CardKind::Users) => 40,
-            (Self::Full, _) if card.has_tiles() => 108,
-            (Self::Phone, _) if card.has_tiles() => 98,
-            (Self::Compact, _) if card.has_tiles() => 74,
-            _ => 60,
-        };
-        let (chips, more) = self.chips(card);
-        let rows = chips.iter().map(|chip| if chip.kind.is_warning() { 40 } else { 24 });
-        frame + rows.sum::<i32>() + if more > 0 { 24 } else { 0 }
-    }
-
-    fn label_size(self, edge: &EdgeView) -> (i32, i32) {
-        let is_way_in = edge.from == 0 && !edge.names.is_empty();
-        let letters = if is_way_in { WAY_LETTERS } else { edge.names.join(", ").chars().count() };
-        let text = letters.min(32) as i32 * 27 / 4;
-        match self {
-            _ if edge.kind == EdgeKind::Selector => (0, 0),
-            Self::Full => ((text + 22).clamp(62, 116), 84),
-            Self::Compact if edge.kind == EdgeKind::Call => (60, 62),
-            Self::Compact => ((text + 6).clamp(50, 100), 84),
-            Self::Phone if is_way_in => (2 * (text + 14), 44),
-            Self::Phone => (184, 44),
-        }
-    }
-}
-
-/// All that decides where the cards stand.
-#[derive(Clone, PartialEq, Debug)]
-pub struct Plan {
-    form: Form,
-    cards: Vec<Card>,
-    edges: Vec<Edge>,
-    card_keys: Vec<SmolStr>,
-    edge_keys: Vec<SmolStr>,
-}
-
-/// Returns the indexes of the cards that the compact form folds: those that no request reaches.
-/// Without a known call on the users' path, that says too little, and none folds.
-pub fn foldable(view: &AppView, form: Form) -> Vec<usize> {
-    let reached = view.reached();
-    let has_call = view.edges.iter().any(|it| it.kind == EdgeKind::Call && reached[it.from]);
-    (0..reached.len()).filter(|at| form == Form::Compact && has_call && !reached[*at]).collect()
-}
-
-impl Plan {
-    pub fn of(view: &AppView, form: Form, is_folded: bool) -> Self {
-        let folded = if is_folded { foldable(view, form) } else { Vec::new() };
-        let shown: Vec<usize> = (0..view.cards.len()).filter(|at| !folded.contains(at)).collect();
-        let mut cards = Vec::new();
-        let mut card_keys = Vec::new();
-        for card in shown.iter().map(|at| &view.cards[*at]) {
-            let is_start = card.kind == CardKind::Users;
-            let group = view.cards.iter().position(|it| it.namespace == card.namespace);
-            cards.push(Card {
-                width: form.card_width(card),
-                height: form.card_height(card),
-                group: group.filter(|_| !is_start),
-                is_start,
-            });
-            card_keys.push(card.key.clone());
-        }
-        let mut edges = Vec::new();
-        let mut edge_keys = Vec::new();
-        for edge in &view.edges {
-            let Ok(from) = shown.binary_search(&edge.from) else { continue };
-            let Ok(to) = shown.binary_search(&edge.to) else { continue };
-            let (label_width, label_height) = form.label_size(edge);
-            let weight = if edge.is_optional { 2 } else { 3 };
-            edges.push(Edge { from, to, weight, label_width, label_height });
-            edge_keys.push(edge.key.clone());
-        }
-        Self { form, cards, edges, card_keys, edge_keys }
-    }
-
-    /// Lays the diagram out for the usual width of its form, so that a resize only scales it.
-    pub fn place(&self) -> Geometry {
-        let (direction, width) = match self.form {
-            Form::Full => (Direction::Right, 1020),
-            Form::Compact => (Direction::Right, 680),
-            Form::Phone => (Direction::Down, 362),
-        };
-        Geometry {
-            layout: app_layout::layout(&self.cards, &self.edges, direction, width),
-            card_keys: self.card_keys.clone(),
-            edge_keys: self.edge_keys.clone(),
-            form: self.form,
-        }
-    }
-}
+pub(super) const MARGIN: i32 = 8;
+/// The width of the outside if no user stands there.
+const OUTSIDE_WIDTH: i32 = 72;
+/// The distance from the users to the cluster's edge.
+const DOOR_GAP: f64 = 6.0;
+/// How far the outside reaches beyond the diagram, so that it ends out of sight.
+const BEYOND: f64 = 4000.0;
 
 #[derive(Clone, PartialEq, Debug)]
 pub struct Geometry {
-    layout: Layout,
-    form: Form,
+    pub(super) layout: Layout,
+    pub form: Form,
+    pub is_vertical: bool,
+    /// Whether users come in from outside.
+    pub(super) has_door: bool,
+    /// The area outside the cluster, if it is drawn.
+    pub outside: Option<stage::Rect>,
+    /// The number of cards that fold for lack of room.
+    pub foldable: usize,
     pub card_keys: Vec<SmolStr>,
     pub edge_keys: Vec<SmolStr>,
 }
@@ -188,23 +44,8 @@ pub struct Wire {
     pub millis: i32,
 }
 
-#[derive(Clone, Copy, PartialEq, Debug)]
-pub enum Zoom {
-    /// The whole diagram, unless it is a phone's or would be tiny.
-    Readable,
-    Whole,
-    Scale(f64),
-}
-
-impl Zoom {
-    pub fn step(scale: f64, is_closer: bool) -> Self {
-        let scale = if is_closer { scale * ZOOM_STEP } else { scale / ZOOM_STEP };
-        Self::Scale(scale.clamp(SCALE_MIN, SCALE_MAX))
-    }
-}
-
-fn style(Rect { x, y, width, height }: &Rect) -> String {
-    format!("left:{x}px;top:{y}px;width:{width}px;height:{height}px")
+fn bounds(rect: &Rect) -> stage::Rect {
+    stage::Rect::new(rect.x.into(), rect.y.into(), rect.width.into(), rect.height.into())
 }
 
 fn heading(Route { points, label }: &Route) -> &'static str {
@@ -226,53 +67,120 @@ impl Geometry {
         self.layout.cards.get(self.card_keys.iter().position(|it| it == key)?)
     }
 
-    pub fn card_style(&self, key: &str) -> String {
-        self.rect(key).map(style).unwrap_or_default()
+    pub(super) const fn fits(&self, width: i32, height: i32) -> bool {
+        self.layout.width <= width && self.layout.height <= height
+    }
+
+    /// Returns the width that the outside needs beside the cards.
+    pub(super) const fn outside_width(&self) -> i32 {
+        if self.has_door { 0 } else { OUTSIDE_WIDTH }
+    }
+
+    /// Moves the diagram to its place in a box, and adds the outside.
+    pub(super) fn framed(mut self, (width, height): (f64, f64)) -> Self {
+        let spare_width = (width as i32 - 2 * MARGIN - self.layout.width).max(0);
+        let spare_height = (height as i32 - 2 * MARGIN - self.layout.height).max(0);
+        let has_outside = self.has_door || !self.is_vertical && spare_width >= OUTSIDE_WIDTH;
+        let inset = if has_outside { self.outside_width() } else { 0 };
+        let (left, top) = match self.form {
+            _ if self.is_vertical => (spare_width / 2, 0),
+            Form::Nodes => (inset, 0),
+            _ => (inset + (spare_width - inset) / 2, spare_height / 2),
+        };
+        self.layout.shift(MARGIN + left, MARGIN + top);
+        self.layout.width += 2 * MARGIN + left;
+        self.layout.height += 2 * MARGIN + top;
+        let users = self.layout.cards.first().map(bounds).filter(|_| has_outside);
+        self.outside = users.map(|users| self.outside_beside(users, left.into()));
+        self
+    }
+
+    /// Returns the outside: a strip, which ends where something else stands in the users' column.
+    fn outside_beside(&self, users: stage::Rect, left: f64) -> stage::Rect {
+        if self.is_vertical {
+            return stage::Rect::new(
+                -BEYOND,
+                -BEYOND,
+                2.0 * BEYOND,
+                BEYOND + users.bottom() + DOOR_GAP,
+            );
+        }
+        let right = if self.has_door { users.right() + DOOR_GAP } else { left - DOOR_GAP };
+        let mut top = -BEYOND;
+        let mut bottom = self.size().1 + if self.form == Form::Nodes { 0.0 } else { BEYOND };
+        for other in self.layout.occupied().iter().map(bounds).filter(|it| it.x < right) {
+            if other.bottom() <= users.y {
+                top = users.y - DOOR_GAP;
+            } else if other.y >= users.bottom() {
+                bottom = users.bottom() + DOOR_GAP;
+            }
+        }
+        stage::Rect::new(-BEYOND, top, BEYOND + right, bottom - top)
+    }
+
+    /// Returns where the users' wire crosses the cluster's edge.
+    pub fn door(&self) -> Option<Point> {
+        let users = self.cards().next().filter(|_| self.has_door)?;
+        Some(match self.is_vertical {
+            true => Point::new(users.middle(), users.bottom() + DOOR_GAP),
+            false => Point::new(users.right() + DOOR_GAP, users.centre().y),
+        })
+    }
+
+    /// Returns the width and the height, with the margins.
+    pub fn size(&self) -> (f64, f64) {
+        (self.layout.width.into(), self.layout.height.into())
+    }
+
+    pub fn cards(&self) -> impl Iterator<Item = stage::Rect> {
+        self.layout.cards.iter().map(bounds)
+    }
+
+    pub fn card(&self, key: &str) -> Option<stage::Rect> {
+        self.rect(key).map(bounds)
+    }
+
+    fn route(&self, key: &str) -> Option<&Route> {
+        self.layout.routes.get(self.edge_keys.iter().position(|it| it == key)?)
+    }
+
+    /// Returns the line of an edge.
+    pub fn path(&self, key: &str) -> Option<Path> {
+        let points = self.route(key)?.points.iter().map(|&[x, y]| Point::new(x.into(), y.into()));
+        Some(Path::through(&points.collect::<Vec<_>>()))
+    }
+
+    /// Returns the first points of the wires from a card down to the nodes, around other cards.
+    pub fn way_down(&self, key: &str) -> Option<Vec<Point>> {
+        let card = self.card(key)?;
+        let is_free = |x: &f64| {
+            let shaft = stage::Rect::new(x - 6.0, card.bottom() + 1.0, 12.0, BEYOND);
+            !self.cards().any(|other| other.overlaps(&shaft))
+        };
+        if let Some(x) = [card.middle(), card.right() - 20.0].into_iter().find(is_free) {
+            return Some(vec![Point::new(x, card.bottom())]);
+        }
+        let beside = self.cards().map(|other| other.right() + 7.0).filter(|x| *x > card.right());
+        let x = beside.filter(is_free).fold(self.size().0, f64::min);
+        let y = card.bottom() - 10.0;
+        Some(vec![Point::new(card.right(), y), Point::new(x, y)])
     }
 
     pub fn wire(&self, key: &str) -> Option<Wire> {
-        let route = self.layout.routes.get(self.edge_keys.iter().position(|it| it == key)?)?;
+        let route = self.route(key)?;
         let length = |it: &[[i32; 2]]| (it[0][0] - it[1][0]).abs() + (it[0][1] - it[1][1]).abs();
         Some(Wire {
             path: route.path(),
             return_path: route.return_path(),
-            label_style: style(&route.label),
+            label_style: bounds(&route.label).style(),
             heading: heading(route),
             millis: 700 + 5 * route.points.windows(2).map(length).sum::<i32>(),
         })
     }
 
-    /// Returns the scale on a stage of this width and height.
-    pub fn scale(&self, zoom: Zoom, (width, height): (f64, f64)) -> f64 {
-        let across = (width - 2.0 * MARGIN) / f64::from(self.layout.width.max(1));
-        let down = (height - 2.0 * MARGIN) / f64::from(self.layout.height.max(1));
-        match zoom {
-            Zoom::Scale(scale) => scale,
-            Zoom::Whole => across.min(down).clamp(SCALE_MIN, 1.0),
-            Zoom::Readable if self.form == Form::Phone => across.clamp(READABLE_SCALE, 1.0),
-            Zoom::Readable if across.min(down) < OVERVIEW_SCALE => READABLE_SCALE,
-            Zoom::Readable => across.min(down).min(1.0),
-        }
-    }
-
-    /// Returns whether the compact form should replace this one. A stage has no height until it
-    /// is measured.
-    pub fn is_too_large(&self, stage: (f64, f64)) -> bool {
-        self.form == Form::Full && stage.1 > 0.0 && self.scale(Zoom::Whole, stage) < READABLE_SCALE
-    }
-
-    /// Returns the CSS variables that size the diagram.
-    pub fn style(&self, scale: f64) -> String {
-        let Layout { width, height, .. } = self.layout;
-        format!("--width:{width}px;--height:{height}px;--scale:{scale:.3}")
-    }
-
-    /// Returns the scroll offsets that bring the users' card to the middle of a stage.
-    pub fn start(&self, scale: f64, (width, height): (f64, f64)) -> (i32, i32) {
-        let Some(users) = self.layout.cards.first() else { return (0, 0) };
-        let left = f64::from(users.x + users.width / 2) * scale - width / 2.0;
-        let top = f64::from(users.y + users.height / 2) * scale - height / 2.0;
-        (left as i32, top as i32)
+    /// Returns the scale at which the whole diagram fits a box.
+    pub fn whole_scale(&self, (width, height): (f64, f64)) -> f64 {
+        (width / self.size().0).min(height / self.size().1).clamp(0.1, 1.0)
     }
 
     /// Returns the key of the nearest card in the direction of an arrow key.
@@ -309,24 +217,6 @@ pub fn popover_style(anchor: stage::Rect, cards: &[stage::Rect], bounds: stage::
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    fn chain(length: usize, form: Form) -> Geometry {
-        let card = CardView { kind: CardKind::Workload, ..CardView::default() };
-        let edges = (1..length).map(|to| EdgeView { from: to - 1, to, ..EdgeView::default() });
-        let view =
-            AppView { cards: vec![card; length], edges: edges.collect(), ..AppView::default() };
-        Plan::of(&view, form, false).place()
-    }
-
-    #[test]
-    fn a_large_diagram_turns_compact_and_opens_whole() {
-        let stage = (1040.0, 580.0);
-        assert!(!chain(4, Form::Full).is_too_large(stage));
-        assert!(chain(12, Form::Full).is_too_large(stage));
-        let compact = chain(12, Form::Compact);
-        assert!(f64::from(compact.layout.width) * compact.scale(Zoom::Readable, stage) < stage.0);
-        assert!(chain(40, Form::Compact).scale(Zoom::Readable, stage) >= READABLE_SCALE);
-    }
 
     #[test]
     fn a_popover_clears_its_cards() {

@@ -1,15 +1,22 @@
 //! The view model of the App view: a card for each part of an application, and the edges between
-//! them. `geometry` gives them their sizes and places.
+//! them. `plan` gives them their sizes and `geometry` their places. A small application also has
+//! its `nodes` drawn.
 
 pub mod geometry;
+pub mod nodes;
+pub mod plan;
 
 use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
 
+use crate::focus::{Focus, Part};
 use crate::owners::SYSTEM_COLOUR;
-use crate::pod::{OwnerSlot, PodDisplayState};
+use crate::pod::{OwnerSlot, PodView};
 use crate::source_line::SourceLine;
 use crate::subject::ObjectId;
+
+/// The most workloads whose pods are drawn on their nodes without a lesson asking for it.
+pub const SMALL_WORKLOADS_MAX: usize = 2;
 
 /// A text in English and in Korean, in which backticks enclose a name.
 pub type Words = [SmolStr; 2];
@@ -32,17 +39,22 @@ pub struct AppView {
     pub failure: Option<u64>,
     /// The number of cards and edges that are left out, because there are too many.
     pub omitted: usize,
+    /// Whether there are so few cards and pods that the pods can be drawn on their nodes.
+    pub can_show_nodes: bool,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub enum CardKind {
+    /// Users outside the cluster.
     #[default]
     Users,
+    /// Users inside the cluster, from where a cluster IP can be reached.
+    Clients,
     /// An Ingress or an HTTPRoute. Its tiles are the pods of its controller.
     Entry,
     /// A workload, with the Services that select no other.
     Workload,
-    /// A Service with no workload or with several, or another object with a broken reference.
+    /// A Service that is drawn by itself, or another object with a broken reference.
     Plain,
     /// A Service that is named but does not exist.
     Missing,
@@ -62,6 +74,10 @@ pub struct CardView {
     /// The numbers of ready and of wanted pods.
     pub ready: Option<(usize, usize)>,
     pub tiles: Vec<Tile>,
+    /// What is wrong with its worst pod.
+    pub trouble: Option<Words>,
+    /// Its Services, if the view can show nodes.
+    pub services: Vec<ServiceView>,
     /// What stands in place of the tiles while there are none.
     pub without_pods: Words,
     /// Warnings come first.
@@ -73,18 +89,26 @@ pub struct CardView {
     pub is_root_cause: bool,
 }
 
-/// A pod, or all pods in one state.
+/// A pod, or several pods in one state.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Tile {
     /// The first of the pods.
-    pub pod: ObjectId,
+    pub pod: PodView,
     pub count: usize,
-    pub state: PodDisplayState,
-    pub status: SmolStr,
-    /// The end of the pod's name; empty if there is no room for it.
-    pub suffix: SmolStr,
-    /// The second line of the one tile that spells out its status.
-    pub detail: Option<Words>,
+    /// The number of nodes that they are on.
+    pub nodes: usize,
+    /// Whether those nodes are off or silent.
+    pub is_cut_off: bool,
+}
+
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct ServiceView {
+    pub id: ObjectId,
+    /// Its cluster IP, selector and ports, each with the part of a pod that it goes with.
+    pub parts: Vec<(Part, String)>,
+    pub node_ports: Vec<i32>,
+    /// The addresses of its ready endpoints.
+    pub endpoints: Vec<SmolStr>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
@@ -139,7 +163,7 @@ pub enum EdgeKind {
     #[default]
     Route,
     Call,
-    /// From a Service to one of its several workloads. Its requests are not counted.
+    /// From a Service to one of its workloads. Its requests are not counted.
     Selector,
 }
 
@@ -170,13 +194,21 @@ impl ChipKind {
     }
 }
 
+impl CardKind {
+    pub const fn is_users(self) -> bool {
+        matches!(self, Self::Users | Self::Clients)
+    }
+}
+
 impl CardView {
-    pub fn warnings(&self) -> impl Iterator<Item = &Chip> {
-        self.chips.iter().filter(|chip| chip.kind.is_warning())
+    /// Returns the parts of its first Service that a lesson or a link asks for.
+    pub fn asked_parts(&self, focus: &Focus) -> Vec<(Part, String)> {
+        let parts = self.services.iter().take(1).flat_map(|service| &service.parts);
+        parts.filter(|(part, _)| focus.asks_for(*part)).cloned().collect()
     }
 
-    pub const fn has_tiles(&self) -> bool {
-        matches!(self.kind, CardKind::Entry | CardKind::Workload)
+    pub fn warnings(&self) -> impl Iterator<Item = &Chip> {
+        self.chips.iter().filter(|chip| chip.kind.is_warning())
     }
 
     pub fn color_style(&self) -> String {
@@ -185,6 +217,20 @@ impl CardView {
 }
 
 impl AppView {
+    /// Returns whether the pods are drawn on their nodes, where they have room for their parts.
+    pub fn shows_nodes(&self, focus: &Focus) -> bool {
+        let workloads = self.cards.iter().filter(|card| card.kind == CardKind::Workload).count();
+        let is_about_pods = focus.is_limited() || !focus.highlighted.is_empty();
+        self.can_show_nodes && (workloads <= SMALL_WORKLOADS_MAX || is_about_pods)
+    }
+
+    /// Returns the index of the card that stands for an object.
+    pub fn position(&self, id: &ObjectId) -> Option<usize> {
+        self.cards.iter().position(|card| {
+            card.object.as_ref() == Some(id) || card.services.iter().any(|it| it.id == *id)
+        })
+    }
+
     pub fn card(&self, key: &str) -> Option<&CardView> {
         self.cards.iter().find(|card| card.key == key)
     }
@@ -208,7 +254,8 @@ impl AppView {
     /// Returns for each card whether edges lead to it from the users.
     pub fn reached(&self) -> Vec<bool> {
         let mut reached = vec![false; self.cards.len()];
-        let mut pending = vec![0];
+        let mut pending: Vec<usize> =
+            (0..reached.len()).filter(|at| self.cards[*at].kind.is_users()).collect();
         while let Some(card) = pending.pop() {
             if reached.get(card) == Some(&false) {
                 reached[card] = true;

@@ -181,7 +181,7 @@ impl Layout {
     }
 
     /// Returns the room that the cards, labels and lines take.
-    fn occupied(&self) -> Vec<Rect> {
+    pub(crate) fn occupied(&self) -> Vec<Rect> {
         let mut rects = self.cards.clone();
         for route in &self.routes {
             rects.push(route.label);
@@ -192,7 +192,7 @@ impl Layout {
         rects
     }
 
-    fn shift(&mut self, x: i32, y: i32) {
+    pub(crate) fn shift(&mut self, x: i32, y: i32) {
         let labels = self.routes.iter_mut().map(|route| &mut route.label);
         for rect in self.cards.iter_mut().chain(labels) {
             rect.x += x;

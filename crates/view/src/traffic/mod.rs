@@ -7,8 +7,7 @@ pub mod plot;
 use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
 
-use crate::focus::Part;
-use crate::pod::{PodDisplayState, PodId, PodView};
+use crate::pod::{PodId, PodView};
 use crate::rollout::Revision;
 use crate::subject::ObjectId;
 
@@ -30,6 +29,8 @@ pub struct Target {
     pub id: ObjectId,
     /// The command line that starts traffic to it, after it has created any Service.
     pub start: String,
+    /// The workloads whose pods get its requests.
+    pub workloads: Vec<ObjectId>,
     pub needs_service: bool,
     /// Whether its server has no HTTP, so that a request only connects.
     pub only_connects: bool,
@@ -40,17 +41,12 @@ pub struct StreamView {
     /// The Service, the Ingress or the HTTPRoute that is called.
     pub target: ObjectId,
     pub is_running: bool,
-    /// A Service's cluster IP, selector and ports, each with the part of a pod that it goes with.
-    pub service_parts: Vec<(Part, String)>,
     /// How the users reach it, in English and Korean.
     pub way: [SmolStr; 2],
-    /// The proxy that serves an Ingress or an HTTPRoute.
-    pub controller: Option<ControllerView>,
-    /// The Services to which that proxy forwards.
-    pub routes: Vec<RouteView>,
+    pub is_from_outside: bool,
+    /// The Services whose pods get its requests.
+    pub services: Vec<ObjectId>,
     pub autoscalers: Vec<AutoscalerView>,
-    /// The number of autoscalers in its namespace that are not among these.
-    pub other_autoscalers: usize,
     /// The number of requests for which a call was left out because of a limit.
     pub truncated: u64,
     /// The last seconds, oldest first.
@@ -66,35 +62,10 @@ pub struct StreamView {
     /// The node whose rules choose the pods, and whether they differ from the ready endpoints.
     /// `None` behind an Ingress. The name is empty if the node only stands in for the users.
     pub rules: Option<(SmolStr, bool)>,
-    pub ready_endpoints: usize,
     /// The pods that the Services select; empty in a large cluster.
     pub backends: Vec<BackendView>,
     /// The deleted pods among them, which still get requests or have just lost some.
     pub gone: Vec<(PodView, Option<Revision>)>,
-}
-
-#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
-pub struct ControllerView {
-    pub name: SmolStr,
-    pub pods: Vec<ControllerPod>,
-}
-
-#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
-pub struct ControllerPod {
-    pub id: ObjectId,
-    /// Empty until it is scheduled.
-    pub node: SmolStr,
-    pub state: PodDisplayState,
-}
-
-/// The hosts and paths that lead to one Service.
-#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
-pub struct RouteView {
-    pub paths: Vec<String>,
-    pub service: ObjectId,
-    pub ready_endpoints: usize,
-    /// Whether its requests have failed lately.
-    pub is_failing: bool,
 }
 
 /// A HorizontalPodAutoscaler with a target for the CPU.
@@ -115,7 +86,7 @@ pub struct AutoscalerView {
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct BackendView {
     pub pod: PodId,
-    /// The index of its Service among the routes.
+    /// The index of its Service among the stream's.
     pub route: usize,
     pub is_endpoint: bool,
     /// Whether new connections can go to it.
@@ -139,7 +110,7 @@ pub struct NodeRate {
 pub struct RequestsView {
     pub answered: u64,
     pub failed: u64,
-    /// The answered requests in which an optional call failed.
+    /// The requests that got a response although an optional call failed. `answered` omits them.
     pub degraded: u64,
     /// The number of the latest failure of any stream.
     pub last_failure: u64,
@@ -151,7 +122,7 @@ pub struct RequestsView {
 pub struct Dot {
     /// `None` if it reached no pod that still exists.
     pub pod: Option<PodId>,
-    /// The index of its Service among the routes, if its pod does not tell.
+    /// The index of its Service among the stream's, if its pod does not tell.
     pub route: Option<usize>,
     /// The share of its way that it has covered.
     pub progress: f64,

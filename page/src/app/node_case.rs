@@ -1,0 +1,112 @@
+//! What a node of the App view says about itself: its state, ports, requests and meters.
+
+use leptos::prelude::*;
+use smol_str::SmolStr;
+use web_sys::MouseEvent;
+
+use crate::derived::{distinct, memo};
+use crate::map::meters::meters;
+use crate::page::Page;
+use orrery_i18n::{app as texts, traffic};
+use orrery_view::focus;
+use orrery_view::node::{ComponentState, NodeCondition, Power, WorkerView};
+use orrery_view::pod::PodId;
+use orrery_view::subject::{Part, Subject};
+use orrery_view::traffic::NodeRate;
+
+/// Returns the first component of a worker that does not do its work.
+fn broken_part(worker: &WorkerView) -> Option<Part> {
+    use ComponentState::{Hidden, Running, Starting};
+    let components = worker.components.as_ref()?;
+    Part::WORKER
+        .into_iter()
+        .find(|it| !matches!(components.state(*it), Running | Starting | Hidden))
+}
+
+/// Returns a node's state for the stylesheet, and in words. What is true of the machine comes
+/// before the condition, which the cluster learns late.
+fn state(page: Page, name: &SmolStr, pods: &[PodId]) -> Option<(&'static str, String)> {
+    let store = page.store;
+    let lang = page.lang.get();
+    let worker = store.workers.cell(name).map(|cell| cell.get());
+    let (power, condition) = match &worker {
+        Some(worker) => (worker.power, worker.condition),
+        None => store.masters.cell(name)?.with(|it| (it.power, it.condition)),
+    };
+    let status = worker.as_ref().map_or(condition.label(), WorkerView::status);
+    let mut cells = pods.iter().filter_map(|id| store.pods.cell(id));
+    let is_silent = condition == NodeCondition::Unreachable
+        || cells.any(|cell| cell.with(|pod| pod.is_last_reported));
+    let (slug, fact) = match (power, worker.as_ref().and_then(broken_part)) {
+        (Power::Off, _) => ("off", lang.power_off_short().to_owned()),
+        (Power::Starting, _) => ("unwell", lang.power_starting().to_owned()),
+        (_, Some(part)) => ("unwell", texts::component_is_down(part.short()).text(lang)),
+        _ if is_silent => ("unwell", texts::SILENT[lang].to_owned()),
+        _ => return Some((if status == "Ready" { "ready" } else { "unwell" }, status.to_owned())),
+    };
+    Some((slug, format!("{fact} · {status}")))
+}
+
+pub(super) fn all(page: Page, name: &SmolStr, pods: Memo<Vec<PodId>>) -> AnyView {
+    let store = page.store;
+    let title = name.to_string();
+    let name = StoredValue::new(name.clone());
+    let subject = move || Subject::node(&name.get_value());
+    let state = distinct(move || state(page, &name.get_value(), &pods.get()).unwrap_or_default());
+    let zone =
+        memo(move || Some(store.workers.cell(&name.get_value())?.with(|it| it.zone.to_string())));
+    let ports = memo(move || {
+        let app = store.app.get();
+        let ports = app.cards.iter().flat_map(|it| &it.services).flat_map(|it| &it.node_ports);
+        let ports: Vec<String> = ports.map(i32::to_string).collect();
+        (!ports.is_empty()).then(|| texts::node_port(&ports.join(", ")).text(page.lang.get()))
+    });
+    let metered = move || {
+        let is_asked = store.focus.with(|it| it.asks_for(focus::Part::Meters));
+        store.workers.cell(&name.get_value()).filter(|_| is_asked)
+    };
+    let on_menu =
+        move |event: MouseEvent| page.open_context_menu(&event, &subject(), &name.get_value());
+    view! {
+        <button
+            type="button"
+            class="app-node__case"
+            data-state=move || state.with(|it| it.0)
+            data-tip=move || state.get().1
+            on:click=move |_| page.select(subject())
+            on:contextmenu=on_menu
+        >
+            <b>{title}</b>" "
+            <span class="app-node__state">{move || state.get().1}</span>" "
+            <span class="app-node__zone">{move || zone.get()}</span>
+        </button>
+        <p class="app-node__head">
+            <span class="app-node__port">{move || ports.get()}</span>
+            {rate(page, name.get_value())}
+        </p>
+        {move || metered().map(|worker| meters(page, worker))}
+    }
+    .into_any()
+}
+
+/// Renders the requests to a node's pods in the last second, and those that failed.
+fn rate(page: Page, node: SmolStr) -> AnyView {
+    let stream = page.store.traffic.stream;
+    let rate = memo(move || {
+        stream.with(|it| it.as_ref()?.nodes.iter().find(|it| it.node == node).cloned())
+    });
+    let label = move || {
+        let NodeRate { sent, failed, timed_out, .. } = rate.get()?;
+        let lang = page.lang.get();
+        let failures = match timed_out == failed {
+            true => traffic::time_out_per_second(failed),
+            false => traffic::fail_per_second(failed),
+        };
+        let sent = traffic::per_second(&sent.to_string()).text(lang);
+        Some(view! {
+            {(failed > 0).then(|| view! { <b>{failures.text(lang)}</b> })}" "
+            <span class="app-node__rate">{sent}</span>
+        })
+    };
+    label.into_any()
+}

@@ -1,0 +1,93 @@
+//! What the App view cannot draw, in words.
+
+use leptos::prelude::*;
+
+use crate::derived::{distinct, memo};
+use crate::page::{Page, page};
+use orrery_i18n::{Texts, app, traffic};
+use orrery_view::focus::Part;
+use orrery_view::node::MasterView;
+use orrery_view::pod::PodView;
+use orrery_view::subject::Subject;
+
+/// Says why no object can change, if that is so.
+fn outage(page: Page) -> Option<Texts> {
+    let masters = page.store.masters;
+    let cells: Vec<_> = masters.keys().iter().filter_map(|name| masters.cell(name)).collect();
+    let hides_causes = page.store.lesson.with(|it| it.as_ref().is_some_and(|it| it.hides_causes));
+    if cells.is_empty() || hides_causes || !page.store.traffic.is_on.get() {
+        return None;
+    }
+    if !cells.iter().any(|cell| cell.with(MasterView::leads)) {
+        return Some(traffic::NO_LEADER);
+    }
+    cells.iter().all(|cell| cell.with(|it| it.apiserver.is_none())).then_some(traffic::NO_APISERVER)
+}
+
+/// The outage of the control plane, and the limits that the view has reached.
+#[component]
+pub(super) fn Notes() -> impl IntoView {
+    let page = page();
+    let notes = distinct(move || {
+        let lang = page.lang.get();
+        let omitted = page.store.app.with(|it| it.omitted);
+        let truncated =
+            page.store.traffic.stream.with(|it| it.as_ref().map_or(0, |it| it.truncated));
+        let mut notes = Vec::from_iter(outage(page).map(|text| text[lang].to_owned()));
+        notes.extend((omitted > 0).then(|| app::omitted(omitted).text(lang)));
+        notes.extend((truncated > 0).then(|| traffic::truncated(truncated).text(lang)));
+        notes.join(" ")
+    });
+    view! { <p class="app__note" hidden=move || notes.with(String::is_empty)>{notes}</p> }
+}
+
+/// Returns a text for each group of pods that is on no drawn node, with what explains it.
+fn absent_pods(page: Page) -> Vec<(String, Subject)> {
+    let store = page.store;
+    let lang = page.lang.get();
+    let subjects = |node| -> Vec<Subject> {
+        let pods = store.pods_of(node).get().into_iter().filter_map(|id| store.pods.cell(&id));
+        let own = pods.filter(|cell| !cell.with_untracked(PodView::is_system));
+        own.map(|cell| cell.with_untracked(PodView::subject)).collect()
+    };
+    let mut all = Vec::new();
+    let waiting = subjects(None);
+    all.extend(waiting.first().map(|pod| (lang.pods_without_node(waiting.len()), pod.clone())));
+    let hidden =
+        store.workers.keys().into_iter().filter(|name| !store.focus.with(|it| it.shows_node(name)));
+    let hidden: Vec<Subject> = hidden.flat_map(|name| subjects(Some(name))).collect();
+    all.extend(
+        hidden.first().map(|pod| (traffic::hidden_pods(hidden.len()).text(lang), pod.clone())),
+    );
+    for id in store.app.get().cards.iter().filter_map(|card| card.object.as_ref()) {
+        let refused = store.objects.cell(id).and_then(|cell| cell.with(|it| it.uncreated.clone()));
+        let text = refused.map(|it| format!("{}: {} ×{}", id.name, lang.not_created(), it.count));
+        all.extend(text.map(|text| (text, id.clone().into())));
+    }
+    all
+}
+
+/// The labels above the nodes: pods that are on none of them, and the state of kube-proxy's rules.
+#[component]
+pub(super) fn Pills() -> impl IntoView {
+    let page = page();
+    let absent = distinct(move || absent_pods(page));
+    let pill = move |(text, subject): (String, Subject)| {
+        let select = move |_| page.select(subject.clone());
+        view! { <button type="button" class="app-pill" on:click=select>{text}</button> }
+    };
+    let rules = memo(move || page.store.traffic.stream.with(|it| it.as_ref()?.rules.clone()));
+    let rules = move || {
+        let (node, is_stale) = rules.get()?;
+        let lang = page.lang.get();
+        let state = if is_stale { lang.rules_differ() } else { lang.rules_in_sync() };
+        let text = format!("{}: {state}", traffic::rules_title(lang, &node));
+        let class = if is_stale { "app-pill" } else { "app-pill app-pill--plain" };
+        let is_asked = page.store.focus.with(|it| it.asks_for(Part::KubeProxy));
+        (is_stale || is_asked).then(|| view! { <span class=class>{text}</span> })
+    };
+    view! {
+        {rules}
+        {move || absent.get().into_iter().map(pill).collect_view()}
+    }
+}

@@ -1,0 +1,61 @@
+//! Opens the App view for traffic. Links, embeds and lessons may ask for `placement` while users
+//! are on, and the Cluster view draws no traffic.
+
+use leptos::prelude::*;
+
+use crate::derived::distinct;
+use crate::page::{Centre, Page};
+use crate::store::set_if_changed;
+use crate::url;
+
+/// The names of the views in a lesson's `show` lines.
+const VIEWS: [&str; 5] = ["app", "placement", "network", "raft", "objects"];
+
+/// Returns the view in which a lesson's step that asks for `centre` begins.
+pub fn view_for(page: Page, centre: Centre) -> Centre {
+    let has_users =
+        page.store.traffic.is_on.get_untracked() && !page.store.is_large.get_untracked();
+    if centre == Centre::Cluster && has_users { Centre::App } else { centre }
+}
+
+/// Shows App once for each document, lesson step or start of users. The person may then leave it.
+pub fn follow(page: Page) {
+    let store = page.store;
+    // A seek passes through times with and without users.
+    let is_on = distinct(move || {
+        let is_passing =
+            store.loading.get().is_some() || store.clock.with(|it| it.seeking_percent.is_some());
+        (!is_passing).then(|| store.traffic.is_on.get() && !store.is_large.get())
+    });
+    let step = distinct(move || {
+        let lesson = store.lesson.get()?;
+        let view = lesson.step.shows.iter().rfind(|name| VIEWS.contains(&name.as_str()));
+        Some((lesson.current, view.is_none_or(|name| name == "placement")))
+    });
+    // Whether users were on when the view last followed them.
+    let followed = RwSignal::new(None::<bool>);
+    Effect::new(move || {
+        page.opened.track();
+        step.track();
+        // The player and the address set their view first.
+        request_animation_frame(move || _ = followed.try_set(None));
+    });
+    Effect::new(move || {
+        let before = followed.get();
+        let Some(is_on) = is_on.get().filter(|is_on| Some(*is_on) != before) else { return };
+        // Rewinding to before their start does not stop the users.
+        if !is_on && before.is_some() && store.clock.with_untracked(|it| it.is_rewound()) {
+            return;
+        }
+        followed.set(Some(is_on));
+        let follows = match step.get_untracked() {
+            Some((_, asks_for_placement)) => asks_for_placement,
+            None => is_on && url::param("view") != "cluster",
+        };
+        let is_picture = matches!(page.centre.get_untracked(), Centre::App | Centre::Cluster);
+        if follows && is_picture && !page.as_table.get_untracked() && !untrack(|| store.has_trace())
+        {
+            set_if_changed(page.centre, if is_on { Centre::App } else { Centre::Cluster });
+        }
+    });
+}
