@@ -357,9 +357,9 @@ src/serve/line_discipline.rs LINE_MAX bytes
 
 const VIEWS: &str = "\
 crates/presenter/src/traffic/targets.rs OBJECTS_MAX count
-    Objects of one kind that the **Users** switch offers | Type `traffic start`
+    Objects of one kind that **Send users** offers | Type `traffic start`
 crates/presenter/src/traffic/targets.rs PODS_MAX pods
-    Cluster in which the **Users** switch offers a pod without a workload or a Service | Type `kubectl expose`
+    Cluster in which **Send users** offers a pod without a workload or a Service | Type `kubectl expose`
 crates/diagnosis/src/placeholders.rs OBJECTS_MAX count
     Placeholders that one click creates | Click again
 crates/diagnosis/src/application.rs OBJECTS_MAX count
