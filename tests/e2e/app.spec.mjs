@@ -1,19 +1,19 @@
-// The App view: following a failure to its root cause, changing a call, and the layout.
+// The App view: sending users, following a failure to its cause, changing a call, and the layout.
 
 import assert from "node:assert/strict";
-import { existsSync, readFileSync } from "node:fs";
-import { join } from "node:path";
 import { assertAccessible } from "./lib/accessibility.mjs";
 import { link } from "./lib/link.mjs";
 import { sizes } from "./lib/playground.mjs";
+import { button, chooseFrom, openView, playUntil, pods, press, run, see } from "./lib/screen.mjs";
 import { playground, test } from "./lib/test.mjs";
-import { enter, press, see } from "./lib/visitor.mjs";
-import { eventually, idle, ready } from "./lib/wait.mjs";
+import { eventually, idle } from "./lib/wait.mjs";
 
-const conformance = process.env.ORRERY_CONFORMANCE;
-const read = (path) => readFileSync(join(conformance, path), "utf8");
-const needs = (path) => test.skip(!conformance || !existsSync(join(conformance, path)), "set ORRERY_CONFORMANCE");
+/** @import { Page } from "playwright-core" */
 
+/**
+ * @param {string} name
+ * @param {number} port
+ */
 const tier = (name, port, env = "") => `---
 apiVersion: apps/v1
 kind: Deployment
@@ -35,170 +35,163 @@ kind: Service
 metadata: {name: ${name}}
 spec: {selector: {app: ${name}}, ports: [{port: ${port}}]}
 `;
-const SHOP = tier("api", 8080, "{name: DB_HOST, value: db}") + tier("db", 5432) + tier("search", 8080);
+const THREE_TIERS = tier("api", 8080, "{name: DB_HOST, value: db}") + tier("db", 5432) + tier("search", 8080);
+const PROBED = tier("shop", 8080)
+  .replace("env: []", "readinessProbe: {httpGet: {port: 8080}, periodSeconds: 1}")
+  .replace("spec:\n", "spec:\n  replicas: 3\n");
+const OUTAGE = "$ traffic start api\nwait 2s\n$ kubectl scale deployment db --replicas=0\nwait 5s";
 
-const outage = (cluster = "cluster teaching") =>
-  link(`# shop
-${cluster}
-file shop.yaml <<EOF
-${SHOP}EOF
-$ kubectl apply -f shop.yaml
-wait 30s
-$ traffic start api
-wait 2s
-$ kubectl scale deployment db --replicas=0
-wait 8s
-`);
+/**
+ * Returns the link of a session that applies a manifest and then runs a script.
+ * @param {string} manifest
+ * @param {string} script
+ */
+const session = (manifest, script, cluster = "cluster teaching") =>
+  link(`# shop\n${cluster}\nfile shop.yaml <<EOF\n${manifest}EOF\n$ kubectl apply -f shop.yaml\nwait 20s\n${script}\n`);
 
-const query = { view: "app" };
-const places = (page) => page.locator(".app-card").evaluateAll((all) => all.map((it) => it.style.cssText));
-const movingDots = (page) =>
-  page.evaluate(() => document.getAnimations().filter((it) => it.animationName === "app-trip").length);
+/**
+ * @param {Page} page
+ * @param {"answered" | "failed"} kind
+ */
+const counted = async (page, kind) => Number(await page.locator(`.users__count--${kind} b`).innerText());
 
-/** Runs in the page. Returns the cards that overlap or overflow, or that an edge or a label crosses. */
-function findCollisions() {
-  const found = new Set();
-  const overlap = (a, b) => a.left < b.right - 1 && b.left < a.right - 1 && a.top < b.bottom - 1 && b.top < a.bottom - 1;
-  const points = [];
-  for (const path of document.querySelectorAll(".app-edge__lines path")) {
-    const length = path.getTotalLength();
-    const matrix = path.ownerSVGElement.getScreenCTM();
-    if (length === 0) found.add("an edge has no line");
-    for (let at = 0; at < length; at += 12) {
-      const { x, y } = path.getPointAtLength(at).matrixTransform(matrix);
-      points.push({ left: x, right: x, top: y, bottom: y });
-    }
-  }
-  for (const card of document.querySelectorAll(".app-card")) {
-    const box = card.getBoundingClientRect();
-    const name = card.ariaLabel;
-    if (points.some((point) => overlap(point, box))) found.add(`an edge crosses ${name}`);
-    for (const other of document.querySelectorAll(".app-card, .app-edge__label")) {
-      if (other !== card && overlap(box, other.getBoundingClientRect())) found.add(`${other.textContent} covers ${name}`);
-    }
-    for (const part of card.querySelectorAll(".app-card__head > *, .app-card__kind, .app-card__tiles > *, .app-chip")) {
-      const { width, right, bottom } = part.getBoundingClientRect();
-      if (width > 0 && (right > box.right || bottom > box.bottom)) found.add(`${part.textContent} overflows ${name}`);
-    }
-  }
-  return [...found];
-}
+/** @param {Page} page */
+const places = (page) =>
+  page.locator(".app-card, .app-node").evaluateAll((all) => all.map((it) => JSON.stringify(it.getBoundingClientRect())));
 
-test("a pasted shop loses its database, shows the root cause, and recovers", () => {
-  needs("pastes/4-three-tier.yaml");
-  return playground.visit({ paused: false, motion: "no-preference" }, async (page) => {
-    await ready(page);
-    await press(page, "Run your YAML");
-    await page.locator(".editor__field[data-placeholder] .cm-focused").waitFor();
-    await page.keyboard.insertText(read("pastes/4-three-tier.yaml"));
-    await press(page, "Apply");
-    await press(page, "Open the App view");
-    await page.locator("#problem-line").click();
-    await press(page, "Provide what is missing");
-    await page.locator(".application__close button").click();
-    await see(page, ".caption", "3 of 3");
-    await page.locator(".app-card--entry .app-tile[data-state=ready]").waitFor();
-    const before = await places(page);
+/**
+ * Returns the texts of the elements that are not wholly within the App view.
+ * @param {Page} page
+ * @param {string} selector
+ */
+const cutOff = (page, selector) =>
+  page.locator(".app").evaluate((app, wanted) => {
+    const frame = app.getBoundingClientRect();
+    const isCut = (/** @type {DOMRect} */ box) =>
+      box.left < frame.left || box.right > frame.right || box.top < frame.top || box.bottom > frame.bottom;
+    return [...app.querySelectorAll(wanted)].filter((it) => isCut(it.getBoundingClientRect())).map((it) => it.textContent);
+  }, selector);
 
-    await page.getByRole("switch", { name: "Users" }).click();
-    await page.getByRole("menu").getByText("ingress/shop", { exact: true }).click();
-    await see(page, ".caption", "Requests are being answered");
-    await see(page, ".app-edge--active .app-edge__label", "/api");
-    await eventually(async () => assert.equal(await movingDots(page), 5));
-
-    await enter(page, "kubectl scale deployment postgres -n shop --replicas=0");
-    await see(page, ".caption", /% of requests fail. postgres has no ready pod/);
-    await see(page, ".app-card--cause", "Scaled to 0");
-    assert.deepEqual(await places(page), before);
-    await press(page, "Root cause");
-    await see(page, ".failure__cause", "postgres");
-    await idle(page);
-    assert.equal(await movingDots(page), 0);
-    await assertAccessible(page);
-
-    await page.locator(".failure").getByRole("button", { name: "Close" }).click();
-    await enter(page, "kubectl scale deployment postgres -n shop --replicas=1");
-    await page.getByRole("button", { name: "Play", exact: true }).first().click();
-    await see(page, ".caption", "Requests are being answered");
-    assert.equal(await page.locator(".app-card--cause, .app-edge--failing").count(), 0);
-    assert.deepEqual(await places(page), before);
+test("Send users gives a ReplicaSet a Service, and a node port lets them in from outside", () => {
+  const manifest = PROBED.slice(0, PROBED.lastIndexOf("---")).replace("Deployment", "ReplicaSet");
+  return playground.visit({ query: { view: "app" }, hash: session(manifest, "") }, async (page) => {
+    await see(page, ".users", "replicaset/shop gets a Service first");
+    await press(page.locator(".app"), "Send users");
+    await playUntil(page, page.locator(".app-node__rate"));
+    await see(page, ".app-card--users", "inside");
+    await see(page, ".app-card", "3 ready endpoints");
+    assert.equal((await page.locator(".app-wires__endpoints").getAttribute("d"))?.match(/M/g)?.length, 3);
+    await chooseFrom(page, "#users-rate", /^5 requests/);
+    await see(page, "#users-rate", /^5 requests/);
+    await press(page.locator(".app"), "Stop users");
+    await run(page, `kubectl patch service shop -p '{"spec":{"type":"NodePort"}}'`);
+    await see(page, ".app-card--users", "outside");
+    await see(page, ".app-node", /node port 3\d{4}/);
   });
 });
 
+test("a link with users opens App, where a rollout's failures are explained and fixed", () => {
+  const script = "$ traffic start shop\nwait 2s\n$ kubectl rollout restart deployment shop\nwait 12s";
+  return playground.visit({ size: sizes.laptop, hash: session(PROBED, script) }, async (page) => {
+    await see(page, ".app-node .pod-probe", "Readiness");
+    await idle(page);
+    const failed = await counted(page, "failed");
+    const before = await places(page);
+    await page.locator(".users__count--failed").click();
+    await see(page, ".failure__cause", "was still sending");
+    assert.deepEqual(await places(page), before);
+    await press(page, "Add the sleep and replay");
+    await see(page, ".toasts", `Failed requests: 0, and ${failed} without it`);
+    await eventually(async () => assert.equal(await counted(page, "failed"), 0));
+    await openView(page, "Cluster");
+    await page.locator(".map").waitFor();
+    assert.equal(await page.locator(".users").count(), 0);
+  });
+});
+
+test("an embed of Placement shows the requests to a node that is off, and the loss of quorum", () => {
+  const script = "$ traffic start shop --from node-2\npower off node-1\npower off master-1\npower off master-2\nwait 8s";
+  const options = { query: { embed: "1", view: "placement" }, size: { width: 700, height: 420 } };
+  return playground.visit({ ...options, hash: session(PROBED, script) }, async (page) => {
+    await see(page, '[data-node="node-1"] .app-node__case', "off");
+    await see(page, '[data-node="node-1"] .app-node__head', "time out");
+    await see(page, ".app__note", "etcd has no leader");
+    await eventually(async () => assert.deepEqual(await cutOff(page, ".app-node, .app-card, .users__count"), []));
+    await assertAccessible(page);
+  });
+});
+
+test("a teacher's lesson that shows Placement has App in the steps with users", () => {
+  const lesson = `# Users
+cluster teaching
+$ kubectl create deployment web --image=nginx --replicas=2
+$ kubectl expose deployment web --port=80
+wait 20s
+beat Quiet
+show placement
+wait 1s
+beat Busy
+show only containers labels endpoints
+show highlight labels
+$ traffic start web
+wait 2s
+`;
+  return playground.visit({ hash: `lesson=${encodeURIComponent(lesson)}` }, async (page) => {
+    const player = page.locator(".player");
+    await press(player, "Next");
+    await see(page, ".app-card__part.cited", "app=web");
+    await see(page, ".app-node .pod-label", "app=web");
+    await page.locator('.app .pod__face[tabindex="0"]').press("ArrowRight");
+    await pods(page).nth(1).locator(":focus").waitFor();
+    await press(player, "Back");
+    await page.locator(".map").waitFor();
+  });
+});
+
+test("three tiers lose their database, and neither the failure nor a selection moves a card", () =>
+  playground.visit({ size: sizes.laptop, hash: session(THREE_TIERS, "$ traffic start api\nwait 2s") }, async (page) => {
+    await see(page, ".caption", "Requests are being answered");
+    await see(page, ".app-tile", /node-\d/);
+    await run(page, "kubectl get deployment db", "1/1");
+    await idle(page);
+    const before = await places(page);
+    await run(page, "kubectl scale deployment db --replicas=0");
+    await playUntil(page, page.locator(".app-card--cause", { hasText: "Scaled to 0" }));
+    await press(page.locator(".app-card--cause"), "Why");
+    await see(page, ".failure__cause", "db");
+    assert.deepEqual(await places(page), before);
+    await pods(page).first().dblclick();
+    await page.locator(".close-up").waitFor();
+  }));
+
 test("by keyboard, a call becomes optional and another is added", () =>
-  playground.visit({ query, hash: outage() }, async (page) => {
-    await ready(page);
+  playground.visit({ hash: session(THREE_TIERS, OUTAGE) }, async (page) => {
     await see(page, ".caption", "Every request fails");
     await page.locator(".app-card__name", { hasText: "api" }).press("ArrowRight");
     await see(page, ".app-card__name:focus", "db");
-
     await page.getByRole("button", { name: "Call from api to db" }).press("Enter");
     await see(page, ".app-calls:focus", "shop.yaml, line 15");
-    await assertAccessible(page);
-    await page.getByRole("button", { name: "Optional", exact: true }).press("Enter");
-    await see(page, ".app-calls [aria-pressed=true]:focus", "Optional");
+    await button(page, "Optional").press("Enter");
     await see(page, ".caption", "some of their calls fail");
     await see(page, ".cm-content", "db:5432 optional");
     await page.keyboard.press("Escape");
     await page.locator(".app-edge__label:focus").waitFor();
-
-    await page.getByRole("button", { name: "Calls of api" }).press("Enter");
+    await button(page, "Calls of api").press("Enter");
     await page.locator(".app-calls:focus").waitFor();
-    await page.getByRole("button", { name: "Add a call" }).press("Enter");
+    await button(page, "Add a call").press("Enter");
     await see(page, ".app-edge--active .app-edge__label", "Call from api to search");
     await page.keyboard.press("Escape");
-    await page.getByRole("radio", { name: "Table" }).press("Enter");
+    await chooseFrom(page, "#main-menu", /table/i);
     await see(page, ".app__table td", /db · Declared · Optional · \d+\/s · all fail/);
-    await assertAccessible(page);
   }));
 
-test("an embed is compact and folds the cards that no request reaches", () =>
-  playground.visit({ query: { ...query, embed: 1 }, size: { width: 600, height: 400 }, hash: outage() }, async (page) => {
-    await see(page, "[data-form=compact] .app-card--cause", "db");
-    assert.equal(await page.locator(".app-card").count(), 3);
-    await press(page, "1 more");
-    await see(page, ".app-card", "search");
-    assert.deepEqual(await page.evaluate(findCollisions), []);
-  }));
-
-test("a phone shows the root cause, with the engine in a worker (ko, dark)", () => {
-  const hash = outage("cluster teaching\nnodes 21");
-  return playground.visit({ lang: "ko", theme: "dark", size: sizes.phone, query, hash }, async (page) => {
-    await see(page, "[data-form=phone] .app-card--cause", "근본 원인");
+test("a phone scrolls to the cause of a failure, with the engine in a worker (ko, dark)", () => {
+  const fronts = tier("web", 80, "{name: CART_URL, value: 'http://cart'}") + tier("cart", 80, "{name: API_URL, value: 'http://api:8080'}");
+  const hash = session(THREE_TIERS + fronts, OUTAGE.replace("api", "web"), "cluster teaching\nnodes 21");
+  return playground.visit({ lang: "ko", theme: "dark", size: { width: 390, height: 700 }, hash }, async (page) => {
+    await see(page, "[data-form=phone] .app-card--cause", "원인 보기");
     assert.equal(page.workers().length, 1);
-    await press(page, "api에서 db로 가는 호출");
-    await see(page, ".app-calls", "15행");
+    await eventually(async () => assert.deepEqual(await cutOff(page, ".app-card--cause, .users__count"), []));
     await assertAccessible(page);
   });
-});
-
-test("in real applications, no card overlaps or overflows and no edge crosses a card", async () => {
-  needs("calls/apps.tsv");
-  test.slow();
-  const rows = read("calls/apps.tsv").split("\n").map((line) => line.split("\t"));
-  const apps = rows.filter(([name]) => existsSync(join(conformance, `calls/manifests/${name}.yaml`)));
-  assert.ok(apps.length > 0);
-  for (const { 0: name, 5: namespace } of apps) {
-    const hash = link(`# ${name}
-cluster teaching
-file app.yaml <<EOF
-${read(`calls/manifests/${name}.yaml`)}
-EOF
-$ kubectl create namespace ${namespace}
-$ kubectl apply -f app.yaml -n ${namespace}
-wait 20s
-`);
-    await playground.visit({ query, hash }, async (page) => {
-      await page.locator(".app-card--workload").first().waitFor();
-      await page.setViewportSize(sizes.desktop);
-      const findOverflow = (port) => [port.scrollWidth - port.clientWidth, port.scrollHeight - port.clientHeight];
-      await eventually(async () => assert.deepEqual(await page.locator(".app__port").evaluate(findOverflow), [0, 0], name));
-      for (const [form, size] of Object.entries({ full: { width: 2560, height: 1440 }, compact: sizes.tablet, phone: sizes.phone })) {
-        await page.setViewportSize(size);
-        await page.locator(`.app__frame[data-form=${form}]`).waitFor();
-        await idle(page);
-        assert.deepEqual(await page.evaluate(findCollisions), [], `${name}, ${form}`);
-      }
-    });
-  }
 });
