@@ -1,292 +1,231 @@
-// The Raft view and sandbox: log entries, message stepping and fault injection. The safety
-// invariants must hold at the end of each test. raft-frames.spec.mjs goes through the lessons.
+// The Raft view: stepping and playing, the client, faults, and its lessons in embeds.
 
 import assert from "node:assert/strict";
 import { assertAccessible } from "./lib/accessibility.mjs";
-import { sizes, variants } from "./lib/playground.mjs";
-import { twins } from "./lib/scope.mjs";
+import { embedded, lessons, misfits, resize, walk } from "./lib/fit.mjs";
+import { apart, inView, uncut, violations } from "./lib/layout.mjs";
+import { sizes } from "./lib/playground.mjs";
+import { isExhaustive } from "./lib/scope.mjs";
+import { openView, pause, play, press, see } from "./lib/screen.mjs";
 import { playground, test } from "./lib/test.mjs";
-import { eventually, idle, ready } from "./lib/wait.mjs";
+import { idle, ready } from "./lib/wait.mjs";
 
-const speedLabel = /^(Speed|속도)$/;
-const playLabel = /^(Play|재생)$/;
-const pauseLabel = /^(Pause|일시 중지)$/;
+/** @import { Page } from "playwright-core" */
 
-/** Opens the Raft view, waits for a leader, and checks the invariants after `body`. */
-function visit({ query, ...variant }, body) {
-  return playground.visit({ ...variant, query: { view: "raft", ...query } }, async (page) => {
+/**
+ * Opens the Raft view, and waits for a leader.
+ * @param {object} options
+ * @param {(page: Page) => Promise<void>} body
+ */
+function visit(options, body) {
+  const all = { size: sizes.laptop, query: { view: "raft" }, waitFor: ".member--leader", ...options };
+  return playground.visit(all, async (/** @type {Page} */ page) => {
     await ready(page);
-    await leader(page).waitFor();
     await idle(page);
     await body(page);
-    assert.equal(await page.locator(".raft .lamp").count(), 6);
-    assert.equal(await page.locator(".lamp--broken").count(), 0, "the invariants hold");
   });
 }
 
-const leader = (page) => page.locator(".member--leader");
-const text = (element) => element.innerText();
-
-/** Opens a lesson and waits for its first step. */
-async function openLesson(page, lesson) {
-  await page.locator("#raft-lessons").click();
-  await page.locator(`[data-scene="${lesson}"]`).click();
-  return waitForStep(page, 1);
+/**
+ * Presses the period key until the caption matches, and returns all captions on the way.
+ * @param {Page} page
+ * @param {RegExp} end
+ */
+async function stepUntil(page, end) {
+  const captions = [];
+  for (;;) {
+    await idle(page);
+    const caption = await page.locator(".caption__text").innerText();
+    captions.push(caption);
+    if (end.test(caption)) return captions;
+    assert.ok(captions.length < 25, captions.join("\n"));
+    await page.keyboard.press(".");
+  }
 }
 
-/** Waits until step `number` is the current step, and returns its text. */
-async function waitForStep(page, number) {
-  await page.locator(".player__progress", { hasText: new RegExp(`^${number} /`) }).waitFor();
-  await idle(page);
-  return text(page.locator(".player .prose__text").first());
-}
+/** No member or log is out of view, cut or covered. */
+const legible = [
+  // Three members have four boxes and a row each.
+  inView(".member, .member__name, .member__role, .member__term, .logs__table tr", 15),
+  uncut(".member__name, .member__role, .member__term"),
+  apart(".member", ".member, .logs__table, .raft-client__screen"),
+];
 
-const stepButton = (page, name) => page.locator(".player__foot").getByRole("button", { name });
+test("Next follows a heartbeat, and then a write from the client to its answer", () =>
+  visit({}, async (page) => {
+    const controls = page.locator(":is(button, select, summary, input):not(.raft *):visible");
+    assert.ok((await controls.count()) <= 25, String(await controls.allInnerTexts()));
+    await page.locator(".button--primary:visible").click();
+    const heartbeat = await stepUntil(page, /resets/);
+    await see(page, '.ring__message[data-look="response"]', "heartbeat ok");
+    assert.equal(await page.locator(".member[data-acts]").count(), 1);
+    await page.locator("#time-back").click();
+    await see(page, ".caption__text", heartbeat[heartbeat.length - 2]);
 
-/** Returns the number of the current step. */
-const currentStep = async (page) => parseInt(await text(page.locator(".player__progress")));
+    await press(page, /^Write a value/);
+    await see(page, ".raft-client--waiting", "put x 1");
+    const captions = await stepUntil(page, /^Response:/);
+    const stages = await page.locator(".raft__stages li").allInnerTexts();
+    const reached = captions.map((it) => it.split(":")[0]).filter((it) => stages.includes(it));
+    assert.deepEqual([...new Set(reached)], stages);
+    await see(page, ".raft-client__screen", "OK");
+    await page.locator(".logs__port").press("ArrowRight");
+    await page.keyboard.press("ArrowDown");
+    await see(page, ".logs__table tr:nth-child(2) .entry:focus", "x=1");
+    await assertAccessible(page);
+    await page.locator(".raft__command button").click();
+    await page.locator(".caption__step").waitFor();
+  }));
 
-/** Advances to the next step and returns its text. */
-async function next(page) {
-  const now = await currentStep(page);
-  await stepButton(page, "Next").click();
-  return waitForStep(page, now + 1);
-}
+test("Play tells an election step by step, and can also run in real time", () =>
+  visit({ lang: "ko", theme: "dark" }, async (page) => {
+    await press(page, /^리더 크래시/);
+    await page.locator(".member--down").waitFor();
+    const shown = await page.locator(".caption__text").evaluateHandle((caption) => {
+      const texts = new Set();
+      const observer = new MutationObserver(() => texts.add(caption.textContent));
+      observer.observe(caption, { subtree: true, childList: true, characterData: true });
+      return texts;
+    });
+    await play(page);
+    await see(page, ".member--leader", "m1");
+    await pause(page);
+    const captions = await shown.evaluate((texts) => [...texts].join("\n"));
+    assert.match(captions, /PreVote.*m1이 3표 중 2표를 얻어 임기 3의 리더/s);
+    await page.locator(".raft__fold > summary", { hasText: "설정" }).click();
+    await assertAccessible(page);
+    await page.getByLabel("실시간으로 재생").check();
+    await press(page, /^복구/);
+    await play(page);
+    await page.locator(".ring__message--flies").first().waitFor({ state: "attached" });
+    await page.locator(".member--down").waitFor({ state: "detached" });
+  }));
 
-/** Goes straight to step `number` and returns its text. */
-async function goToStep(page, number) {
-  await page.locator(".player__steps button").nth(number - 1).click();
-  return waitForStep(page, number);
-}
+test("the tab opens a sandbox, which is kept beside the user's cluster", () =>
+  visit({ query: {}, waitFor: ".map" }, async (page) => {
+    await openView(page, "Raft");
+    await see(page, ".member--leader", "m3");
+    const members = page.getByRole("combobox", { name: "Members" });
+    await members.selectOption("9");
+    await page.locator("#raft-member-8").waitFor();
+    await idle(page);
+    await press(page, /^Split the network/);
+    await press(page, /^Write a value/);
+    await see(page, ".raft__writes li", "x=1 pending");
+    await openView(page, "Cluster");
+    await see(page, ".map__node", "node-1");
+    await page.goBack();
+    await see(page, ".raft__writes li", "x=1 pending");
+    await resize(page, sizes.laptop);
+    assert.equal(await page.locator(".member__side", { hasText: "minority" }).count(), 4);
+    assert.deepEqual(await violations(page, legible), []);
+    await members.selectOption("");
+    await see(page, ".member", "master-1");
+    await page.locator(".raft__fold > summary", { hasText: "Lessons" }).click();
+    await page.locator('[data-scene="leader-crash"]').click();
+    await see(page, ".raft--lesson .member--down", "m3");
+  }));
 
-/** Waits until `read` returns a truthy value, and returns that value. */
-function until(what, read) {
-  return eventually(async () => {
-    const value = await read();
-    assert.ok(value, `timed out waiting until ${what}`);
-    return value;
-  });
-}
+test("a message is held, and a member is cut off by dragging and reconnected by keyboard", () =>
+  visit({ query: { view: "raft", members: 5 } }, async (page) => {
+    await stepUntil(page, /sends heartbeats/);
+    const member = page.locator("#raft-member-1");
+    const before = await member.boundingBox();
+    await page.locator(".ring__message").first().click();
+    await press(page, "Hold");
+    await page.locator(".ring__message[data-held]").waitFor();
+    await press(page.locator(".raft__hands"), "Details");
+    await see(page, ".message__value", "MsgHeartbeat");
+    assert.deepEqual(await member.boundingBox(), before);
+    await page.locator("#details-back").click();
 
-for (const variant of twins(variants)) {
-  test(`the Raft view is accessible (${variant.name})`, () =>
-    visit(variant, async (page) => {
-      await page.locator(".entry--edge").first().waitFor();
-      assert.equal(await page.locator(".entry--edge").count(), 3, "each log marks its commit index");
-      await assertAccessible(page);
+    await member.dragTo(page.locator(".raft__logs"));
+    await see(page, "#raft-member-1", "minority");
+    await member.press("Enter");
+    await page.locator("#raft-panel-cables").press("Enter");
+    await page.getByRole("menuitem", { name: "m1, m3, m4, m5" }).press("Enter");
+    await member.locator(".member__side").waitFor({ state: "detached" });
+    await page.locator(".raft__fold > summary", { hasText: "Invariants" }).click();
+    await page.locator(".lamp:not(.lamp--broken)").nth(5).waitFor();
+  }));
+
+test("on a phone, the actions and the settings are below the picture", () =>
+  visit({ size: sizes.phone, query: { view: "raft", members: 5 } }, async (page) => {
+    await press(page, "Split the network");
+    await see(page, ".member__side", "majority");
+    const rules = [...legible, apart(".member__side", ".member__name, .member__term, .raft__tools")];
+    assert.deepEqual(await violations(page, rules), []);
+    await page.locator("#raft-member-0").click();
+    await press(page, "Crash");
+    await press(page, "Start");
+    await page.locator(".member--down").waitFor({ state: "detached" });
+    await press(page, "Settings");
+    const heartbeat = page.getByRole("slider", { name: "Heartbeat" });
+    await heartbeat.press("ArrowRight");
+    await heartbeat.press("ArrowRight");
+    await see(page, ".dials__warning", "--election-timeout[1000ms] should be at least as 5 times as");
+    assert.equal(await heartbeat.getAttribute("aria-valuetext"), "200 ms");
+    await page.keyboard.press("Escape");
+    await page.locator("#raft-settings[aria-pressed=false]:focus").waitFor();
+    await assertAccessible(page);
+  }));
+
+/** @type {(name: string, term: number) => string} */
+const leaderOf = (name, term) => `.member--leader:has-text("${name}") .member__term:has-text("${term}")`;
+
+/**
+ * How many matches a selector has, by lesson and step. These check that the view draws each state;
+ * crates/presenter/src/raft/tests.rs checks the terms, the leaders and etcdctl's output.
+ * @type {Record<string, Record<number, Record<string, number>>>}
+ */
+const drawn = {
+  "first-election": {
+    1: { ".member--leader": 0, ".member--pre-candidate": 1 },
+    2: { [leaderOf("m3", 2)]: 1 },
+    3: { '.player .prose__text >> nth=0 >> text=/heartbeat|하트비트/': 1 },
+  },
+  "leader-crash": {
+    1: { '.member--stopped:has-text("m3")': 1 },
+    3: { [leaderOf("m1", 3)]: 1 },
+    4: { ".member--stopped": 0 },
+  },
+  "old-leader-returns": { 1: { ".way--cut": 2 }, 2: { ".member--leader": 2 }, 4: { ".way--cut": 0 } },
+  "split-vote": { 2: { ".member--candidate": 2 } },
+  partition: { 1: { ".member": 5, ".hull": 2 }, 6: { ".hull": 0, ".member--leader": 1 } },
+  "figure-7": { 15: { ".player__end": 1 } },
+  "figure-8": { 10: { ".player__end": 1 } },
+  membership: {
+    3: { ".member--learner": 1 },
+    7: { ".member": 5, '.member__role:text-matches("removed|제거")': 1 },
+  },
+  restore: { 2: { ".member--stopped": 2 }, 7: { ".member--stopped": 0, ".member--leader": 1 } },
+};
+
+// Korean and English take turns, since every lesson is opened once.
+for (const [at, name] of (isExhaustive ? await lessons("raft") : ["partition"]).entries()) {
+  const lang = at % 2 ? "ko" : "en";
+  test(`the lesson ${name} is drawn, and fits every embed (${lang})`, () =>
+    playground.visit(embedded(name, "raft", lang), async (/** @type {Page} */ page) => {
+      const problems = [];
+      const count = await walk(page, async (step) => {
+        for (const [selector, matches] of Object.entries(drawn[name]?.[step] ?? {})) {
+          assert.equal(await page.locator(selector).count(), matches, `step ${step}: ${selector}`);
+        }
+        problems.push(...(await misfits(page, step, ".raft", legible)));
+      });
+      assert.deepEqual(problems, []);
+      assert.deepEqual(Object.keys(drawn[name] ?? {}).filter((step) => Number(step) > count), []);
+      assert.equal(await page.locator(".player__end").count(), 1, "this is the last step");
     }));
 }
 
-/** Returns each log as a string of its entries' term color classes. */
-async function logs(page) {
-  const rows = await page.locator(".logs__table tbody tr").all();
-  const termClasses = (row) =>
-    row.locator(".entry").evaluateAll((all) =>
-      all.map((entry) => /entry--term-(\d)/.exec(entry.className)[1]).join(""),
-    );
-  return Promise.all(rows.map(termClasses));
-}
-
-test("figure 7: six divergent logs are repaired", () =>
-  visit({}, async (page) => {
-    await openLesson(page, "figure-7");
-    await page.getByRole("button", { name: "Start-up entries" }).click();
-    await goToStep(page, 9);
-    await until("the logs are as in the paper", async () => {
-      const lengths = (await logs(page)).map((log) => log.length);
-      return String(lengths) === "10,9,4,11,12,7,11";
-    });
-    await goToStep(page, 15);
-    await until("all logs match", async () => new Set(await logs(page)).size === 1);
-  }));
-
-test("arrow keys move between log entries and show their tooltips", () =>
-  visit({}, async (page) => {
-    await page.locator(".logs__port").focus();
-    await page.keyboard.press("ArrowRight");
-    const tip = page.locator(".tooltip");
-    const first = await page.locator(".entry").first().getAttribute("data-tip");
-    await tip.filter({ hasText: first }).waitFor();
-    await page.keyboard.press("ArrowDown");
-    await page.keyboard.press("ArrowRight");
-    const focused = () => {
-      const cell = document.activeElement.closest("td");
-      // The first cell of a row holds the member's name.
-      return [cell.parentElement.sectionRowIndex, cell.cellIndex - 1];
-    };
-    assert.deepEqual(await page.evaluate(focused), [1, 1], "second log, second entry");
-    const second = await page.locator(".entry:focus").getAttribute("data-tip");
-    await tip.filter({ hasText: second }).waitFor();
-    await assertAccessible(page);
-  }));
-
-test("arrow keys reach the entries visible on a phone", () =>
-  visit({ size: sizes.phone }, async (page) => {
-    await page.locator(".logs__port").focus();
-    await page.keyboard.press("ArrowRight");
-    await page.locator(".entry:focus").waitFor();
-  }));
-
-test("figure 8: both outcomes, and stepping back to the first", () =>
-  visit({}, async (page) => {
-    await openLesson(page, "figure-8");
-    assert.match(await goToStep(page, 7), /overwritten/);
-    const overwritten = String(await logs(page));
-    await goToStep(page, 10);
-    await page.locator("#branch-menu").waitFor();
-    for (let step = 9; step >= 7; step -= 1) {
-      await stepButton(page, "Back").click();
-      await waitForStep(page, step);
-    }
-    await until("the first outcome is restored", async () => String(await logs(page)) === overwritten);
-  }));
-
-test("a slow follower gets a snapshot", () =>
-  visit({}, async (page) => {
-    await openLesson(page, "snapshot");
-    await goToStep(page, 3);
-    const snapshot = page.locator(".ring__message", { hasText: "snapshot" });
-    await snapshot.click();
-    await page.locator("#tab-inspector").click();
-    await page.locator(".message__value", { hasText: "MsgSnap" }).waitFor();
-    await page.locator(".inspector__head").getByRole("button", { name: "Close" }).click();
-    await waitForStep(page, 3);
-    await next(page);
-  }));
-
-test("a lesson continues across views, and Back returns to the user's cluster", () =>
-  visit({}, async (page) => {
-    const time = await text(page.locator(".position__time"));
-    await openLesson(page, "leader-crash");
-    await page.getByRole("button", { name: "Placement" }).click();
-    await next(page);
-    assert.equal(await page.locator(".player__steps button").count(), 4);
-    await page.goBack();
-    await page.goBack();
-    await page.locator(".position__time", { hasText: time }).waitFor();
-    assert.equal(await page.locator(".player__steps button").count(), 0);
-  }));
-
-test("the sandbox and the cluster are both kept across views", () =>
-  visit({}, async (page) => {
-    const time = await text(page.locator(".position__time"));
-    await page.getByRole("radio", { name: "9", exact: true }).click();
-    await until("there are nine members", async () => (await page.locator(".member").count()) === 9);
-    await page.getByRole("button", { name: "Placement" }).click();
-    await page.locator(".position__time", { hasText: time }).waitFor();
-    await page.getByRole("button", { name: "Raft", exact: true }).click();
-    await page.locator("#raft-member-8").waitFor();
-    await page.locator("#raft-split").click();
-    await page.locator("#raft-write").click();
-    const write = page.locator(".raft__writes li", { hasText: "x=1 pending" });
-    await write.waitFor();
-    await page.getByRole("button", { name: "Placement" }).click();
-    await page.locator(".position__time", { hasText: time }).waitFor();
-    await page.goBack();
-    await write.waitFor();
-    assert.equal(await page.locator(".member__side", { hasText: "minority" }).count(), 4);
-    await assertAccessible(page);
-    await page.getByRole("radio", { name: "This cluster" }).click();
-    await until("three are back", async () => (await page.locator(".member").count()) === 3);
-  }));
-
-test("members are partitioned by dragging and reconnected by keyboard", () =>
-  visit({ query: { members: 5 } }, async (page) => {
-    const member = page.locator("#raft-member-1");
-    const box = await member.boundingBox();
-    await page.mouse.move(box.x + box.width / 2, box.y + box.height / 2);
-    await page.mouse.down();
-    await page.mouse.move(box.x + box.width / 2 + 90, box.y + box.height / 2 + 90, { steps: 5 });
-    await page.mouse.up();
-    await until("two groups", async () => (await page.locator(".hull").count()) === 2);
-    await member.focus();
-    await page.keyboard.press("Enter");
-    await page.locator("#raft-cables").focus();
-    await page.keyboard.press("Enter");
-    await page.getByRole("menuitem", { name: "m1, m3, m4, m5" }).press("Enter");
-    await until("one group", async () => (await page.locator(".hull").count()) === 0);
-  }));
-
-test("timeouts can be changed, and invalid ones show etcd's error", () =>
-  visit({ query: { members: 3 } }, async (page) => {
-    await page.getByRole("button", { name: "Settings" }).click();
-    const heartbeat = page.getByRole("slider", { name: "Heartbeat" });
-    await heartbeat.focus();
-    await page.keyboard.press("ArrowRight");
-    assert.equal(await heartbeat.getAttribute("aria-valuetext"), "200 ms");
-    await page.keyboard.press("ArrowRight");
-    const refusal = "--election-timeout[1000ms] should be at least as 5 times as";
-    await page.locator(".dials__warning", { hasText: refusal }).waitFor();
-    assert.equal(await heartbeat.getAttribute("aria-valuetext"), "200 ms");
-  }));
-
-test("heartbeats can be skipped", () =>
-  visit({ query: { members: 3 } }, async (page) => {
-    const forward = page.getByRole("button", { name: "Step forward" });
-    await page.getByRole("checkbox", { name: "Skip heartbeats" }).click();
-    await forward.click();
-    await page.getByText("Only heartbeats follow").waitFor();
-    await leader(page).click();
-    await page.getByRole("button", { name: "Crash", exact: true }).click();
-    await forward.click();
-    await page.locator(".caption__text", { hasText: "asks in a PreVote" }).waitFor();
-  }));
-
-test("a legacy scene link opens the lesson", () =>
-  playground.visit({ query: { view: "raft", scene: "figure-7" } }, async (page) => {
-    await waitForStep(page, 1);
-    assert.equal(await page.locator(".player__steps button").count(), 15);
-  }));
-
-test("the Raft view can be embedded on its own", () =>
-  playground.visit(
-    { query: { view: "raft", embed: "1", members: "5", scene: "figure-8" } },
-    async (page) => {
-      await waitForStep(page, 1);
-      assert.equal(await page.locator(".header:visible, .page__left:visible").count(), 0);
-      const link = page.getByRole("link", { name: /Open full/ });
-      assert.doesNotMatch(await link.getAttribute("href"), /embed/);
-      await next(page);
-      await assertAccessible(page);
-    },
-  ));
-
-test("faults can be injected into a message, a member and the network", () =>
-  visit({}, async (page) => {
-    const forward = page.getByRole("button", { name: "Step forward" });
-    const message = page.locator(".ring__message").first();
-    for (let step = 0; step < 80 && (await message.count()) === 0; step += 1) {
-      await forward.click();
-      await idle(page);
-    }
-    await message.click();
-    await page.locator(".message__name", { hasText: "term" }).first().waitFor();
-    const actions = page.getByRole("group", { name: "Actions", exact: true });
-    await actions.getByRole("button", { name: "Hold" }).click();
-    await page.locator(".pill--held").waitFor();
-
-    const follower = page.locator(".member:not(.member--leader)").first();
-    await follower.click();
-    await actions.getByRole("button", { name: "Crash" }).click();
-    await page.locator(".member--stopped").waitFor();
-
-    await page.getByRole("button", { name: "Settings" }).click();
-    const loss = page.getByRole("slider", { name: "Loss" });
-    await loss.focus();
-    for (let stop = 0; stop < 6; stop += 1) await page.keyboard.press("ArrowRight");
-    await page.locator(".dials__warning", { hasText: "may be unstable" }).waitFor();
-    await page.getByRole("button", { name: "Repair everything" }).click();
-    await until("the warning is cleared", async () => !(await text(page.locator(".dials__warning"))));
-  }));
-
-test("the Raft view works on a phone", () =>
-  visit({ size: sizes.phone }, async (page) => {
-    await page.getByRole("button", { name: playLabel }).click();
-    await page.locator(".member__timer").first().waitFor({ state: "attached" });
-    await page.getByRole("button", { name: pauseLabel }).click();
-    const overflows = await page.evaluate(() => document.documentElement.scrollWidth > innerWidth);
-    assert.equal(overflows, false, "no horizontal overflow");
-    await page.getByRole("button", { name: "Expand the time bar" }).click();
-    assert.ok(await page.getByRole("slider", { name: speedLabel }).count());
-    await assertAccessible(page);
+test("an old scene link opens its lesson, whose logs are those of the paper", () =>
+  visit({ query: { view: "raft", scene: "figure-7" }, waitFor: ".raft--lesson" }, async (page) => {
+    await page.locator(".player__steps button").nth(8).click();
+    await idle(page);
+    await press(page, /Start-up entries/);
+    const rows = await page.locator(".logs__table tbody tr").all();
+    const lengths = await Promise.all(rows.map((row) => row.locator(".entry").count()));
+    assert.deepEqual(lengths, [10, 9, 4, 11, 12, 7, 11]);
+    assert.deepEqual(await violations(page, legible), []);
   }));
