@@ -14,6 +14,8 @@ use orrery_ui_model::panel::Topic;
 use orrery_view::network::{NetworkView, PathHop, RulesSync, Wires};
 use orrery_view::node::Power;
 
+const PROXY_GLYPH: &str = "#g-kube-proxy";
+
 #[component]
 pub fn Nodes(
     /// The node whose rules are expanded.
@@ -145,7 +147,7 @@ fn Proxy(at: usize, node: SmolStr, expanded: RwSignal<Option<SmolStr>>) -> impl 
         >
             <span class="net__disc">
                 <svg class="map__glyph" viewBox="0 0 24 24" aria-hidden="true">
-                    <use_ href="#g-kube-proxy"></use_>
+                    <use_ href=PROXY_GLYPH></use_>
                 </svg>
             </span>
             <strong>"kube-proxy"</strong>" "

@@ -20,7 +20,7 @@ pub struct ClientCommand {
 
 impl ClientCommand {
     /// Returns the command without its flags, such as `put x 1`, if it writes.
-    pub fn write(&self) -> Option<String> {
+    fn write(&self) -> Option<String> {
         let words = self.line.split_whitespace().skip(1);
         let words: Vec<&str> = words.filter(|word| !word.starts_with('-')).collect();
         matches!(words.first(), Some(&("put" | "del"))).then(|| words.join(" "))

@@ -39,7 +39,13 @@ pub struct RaftState {
 pub fn RaftSandbox() -> impl IntoView {
     let page = page();
     page.send(Intent::Bench(true));
-    on_cleanup(move || page.send(Intent::Bench(false)));
+    on_cleanup(move || {
+        page.send(Intent::Bench(false));
+        // A selection in the sandbox means nothing in the user's cluster.
+        if page.store.inspector.with_untracked(Option::is_none) {
+            page.selected.set(None);
+        }
+    });
     Effect::new(move || {
         let by_steps = !page.raft.is_real_time.get();
         untrack(|| page.send(Intent::PlayBySteps(by_steps)));

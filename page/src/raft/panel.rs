@@ -80,7 +80,13 @@ pub fn Toolbar() -> impl IntoView {
 fn fold(page: Page, title: Message, content: fn(Page) -> AnyView) -> AnyView {
     let is_open = RwSignal::new(false);
     let follow = move |event: web_sys::Event| {
-        is_open.set(event_target::<web_sys::Element>(&event).has_attribute("open"));
+        let section = event_target::<web_sys::Element>(&event);
+        is_open.set(section.has_attribute("open"));
+        if let Some(parent) = section.parent_element().filter(|_| is_open.get_untracked()) {
+            // `scrollIntoView` would also scroll the page around an embed.
+            let offset = (dom::rect(&section).y - dom::rect(&parent).y) as i32;
+            request_animation_frame(move || parent.set_scroll_top(parent.scroll_top() + offset));
+        }
     };
     view! {
         <details class="raft__fold" on:toggle=follow>
@@ -124,6 +130,7 @@ fn Members() -> impl IntoView {
     };
     let choose = move |event: web_sys::Event| {
         let count = event_target_value(&event).parse();
+        page.selected.set(None);
         page.send(Intent::Troupe(count.map_or(SandboxMembers::Cluster, SandboxMembers::Alone)));
     };
     view! {

@@ -23,10 +23,8 @@ pub fn Writes() -> impl IntoView {
         let is_current = move || (current.get() == Some(stage)).then_some("step");
         view! { <li aria-current=is_current>{move || page.lang.get().write_stage(stage)}</li> }
     };
-    let progress = move |command: ClientCommand| {
-        let is_read = command.write().is_none();
-        let ClientCommand { line, answer, subject } = command;
-        let is_done = answer.as_deref() == Some("OK");
+    let is_done = move || command.get().is_some_and(|it| it.answer.as_deref() == Some("OK"));
+    let echo = move |ClientCommand { line, answer, subject }: ClientCommand| {
         view! {
             <p class="raft__command">
                 <code>{line}</code>
@@ -36,17 +34,18 @@ pub fn Writes() -> impl IntoView {
                     {move || page.store.busy.get().then(|| page.lang.get().raft_no_response())}
                 </samp>
             </p>
-            <ol
-                class="raft__stages"
-                class:raft__stages--done=is_done
-                hidden=is_read
-                aria-label=t(Lang::raft_stages)
-            >
-                {WriteStage::ALL.map(stage).collect_view()}
-            </ol>
         }
     };
-    view! { <div class="raft__write">{move || command.get().map(progress)}{list(page)}</div> }
+    view! {
+        <div class="raft__write">
+            <p class="raft__title">{t(Lang::raft_stages)}</p>
+            <ol class="raft__stages" class:raft__stages--done=is_done>
+                {WriteStage::ALL.map(stage).collect_view()}
+            </ol>
+            {move || command.get().map(echo)}
+            {list(page)}
+        </div>
+    }
 }
 
 fn list(page: Page) -> AnyView {
