@@ -7,7 +7,7 @@ use orrery_view::flight::StepView;
 use orrery_view::picture::PictureChange;
 
 use super::presenter::{Presenter, UpdateSlot};
-use super::raft_steps::{self, RaftStep};
+use super::raft::steps::{self as raft_steps, RaftStep};
 use super::work::Work;
 use super::{branches, flights, steps};
 

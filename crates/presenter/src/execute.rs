@@ -10,7 +10,7 @@ use orrery_view::clock;
 
 use super::console;
 use super::presenter::Presenter;
-use super::raft_steps::is_write;
+use super::raft::steps::is_write;
 use super::work::Work;
 
 /// Returns the command that sends input to a shell, unless it goes there already.

@@ -14,9 +14,8 @@
 //! - `stored` lists what etcd holds, and what the last command did to it.
 //! - `app` draws the application, with the traffic on its calls.
 //! - `traffic` shows steady traffic and its failures, and `rollouts` the revisions of pods.
-//! - Raft sandbox: `raft` (its view), `raft_log` (its entries), `raft_steps` (its captions),
-//!   `raft_writes` (its writes), `sandbox` (its members) and `raft_actions` (user actions).
-//! - In-flight messages: `flights` and `raft_messages`.
+//! - The Raft view and its sandbox: `raft`.
+//! - In-flight messages: `flights`.
 //! - Saving and loading a session: `document` and `open`; `handover` leaves a large one to a
 //!   worker.
 //! - Step-by-step playback: `walkthrough`, with the steps of a lesson in `lesson` and those of a
@@ -41,7 +40,6 @@ mod document;
 mod downloads;
 mod editor;
 mod emit;
-mod etcd_log;
 mod events;
 mod execute;
 mod faults;
@@ -69,14 +67,8 @@ mod pods;
 mod presenter;
 mod presses;
 mod raft;
-mod raft_actions;
-mod raft_log;
-mod raft_messages;
-mod raft_steps;
-mod raft_writes;
 mod replay;
 mod rollouts;
-mod sandbox;
 mod server;
 mod source_line;
 mod stepping;

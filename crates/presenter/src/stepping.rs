@@ -12,9 +12,9 @@ use orrery_timeline as timeline;
 use orrery_view::clock::StepSize;
 
 use super::presenter::Presenter;
-use super::raft_messages::is_peer;
+use super::raft::messages::is_peer;
 use super::work::{Work, timeline_step_size};
-use super::{flights, raft, raft_steps};
+use super::{flights, raft};
 
 /// The numbers of events that a step back searches, in turn, for the previous stop.
 const SEARCHED_BACK: [u64; 4] = [32, 512, 8192, 65_536];
@@ -115,7 +115,7 @@ impl Skip {
             return Some(shown_if(!emitted().all(|record| matches!(record, Record::Timer(..)))));
         };
         let has_progress = before.has_progress(&after)
-            || records().any(|record| raft_steps::client_outcome(record, session).is_some());
+            || records().any(|record| raft::steps::client_outcome(record, session).is_some());
         if has_progress
             || self == Self::Messages
             || self == Self::Heartbeats && emitted().all(is_routine)

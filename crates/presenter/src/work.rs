@@ -14,7 +14,7 @@ use orrery_view::clock::StepSize;
 
 use super::nodes;
 use super::picture::{Keys, objects_with_prefix};
-use super::raft_steps::requested_key;
+use super::raft::steps::requested_key;
 use super::stepping::Skip;
 
 /// Maximum number of events per slice. An event takes 3 to 10 µs in a browser.

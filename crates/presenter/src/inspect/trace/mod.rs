@@ -19,7 +19,7 @@ use smol_str::{SmolStr, ToSmolStr};
 use crate::command_events::command_event;
 use crate::events::{self, Records};
 use crate::names::{address_location, component_location, id_from_store_key, instant, object_id};
-use crate::raft_steps::requested_key;
+use crate::raft::steps::requested_key;
 use orrery_api::Key;
 use orrery_apiserver::{self as apiserver, CompletedRequest, RequestInfo};
 use orrery_cluster::{BranchId, Command, Component, PayloadSummary, Record, Session, StoreVerb};

@@ -3,8 +3,8 @@
 use std::ops::RangeInclusive;
 
 use super::{RaftStep, Transition, last_line, texts};
+use crate::raft::log::{entry_label, written_key};
 use crate::raft::name_of;
-use crate::raft_log::{entry_label, written_key};
 use orrery_apiserver::{PREFIX, Stored};
 use orrery_cluster::{StoreVerb, WriteState};
 use orrery_etcd::raft::{Payload, Role};

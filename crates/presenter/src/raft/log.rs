@@ -10,7 +10,7 @@ use orrery_etcd::{self as etcd, Proposal};
 use orrery_sim::VecSet;
 use orrery_view::raft::LogCell;
 
-use super::names::{id_from_store_key, resource_of};
+use crate::names::{id_from_store_key, resource_of};
 
 /// Maximum number of characters in a cell.
 const LABEL_MAX: usize = 10;

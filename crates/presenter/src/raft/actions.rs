@@ -5,12 +5,12 @@ use smol_str::SmolStr;
 use orrery_cluster::{self as cluster, Cluster, Command, Component, Session, Tuning};
 use orrery_view::raft::{Cables, MemberAction, MessageAction, RaftAction, Timing};
 
-use super::presenter::Presenter;
-use super::raft::{is_cut, leader, name_of};
-use super::raft_steps::{is_last_line_a_write, is_write};
+use crate::presenter::Presenter;
+use crate::raft::steps::{is_last_line_a_write, is_write};
+use crate::raft::{is_cut, leader, name_of};
 
 impl Presenter {
-    pub(super) fn act_in_sandbox(&mut self, action: &RaftAction) {
+    pub(crate) fn act_in_sandbox(&mut self, action: &RaftAction) {
         for command in commands(action, &self.session) {
             match command {
                 Command::Type { line } => self.run_line(line),
@@ -35,7 +35,7 @@ fn write(session: &Session) -> Vec<Command> {
     let shell = cluster.terminal().latest();
     let mut commands = Vec::new();
     if shell.is_busy() && is_last_line_a_write(cluster) {
-        commands.extend(super::execute::selection(cluster, shell.number()));
+        commands.extend(crate::execute::selection(cluster, shell.number()));
         commands.push(Command::Interrupt);
     }
     commands.push(Command::Type { line });

@@ -15,8 +15,8 @@ use orrery_view::flight::SEEN;
 use orrery_view::raft::{CLIENT, Pose, RaftMessage};
 use orrery_view::subject::MessageId;
 
-use super::events::{Records, label};
-use super::flights::{self, Delivery};
+use crate::events::{Records, label};
+use crate::flights::{self, Delivery};
 
 /// The messages currently animated.
 #[derive(Default)]
@@ -228,7 +228,7 @@ fn client_message(
         PayloadSummary::Store(..) if summary.from.host == user => {
             let mut writes = cluster.etcd_writes().iter();
             let write = writes.find(|write| MessageId::Arrived(write.id.0) == id);
-            let written = write.map(|write| super::raft_writes::label(write).into());
+            let written = write.map(|write| crate::raft::writes::label(write).into());
             (CLIENT, receiver, written.unwrap_or_else(|| label(&summary.said)))
         }
         PayloadSummary::Stored(_, succeeded) if summary.to.host == user => {

@@ -10,9 +10,9 @@ mod messages;
 use smol_str::{SmolStr, format_smolstr};
 
 use crate::events::label;
-use crate::raft::{leader, name_of, voters};
-use crate::raft_messages::is_peer;
-use crate::{raft_writes, stepping};
+use crate::raft::messages::is_peer;
+use crate::raft::{leader, name_of, voters, writes};
+use crate::stepping;
 use orrery_apiserver::Stored;
 use orrery_cluster::{
     Cluster, Component, PayloadSummary, Record, Session, StoreVerb, Summary, Timer, port,
@@ -102,7 +102,7 @@ pub(crate) fn explain_last(session: &Session, folds: bool) -> Option<RaftStep> {
 /// Explains the one event that led from `before` to the session's cluster; `None` if it does not
 /// concern Raft.
 pub(crate) fn explain(before: &Cluster, session: &Session) -> Option<RaftStep> {
-    let news = raft_writes::news(before, session.cluster()).into_iter().map(RaftStep::new);
+    let news = writes::news(before, session.cluster()).into_iter().map(RaftStep::new);
     explain_members(before, session).into_iter().chain(news).reduce(|step, more| step.and(&more))
 }
 

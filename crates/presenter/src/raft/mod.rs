@@ -3,7 +3,14 @@
 //! The view is costly, so it is computed only while open. When the members have changed, an update
 //! checks Raft's safety invariants against running members and the stored state of stopped ones.
 
-pub(crate) mod playback;
+mod actions;
+mod etcd_log;
+pub(crate) mod log;
+pub(crate) mod messages;
+mod playback;
+mod sandbox;
+pub(crate) mod steps;
+mod writes;
 
 use std::sync::Arc;
 
@@ -23,10 +30,10 @@ use orrery_view::raft::{
     SafetyInvariant, SandboxMembers, Timing,
 };
 
-use super::etcd_log::EtcdLogTail;
-use super::nodes;
-use super::raft_log::{cell, startup_end};
-use super::raft_messages::{RaftAnimations, client_member, client_messages, last_arrival};
+use crate::nodes;
+use etcd_log::EtcdLogTail;
+use log::{cell, startup_end};
+use messages::{RaftAnimations, client_member, client_messages, last_arrival};
 use playback::StepPlayback;
 
 /// Number of log entries shown.
@@ -119,7 +126,7 @@ impl RaftSandbox {
             timing: timing(cluster),
             folds: self.skips_heartbeats,
             lamps: SafetyInvariant::ALL.map(|lamp| (lamp, !self.violated.contains(&lamp))).to_vec(),
-            writes: super::raft_writes::list(cluster),
+            writes: writes::list(cluster),
             shows_repeats: self.shows_repeats,
             said: self.etcd_log.update(cluster, session.timeline()),
         }
@@ -446,5 +453,4 @@ fn worst_link_quality(cluster: &Cluster) -> Cables {
 }
 
 #[cfg(test)]
-#[path = "raft_tests.rs"]
 mod tests;

@@ -2,7 +2,7 @@
 
 use smol_str::ToSmolStr;
 
-use super::events::Records;
+use crate::events::Records;
 use orrery_cluster::{Cluster, Record};
 use orrery_etcd as etcd;
 use orrery_etcd::raft::log_line::{Election, Replication, Request, Sentence, Store};

@@ -16,17 +16,17 @@ use orrery_view::document::{NewCluster, OpenError, OpenResult, Provisioning};
 use orrery_view::overview::CARDS_MAX;
 use orrery_view::raft::SandboxMembers;
 
-use super::open::StashedCluster;
-use super::presenter::Presenter;
-use super::raft::playback::Due;
-use super::work::Work;
+use crate::open::StashedCluster;
+use crate::presenter::Presenter;
+use crate::raft::playback::Due;
+use crate::work::Work;
 
 /// The seed of standalone etcd clusters, chosen so that the first election succeeds immediately.
 const SEED: u64 = 1;
 
 impl Presenter {
     /// Handles the Raft view opening or closing.
-    pub(super) fn set_sandbox_open(&mut self, open: bool) {
+    pub(crate) fn set_sandbox_open(&mut self, open: bool) {
         self.sandbox.open = open;
         let was_swapping = self.loader.take_if(|loader| loader.is_stashed).is_some();
         // A lesson keeps its cluster across views.
@@ -47,7 +47,7 @@ impl Presenter {
     }
 
     /// Starts the sandbox in which the Raft view first opens. Only the user writes to its members.
-    pub(super) fn prefer_sandbox(&mut self) {
+    pub(crate) fn prefer_sandbox(&mut self) {
         let is_chosen = self.sandbox.prefers_cluster || self.has_lesson() || self.loader.is_some();
         if !is_chosen && !self.is_in_sandbox() && self.stashed.is_none() {
             self.set_sandbox_members(SandboxMembers::Alone(3));
@@ -56,7 +56,7 @@ impl Presenter {
 
     /// Plays by steps instead of in real time wherever that applies. A lesson with tasks, a tutorial
     /// and a walkthrough keep their own pace.
-    pub(super) fn choose_raft_pace(&mut self) {
+    pub(crate) fn choose_raft_pace(&mut self) {
         let applies = self.sandbox.open
             && self.sandbox.plays_by_steps
             && self.step_size != StepSize::Walkthrough
@@ -66,7 +66,7 @@ impl Presenter {
     }
 
     /// Plays by steps for `budget`; `None` if that is off, or other work is under way.
-    pub(super) fn play_raft_steps(&mut self, budget: Duration) -> Option<Slice> {
+    pub(crate) fn play_raft_steps(&mut self, budget: Duration) -> Option<Slice> {
         self.choose_raft_pace();
         if self.work != Work::Idle {
             return None;
@@ -81,16 +81,16 @@ impl Presenter {
         Some(Slice { simulated, busy: self.work.is_step(), ..Slice::default() })
     }
 
-    pub(super) fn has_lesson(&self) -> bool {
+    pub(crate) fn has_lesson(&self) -> bool {
         self.derived.inspector.is_in_lesson() || self.derived.player.is_some()
     }
 
-    pub(super) fn is_in_sandbox(&self) -> bool {
+    pub(crate) fn is_in_sandbox(&self) -> bool {
         sandbox_members(self.session.cluster().config()).is_some()
     }
 
     /// Switches to the user's cluster or to standalone members. A sandbox of that size continues.
-    pub(super) fn set_sandbox_members(&mut self, selection: SandboxMembers) {
+    pub(crate) fn set_sandbox_members(&mut self, selection: SandboxMembers) {
         self.loader.take_if(|loader| loader.is_stashed);
         match selection {
             SandboxMembers::Cluster if !self.is_in_sandbox() => {}
@@ -123,7 +123,7 @@ impl Presenter {
     }
 
     /// Returns the displayed session for the stash. The caller replaces it.
-    pub(super) fn take_displayed(&mut self) -> StashedCluster {
+    pub(crate) fn take_displayed(&mut self) -> StashedCluster {
         if !self.is_in_sandbox() {
             self.sandbox.cluster_played = self.work == Work::Play;
         }
@@ -132,7 +132,7 @@ impl Presenter {
     }
 
     /// Displays the stashed session and stashes the displayed one. A document is loaded first.
-    pub(super) fn swap_with_stashed(&mut self) {
+    pub(crate) fn swap_with_stashed(&mut self) {
         if let Some(StashedCluster::Document(document)) = &self.stashed {
             if self.loader.is_none() {
                 self.open(&document.clone());
@@ -151,7 +151,7 @@ impl Presenter {
     }
 
     /// Replaces the session with a new cluster.
-    pub(super) fn new_cluster(&mut self, options: &NewCluster) {
+    pub(crate) fn new_cluster(&mut self, options: &NewCluster) {
         let seed = options.seed.unwrap_or(self.session.cluster().config().seed);
         match config(options, seed) {
             Ok(mut config) if options.machines == Provisioning::Cloud => {
