@@ -147,6 +147,9 @@ fn of_state(page: Page, situation: Situation) -> Sentence {
     if let Some(fault) = recent.as_ref().filter(|it| matches!(it.deed, ActivityEvent::Fault(_))) {
         return lang.event(&fault.deed);
     }
+    if let Some(text) = crate::network::caption(page).filter(|_| recent.is_none()) {
+        return emphasized(&text);
+    }
     if let Some(overview) = store.overview.get() {
         return emphasized(&lang.overview_sentence(&overview));
     }

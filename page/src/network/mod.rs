@@ -21,7 +21,7 @@ use super::text::t;
 use orrery_i18n::{network as texts, pod_card};
 use orrery_ui_model::intent::Intent;
 use orrery_ui_model::keys::Area;
-use orrery_view::network::{NetworkView, PathHop, RequestPath};
+use orrery_view::network::{NetworkView, PathHop, RequestPath, RulesSync};
 use orrery_view::walkthrough::current_step;
 
 pub use choice::{NetworkState, look_inside};
@@ -83,6 +83,16 @@ pub fn Network() -> impl IntoView {
             </div>
         </section>
     }
+}
+
+/// Returns the caption, if the close-up shows a Service with a cluster IP.
+pub fn caption(page: Page) -> Option<String> {
+    let view = (page.centre.get() == Centre::Network).then(|| page.store.network.get())?;
+    let service = view.service.as_ref()?;
+    let has_cluster_ip = service.kind != "ExternalName" && service.address != "None";
+    let is_synced = view.columns.iter().all(|it| it.is_ready && it.rules == RulesSync::UpToDate);
+    let text = if service.ready == 0 { texts::none_ready } else { texts::forwards };
+    (has_cluster_ip && is_synced).then(|| text(&service.id.name).brief(page.lang.get()))
 }
 
 /// Returns a memo of `read` applied to the close-up's content.
