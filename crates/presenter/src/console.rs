@@ -79,6 +79,11 @@ impl Console {
         self.screens[usize::from(start.shell - FIRST_SHELL)].hidden = start.command + 1;
     }
 
+    /// Returns whether a command belongs to a lesson's hidden set-up.
+    pub(crate) fn hides(&self, start: RunStart) -> bool {
+        start.command < self.screens[usize::from(start.shell - FIRST_SHELL)].hidden
+    }
+
     /// Makes the next update resend the screens, for a new session.
     pub(crate) fn reset(&mut self) {
         for screen in &mut self.screens {

@@ -23,7 +23,8 @@ impl Presenter {
         self.emit_picture();
         self.emit_pod_details();
         if self.is_due(UpdateSlot::Stored) && self.work != Work::Boot {
-            self.derived.stored.update(&self.session, &self.pictures, &mut self.out);
+            self.derived.stored.hide_causes(self.hides_causes());
+            self.derived.stored.update(&self.session, &self.pictures, &self.console, &mut self.out);
         }
         let cluster = self.session.cluster();
         if self.is_full_update() || self.frame % FLIGHT_UPDATE_FRAMES == 1 {

@@ -10,6 +10,7 @@ use orrery_view::stored::{CommandEffects, Effect, Gate, Query, Refusal};
 use orrery_view::subject::ObjectId;
 
 use super::exchange::{Exchange, Outcome, Packets};
+use crate::console::Console;
 
 /// Maximum number of requests of one line that are followed.
 const REQUESTS_MAX: usize = 1000;
@@ -54,9 +55,10 @@ fn last_line(session: &Session) -> Option<(&Run, usize)> {
 pub(super) fn effects(
     reader: &mut Option<CommandReader>,
     session: &Session,
+    console: &Console,
 ) -> Option<Arc<CommandEffects>> {
     let (run, number) = last_line(session)?;
-    let start = run.start?;
+    let start = run.start.filter(|start| !console.hides(*start))?;
     let command = &session.done()[number].command;
     reader.take_if(|it| {
         !Arc::ptr_eq(&it.command, command)

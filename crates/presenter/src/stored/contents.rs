@@ -20,6 +20,7 @@ use crate::picture::PictureTracker;
 struct Builder<'a> {
     pictures: &'a PictureTracker,
     command: Option<&'a CommandEffects>,
+    hides_causes: bool,
     pods: VecMap<ObjectId, &'a PodView>,
     /// The ReplicaSets, Jobs and pods of each owner.
     children: VecMap<ObjectId, Vec<ObjectId>>,
@@ -52,11 +53,16 @@ fn controls(owner: &str, child: &str) -> bool {
     )
 }
 
-pub(super) fn build(pictures: &PictureTracker, command: Option<&CommandEffects>) -> Contents {
+pub(super) fn build(
+    pictures: &PictureTracker,
+    command: Option<&CommandEffects>,
+    hides_causes: bool,
+) -> Contents {
     let picture = pictures.current();
     let mut builder = Builder {
         pictures,
         command,
+        hides_causes,
         pods: picture.pods.values().map(|pod| (pod.object(), pod)).collect(),
         children: VecMap::new(),
         endpoints: details::ready_endpoints(pictures.keys()),
@@ -162,7 +168,7 @@ impl<'a> Builder<'a> {
             self.effect(id).filter(|it| *it != Effect::Deleted || stored.meta().is_deleting());
         if let Some(pod) = self.pods.get(id) {
             let color = self.pod_color(pod, &stored, inherited);
-            return Some(StoredObject { effect, color, ..record(pod) });
+            return Some(StoredObject { effect, color, ..record(pod, self.hides_causes) });
         }
         let view = self.view(id);
         let detail = details::detail(&stored, view, self.endpoints.get(id).copied().unwrap_or(0));
@@ -179,6 +185,10 @@ impl<'a> Builder<'a> {
         let plain = StoredObject::new(id.clone(), detail);
         let mut object = StoredObject { color, effect, children, ..plain };
         object.trouble = match view.and_then(|view| view.uncreated.clone()) {
+            Some(pods) if self.hides_causes => Some(Trouble::Uncreated(
+                pods.count as usize,
+                ["FailedCreate"; 2].map(SmolStr::from),
+            )),
             Some(pods) => Some(Trouble::Uncreated(pods.count as usize, pods.reason)),
             None => trouble_below(&object),
         };
@@ -207,11 +217,12 @@ fn revision(object: &Object) -> Option<u64> {
     object.meta().annotation("deployment.kubernetes.io/revision")?.parse().ok()
 }
 
-fn record(pod: &PodView) -> StoredObject {
+fn record(pod: &PodView, hides_causes: bool) -> StoredObject {
     let trouble = match pod.look {
         PodDisplayState::Failed => Some(Trouble::Failing(1, pod.status.clone())),
         PodDisplayState::Waiting if pod.node.is_none() && !pod.message.is_empty() => {
-            Some(Trouble::Unschedulable(1, short_reason(&pod.message)))
+            let reason = if hides_causes { pod.status.clone() } else { short_reason(&pod.message) };
+            Some(Trouble::Unschedulable(1, reason))
         }
         _ => None,
     };

@@ -15,6 +15,7 @@ use orrery_cluster::Session;
 use orrery_protocol::host::Change;
 use orrery_view::stored::{CommandEffects, Contents};
 
+use crate::console::Console;
 use crate::picture::{Keys, PictureTracker};
 use command::CommandReader;
 
@@ -23,15 +24,25 @@ use command::CommandReader;
 pub(crate) struct StoredState {
     reader: Option<CommandReader>,
     keys: Keys,
+    hides_causes: bool,
     pub contents: Arc<Contents>,
     pub command: Option<Arc<CommandEffects>>,
 }
 
 impl StoredState {
+    /// Sets whether a challenge is open, in which the picture must not say why pods do not run.
+    pub(crate) fn hide_causes(&mut self, hides_causes: bool) {
+        if hides_causes != self.hides_causes {
+            self.hides_causes = hides_causes;
+            self.keys = Keys::default();
+        }
+    }
+
     pub(crate) fn update(
         &mut self,
         session: &Session,
         pictures: &PictureTracker,
+        console: &Console,
         out: &mut Vec<Change>,
     ) {
         if pictures.loads().is_some() {
@@ -40,7 +51,7 @@ impl StoredState {
         if session.is_seeking() {
             return;
         }
-        let command = command::effects(&mut self.reader, session);
+        let command = command::effects(&mut self.reader, session, console);
         let is_other_command = command != self.command;
         if is_other_command {
             self.command = command;
@@ -48,7 +59,7 @@ impl StoredState {
         }
         let before = std::mem::replace(&mut self.keys, pictures.keys().clone());
         if is_other_command || self.keys.changes_since(&before).any(|(key, ..)| !is_lease(key)) {
-            let contents = contents::build(pictures, self.command.as_deref());
+            let contents = contents::build(pictures, self.command.as_deref(), self.hides_causes);
             if contents != *self.contents {
                 self.contents = Arc::new(contents);
                 out.push(Change::Stored(self.contents.clone()));
