@@ -21,6 +21,8 @@ mod raft_sandbox;
 mod raft_writes;
 mod sentences;
 mod shells;
+mod stored;
+mod stored_truth;
 mod story;
 mod traffic;
 mod traffic_truth;
