@@ -43,6 +43,8 @@ pub(super) fn render(page: Page, picture: Picture, key: String, is_button: bool)
         let id = selected.object()?;
         figure.with_untracked(|it| it.object() == Some(id)).then_some("true")
     };
+    // Speech input needs a name that is the visible text.
+    let has_text = move || figure.with(|it| !it.lines.is_empty());
     let own_key = move || figure.with_untracked(|it| it.key.clone());
     let tabindex = move || if picture.tab_stop.get() == Some(own_key()) { "0" } else { "-1" };
     let on_click = move |event: MouseEvent| {
@@ -69,7 +71,8 @@ pub(super) fn render(page: Page, picture: Picture, key: String, is_button: bool)
             data-state=state
             data-mark=mark
             data-tip=label
-            aria-label=label
+            aria-label=move || label().filter(|_| !has_text())
+            aria-description=move || label().filter(|_| has_text())
             aria-current=current
             tabindex=tabindex
             on:focus=move |_| picture.focused.set(own_key())

@@ -41,6 +41,8 @@ texts! {
         "API 서버가 {account}의 토큰을 저장 없이 발급했습니다.";
     REVIEWED = "The API server answered a question about a user's identity or permissions.",
         "API 서버가 사용자의 신원 또는 권한을 확인해 응답했습니다.";
+    DISCOVERED = "The API server listed the kinds that it serves, and stored nothing.",
+        "API 서버가 지원하는 리소스 종류만 알려 주었습니다.";
     answered(path: &str) = "The API server answered a request for {path}.",
         "API 서버가 {path} 요청에 응답했습니다.";
     REQUEST = "the request", "요청";
@@ -62,6 +64,7 @@ texts! {
     NONE_FOUND = "none found", "결과 없음";
     TOKEN_ISSUED = "token issued", "토큰 발급";
     ACCESS_CHECK = "access check", "권한 확인";
+    KINDS_LISTED = "kinds listed", "종류 조회";
     ANSWERED = "answered", "응답 완료";
     SENT = "request", "요청";
 }
@@ -150,6 +153,7 @@ pub fn sentence(command: &CommandEffects, lang: Lang) -> String {
         (_, Some(Query::Relayed(id, part))) => relayed(part, &name_of(id, lang)),
         (_, Some(Query::Token(id))) => token(&name_of(id, lang)),
         (_, Some(Query::Review)) => REVIEWED.into(),
+        (_, Some(Query::Discovery)) => DISCOVERED.into(),
         (_, Some(Query::Path(path))) => answered(path),
         _ if has(Effect::Read) => {
             read(&located(list(&[Effect::Read]), &command.with(&[Effect::Read]), lang))
@@ -178,14 +182,14 @@ pub fn pill(command: &CommandEffects, lang: Lang) -> String {
         (_, Some(Query::Relayed(_, part))) => return part.to_string(),
         (_, Some(Query::Token(_))) => TOKEN_ISSUED.into(),
         (_, Some(Query::Review)) => ACCESS_CHECK.into(),
+        (_, Some(Query::Discovery)) => KINDS_LISTED.into(),
         (_, Some(Query::Path(path))) if fits(path) => return path.to_string(),
         (_, Some(Query::Path(_))) => ANSWERED.into(),
         _ if has(Effect::Read) => {
             let named = kind_read(&counted(&command.with(&[Effect::Read]), lang));
-            match fits(&named.text(lang)) && !command.is_partial {
-                true => named,
-                false => count_read(&count(&[Effect::Read])),
-            }
+            let unnamed = kind_read(&count_of(command.objects.len(), OBJECT[lang], lang));
+            let fitting = [named, unnamed].into_iter().find(|it| fits(&it.text(lang)));
+            fitting.filter(|_| !command.is_partial).unwrap_or(count_read(&count(&[Effect::Read])))
         }
         _ => SENT.into(),
     };

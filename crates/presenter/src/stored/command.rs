@@ -174,6 +174,7 @@ fn sum_up_reads(mut objects: Vec<(ObjectId, Effect)>, queries: Vec<Query>) -> Co
         Query::Relayed(..) | Query::Token(_) | Query::Review => 0,
         Query::Nothing(_) => 1,
         Query::Path(_) => 2,
+        Query::Discovery => 3,
     });
     match &query {
         Some(Query::Relayed(id, _) | Query::Token(id)) => {

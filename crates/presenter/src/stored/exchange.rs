@@ -168,7 +168,7 @@ impl Exchange {
         let RequestInfo { verb, part, resource, .. } = *self.request;
         let query = match (verb, self.target()) {
             _ if self.is_review() => Query::Review,
-            _ if self.is_discovery() => Query::Path("/apis".into()),
+            _ if self.is_discovery() => Query::Discovery,
             ("watch" | "deletecollection", _) | (_, None) => return None,
             (_, Some(id)) if is_relayed(part) => Query::Relayed(id, part.name().into()),
             ("create", Some(id)) if code == 200 && resource == Resource::SERVICEACCOUNTS => {

@@ -17,6 +17,7 @@ kubectl get nodes | read 6 Nodes | Node node-3, read
 kubectl get pods -n kube-system -l component=etcd | read 3 Pods | Pod etcd-master-1, Running
 kubectl cluster-info | read 1 Service | Service kube-dns
 kubectl version | /version | a request for /version
+kubectl get toys | kinds listed | the kinds that it serves
 kubectl auth can-i get pods | access check | identity or permissions
 kubectl create token default | token issued | ServiceAccount default, read
 kubectl create ns team | 1 stored | namespace team

@@ -1,4 +1,4 @@
-//! Seeded simulations that hold the picture of etcd, and each command's effects, against the cluster.
+//! Seeded simulations that hold the picture of etcd and each command's effects against the cluster.
 
 use std::collections::{BTreeMap, BTreeSet};
 

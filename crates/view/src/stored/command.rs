@@ -62,6 +62,8 @@ pub enum Query {
     Token(ObjectId),
     /// A question about a user's identity or permissions.
     Review,
+    /// The list of the kinds that are served.
+    Discovery,
     /// A path such as `/version`.
     Path(SmolStr),
 }

@@ -81,10 +81,10 @@ pub struct Figure {
     pub color: OwnerSlot,
     /// The state of a pod, `ghost`, or empty.
     pub state: &'static str,
-    /// `active`, `refused`, or empty.
+    /// `active`, `bad`, or empty.
     pub mark: &'static str,
     pub action: Option<Action>,
-    /// The accessible name; empty if the lines say it all.
+    /// What it stands for, in full; empty if the lines say it all.
     pub label: String,
     pub outlines: Vec<Outline>,
     pub lines: Vec<TextLine>,
@@ -109,7 +109,7 @@ impl Figure {
         figure.label = cx.say(Phrase::Description(object));
         figure.activate(cx.is_active(object));
         if object.effect.is_some_and(Effect::is_refusal) {
-            figure.mark = "refused";
+            figure.mark = "bad";
         }
         if object.detail == Detail::Ghost {
             figure.key.insert_str(0, "ghost-");

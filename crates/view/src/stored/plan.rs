@@ -38,7 +38,7 @@ enum Form<'a> {
     Quota(&'a StoredObject, &'a [super::Gauge]),
     Line { object: &'a StoredObject, is_terse: bool },
     Vacant,
-    Pile { name: String, text: Vec<Span>, count: usize, is_active: bool },
+    Pile { name: String, text: Vec<Span>, count: usize, mark: &'static str },
 }
 
 #[derive(Clone)]
@@ -208,8 +208,13 @@ impl<'a> Planner<'a> {
         left_out: usize,
     ) -> Item<'a> {
         let is_active = objects.iter().any(|object| object.any(&|it| self.cx.is_active(it)));
+        let mark = match objects.iter().any(|object| object.trouble.is_some()) {
+            true => "bad",
+            false if is_active => "active",
+            false => "",
+        };
         let size = Size::fixed(width(&text) + INSET + FOLD + GAP, ROW);
-        let form = Form::Pile { name, text, count: objects.len() + left_out, is_active };
+        let form = Form::Pile { name, text, count: objects.len() + left_out, mark };
         Item { frame, form, size }
     }
 }
@@ -275,12 +280,12 @@ impl Item<'_> {
                 figure.write(rect, "center", vec![plain(cx.say(Phrase::Vacant))]);
                 out.push(figure);
             }
-            Form::Pile { name, text, count, is_active } => {
+            Form::Pile { name, text, count, mark } => {
                 let mut figure = Figure::new(Role::Pile(*count), name, rect);
                 let said: String = text.iter().map(|span| span.text.as_str()).collect();
                 figure.label = format!("{said}: {}", cx.say(Phrase::OpenObjects));
                 figure.action = Some(Action::OpenObjects);
-                figure.activate(*is_active);
+                figure.mark = mark;
                 let area = figure.papers();
                 figure.write(area, "left", text.clone());
                 out.push(figure);

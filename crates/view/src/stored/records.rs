@@ -165,10 +165,11 @@ impl<'a> Records<'a> {
     pub(super) fn draw_on(&self, figure: &mut Figure, area: Rect) {
         let mut cells = self.cells(area);
         let total = self.pods.len() + self.left_out;
-        if cells.len() < total {
+        // A line that has no room for the number shows its counts beside the records.
+        if cells.len() < total && area.w > REST_WIDTH {
             cells = self.cells(Rect { w: area.w - REST_WIDTH, ..area });
             let rest = plain(format!("+{}", total - cells.len()));
-            figure.write(after(area, (area.w - REST_WIDTH).max(0.0)), "right", vec![rest]);
+            figure.write(after(area, area.w - REST_WIDTH), "right", vec![rest]);
         }
         let stamp = Stamp::new(cells.first().map_or(0.0, |cell| cell.w * 0.42));
         for (pod, cell) in self.pods.iter().zip(cells) {

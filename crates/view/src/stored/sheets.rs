@@ -14,6 +14,8 @@ const GAUGE_WIDTH: f64 = 40.0;
 const TROUBLE_WIDTH: f64 = 190.0;
 /// The least width of a name, for which the text after it gives way.
 const NAME_MIN: f64 = 64.0;
+/// Maximum number of wanted pods that a line draws one by one. More get a gauge.
+const LINE_PODS_MAX: usize = 5;
 /// Maximum number of pods in a quota that are drawn one by one.
 const QUOTA_PODS_MAX: u8 = 10;
 
@@ -59,7 +61,8 @@ impl Line {
         };
         let end_width = match object.detail {
             Detail::Quota(_) => GAUGE_WIDTH,
-            _ if object.is_workload() => (object.room_for_pods() as f64 * 12.0 + 6.0).min(66.0),
+            _ if object.room_for_pods() > LINE_PODS_MAX => GAUGE_WIDTH,
+            _ if object.is_workload() => object.room_for_pods() as f64 * 12.0 + 6.0,
             _ => 0.0,
         };
         let names_kind = !(is_terse && has_symbol || object.id.name.is_empty());
@@ -99,6 +102,10 @@ fn note(cx: Context, object: &StoredObject, is_terse: bool) -> Vec<Span> {
         (Detail::Service { access, ready }, _) => {
             return service_note(cx, access, *ready, is_terse);
         }
+        (Detail::Quota(gauges), _) if !is_terse => match fullest(gauges) {
+            Some(Gauge { resource, used, hard, .. }) => plain(format!("{resource} {used}/{hard}")),
+            None => return Vec::new(),
+        },
         (Detail::Pod { .. }, _) if !is_terse => records::node(cx, object),
         (Detail::Note(text) | Detail::Schedule(text), _) if !is_terse && !text.is_empty() => {
             plain(text.as_str())
@@ -116,6 +123,7 @@ pub(super) fn line_size(cx: Context, object: &StoredObject, is_terse: bool, room
     let w = Line::of(cx, object, is_terse).fixed_width() + width(&[cx.name(object, f64::MAX)]);
     let (w, h) = match object.trouble {
         None => (w, ROW),
+        Some(_) if room.h < ROW + LINE && is_terse => (w, ROW),
         Some(_) if room.h < ROW + LINE => (w + TROUBLE_WIDTH, ROW),
         Some(_) if is_terse => (w.max(TROUBLE_WIDTH), ROW + LINE),
         Some(_) => (w.max(2.0 * TROUBLE_WIDTH), ROW + LINE),
@@ -146,7 +154,11 @@ pub(super) fn line(cx: Context, object: &StoredObject, is_terse: bool, rect: Rec
     let end = band(after(row, row.w - line.end_width + GAP), LINE + 2.0);
     match &object.detail {
         Detail::Quota(gauges) => {
-            bar(&mut figure, end, gauges.iter().map(|it| it.percent).max().unwrap_or(0));
+            usage_bar(&mut figure, end, fullest(gauges).map_or(0, |it| it.percent));
+        }
+        _ if object.room_for_pods() > LINE_PODS_MAX => {
+            let (wanted, reached) = object.counts().unwrap_or_default();
+            bar(&mut figure, end, "level", f64::from(reached) / f64::from(wanted));
         }
         _ if object.is_workload() => {
             Records::of(&[object], object.room_for_pods()).draw_on(&mut figure, end);
@@ -162,19 +174,29 @@ pub(super) fn line(cx: Context, object: &StoredObject, is_terse: bool, rect: Rec
             true => Rect { y: row.y + LINE, ..inside },
             false => after(inside, row.w + GAP),
         };
-        figure.write(area, "left", vec![cx.trouble(trouble)]);
+        match area.w < NAME_MIN {
+            true => figure.mark = "bad",
+            false => figure.write(area, "left", vec![cx.trouble(trouble)]),
+        }
     }
     figure
 }
 
-fn bar(figure: &mut Figure, area: Rect, percent: u8) {
+fn bar(figure: &mut Figure, area: Rect, style: &'static str, share: f64) {
     let start = format!("M{} {}h", area.x + GAP, area.centre().y);
     let length = (area.w - 2.0 * GAP).max(0.0);
     figure.outline("track", None, format!("{start}{length}"));
-    if percent > 0 {
-        let style = if percent < 100 { "level" } else { "full" };
-        figure.outline(style, None, format!("{start}{}", length * f64::from(percent) / 100.0));
+    if share > 0.0 {
+        figure.outline(style, None, format!("{start}{:.1}", length * share.min(1.0)));
     }
+}
+
+fn usage_bar(figure: &mut Figure, area: Rect, percent: u8) {
+    bar(figure, area, if percent < 100 { "level" } else { "full" }, f64::from(percent) / 100.0);
+}
+
+fn fullest(gauges: &[Gauge]) -> Option<&Gauge> {
+    gauges.iter().max_by_key(|gauge| gauge.percent)
 }
 
 /// Returns the room that a quota needs to show this many gauges.
@@ -212,7 +234,7 @@ pub(super) fn quota(cx: Context, object: &StoredObject, gauges: &[Gauge], rect: 
                     );
                 }
             }
-            _ => bar(&mut figure, meter, gauge.percent),
+            _ => usage_bar(&mut figure, meter, gauge.percent),
         }
     }
     figure

@@ -131,11 +131,11 @@ impl Context<'_> {
         self.marked.iter().any(|subject| subject.object() == Some(&object.id))
     }
 
-    /// Returns whether an object is drawn in blue. A step's marks outrank the last command.
+    /// Returns whether an object is blue. A step's marks outrank the last command's writes.
     pub(super) fn is_active(self, object: &StoredObject) -> bool {
         match self.marked {
             [] => object.effect.is_some(),
-            _ => self.is_marked(object),
+            _ => self.is_marked(object) || object.effect.is_some_and(|it| !it.is_write()),
         }
     }
 }

@@ -12,7 +12,7 @@ const ACROSS_MIN: f64 = 280.0;
 /// The width of a tree whose sheets have one line each.
 const FLAT_WIDTH: f64 = 540.0;
 /// The height of a sheet with the kind, the name and both counts on a line each.
-const TALL_SHEET: f64 = 76.0;
+const TALL_SHEET: f64 = 80.0;
 /// The height of a sheet and its arrow in a tree that leads down.
 const DOWN_STEP: f64 = 32.0;
 /// The height from which a tree keeps a line free for trouble, so that trouble moves nothing.
@@ -74,7 +74,10 @@ fn inscribe(figure: &mut Figure, text: Rect, kind: Span, name: &dyn Fn(f64) -> S
     let Counts { phrases, short } = all;
     // Only the first line is beside the folded corner.
     let wide = Rect { w: text.w + FOLD - 3.0, ..text };
-    let counts = fitting(vec![phrases.join(&plain(", ")), short.clone()], wide.w + 4.0);
+    let fraction =
+        |it: &Span| if it.style == "strong" { strong(&short[0].text) } else { it.clone() };
+    let worded = phrases.last().into_iter().flatten().map(fraction).collect();
+    let counts = fitting(vec![phrases.join(&plain(", ")), worded, short.clone()], wide.w + 4.0);
     let title = vec![kind.clone(), name(f64::MAX)];
     let short = [vec![plain(" ")], short].concat();
     let named = [vec![name(text.w - width(&short))], short.clone()].concat();
@@ -90,6 +93,12 @@ fn inscribe(figure: &mut Figure, text: Rect, kind: Span, name: &dyn Fn(f64) -> S
         }
     };
     figure.write_all(wide, "left", lines);
+    if text.h >= TALL_SHEET {
+        // A gap sets the counts apart from the name.
+        for (at, line) in figure.lines.iter_mut().enumerate() {
+            line.rect.y += if at < 2 { -GAP / 2.0 } else { GAP / 2.0 };
+        }
+    }
 }
 
 fn workload_sheet(cx: Context, workload: &StoredObject, rect: Rect) -> Figure {
@@ -124,7 +133,13 @@ fn row_sheet(cx: Context, workload: &StoredObject, row: &[&StoredObject], rect: 
             (figure.papers(), plain(all + " "))
         }
     };
-    inscribe(&mut figure, text, kind, &|_| strong(&name), Counts::of(cx, row));
+    let ending = |room: f64| {
+        let endings =
+            name.char_indices().skip(2).map(|(at, _)| strong(format!("…{}", &name[at..])));
+        let mut all = std::iter::once(strong(&name)).chain(endings.filter(|_| !is_revision));
+        all.find(|it| width(std::slice::from_ref(it)) <= room).unwrap_or_else(|| strong(&name))
+    };
+    inscribe(&mut figure, text, kind, &ending, Counts::of(cx, row));
     figure
 }
 
@@ -132,7 +147,9 @@ pub(super) fn draw(cx: Context, workload: &StoredObject, rect: Rect, out: &mut V
     let mut arrows = Figure::beside(Role::Drawing, workload, rect);
     let first = out.len();
     let has_footer = workload.trouble.is_some() || rect.h >= SPACIOUS;
-    let area = Rect { h: rect.h - if has_footer { LINE } else { 0.0 }, ..rect };
+    let above = ((rect.h - SPACIOUS) / 2.0).clamp(0.0, LINE / 2.0).floor();
+    let below = if has_footer { LINE } else { 0.0 };
+    let area = Rect { y: rect.y + above, h: rect.h - above - below, ..rect };
     if let Some(trouble) = &workload.trouble {
         arrows.write(Rect { y: area.bottom(), h: LINE, ..rect }, "left", vec![cx.trouble(trouble)]);
     }
