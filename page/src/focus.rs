@@ -11,14 +11,14 @@ use orrery_view::subject::Subject;
 impl Page {
     /// Shows the editor and puts its cursor at `at`.
     pub fn focus_editor(self, at: Caret) {
-        self.show_left(LayoutPanel::Editor);
+        self.show_panel(LayoutPanel::Editor);
         // A hidden element cannot take the focus, and the panel appears only after this call.
         request_animation_frame(move || _ = self.reveal.try_set(Some(at)));
     }
 
     /// Shows the terminal and focuses its input.
     pub fn focus_terminal(self) {
-        self.show_left(LayoutPanel::Terminal);
+        self.show_panel(LayoutPanel::Terminal);
         self.console.set("terminal");
         dom::focus_soon(terminal::INPUT);
     }
@@ -29,7 +29,7 @@ impl Page {
     }
 
     /// Brings a panel into view. The Raft view has no editor, so it gives way to the cluster.
-    pub fn show_left(self, panel: LayoutPanel) {
+    pub fn show_panel(self, panel: LayoutPanel) {
         let is_raft = untrack(|| self.centre.get() == Centre::Raft && !self.store.has_lesson());
         if panel == LayoutPanel::Editor && is_raft && !self.embed {
             self.show_view(Centre::Cluster);

@@ -5,7 +5,7 @@ import { assertAccessible } from "./lib/accessibility.mjs";
 import { hidden } from "./lib/fit.mjs";
 import { composeHangul, openFiles, pasteFromClipboard } from "./lib/input.mjs";
 import { sizes } from "./lib/playground.mjs";
-import { apply, chooseFromFile, chooseFromMenu, paste, press, printed, run, see } from "./lib/screen.mjs";
+import { chooseFromFile, chooseFromMenu, paste, press, printed, run, see } from "./lib/screen.mjs";
 import { playground, test } from "./lib/test.mjs";
 import { elapse, eventually, idle } from "./lib/wait.mjs";
 

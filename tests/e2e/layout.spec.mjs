@@ -103,7 +103,7 @@ test("the menu fits a laptop and can be searched, and large text keeps every con
     await press(page, "Menu");
     await page.locator("#menu-search:focus").waitFor();
     assert.deepEqual(await hidden(page, ".menu__item", 25), []);
-    for (const name of ["Stress test", "Send users", "Scale", "Activity", "Recent", "system pods"]) {
+    for (const name of ["Stress test", "Send users", "Scale", "Trace", "Activity", "Recent", "system pods"]) {
       await see(page, ".menu__item", name);
     }
     await page.keyboard.type("as a table\n");

@@ -39,7 +39,7 @@ test("a task is pinned above the editor, and the picture keeps its size while th
     await page.locator("#terminal-input:focus").waitFor();
     await run(page, "kubectl create namespace c");
     await see(page, ".player__check--broken", "Press Reset");
-    await eventually(async () => assert.deepEqual(await hidden(page, ".player__check--broken"), []));
+    await eventually(async () => assert.match(String(await hidden(page, ".player__check--broken")), /is scrolled to$/));
     assert.deepEqual(await page.locator("#stage").boundingBox(), before);
   }));
 

@@ -24,7 +24,7 @@ pub fn examples(page: Page) -> Vec<Group> {
                 true => open_lesson(page, &id),
                 false => {
                     page.files.open(file.clone(), text.clone());
-                    page.show_left(LayoutPanel::Editor);
+                    page.show_panel(LayoutPanel::Editor);
                 }
             }),
         }

@@ -7,6 +7,7 @@ use crate::page::{Centre, Dialog, LayoutPanel, Page};
 use crate::widgets::menu::{Group, Item};
 use crate::{centre, editor, manual, stress, workspace};
 use orrery_i18n::{Lang, layout as texts};
+use orrery_ui_model::console::LineKind;
 use orrery_view::subject::Subject;
 
 /// The `id` of the button that opens the menu.
@@ -58,7 +59,17 @@ fn application(page: Page, lang: Lang) -> Group {
         items.push(Item::new(lang.stress_test(), move || stress::test_active_file(page)));
     }
     items.push(Item::new(texts::DETAILS[lang], move || page.show_details()));
+    items.extend(trace(page, lang));
     Group::new(texts::APPLICATION[lang], items)
+}
+
+/// Returns the item that traces the last command that has a trace.
+fn trace(page: Page, lang: Lang) -> Option<Item> {
+    let command = page.store.lines.with(|lines| {
+        let mut commands = lines.iter().rev().filter(|it| it.1.kind == LineKind::Prompt);
+        commands.find_map(|(_, line)| line.pieces.first()?.link.clone())
+    })?;
+    Some(Item::new(lang.trace(), move || page.open_trace(command.clone())))
 }
 
 /// Returns the actions on the selected object, or else on the first workload.

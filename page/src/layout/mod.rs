@@ -95,9 +95,7 @@ fn Panels() -> impl IntoView {
             data-walkthrough=flag(has_walkthrough.into())
             data-player=flag(has_player.into())
             data-learn=flag(page.learn.into())
-            data-steps=move || (store.by_steps.get() && !has_player.get()).then_some("")
             data-comparing=flag(is_comparing.into())
-            data-compact-time=""
             style=move || format!("--left-w:{}px", left::width(layout))
         >
             <Header/>

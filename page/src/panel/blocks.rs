@@ -212,7 +212,7 @@ fn press(page: Page, press: ButtonAction) {
         ButtonAction::Send(intent) => page.act(MenuAction::Send(intent)),
         ButtonAction::Open(file, line) => {
             page.files.put(file.name, file.text);
-            page.show_left(LayoutPanel::Editor);
+            page.show_panel(LayoutPanel::Editor);
             // By the next frame the editor has the new text.
             request_animation_frame(move || {
                 page.reveal.set(Some(Caret { line: line as u32, col: 1 }))

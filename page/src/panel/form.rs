@@ -53,7 +53,7 @@ pub fn form(page: Page, form: Form) -> AnyView {
     let id = object.clone();
     let on_write = move |_| {
         page.send(Intent::WriteProfile(id.clone(), changed.get_value()));
-        page.show_left(LayoutPanel::Editor);
+        page.show_panel(LayoutPanel::Editor);
     };
     let on_submit = move |event: web_sys::SubmitEvent| {
         event.prevent_default();

@@ -118,7 +118,7 @@ fn command(page: Option<Page>, code: &str) -> AnyView {
         event.prevent_default();
         match shows_on_map(page, &command) {
             true => page.panel.set(LayoutPanel::Stage),
-            false => page.show_left(LayoutPanel::Terminal),
+            false => page.show_panel(LayoutPanel::Terminal),
         }
         page.run_command(crate::console::shells::lesson_intent(page, command.clone()));
     };

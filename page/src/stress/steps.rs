@@ -81,7 +81,7 @@ pub(super) fn begin(page: Page, name: &str) {
     page.dialog.set(None);
     enter(page, Plan { steps, at: 0, own });
     watch::leave(page);
-    page.show_left(LayoutPanel::Editor);
+    page.show_panel(LayoutPanel::Editor);
 }
 
 /// The steps of a proposal, each with its changed lines.

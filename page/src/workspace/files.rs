@@ -192,7 +192,7 @@ async fn open(workspace: Workspace, files: Vec<NamedFile>) {
                 true => page.files.put(token, text),
                 false => page.files.open(token, text),
             }
-            page.show_left(LayoutPanel::Editor);
+            page.show_panel(LayoutPanel::Editor);
         }
     }
     if !rejected.is_empty() {
