@@ -14,8 +14,9 @@ use orrery_view::compare::Comparison;
 
 use super::names::instant;
 use super::picture::PictureTracker;
-use super::presenter::{Presenter, UPDATE_CYCLE};
 use super::work::Work;
+use crate::context::Context;
+use crate::presenter::UPDATE_CYCLE;
 
 /// Maximum number of events handled per slice.
 const SLICE: u64 = 64;
@@ -38,34 +39,39 @@ pub(crate) struct BranchComparison {
 /// The displayed branch, its moment and the number of commands applied by then.
 type DisplayedState = (BranchId, Moment, usize);
 
-impl Presenter {
+#[derive(Default)]
+pub(crate) struct Comparer {
+    pub open: Option<Box<BranchComparison>>,
+}
+
+impl Comparer {
     /// Starts comparing the displayed branch with `other`; `None` ends the comparison.
-    pub(super) fn compare_with(&mut self, other: Option<clock::BranchId>) {
-        let others = 0..self.session.branches().len();
+    pub(super) fn start(
+        &mut self,
+        cx: Context<'_>,
+        other: Option<clock::BranchId>,
+        out: &mut Vec<Change>,
+    ) {
+        let others = 0..cx.session.branches().len();
         let other = other.map(|other| other.0 as usize);
-        let other = other.filter(|other| others.contains(other) && *other != self.session.active());
-        if other.is_none() && self.derived.comparison.is_none() {
+        let other = other.filter(|other| others.contains(other) && *other != cx.session.active());
+        if other.is_none() && self.open.is_none() {
             return;
         }
-        self.derived.comparison = other.map(|other| {
-            Box::new(BranchComparison::new(
-                &self.session,
-                other,
-                self.pictures.empty_with_same_colors(),
-            ))
+        self.open = other.map(|other| {
+            Box::new(BranchComparison::new(cx.session, other, cx.pictures.empty_with_same_colors()))
         });
         // The page shows the comparison immediately; the differences follow once computed.
-        let initial =
-            self.derived.comparison.as_ref().map(|comparing| comparing.view(&self.session));
-        self.out.push(Change::Comparison(initial.map(Arc::new)));
+        let initial = self.open.as_ref().map(|comparing| comparing.view(cx.session));
+        out.push(Change::Comparison(initial.map(Arc::new)));
     }
 
     /// Advances the compared branch toward the displayed time. Returns whether it is still behind.
-    pub(super) fn catch_up(&mut self) -> bool {
-        match &mut self.derived.comparison {
+    pub(super) fn catch_up(&mut self, cx: Context<'_>) -> bool {
+        match &mut self.open {
             // During a seek the target time is not displayed yet, so the comparison waits.
-            Some(comparing) if !matches!(self.work, Work::Seek(_)) => {
-                comparing.advance(&self.session);
+            Some(comparing) if !matches!(cx.work, Work::Seek(_)) => {
+                comparing.advance(cx.session);
                 comparing.is_behind
             }
             _ => false,
@@ -74,12 +80,13 @@ impl Presenter {
 
     /// Emits the differences if the displayed state has changed; a few times a second while
     /// playing.
-    pub(super) fn emit_comparison(&mut self) {
-        let (frame, is_full_update) = (self.frame, self.is_full_update());
-        let session = &self.session;
+    pub(super) fn emit(&mut self, cx: Context<'_>, out: &mut Vec<Change>) {
+        let frame = cx.frame;
+        let is_full_update = cx.needs_full_update || cx.work != Work::Play;
+        let session = cx.session;
         let now = Some(session.cluster().now());
         let is_caught_up = |it: &&mut Box<BranchComparison>| !it.is_behind && it.target == now;
-        let Some(comparing) = self.derived.comparison.as_mut().filter(is_caught_up) else { return };
+        let Some(comparing) = self.open.as_mut().filter(is_caught_up) else { return };
         let displayed = (session.active(), session.cluster().moment(), session.done().len());
         let is_due = comparing.last_emitted.is_none_or(|(previous, at)| {
             previous != displayed && (is_full_update || frame >= at + UPDATE_CYCLE)
@@ -87,9 +94,9 @@ impl Presenter {
         if is_due {
             comparing.last_emitted = Some((displayed, frame));
             comparing.pictures.update(comparing.session.cluster());
-            let pictures = [self.pictures.current(), comparing.pictures.current()];
+            let pictures = [cx.pictures.current(), comparing.pictures.current()];
             let compared = comparing.view(session).with(pictures);
-            self.out.push(Change::Comparison(Some(Arc::new(compared))));
+            out.push(Change::Comparison(Some(Arc::new(compared))));
         }
     }
 }

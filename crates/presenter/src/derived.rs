@@ -12,7 +12,7 @@ use orrery_ui_model::intent::Intent;
 use orrery_view::tutorial::TutorialChange;
 
 use super::app::AppCache;
-use super::compare::BranchComparison;
+use super::compare::Comparer;
 use super::downloads::Consent;
 use super::editor::{AppliedFiles, Reviewer};
 use super::history::History;
@@ -53,7 +53,7 @@ pub(crate) struct Derived {
     /// The lesson with predictions or tasks that is being taken.
     pub player: Option<Box<Player>>,
     pub tutorial: Option<Box<Tutorial>>,
-    pub comparison: Option<Box<BranchComparison>>,
+    pub compare: Comparer,
     /// The intents that wait for the end of the lesson's step.
     pub deferred: Vec<Intent>,
     pub failure: Option<Box<SelectedFailure>>,
@@ -70,7 +70,7 @@ impl Derived {
         let removals = [
             Some(Change::Inspector(None)),
             self.story.map(|_| Change::Story(None)),
-            self.comparison.map(|_| Change::Comparison(None)),
+            self.compare.open.map(|_| Change::Comparison(None)),
             self.failure.map(|_| Change::Failure(None)),
             self.tutorial.map(|_| Change::Tutorial(TutorialChange::Cleared)),
             self.player.map(|_| Change::Player(None)),

@@ -4,9 +4,7 @@
 //! Links, lessons, buttons and the embed API send other intents, and a replay finds the recorded
 //! result.
 
-use super::presenter::Presenter;
-use orrery_cluster::Command;
-use orrery_protocol::host::Change;
+use orrery_cluster::{Command, Session};
 use orrery_terminal::{DownloadError, Source};
 use orrery_view::download::{DownloadFailure, DownloadRequest};
 
@@ -33,47 +31,32 @@ impl Consent {
     pub(crate) fn forbid(&mut self, line: &str) {
         self.typed.retain(|typed| typed != line);
     }
-}
 
-impl Presenter {
     /// Returns the download that the user's running line waits for. Time stands still meanwhile.
-    pub(super) fn wanted_download(&self) -> Option<DownloadRequest> {
-        let terminal = self.session.cluster().terminal();
+    pub(super) fn wanted(&self, session: &Session) -> Option<DownloadRequest> {
+        let terminal = session.cluster().terminal();
         let url = terminal.awaited_download()?.as_str();
         let shell = terminal.downloading_shell()?;
         let line = shell.last_command()?.typed.as_str();
-        let is_live = self.session.is_at_head() && !self.session.is_seeking() && shell.is_busy();
-        if !is_live
-            || self.loader.is_some()
-            || self.derived.consent.typed.iter().all(|it| it != line)
-        {
+        let is_live = session.is_at_head() && !session.is_seeking() && shell.is_busy();
+        if !is_live || self.typed.iter().all(|it| it != line) {
             return None;
         }
         let Source { host, url: source } = Source::of(url)?;
         // An address that the line does not show may come from an alias or a job of an opened link.
-        let is_confirmed = self.derived.consent.hosts.contains(&host) && line.contains(url);
+        let is_confirmed = self.hosts.contains(&host) && line.contains(url);
         let bytes_max = orrery_manifest::BYTES_MAX;
         Some(DownloadRequest { url: url.to_owned(), source, host, is_confirmed, bytes_max })
     }
 
-    /// Notifies the page if the wanted download has changed.
-    pub(super) fn emit_download(&mut self) {
-        let wanted = self.wanted_download();
-        if wanted != self.download {
-            self.download.clone_from(&wanted);
-            self.out.push(Change::Download(wanted));
-        }
-    }
-
-    /// Records the outcome of a download, unless its program has stopped waiting.
-    pub(super) fn finish_download(&mut self, url: String, result: Result<String, DownloadFailure>) {
-        let Some(wanted) = self.wanted_download().filter(|wanted| wanted.url == url) else {
-            return;
-        };
-        if result != Err(DownloadFailure::Declined)
-            && !self.derived.consent.hosts.contains(&wanted.host)
-        {
-            self.derived.consent.hosts.push(wanted.host);
+    /// Returns the command that records the outcome of a download.
+    pub(crate) fn finish(
+        &mut self,
+        wanted: DownloadRequest,
+        result: Result<String, DownloadFailure>,
+    ) -> Command {
+        if result != Err(DownloadFailure::Declined) && !self.hosts.contains(&wanted.host) {
+            self.hosts.push(wanted.host);
         }
         let outcome = result.map_err(|failure| match failure {
             DownloadFailure::Declined => DownloadError::Declined,
@@ -83,17 +66,16 @@ impl Presenter {
             DownloadFailure::NotText => DownloadError::NotText,
             DownloadFailure::Status(code) => DownloadError::Status(code),
         });
-        self.send_to_terminal(Command::Download { url, outcome });
-        // The line may ask for the same address again, which is a new request.
-        self.download = None;
-        self.out.push(Change::Download(None));
+        Command::Download { url: wanted.url, outcome }
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::Presenter;
     use orrery_cluster::Config;
+    use orrery_protocol::host::Change;
     use orrery_protocol::host::Host;
     use orrery_sim::Duration;
     use orrery_ui_model::intent::Intent;

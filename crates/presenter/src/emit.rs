@@ -6,6 +6,8 @@ use orrery_view::clock::{SeekTo, Speed, StepSize};
 use orrery_view::flight::StepView;
 use orrery_view::picture::PictureChange;
 
+use super::context::context;
+use super::overview::LargeMap;
 use super::presenter::{Presenter, UpdateSlot};
 use super::raft::steps::{self as raft_steps, RaftStep};
 use super::work::Work;
@@ -21,7 +23,7 @@ impl Presenter {
         let step = self.current_step();
         let playing = self.work == Work::Play;
         self.emit_picture();
-        self.emit_pod_details();
+        self.pod_details.emit(context!(self), &mut self.out);
         if self.is_due(UpdateSlot::Stored) && self.work != Work::Boot {
             self.derived.stored.hide_causes(self.hides_causes());
             self.derived.stored.update(&self.session, &self.pictures, &self.console, &mut self.out);
@@ -66,7 +68,9 @@ impl Presenter {
             self.derived.branches = self.session.branches().len();
             self.out.push(Change::Branches(branches::all(&self.session, &self.derived.replays)));
         }
-        self.recheck();
+        if let Some(file) = self.edited.as_ref().filter(|_| self.derived.replay.is_none()) {
+            self.derived.reviewer.recheck(context!(self), file, &mut self.out);
+        }
         self.out.extend(self.derived.applied.update(&self.session));
         self.emit_sandbox();
         if self.network.open && self.is_due(UpdateSlot::Network) {
@@ -81,11 +85,22 @@ impl Presenter {
         self.inspect();
     }
 
+    /// Notifies the page if the wanted download has changed.
+    pub(super) fn emit_download(&mut self) {
+        let wanted = self.wanted_download();
+        if wanted != self.download {
+            self.download.clone_from(&wanted);
+            self.out.push(Change::Download(wanted));
+        }
+    }
+
     fn emit_picture(&mut self) {
-        if self.is_picture_due() {
-            self.focus_picture();
+        if LargeMap::is_picture_due(context!(self), self.speed) {
+            // Even a sample includes the open node and the selected object.
+            let selected = self.derived.inspector.selected().and_then(|it| it.object());
+            self.pictures.focus(self.large_map.query.node.clone(), selected.cloned());
             self.throttle.add(self.pictures.update(self.session.cluster()));
-            self.emit_overview();
+            self.large_map.emit(context!(self), selected, &mut self.out);
             if self.session.is_at_head() {
                 self.derived.history.sample_ready_pods(&self.session, &self.pictures);
             }

@@ -2,16 +2,21 @@
 //!
 //! The session logs the command, and `orrery_cluster`'s `execute` hands a line to the terminal.
 
-use orrery_cluster::{Cluster, Command};
+use orrery_cluster::{Cluster, Command, DrillAction};
 use orrery_protocol::host::{Change, Notice};
 use orrery_terminal::ShellAction;
 use orrery_ui_model::shells::ShellInput;
 use orrery_view::clock;
+use orrery_view::download::{DownloadFailure, DownloadRequest};
+use orrery_view::story::Fault;
+use orrery_view::subject::ObjectId;
 
-use super::console;
+use super::context::context;
+use super::panels::behavior::override_line;
 use super::presenter::Presenter;
 use super::raft::steps::is_write;
 use super::work::Work;
+use super::{console, faults};
 
 /// Returns the command that sends input to a shell, unless it goes there already.
 pub(crate) fn selection(cluster: &Cluster, number: u8) -> Option<Command> {
@@ -45,6 +50,65 @@ impl Presenter {
     pub(super) fn run_line(&mut self, line: String) {
         self.derived.consent.forbid(&line);
         self.send_to_terminal(Command::Type { line });
+    }
+
+    /// Runs a line of the embed API: in the session that its last line left open, such as `ssh`,
+    /// or else in a free shell.
+    pub(super) fn exec_line(&mut self, id: u64, line: String) {
+        match self.presses.shell_awaiting_exec(context!(self)) {
+            Some(number) => {
+                self.act_in_shell(number, ShellInput::Send(line));
+                self.presses.follow_last(&self.session);
+            }
+            None => self.run_line(line),
+        }
+        self.presses.report_last_as(id);
+    }
+
+    pub(super) fn set_overrides(&mut self, id: &ObjectId, values: &[(String, String)]) {
+        if let Some(line) = override_line(self.session.cluster(), id, values, &mut self.out) {
+            self.run_line(line);
+        }
+    }
+
+    /// Injects or clears a fault.
+    pub(super) fn fault(&mut self, fault: &Fault) {
+        for command in faults::commands(self.session.cluster(), fault) {
+            match command {
+                Command::Type { line } => self.run_line(line),
+                command => self.execute(command),
+            }
+        }
+        if *fault == Fault::HealAll {
+            for location in faults::stopped_components(self.session.cluster()) {
+                self.fault(&Fault::StartPart(location));
+            }
+        }
+    }
+
+    /// Starts, reveals or ends a drill. Except on reveal, playback starts so that the effect shows.
+    pub(super) fn drill(&mut self, name: &str) {
+        let Ok(action) = name.parse() else { return };
+        if action != DrillAction::Reveal {
+            self.work = Work::Play;
+            self.derived.step_from = None;
+        }
+        self.execute(Command::Drill { deed: action });
+        self.follow_drill();
+    }
+
+    pub(super) fn wanted_download(&self) -> Option<DownloadRequest> {
+        self.derived.consent.wanted(&self.session).filter(|_| self.loader.is_none())
+    }
+
+    /// Records the outcome of a download, unless its program has stopped waiting.
+    pub(super) fn finish_download(&mut self, url: String, result: Result<String, DownloadFailure>) {
+        let Some(wanted) = self.wanted_download().filter(|it| it.url == url) else { return };
+        let command = self.derived.consent.finish(wanted, result);
+        self.send_to_terminal(command);
+        // The line may ask for the same address again, which is a new request.
+        self.download = None;
+        self.out.push(Change::Download(None));
     }
 
     /// Executes a command at the current position, and notifies the page if that forks a branch.

@@ -9,8 +9,7 @@ use super::presenter::Presenter;
 use super::work::Work;
 use orrery_cluster::{Command, Style};
 use orrery_diagnosis::applied::apply_line;
-use orrery_i18n::{Lang, Message, behavior as texts};
-use orrery_protocol::host::{Change, Notice};
+use orrery_i18n::{Message, behavior as texts};
 use orrery_scenario::user_file;
 use orrery_view::editor::is_on_machine;
 
@@ -52,8 +51,7 @@ impl Presenter {
 
     /// Shows a message in a toast.
     pub(super) fn notify(&mut self, message: Message) {
-        let texts = [Lang::En, Lang::Ko].map(|lang| message.text(lang));
-        self.out.push(Change::Notice(Notice::Message(texts)));
+        self.out.push(crate::context::notice(message));
     }
 
     /// Runs a command line that reads these manifests of the library.

@@ -35,6 +35,7 @@ mod branches;
 mod command_events;
 mod compare;
 mod console;
+mod context;
 mod derived;
 mod document;
 mod downloads;

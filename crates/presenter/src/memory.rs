@@ -1,10 +1,5 @@
 //! The memory guard: pauses playback before the engine's memory runs out, which would crash it.
 
-use orrery_protocol::host::{Change, Notice};
-
-use super::presenter::Presenter;
-use super::work::Work;
-
 /// The memory in MiB beyond which playback pauses. WebAssembly can address 4,096.
 const FIRST_LIMIT: usize = 2560;
 /// The growth in MiB after which playback pauses again.
@@ -27,15 +22,14 @@ impl Default for MemoryGuard {
     }
 }
 
-impl Presenter {
-    /// Pauses playback and cancels loading if the memory has grown past its limit.
-    pub(super) fn guard_memory(&mut self) {
-        let size = (self.memory.size)();
-        if size > self.memory.limit {
-            self.memory.limit = size + STEP;
-            self.cancel_load();
-            (self.work, self.dirty) = (Work::Idle, true);
-            self.out.push(Change::Notice(Notice::MemoryIsLow));
+impl MemoryGuard {
+    /// Returns whether the memory has grown past its limit, and then raises that.
+    pub(crate) fn has_grown(&mut self) -> bool {
+        let size = (self.size)();
+        let has_grown = size > self.limit;
+        if has_grown {
+            self.limit = size + STEP;
         }
+        has_grown
     }
 }

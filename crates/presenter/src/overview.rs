@@ -20,8 +20,7 @@ use orrery_view::subject::ObjectId;
 
 use super::node_loads::NodeLoads;
 use super::picture::{PictureTracker, objects_with_prefix};
-use super::presenter::Presenter;
-use super::work::Work;
+use crate::context::Context;
 
 /// Maximum number of workloads to choose a color from.
 const WORKLOADS_MAX: usize = 200;
@@ -41,78 +40,76 @@ pub(crate) struct LargeMap {
     sent: Option<Arc<Overview>>,
 }
 
-impl Presenter {
-    pub(super) fn set_overview_query(&mut self, query: OverviewQuery) {
-        if query.search != self.large_map.query.search {
-            self.large_map.matches = search(&self.pictures, self.session.cluster(), &query.search);
+impl LargeMap {
+    pub(super) fn set_query(&mut self, cx: Context<'_>, query: OverviewQuery) {
+        if query.search != self.query.search {
+            self.matches = search(cx.pictures, cx.session.cluster(), &query.search);
         }
-        self.large_map.query = query;
+        self.query = query;
     }
 
     /// Returns whether this frame updates the picture. A large one is updated less often.
-    pub(super) fn is_picture_due(&self) -> bool {
-        let Some(loads) = self.pictures.loads() else { return true };
-        let is_costly = loads.nodes.len() >= MANY_HOSTS && self.speed > Speed::REAL;
+    pub(super) fn is_picture_due(cx: Context<'_>, speed: Speed) -> bool {
+        let Some(loads) = cx.pictures.loads() else { return true };
+        let is_costly = loads.nodes.len() >= MANY_HOSTS && speed > Speed::REAL;
         let frames = if is_costly { 2 * UPDATE_FRAMES } else { UPDATE_FRAMES };
-        self.needs_full_update || self.work == Work::Idle || self.frame % frames == 2
-    }
-
-    /// Tells the picture which node and object it must include even if it is a sample.
-    pub(super) fn focus_picture(&mut self) {
-        let selected =
-            self.derived.inspector.selected().and_then(|subject| subject.object().cloned());
-        self.pictures.focus(self.large_map.query.node.clone(), selected);
+        cx.is_urgent() || cx.frame % frames == 2
     }
 
     /// Emits the large map if it has changed.
-    pub(super) fn emit_overview(&mut self) {
-        let view = self.overview();
-        if view.as_ref() != self.large_map.sent.as_deref() {
-            self.large_map.sent = view.map(Arc::new);
-            self.out.push(Change::Overview(self.large_map.sent.clone()));
+    pub(super) fn emit(
+        &mut self,
+        cx: Context<'_>,
+        selected: Option<&ObjectId>,
+        out: &mut Vec<Change>,
+    ) {
+        let view = self.overview(cx, selected);
+        if view.as_ref() != self.sent.as_deref() {
+            self.sent = view.map(Arc::new);
+            out.push(Change::Overview(self.sent.clone()));
         }
     }
 
-    fn overview(&self) -> Option<Overview> {
-        let (loads, cluster) = (self.pictures.loads()?, self.session.cluster());
-        let workloads = workloads(loads, &self.pictures);
+    fn overview(&self, cx: Context<'_>, selected: Option<&ObjectId>) -> Option<Overview> {
+        let (loads, cluster) = (cx.pictures.loads()?, cx.session.cluster());
+        let workloads = workloads(loads, cx.pictures);
         let own: Vec<&ObjectId> = workloads.keys().filter(|id| !id.is_system()).collect();
-        let selected = self.derived.inspector.selected().and_then(|subject| subject.object());
-        let colored = match (&self.large_map.query.coloring, &own[..]) {
+        let colored = match (&self.query.coloring, &own[..]) {
             (Coloring::Fullness, _) => None,
             (Coloring::Workload(id), _) | (Coloring::Automatic, &[id]) => Some(id),
             (Coloring::Automatic, _) => selected,
         };
         let colored = colored.and_then(|id| Some((id, workloads.get(id)?)));
-        let counts = colored.map(|(id, controllers)| self.counts_by_host(loads, id, controllers));
+        let counts =
+            colored.map(|(id, controllers)| Self::counts_by_host(cx, loads, id, controllers));
         let workload = |id: &ObjectId| {
-            let slot = if id.is_system() { SYSTEM_COLOUR } else { self.pictures.color_of(id) };
+            let slot = if id.is_system() { SYSTEM_COLOUR } else { cx.pictures.color_of(id) };
             Workload { id: id.clone(), slot }
         };
         let system = workloads.keys().filter(|id| id.is_system());
         let listed = own.iter().copied().chain(system).take(WORKLOADS_MAX);
         Some(Overview {
             zones: zones(loads, cluster, counts.as_deref()),
-            pending: pending(loads, self.hides_causes()),
+            pending: pending(loads, cx.hides_causes),
             workloads: listed.map(workload).collect(),
             has_more_workloads: workloads.len() > WORKLOADS_MAX,
             colored: colored.map(|(id, _)| workload(id)),
-            matches: self.large_map.matches.clone(),
+            matches: self.matches.clone(),
             has_stand_ins: cluster.config().style == Style::Bare,
-            is_sampled: self.pictures.is_sampled(),
+            is_sampled: cx.pictures.is_sampled(),
         })
     }
 
     /// Returns the pods of a workload on each host. A ReplicaSet whose revision is not its
     /// Deployment's has old pods.
     fn counts_by_host(
-        &self,
+        cx: Context<'_>,
         loads: &NodeLoads,
         workload: &ObjectId,
         controllers: &[&ObjectId],
     ) -> Vec<PodCounts> {
         let revision = |id: &ObjectId| {
-            let (_, object) = self.pictures.stored(id)?;
+            let (_, object) = cx.pictures.stored(id)?;
             object.meta().annotations.get("deployment.kubernetes.io/revision").cloned()
         };
         let mut all = vec![PodCounts::default(); loads.nodes.len()];

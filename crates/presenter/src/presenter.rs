@@ -3,7 +3,7 @@
 use orrery_cluster::portable::Export;
 use orrery_cluster::{Command, Config, Session};
 use orrery_i18n::Lang;
-use orrery_protocol::host::{Change, Host, Slice};
+use orrery_protocol::host::{Change, Host, Notice, Slice};
 use orrery_scenario as scenario;
 use orrery_sim::Duration;
 use orrery_ui_model::intent::Intent;
@@ -14,11 +14,13 @@ use orrery_view::document::{NewCluster, OpenAt, SavedSession, Workspace};
 use orrery_view::download::DownloadRequest;
 use orrery_view::editor::{Caret, FileView, Suggestions};
 use orrery_view::library::Library;
+use orrery_view::review::FixRequest;
 use orrery_view::subject::Subject;
 
 use super::activity::ActivityLog;
 use super::app::AppState;
 use super::console::{self, Console, Hints};
+use super::context::context;
 use super::derived::Derived;
 use super::memory::MemoryGuard;
 use super::names::instant;
@@ -26,7 +28,7 @@ use super::network::NetworkState;
 use super::open::{DocumentLoader, StashedCluster};
 use super::overview::LargeMap;
 use super::panels::suggestions::Suggester;
-use super::panels::{Panels, application};
+use super::panels::{Panels, application, behavior};
 use super::picture::PictureTracker;
 use super::pod_detail::PodDetails;
 use super::presses::Presses;
@@ -155,6 +157,29 @@ impl Presenter {
             SeekTo::Step(step) => return self.go_to_step(step),
         }
         self.start_seek();
+    }
+
+    fn check(&mut self, file: FileView) {
+        self.derived.reviewer.check(context!(self), &file, &mut self.out);
+        self.edited = Some(file);
+    }
+
+    fn preview_fix(&mut self, request: FixRequest) {
+        if self.edited.as_ref() != Some(&request.file) {
+            self.check(request.file.clone());
+        }
+        let preview = self.derived.reviewer.preview_fix(context!(self), request);
+        self.out.push(preview);
+    }
+
+    /// Pauses playback and cancels loading if the memory has grown past its limit.
+    fn guard_memory(&mut self) {
+        if self.memory.has_grown() {
+            self.cancel_load();
+            self.work = Work::Idle;
+            self.dirty = true;
+            self.out.push(Change::Notice(Notice::MemoryIsLow));
+        }
     }
 
     fn skip_ahead(&mut self, time: Duration) {
@@ -291,7 +316,9 @@ impl Host for Presenter {
             Intent::Install(examples, line) => self.install(&examples, line),
             Intent::SkipAhead(time) => self.skip_ahead(time),
             Intent::Override(id, values) => self.set_overrides(&id, &values),
-            Intent::WriteProfile(id, values) => self.write_profile(&id, &values),
+            Intent::WriteProfile(id, values) => {
+                behavior::write_profile(self.session.cluster(), &id, &values, &mut self.out)
+            }
             Intent::UnloadProfile(name) => self.unload_profile(name),
             Intent::Type(line) => self.type_line(line),
             Intent::Shell(number, input) => self.act_in_shell(number, input),
@@ -323,7 +350,9 @@ impl Host for Presenter {
             Intent::Beat { back } => self.step_walkthrough(back),
             Intent::Fold(enabled) => self.sandbox.skips_heartbeats = enabled,
             Intent::ShowRepeats(shows) => self.sandbox.shows_repeats = shows,
-            Intent::Compare(other) => self.compare_with(other),
+            Intent::Compare(other) => {
+                self.derived.compare.start(context!(self), other, &mut self.out)
+            }
             Intent::Troupe(members) => self.set_sandbox_members(members),
             Intent::PreferSandbox => self.prefer_sandbox(),
             Intent::PlayBySteps(is_wanted) => self.sandbox.plays_by_steps = is_wanted,
@@ -331,10 +360,10 @@ impl Host for Presenter {
                 let text = scenario::task_draft(&self.session, lang == Lang::Ko);
                 self.out.push(Change::Open(FileView { name: "lesson.md".into(), text }));
             }
-            Intent::Overview(query) => self.set_overview_query(query),
+            Intent::Overview(query) => self.large_map.set_query(context!(self), query),
             Intent::PodDetails(is_wanted) => self.pod_details.is_wanted = is_wanted,
             Intent::PodEnv(is_wanted) => self.pod_details.wants_env = is_wanted,
-            Intent::Zoom(target) => self.zoom(target),
+            Intent::Zoom(target) => self.pod_details.zoom(target, &mut self.out),
             Intent::ReplayWithFix(drafts) => self.replay_with_fix(drafts),
             Intent::SetPullPolicy(image, drafts) => {
                 self.out.extend(application::set_pull_policy(&image, drafts))
@@ -372,7 +401,7 @@ impl Host for Presenter {
         let slice = slice.unwrap_or_else(|| self.run_slice(budget));
         let seeks = self.send_deferred()
             | self.stop_at_awaited_step()
-            | self.catch_up()
+            | self.derived.compare.catch_up(context!(self))
             | self.examine_failure()
             | self.evaluate_task();
         let worked = before != (self.work, self.session.cluster().moment());
@@ -403,7 +432,8 @@ impl Host for Presenter {
         if dirty {
             self.emit_blocks();
         }
-        self.report_presses();
+        let has_story = self.derived.story.is_some();
+        self.presses.report(context!(self), has_story, self.sandbox.open, &mut self.out);
         let read = self.activity.is_behind(&self.session);
         if read {
             self.activity.update(&self.session);
@@ -413,7 +443,7 @@ impl Host for Presenter {
         }
         let player = self.derived.player.as_mut().and_then(|player| player.take_view());
         self.out.extend(player.map(|view| Change::Player(Some(view.into()))));
-        self.emit_comparison();
+        self.derived.compare.emit(context!(self), &mut self.out);
         self.emit_download();
         self.emit_loading();
         self.needs_full_update = false;

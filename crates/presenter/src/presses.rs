@@ -9,13 +9,12 @@ use orrery_i18n::shells as texts;
 use orrery_protocol::host::{Change, Notice};
 use orrery_terminal::{Run, RunState};
 use orrery_ui_model::console::ConsoleChange;
-use orrery_ui_model::shells::ShellInput;
 use orrery_view::story::ActivityEvent;
 
 use super::command_events::{applied_file, brief_line, run_event};
 use super::console;
-use super::presenter::Presenter;
 use super::work::Work;
+use crate::context::{Context, notice};
 
 /// A command line whose result has not been reported.
 struct Press {
@@ -60,68 +59,66 @@ impl Presses {
     pub(crate) fn abandon(&mut self) -> Vec<Change> {
         std::mem::take(self).open.into_iter().filter_map(Press::abandon).collect()
     }
-}
 
-impl Presenter {
-    /// Runs a line of the embed API: in the session that its last line left open, such as `ssh`,
-    /// or else in a free shell.
-    pub(super) fn exec_line(&mut self, id: u64, line: String) {
-        match self.shell_awaiting_exec() {
-            Some(number) => {
-                self.act_in_shell(number, ShellInput::Send(line));
-                self.presses.follow_last(&self.session);
-            }
-            None => self.run_line(line),
-        }
-        if let Some(press) = self.presses.open.last_mut() {
+    /// Reports the output of the last press to the embed API, under this ID.
+    pub(crate) fn report_last_as(&mut self, id: u64) {
+        if let Some(press) = self.open.last_mut() {
             press.exec = Some(id);
-            self.presses.last_exec = Some(press.command.clone());
+            self.last_exec = Some(press.command.clone());
         }
     }
 
-    fn shell_awaiting_exec(&self) -> Option<u8> {
-        let start = self.present_run(self.presses.last_exec.as_ref()?)?.start?;
-        let shell = self.session.cluster().terminal().shell(start.shell)?;
+    /// Returns the shell in which the embed API left a program waiting for input.
+    pub(crate) fn shell_awaiting_exec(&self, cx: Context<'_>) -> Option<u8> {
+        let start = Self::present_run(cx.session, self.last_exec.as_ref()?)?.start?;
+        let shell = cx.session.cluster().terminal().shell(start.shell)?;
         let is_last = shell.screen().commands_end() == start.command + 1;
         (is_last && !shell.is_busy() && !shell.is_free()).then_some(start.shell)
     }
 
-    fn present_run(&self, command: &Arc<Command>) -> Option<&Run> {
-        run_of(command, self.session.cluster().terminal().runs(), self.session.timeline())
+    fn present_run<'a>(session: &'a Session, command: &Arc<Command>) -> Option<&'a Run> {
+        run_of(command, session.cluster().terminal().runs(), session.timeline())
     }
 
     /// Reports the presses that have ended or are held up.
-    pub(super) fn report_presses(&mut self) {
-        if self.session.is_seeking() {
+    pub(super) fn report(
+        &mut self,
+        cx: Context<'_>,
+        has_story: bool,
+        is_in_raft: bool,
+        out: &mut Vec<Change>,
+    ) {
+        if cx.session.is_seeking() {
             return;
         }
-        for mut press in std::mem::take(&mut self.presses.open) {
-            let Some(run) = self.present_run(&press.command).cloned() else {
-                self.out.extend(press.abandon());
+        for mut press in std::mem::take(&mut self.open) {
+            let Some(run) = Self::present_run(cx.session, &press.command).cloned() else {
+                out.extend(press.abandon());
                 continue;
             };
-            let terminal = self.session.cluster().terminal();
+            let terminal = cx.session.cluster().terminal();
             if terminal.is_pending(&run) {
-                press.is_delay_reported = press.is_delay_reported || self.report_delay(&run);
-                self.presses.open.push(press);
+                press.is_delay_reported =
+                    press.is_delay_reported || Self::report_delay(cx, &run, has_story, out);
+                self.open.push(press);
             } else if let Some(id) = press.exec {
                 let output = match run.state {
                     RunState::Discarded => Err("the command was canceled before it ran".to_owned()),
                     _ => Ok(console::output_of(terminal, &run)),
                 };
-                self.out.push(Change::Console(ConsoleChange::Executed(id, output)));
+                out.push(Change::Console(ConsoleChange::Executed(id, output)));
             } else {
-                self.report_result(&run, press.offers_play);
+                Self::report_result(cx, &run, press.offers_play, is_in_raft, out);
             }
         }
     }
 
     /// Says why a line is held up, if only the user can change that. Returns whether it did.
-    fn report_delay(&mut self, run: &Run) -> bool {
-        let terminal = self.session.cluster().terminal();
+    fn report_delay(cx: Context<'_>, run: &Run, has_story: bool, out: &mut Vec<Change>) -> bool {
+        let terminal = cx.session.cluster().terminal();
         let is_full =
             terminal.unused_shell().is_none() && !terminal.shells().any(|it| it.is_free());
-        let is_paused = self.work == Work::Idle && self.derived.story.is_none();
+        let is_paused = cx.work == Work::Idle && !has_story;
         let text = match run.state {
             RunState::Waiting if is_full => texts::all_busy,
             RunState::Waiting if is_paused => texts::paused_before,
@@ -130,24 +127,30 @@ impl Presenter {
             }
             _ => return false,
         };
-        self.notify(text(&brief_line(&run.line)));
+        out.push(notice(text(&brief_line(&run.line))));
         true
     }
 
-    fn report_result(&mut self, run: &Run, offers_play: bool) {
+    fn report_result(
+        cx: Context<'_>,
+        run: &Run,
+        offers_play: bool,
+        is_in_raft: bool,
+        out: &mut Vec<Change>,
+    ) {
         // The page shows kubectl's own refusal of a file. A lesson and the Raft view run commands
         // that are meant to fail, and explain them.
         let is_explained = match applied_file(&run.line) {
             _ if run.state == RunState::Discarded => false,
             Some(_) => run.changed + run.unchanged == 0,
-            None => self.sandbox.open || self.derived.player.is_some(),
+            None => is_in_raft || cx.has_player,
         };
         let notice = match run_event(run) {
             ActivityEvent::Did(_) if is_explained || run.state == RunState::Interrupted => return,
             ActivityEvent::Did(texts) => Notice::Message(texts.map(String::from)),
-            _ if offers_play && self.work != Work::Play => Notice::AppliedWhilePaused,
+            _ if offers_play && cx.work != Work::Play => Notice::AppliedWhilePaused,
             _ => return,
         };
-        self.out.push(Change::Notice(notice));
+        out.push(Change::Notice(notice));
     }
 }

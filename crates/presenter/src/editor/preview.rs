@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use super::caret;
-use crate::presenter::Presenter;
+use super::{Reviewer, caret};
+use crate::context::Context;
 use orrery_i18n::shorten;
 use orrery_protocol::host::Change;
 use orrery_view::review::{FixChoice, FixPreview, FixRequest};
@@ -16,19 +16,16 @@ const LINE_MAX: usize = 200;
 /// The number of unchanged lines on each side of a change.
 const CONTEXT: usize = 2;
 
-impl Presenter {
-    /// Emits what a fix would make of the text in the request.
-    pub(crate) fn preview_fix(&mut self, request: FixRequest) {
+impl Reviewer {
+    /// Returns what a fix would make of the text in the request, which was checked last.
+    pub(crate) fn preview_fix(&mut self, cx: Context<'_>, request: FixRequest) -> Change {
         let file = &request.file;
-        if self.edited.as_ref() != Some(file) {
-            self.check(file.clone());
-        }
         let mut labels = Vec::new();
         let text = match &request.choice {
-            _ if self.hides_causes() => None,
+            _ if cx.hides_causes => None,
             Some(choice) => self.fixed_by(choice, &file.text),
             None => {
-                let fixed = self.derived.reviewer.fix_all(&self.session, file);
+                let fixed = self.fix_all(cx.session, file);
                 labels = fixed.labels;
                 labels.dedup();
                 Some(fixed.text).filter(|text| *text != file.text)
@@ -41,11 +38,11 @@ impl Presenter {
         let omitted = diff.len().saturating_sub(LINES_MAX);
         diff.truncate(LINES_MAX);
         let preview = FixPreview { request, text, labels, diff, omitted, line };
-        self.out.push(Change::FixPreview(Arc::new(preview)));
+        Change::FixPreview(Arc::new(preview))
     }
 
     fn fixed_by(&self, choice: &FixChoice, text: &str) -> Option<String> {
-        let findings = self.derived.reviewer.findings.iter();
+        let findings = self.findings.iter();
         let here = findings.filter(|it| caret(it.span.from) == choice.at);
         let fix = here.flat_map(|it| &it.fixes).find(|fix| fix.label[0] == choice.label)?;
         fix.apply(text, &choice.values)

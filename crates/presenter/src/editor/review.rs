@@ -8,7 +8,8 @@ use std::sync::Arc;
 use super::dry_run::{DryRun, Target};
 use super::server::{LiveServer, ready_apiserver};
 use super::{DIAGNOSTICS_MAX, check_lesson, diagnostic, error, profile_finding};
-use crate::presenter::{Presenter, UPDATE_CYCLE};
+use crate::context::Context;
+use crate::presenter::UPDATE_CYCLE;
 use crate::work::Work;
 use orrery_api::{Resource, Step, Value};
 use orrery_apiserver::rehearsal::admission_version;
@@ -61,84 +62,73 @@ struct Conditions {
     admission: Option<u64>,
 }
 
-impl Presenter {
+impl Reviewer {
     /// Emits the review of the file that the editor shows.
-    pub(crate) fn check(&mut self, file: FileView) {
-        self.edited = Some(file);
-        self.derived.reviewer.shown = None;
-        self.review();
+    pub(crate) fn check(&mut self, cx: Context<'_>, file: &FileView, out: &mut Vec<Change>) {
+        self.shown = None;
+        self.review(cx, file, out);
     }
 
     /// Checks the file again if the cluster has changed in a way that matters to it.
-    pub(crate) fn recheck(&mut self) {
-        if self.derived.replay.is_some() {
+    pub(crate) fn recheck(&mut self, cx: Context<'_>, file: &FileView, out: &mut Vec<Change>) {
+        let is_due = cx.is_urgent() || cx.frame >= self.next_frame;
+        if !is_due || cx.work == Work::Boot && self.shown.is_some() {
             return;
         }
-        let reviewer = &self.derived.reviewer;
-        let is_due =
-            self.needs_full_update || self.work == Work::Idle || self.frame >= reviewer.next_frame;
-        if self.edited.is_none() || !is_due || self.work == Work::Boot && reviewer.shown.is_some() {
-            return;
-        }
-        if reviewer.conditions != Some(self.conditions())
-            || reviewer.versions != reviewer.live_versions(&self.session)
+        if self.conditions != Some(Self::conditions(cx))
+            || self.versions != self.live_versions(cx.session)
         {
-            self.review();
+            self.review(cx, file, out);
         } else {
-            self.derived.reviewer.next_frame = self.frame + UPDATE_CYCLE;
+            self.next_frame = cx.frame + UPDATE_CYCLE;
         }
     }
 
-    fn conditions(&self) -> Conditions {
-        let cluster = self.session.cluster();
+    fn conditions(cx: Context<'_>) -> Conditions {
+        let cluster = cx.session.cluster();
         Conditions {
-            is_booting: self.work == Work::Boot,
-            has_remedies: self.derived.player.is_none(),
-            hides_causes: self.hides_causes(),
-            branch: self.session.active(),
-            commands: self.session.done().len(),
+            is_booting: cx.work == Work::Boot,
+            has_remedies: !cx.has_player,
+            hides_causes: cx.hides_causes,
+            branch: cx.session.active(),
+            commands: cx.session.done().len(),
             kubeconfig: cluster.terminal().kubeconfig().cloned(),
             admission: ready_apiserver(cluster).map(admission_version),
         }
     }
 
-    fn review(&mut self) {
-        let Some(file) = &self.edited else { return };
-        let conditions = Some(self.conditions());
-        let reviewer = &mut self.derived.reviewer;
-        if reviewer.conditions != conditions {
-            reviewer.conditions = conditions;
-            reviewer.dry_run = DryRun::default();
+    fn review(&mut self, cx: Context<'_>, file: &FileView, out: &mut Vec<Change>) {
+        let conditions = Some(Self::conditions(cx));
+        if self.conditions != conditions {
+            self.conditions = conditions;
+            self.dry_run = DryRun::default();
         }
-        reviewer.findings.clear();
-        reviewer.targets.clear();
-        reviewer.has_read_pods = false;
+        self.findings.clear();
+        self.targets.clear();
+        self.has_read_pods = false;
         let lesson = check_lesson(&file.name, &file.text);
         // On a machine, only static pod manifests are checked.
         let is_manifest = !is_on_machine(&file.name) || file.name.contains("/manifests/");
         let verdict = match lesson {
-            None if is_manifest => reviewer.examine(&self.session, file),
+            None if is_manifest => self.examine(cx.session, file),
             _ => Verdict::NotApplicable,
         };
-        let findings = reviewer.findings.iter().take(DIAGNOSTICS_MAX);
+        let findings = self.findings.iter().take(DIAGNOSTICS_MAX);
         let review = Arc::new(Review {
             file: file.name.clone(),
             fingerprint: fingerprint(&file.text),
             verdict,
             diagnostics: lesson.unwrap_or_else(|| findings.map(diagnostic).collect()),
         });
-        reviewer.versions = reviewer.live_versions(&self.session);
-        reviewer.next_frame =
-            self.frame + UPDATE_CYCLE + (file.text.len() / BYTES_PER_FRAME) as u64;
-        if reviewer.shown.as_ref() != Some(&review) {
-            reviewer.shown = Some(review.clone());
-            self.out.push(Change::Diagnostics(review.file.clone(), review.diagnostics.clone()));
-            self.out.push(Change::Review(review));
+        self.versions = self.live_versions(cx.session);
+        self.next_frame = cx.frame + UPDATE_CYCLE + (file.text.len() / BYTES_PER_FRAME) as u64;
+        if self.shown.as_ref() != Some(&review) {
+            self.shown = Some(review.clone());
+            out.push(Change::Diagnostics(review.file.clone(), review.diagnostics.clone()));
+            out.push(Change::Review(review));
         }
     }
-}
 
-impl Reviewer {
     /// Returns the versions of the live objects that only this file depends on.
     fn live_versions(&self, session: &Session) -> Vec<Option<u64>> {
         let Some(server) = ready_apiserver(session.cluster()) else { return Vec::new() };

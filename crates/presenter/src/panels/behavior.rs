@@ -16,7 +16,7 @@ use orrery_view::editor::FileView;
 use orrery_view::subject::{ObjectId, Subject};
 
 use super::facts;
-use crate::Presenter;
+use crate::context::notice;
 use crate::names::resource_of;
 use orrery_diagnosis::shell;
 use orrery_i18n::behavior as texts;
@@ -202,56 +202,66 @@ pub(crate) fn command(cluster: &Cluster, id: &ObjectId, values: &[(&str, &str)])
     Some(shell::kubectl("patch", object, &format!("-p {}", shell::word(&patch.to_json()))))
 }
 
-impl Presenter {
-    /// Returns an object's template with changed annotations, or says which of them is invalid.
-    fn changed_template(&mut self, id: &ObjectId, values: &[(String, String)]) -> Option<Template> {
-        let (_, mut template) = find(self.session.cluster(), id)?;
-        let mut annotations = template.meta.annotations.dump();
-        for (key, value) in values {
-            let key = [overrides::PREFIX, key].concat();
-            match value.as_str() {
-                "" => _ = annotations.make_map().remove(&key),
-                value => *annotations.entry(&key) = value.into(),
-            }
+/// Returns an object's template with changed annotations, or says which of them is invalid.
+fn changed_template(
+    cluster: &Cluster,
+    id: &ObjectId,
+    values: &[(String, String)],
+    out: &mut Vec<Change>,
+) -> Option<Template> {
+    let (_, mut template) = find(cluster, id)?;
+    let mut annotations = template.meta.annotations.dump();
+    for (key, value) in values {
+        let key = [overrides::PREFIX, key].concat();
+        match value.as_str() {
+            "" => _ = annotations.make_map().remove(&key),
+            value => *annotations.entry(&key) = value.into(),
         }
-        template.meta.annotations = Codec::load(&annotations);
-        let is_changed = |key: &str| values.iter().any(|it| key[overrides::PREFIX.len()..] == it.0);
-        let invalid = overrides::invalid_annotations(&template.spec, &template.meta);
-        if let Some(error) = invalid.iter().find(|it| is_changed(&it.key)) {
-            self.notify(texts::not_applied(&format!("{}: {}", error.key, error.message)));
-            return None;
-        }
-        Some(template)
     }
+    template.meta.annotations = Codec::load(&annotations);
+    let is_changed = |key: &str| values.iter().any(|it| key[overrides::PREFIX.len()..] == it.0);
+    let invalid = overrides::invalid_annotations(&template.spec, &template.meta);
+    if let Some(error) = invalid.iter().find(|it| is_changed(&it.key)) {
+        out.push(notice(texts::not_applied(&format!("{}: {}", error.key, error.message))));
+        return None;
+    }
+    Some(template)
+}
 
-    /// Opens a profile that says of an object's images what its annotations say, with `values`.
-    pub(crate) fn write_profile(&mut self, id: &ObjectId, values: &[(String, String)]) {
-        let Some(Template { spec, meta, .. }) = self.changed_template(id, values) else { return };
-        let mut documents = Vec::new();
-        for container in spec.containers.iter() {
-            let mut facts = Behavior::of(container, &spec, &meta, &Default::default()).facts();
-            facts.retain(|it| it.origin == Origin::Annotation);
-            let (calls, others): (Vec<_>, Vec<_>) =
-                facts.iter().partition(|it| it.key == overrides::CALLS.0);
-            let calls = calls.iter().map(|it| &*it.value).collect::<Vec<_>>().join(", ");
-            let mut values: Vec<_> = others.iter().map(|it| (it.key, &*it.value)).collect();
-            values.push((overrides::CALLS.0, &calls));
-            documents.push(profile::from_annotations(&[&container.image], &values));
-        }
-        let name = format!("{}-profile.yaml", id.name).into();
-        self.out.push(Change::Open(FileView { name, text: documents.join("---\n") }));
-        self.notify(texts::WROTE_PROFILE.into());
+/// Opens a profile that says of an object's images what its annotations say, with `values`.
+pub(crate) fn write_profile(
+    cluster: &Cluster,
+    id: &ObjectId,
+    values: &[(String, String)],
+    out: &mut Vec<Change>,
+) {
+    let Some(Template { spec, meta, .. }) = changed_template(cluster, id, values, out) else {
+        return;
+    };
+    let mut documents = Vec::new();
+    for container in spec.containers.iter() {
+        let mut facts = Behavior::of(container, &spec, &meta, &Default::default()).facts();
+        facts.retain(|it| it.origin == Origin::Annotation);
+        let (calls, others): (Vec<_>, Vec<_>) =
+            facts.iter().partition(|it| it.key == overrides::CALLS.0);
+        let calls = calls.iter().map(|it| &*it.value).collect::<Vec<_>>().join(", ");
+        let mut values: Vec<_> = others.iter().map(|it| (it.key, &*it.value)).collect();
+        values.push((overrides::CALLS.0, &calls));
+        documents.push(profile::from_annotations(&[&container.image], &values));
     }
+    let name = format!("{}-profile.yaml", id.name).into();
+    out.push(Change::Open(FileView { name, text: documents.join("---\n") }));
+    out.push(notice(texts::WROTE_PROFILE.into()));
+}
 
-    /// Runs the command that sets an object's annotations by key, unless one is invalid.
-    pub(crate) fn set_overrides(&mut self, id: &ObjectId, values: &[(String, String)]) {
-        if self.changed_template(id, values).is_none() {
-            return;
-        }
-        let values: Vec<(&str, &str)> =
-            values.iter().map(|(key, value)| (&**key, &**value)).collect();
-        if let Some(line) = command(self.session.cluster(), id, &values) {
-            self.run_line(line);
-        }
-    }
+/// Returns the line that sets an object's annotations by key, unless one is invalid.
+pub(crate) fn override_line(
+    cluster: &Cluster,
+    id: &ObjectId,
+    values: &[(String, String)],
+    out: &mut Vec<Change>,
+) -> Option<String> {
+    changed_template(cluster, id, values, out)?;
+    let values: Vec<(&str, &str)> = values.iter().map(|(key, value)| (&**key, &**value)).collect();
+    command(cluster, id, &values)
 }

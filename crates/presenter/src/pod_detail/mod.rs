@@ -25,8 +25,8 @@ use orrery_view::subject::ObjectId;
 
 use self::close_up::Zoom;
 use self::source::{Source, stored_pod};
-use super::presenter::{Presenter, UPDATE_CYCLE};
-use super::work::Work;
+use crate::context::Context;
+use crate::presenter::UPDATE_CYCLE;
 
 /// The most pods with details, which is more than a screen has room for.
 const DETAILS_MAX: usize = 120;
@@ -59,63 +59,61 @@ impl PodDetails {
         }
         lanes
     }
-}
 
-impl Presenter {
-    pub(super) fn zoom(&mut self, target: Option<ObjectId>) {
-        let before = std::mem::replace(&mut self.pod_details.zoom, target.map(Zoom::new));
+    pub(super) fn zoom(&mut self, target: Option<ObjectId>, out: &mut Vec<Change>) {
+        let before = std::mem::replace(&mut self.zoom, target.map(Zoom::new));
         if before.is_some() {
-            self.out.push(Change::CloseUp(None));
+            out.push(Change::CloseUp(None));
         }
     }
 
     /// Emits the details and the close-up that have changed.
-    pub(super) fn emit_pod_details(&mut self) {
-        let updates_all = self.needs_full_update || self.work == Work::Idle;
-        self.emit_cards(updates_all);
-        let is_due = updates_all || self.frame % CLOSE_UP_CYCLE == 2;
-        let hides_causes = self.hides_causes();
-        let wants_env = self.pod_details.wants_env;
-        if let Some(zoom) = &mut self.pod_details.zoom
+    pub(super) fn emit(&mut self, cx: Context<'_>, out: &mut Vec<Change>) {
+        let updates_all = cx.is_urgent();
+        self.emit_cards(cx, updates_all, out);
+        let is_due = updates_all || cx.frame % CLOSE_UP_CYCLE == 2;
+        let hides_causes = cx.hides_causes;
+        let wants_env = self.wants_env;
+        if let Some(zoom) = &mut self.zoom
             && is_due
         {
-            let view = zoom.update(&self.session, &self.pictures, hides_causes, wants_env);
+            let view = zoom.update(cx.session, cx.pictures, hides_causes, wants_env);
             if view.as_ref() != zoom.sent.as_deref() {
                 zoom.sent = view.map(Arc::new);
-                self.out.push(Change::CloseUp(zoom.sent.clone()));
+                out.push(Change::CloseUp(zoom.sent.clone()));
             }
         }
     }
 
     /// While time moves, the pods take turns, so that no frame updates many cards.
-    fn emit_cards(&mut self, updates_all: bool) {
-        let is_wanted = self.pod_details.is_wanted && self.pictures.loads().is_none();
+    fn emit_cards(&mut self, cx: Context<'_>, updates_all: bool, out: &mut Vec<Change>) {
+        let is_wanted = self.is_wanted && cx.pictures.loads().is_none();
         let limit = if is_wanted { DETAILS_MAX } else { 0 };
-        let pods = &self.pictures.current().pods;
+        let pods = &cx.pictures.current().pods;
         let own = pods.values().filter(|pod| !pod.is_system());
         let system = pods.values().filter(|pod| pod.is_system());
         let shown: Vec<_> = own.chain(system).take(limit).collect();
-        let sent = &mut self.pod_details.sent;
-        if updates_all || self.frame % UPDATE_CYCLE == 1 {
+        let sent = &mut self.sent;
+        if updates_all || cx.frame % UPDATE_CYCLE == 1 {
             let stale = sent.keys().filter(|id| shown.iter().all(|pod| pod.id != **id));
             for id in stale.cloned().collect::<Vec<_>>() {
                 sent.remove(&id);
-                self.out.push(Change::PodDetail(id, None));
+                out.push(Change::PodDetail(id, None));
             }
         }
-        let keys = self.pictures.keys();
-        let wants_env = self.pod_details.wants_env;
-        for (turn, view) in (self.frame..).zip(shown) {
+        let keys = cx.pictures.keys();
+        let wants_env = self.wants_env;
+        for (turn, view) in (cx.frame..).zip(shown) {
             let cycle = if view.is_system() { SYSTEM_CYCLE } else { UPDATE_CYCLE };
             if !updates_all && !turn.is_multiple_of(cycle) {
                 continue;
             }
             let Some(pod) = stored_pod(keys, &view.object()) else { continue };
-            let detail = Source::new(self.session.cluster(), keys, pod, wants_env).detail();
+            let detail = Source::new(cx.session.cluster(), keys, pod, wants_env).detail();
             if sent.get(&view.id).is_none_or(|known| **known != detail) {
                 let detail = Arc::new(detail);
                 sent.insert(view.id.clone(), detail.clone());
-                self.out.push(Change::PodDetail(view.id.clone(), Some(detail)));
+                out.push(Change::PodDetail(view.id.clone(), Some(detail)));
             }
         }
     }

@@ -200,7 +200,10 @@ fn fast_playback_updates_a_map_of_many_hosts_half_as_often() {
         page.send(Intent::Play);
         let due = (0..24).filter(|_| {
             page.drain();
-            page.host.is_picture_due()
+            crate::overview::LargeMap::is_picture_due(
+                crate::context::context!(page.host),
+                page.host.speed,
+            )
         });
         due.count()
     };
