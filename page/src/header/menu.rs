@@ -5,7 +5,8 @@ use leptos::prelude::*;
 use super::break_menu;
 use crate::page::{Centre, Dialog, LayoutPanel, Page};
 use crate::widgets::menu::{Group, Item};
-use crate::{centre, editor, manual, stress, workspace};
+use crate::{centre, editor, manual, stress, traffic, workspace};
+use orrery_i18n::traffic::{SEND_USERS, STOP_USERS};
 use orrery_i18n::{Lang, layout as texts};
 use orrery_ui_model::console::LineKind;
 use orrery_view::subject::Subject;
@@ -59,6 +60,11 @@ fn application(page: Page, lang: Lang) -> Group {
         items.push(Item::new(lang.stress_test(), move || stress::test_active_file(page)));
     }
     items.push(Item::new(texts::DETAILS[lang], move || page.show_details()));
+    if page.store.traffic.is_on.get() {
+        items.push(Item::new(STOP_USERS[lang], move || traffic::stop_users(page)));
+    } else if page.store.traffic.targets.with(|all| !all.is_empty()) {
+        items.push(Item::new(SEND_USERS[lang], move || traffic::send_users(page, None)));
+    }
     items.extend(trace(page, lang));
     Group::new(texts::APPLICATION[lang], items)
 }

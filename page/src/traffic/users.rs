@@ -56,7 +56,7 @@ pub fn send_users(page: Page, workload: Option<ObjectId>) {
     }
 }
 
-fn stop_users(page: Page) {
+pub fn stop_users(page: Page) {
     run(page, "traffic stop".to_owned());
 }
 
