@@ -10,6 +10,7 @@ use crate::dom;
 use crate::page::page;
 use crate::store::set_if_changed;
 use orrery_i18n::stored as texts;
+use orrery_view::focus::Part;
 use orrery_view::stored::{Context, Figure, Phrase, draw, neighbor};
 
 /// What the figures of one picture share.
@@ -70,12 +71,22 @@ pub fn Stored() -> impl IntoView {
         }
     });
     let marked = distinct(move || page.store.step.with(|step| step.changed.clone()));
+    let outlines_app = memo(move || page.store.focus.with(|it| it.shows(Part::ControlPlane)));
     let picture = Picture::new(memo(move || {
         let lang = page.lang.get();
         let (width, height) = size.get();
         let contents = page.store.stored.contents.get();
         let words = |phrase: Phrase| texts::phrase(phrase, lang);
-        draw(Context { contents: &contents, marked: &marked.get(), words: &words }, width, height)
+        draw(
+            Context {
+                contents: &contents,
+                marked: &marked.get(),
+                outlines_app: outlines_app.get(),
+                words: &words,
+            },
+            width,
+            height,
+        )
     }));
     let keys = memo(move || {
         let key = |it: &Figure| (it.key.clone(), it.action.is_some());

@@ -85,6 +85,12 @@ pub(super) fn build(
         contents.objects.shared_sort_by_key(StoredObject::priority);
         contents.left_out = contents.objects.drain(OBJECTS_MAX..).count();
     }
+    let ghosts = contents.objects.iter().filter(|it| it.detail == Detail::Ghost);
+    let is_missing = |name: &SmolStr| {
+        !name.is_empty() && builder.view(&ObjectId::new("Namespace", "", name)).is_none()
+    };
+    contents.missing_namespaces =
+        ghosts.map(|it| it.id.namespace.clone()).filter(is_missing).collect();
     contents
 }
 
@@ -233,6 +239,9 @@ fn record(pod: &PodView, hides_causes: bool) -> StoredObject {
 
 /// Returns the first reason of the scheduler's message, without the number of nodes.
 fn short_reason(message: &str) -> SmolStr {
+    if message.contains("unbound immediate PersistentVolumeClaims") {
+        return "unbound PVC".into();
+    }
     let reasons = cause_first(message);
     let first = reasons.split(", ").next().and_then(|it| it.split(" (").next()).unwrap_or_default();
     first.trim_start_matches(|it: char| it.is_ascii_digit()).trim_start().into()

@@ -24,10 +24,11 @@ kubectl create ns team | 1 stored | namespace team
 kubectl create ns team | 409 conflict | Namespace team, refused
 kubectl create quota small -n team --hard=pods=0 | 1 stored | small, pods 0/0, created
 kubectl run a -n team --image=nginx | 403 admission | Pod a, refused
-kubectl run a -n none --image=nginx | 404 admission | at admission (404)
+kubectl run a -n none --image=nginx | 404 admission | namespace none not found
 kubectl run A_ --image=nginx | 422 validation | Pod A_, refused
 kubectl run a --image=nginx --as=jane | 403 authorization | at authorization
 kubectl get pods --as=jane | 403 authorization | the request for Pods
+kubectl config set-credentials x --token=y; kubectl get pods --user=x | 401 authentication | (401)
 kubectl get pod a | 404 not found | Pod a, not found
 kubectl run a --image=nginx --dry-run=server | dry run | Pod a, dry run
 kubectl run a --image=nginx | 1 stored | stored Pod a in etcd

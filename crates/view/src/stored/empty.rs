@@ -10,7 +10,7 @@ pub(super) fn draw(cx: Context, area: Rect) -> Figure {
     let mut figure = Figure { state: "ghost", ..Figure::new(Role::Drawing, "empty", area) };
     let short = plain(cx.say(Phrase::NoAppYet));
     figure.label = short.text.clone();
-    if area.h < 2.0 * ROW + LINE {
+    if !cx.outlines_app || area.h < 2.0 * ROW + LINE {
         figure.write(area, "center", vec![short]);
         return figure;
     }

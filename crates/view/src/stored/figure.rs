@@ -9,7 +9,7 @@ use crate::subject::ObjectId;
 /// The height of a line of text.
 pub(super) const LINE: f64 = 16.0;
 /// The height of a sheet with one line.
-pub(super) const ROW: f64 = 24.0;
+pub(super) const ROW: f64 = 22.0;
 pub(super) const GAP: f64 = 4.0;
 /// The distance of a sheet's text from its left edge.
 pub(super) const INSET: f64 = 7.0;

@@ -41,6 +41,8 @@ pub struct Contents {
     pub left_out: usize,
     /// The namespaces that the last command wrote.
     pub written_namespaces: Vec<SmolStr>,
+    /// The namespaces that it named, but that do not exist.
+    pub missing_namespaces: Vec<SmolStr>,
 }
 
 /// An object with the ReplicaSets, Jobs or pods that it controls.

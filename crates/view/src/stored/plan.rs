@@ -3,7 +3,7 @@
 use super::figure::{FOLD, GAP, INSET, LINE, ROW};
 use super::pack::{self, Group, PADDING, Packed, Size};
 use super::text::{fitting, plain, shorten, strong, width};
-use super::{Action, Context, Detail, Figure, Phrase, Role, Span, StoredObject};
+use super::{Action, Context, Detail, Effect, Figure, Phrase, Role, Span, StoredObject};
 use super::{empty, sheets, tree};
 use crate::object::rank;
 use crate::order;
@@ -170,7 +170,10 @@ impl<'a> Planner<'a> {
             let hidden: Vec<&StoredObject> = hidden.iter().map(|at| self.objects[*at]).collect();
             items.extend(shown.iter().map(|at| lines[*at].clone()));
             if shown.is_empty() && by_kind {
-                let stored = hidden.iter().filter(|it| it.detail != Detail::Vacant).count();
+                let stored = hidden
+                    .iter()
+                    .filter(|it| !matches!(it.detail, Detail::Vacant | Detail::Ghost))
+                    .count();
                 let text = [title(cx, name), vec![plain(format!(" · {stored}"))]].concat();
                 outside.push(self.pile(None, format!("{name}/"), text, &hidden, 0));
             } else if by_kind {
@@ -227,6 +230,10 @@ fn frame_order(name: &str) -> (bool, bool, bool, &str) {
 fn title(cx: Context, namespace: &str) -> Vec<Span> {
     match namespace {
         "" => vec![plain(cx.say(Phrase::ClusterWide))],
+        name if cx.contents.missing_namespaces.iter().any(|it| it == name) => {
+            let missing = Span { style: "bad", text: cx.say(Phrase::Effect(Effect::NotFound)) };
+            vec![plain(cx.say(Phrase::Namespace) + " "), strong(name), plain(" "), missing]
+        }
         name => vec![plain(cx.say(Phrase::Namespace) + " "), strong(name)],
     }
 }
@@ -247,9 +254,9 @@ fn draw_frame(cx: Context, namespace: &str, rect: Rect, out: &mut Vec<Figure>) {
     let mut name = Figure { label, ..Figure::new(Role::Title, namespace, place) };
     name.activate(is_active);
     name.write(place, "center", text);
-    // A command can name a namespace that does not exist.
-    let is_stored = |it: &StoredObject| it.frame() == namespace && it.detail != Detail::Ghost;
-    if !namespace.is_empty() && cx.contents.objects.iter().any(is_stored) {
+    if cx.contents.missing_namespaces.contains(&id.name) {
+        frame.state = "ghost";
+    } else if !namespace.is_empty() && !cx.contents.objects.is_empty() {
         name.action = Some(Action::Select(id));
     }
     out.extend([frame, name]);

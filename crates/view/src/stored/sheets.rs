@@ -3,7 +3,7 @@
 use super::figure::{FOLD, GAP, INSET, LINE, ROW, after, band, hexagon};
 use super::pack::Size;
 use super::records::{self, Records, Stamp};
-use super::text::{plain, strong, width};
+use super::text::{fitting, plain, strong, width};
 use super::{Context, Detail, Figure, Gauge, Phrase, Role, Span, StoredObject};
 use crate::stage::{Point, Rect};
 
@@ -149,7 +149,7 @@ pub(super) fn line(cx: Context, object: &StoredObject, is_terse: bool, rect: Rec
         figure.paper(rect);
     }
     if let Some(glyph) = line.glyph {
-        figure.outline("glyph", None, format!("M{} {}{glyph}", row.x, row.y + 6.0));
+        figure.outline("glyph", None, format!("M{} {}{glyph}", row.x, row.centre().y - 6.0));
     }
     let end = band(after(row, row.w - line.end_width + GAP), LINE + 2.0);
     match &object.detail {
@@ -218,8 +218,10 @@ pub(super) fn quota(cx: Context, object: &StoredObject, gauges: &[Gauge], rect: 
     figure.write(Rect { h: ROW, ..text }, "left", vec![kind, name, rest]);
     for (at, gauge) in gauges.iter().filter(|it| shown.contains(it)).enumerate() {
         let row = Rect { y: text.y + ROW + at as f64 * (LINE + 2.0), h: LINE, ..text };
-        let [name, meter, amount] = row.split([10.0, 7.5, 7.5], 2.0);
-        figure.write(name, "left", vec![plain(gauge.resource.as_str())]);
+        let [name, meter, amount] = row.split([11.0, 7.0, 7.0], 2.0);
+        let short = gauge.resource.replace("requests.", "").replace("count/", "");
+        let names = vec![vec![plain(gauge.resource.as_str())], vec![plain(short)]];
+        figure.write(name, "left", fitting(names, name.w));
         figure.write(amount, "right", vec![strong(format!("{}/{}", gauge.used, gauge.hard))]);
         match (gauge.resource.as_str(), gauge.used.parse::<u8>(), gauge.hard.parse::<u8>()) {
             ("pods", Ok(used), Ok(hard @ 1..=QUOTA_PODS_MAX)) => {

@@ -37,6 +37,8 @@ pub struct Context<'a> {
     pub contents: &'a Contents,
     /// What the present step of a story or a lesson points at.
     pub marked: &'a [Subject],
+    /// Whether an empty etcd outlines an app. A lesson may not have explained its parts yet.
+    pub outlines_app: bool,
     pub words: &'a dyn Fn(Phrase) -> String,
 }
 
