@@ -135,7 +135,7 @@ test("a node shows what is reserved, and is drained, stopped and started again",
   visit(WEB, async (page, details) => {
     await run(page, "kubectl get nodes");
     await openDetails(page, output(page).getByText("node-2"));
-    await see(details, ".inspector__reserved", /Reserved CPU.*\/2/);
+    await see(details, ".inspector__reserved", /Reserved CPU.*\/4/);
     await press(details, "Drain");
     await printed(page, "node/node-2 drained");
     await press(details, "Uncordon");

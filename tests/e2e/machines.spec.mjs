@@ -23,6 +23,7 @@ test("a revealed drill leads to the broken line of a machine's file", () =>
     for (let column = 0; column < "    - --etcd-server".length; column++) await page.keyboard.press("ArrowRight");
     await page.keyboard.type("s");
     await page.keyboard.press("Control+Enter");
+    for (const key of "llll") await page.locator(".scrubber").press(key);
     await playUntil(page, drill.getByText("Fixed:"));
   }));
 
