@@ -72,7 +72,6 @@ crate::texts! {
         "노드의 영역 레이블(파드를 다시 만들므로 서비스가 잠시 중단됨)";
 
     NEXT = "Try next", "다음에 해 볼 것";
-    SEND_USERS = "Send users", "사용자 보내기";
     SAME_IMAGE = "The workload already has this image. Enter another tag or image.",
         "지금 쓰는 이미지와 같습니다. 다른 태그나 이미지를 입력하세요.";
 

@@ -35,7 +35,9 @@ fn no_text_has_a_second_name_for_an_action() {
     for (name, others) in NAMES {
         assert!(texts.contains(&format!("\"{name}\"")), "no text is {name}");
         for other in others {
-            if texts.contains(&format!("\"{other}\"")) || lessons.contains(&format!("*{other}*")) {
+            let is_quoted =
+                [format!("*{other}*"), format!("“{other}”")].iter().any(|it| lessons.contains(it));
+            if is_quoted || texts.contains(&format!("\"{other}\"")) {
                 errors.push(format!("write \"{name}\" for \"{other}\""));
             }
         }

@@ -12,7 +12,7 @@ use orrery_view::editor::ExampleView;
 use orrery_view::library::SCRIPT;
 use orrery_view::player::{Phase, PlayerAction};
 
-/// The classes of a button that appears where *Skip ahead* was.
+/// The classes of a button that appears where *Skip* was.
 const AFTER_SKIP: &str = "button player__after-skip";
 
 /// Renders a button. The primary one has the `id` that the focus follows.

@@ -18,7 +18,7 @@ crate::texts! {
     SKIP_AHEAD = "Skip", "건너뛰기";
     start_node(node: &str) = "Start {node}", "{node} 시작";
     START_KUBELET = "Start the kubelet", "kubelet 시작";
-    HEAL = "Clear all faults", "모든 장애 복구";
+    HEAL = "Repair everything", "모두 복구";
     uncordon(node: &str) = "Uncordon {node}", "{node} uncordon";
 }
 

@@ -3,7 +3,7 @@
 use orrery_api::{Key, Resource};
 use orrery_cluster::{Command, Session};
 use orrery_diagnosis::applied::creates_objects;
-use orrery_i18n::{Lang, application, inspector as texts, pod_card};
+use orrery_i18n::{Lang, inspector as texts, pod_card, traffic};
 use orrery_sim::Duration;
 use orrery_ui_model::actions::{MenuAction, MenuItem};
 use orrery_ui_model::intent::Intent;
@@ -12,7 +12,7 @@ use orrery_ui_model::panel::{Block, ButtonAction};
 use orrery_view::picture::Picture;
 use orrery_view::pod::{PodDisplayState, PodView};
 use orrery_view::subject::{ObjectId, Subject, is_system_namespace};
-use orrery_view::traffic::TrafficView;
+use orrery_view::traffic::{Target, TrafficView};
 
 use crate::names::resource_of;
 use crate::rollouts::revisions_of;
@@ -38,9 +38,9 @@ impl Suggester<'_> {
         let lang = self.lang;
         let pod = self.pod_of(workload);
         let mut buttons = Vec::new();
-        if pod.is_some_and(|pod| self.can_send_users(pod, has_problems)) {
+        if pod.is_some_and(|pod| self.can_send_users(workload, pod, has_problems)) {
             let send = ButtonAction::SendUsers(workload.cloned());
-            buttons.push((application::SEND_USERS[lang].to_owned(), send));
+            buttons.push((traffic::SEND_USERS[lang].to_owned(), send));
         }
         buttons.extend(workload.into_iter().flat_map(|id| self.operations(id)));
         let created = workload.or(pod.map(|pod| &pod.owner.id)).filter(|_| !self.is_in_lesson);
@@ -75,8 +75,15 @@ impl Suggester<'_> {
         pods.take(SEARCHED_MAX).min_by_key(rank)
     }
 
-    fn can_send_users(&self, pod: &PodView, has_problems: bool) -> bool {
-        let Some(target) = self.traffic.targets.first() else { return false };
+    fn can_send_users(
+        &self,
+        workload: Option<&ObjectId>,
+        pod: &PodView,
+        has_problems: bool,
+    ) -> bool {
+        let reaches =
+            |it: &&Target| workload.is_none_or(|id| it.id == *id || it.workloads.contains(id));
+        let Some(target) = self.traffic.targets.iter().find(reaches) else { return false };
         // An entry takes no users while it lacks its controller.
         let is_entry = matches!(target.id.kind.as_str(), "Ingress" | "HTTPRoute");
         self.traffic.stream.is_none()
