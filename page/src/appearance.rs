@@ -42,7 +42,10 @@ pub fn sync_url(page: Page) {
         let table = page.as_table.get();
         // In an embed, `view` lists the available panes, not the visible one.
         if before.is_some() && !page.embed {
-            url::write(&[("view", centre.slug()), ("as", table.then_some("table"))], false);
+            // Without a view, an address with users opens App.
+            let view =
+                centre.slug().or(page.store.traffic.is_on.get_untracked().then_some("cluster"));
+            url::write(&[("view", view), ("as", table.then_some("table"))], false);
         }
     });
 }

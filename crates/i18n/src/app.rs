@@ -49,6 +49,7 @@ texts! {
     node_is_off(node: &str) = "{node} is off", "{node} 꺼짐";
     node_is_silent(node: &str) = "{node} is silent", "{node} 응답 없음";
     SILENT = "silent", "응답 없음";
+    STILL_READY = "still Ready", "아직 Ready";
     NO_NODE = "no node", "미배정";
     nodes(count: usize) = "{count} nodes", "노드 {count}개";
     component_is_down(name: &str) = "{name} is not working", "{name} 동작 안 함";
@@ -130,6 +131,8 @@ texts! {
     has_no_ready_pod(name: &str) = "`{name}` has no ready pod.", "`{name}`에 준비된 파드가 없습니다.";
     has_no_endpoint(name: &str) = "The Service `{name}` has no ready endpoint.",
         "`{name}` 서비스에 준비된 엔드포인트가 없습니다.";
+    went_to_stopped(node: &str) = "The latest failure was at a pod on `{node}`, which is off.",
+        "마지막 실패는 전원이 꺼진 `{node}`의 파드로 간 요청입니다.";
     began_at(name: &str) = "The latest failure began with a request to `{name}`.",
         "마지막 실패는 `{name}`{으로} 가는 요청에서 시작되었습니다.";
 }

@@ -110,7 +110,11 @@ fn summary(page: Page, form: Form, card: &CardView, lang: Lang) -> AnyView {
             Some(trouble) => {
                 line("app-card__line app-card__line--trouble", trouble[lang].to_string())
             }
-            None => line("app-card__line", card.subtitle.clone()),
+            None if matches!(form, Form::Full | Form::Phone) => {
+                line("app-card__line", card.subtitle.clone())
+            }
+            // A narrow card leaves out the most usual kind.
+            None => line("app-card__line", card.subtitle.replace(" · Deployment", "")),
         };
     }
     let text = match (card.kind, card.services.first()) {

@@ -65,7 +65,11 @@ pub fn AppPanel() -> impl IntoView {
 pub fn AppTools() -> impl IntoView {
     let page = page();
     let app = page.store.app;
-    let has_failure = memo(move || app.with(|it| it.failure.is_some()));
+    let has_failure = memo(move || {
+        // The card at which failures begin has the same button.
+        let has_flag = app.with(|it| it.cards.iter().any(|card| card.is_root_cause));
+        app.with(|it| it.failure.is_some()) && (!has_flag || page.as_table.get())
+    });
     let count = memo(move || app.with(|it| it.cards.iter().flat_map(CardView::warnings).count()));
     let warnings = move || match count.get() {
         1 => page.lang.get().pick(&texts::ONE_WARNING).to_string(),

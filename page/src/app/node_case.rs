@@ -44,6 +44,7 @@ fn state(page: Page, name: &SmolStr, pods: &[PodId]) -> Option<(&'static str, St
         _ if is_silent => ("unwell", texts::SILENT[lang].to_owned()),
         _ => return Some((if status == "Ready" { "ready" } else { "unwell" }, status.to_owned())),
     };
+    let status = if status == "Ready" { texts::STILL_READY[lang] } else { status };
     Some((slug, format!("{fact} · {status}")))
 }
 

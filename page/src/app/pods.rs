@@ -100,7 +100,7 @@ fn tile(page: Page, order: PodOrder, card: Memo<CardView>, first: Tile) -> AnyVi
         >
             <div class="app-tile__pod"><PodCard pod=pod size=Signal::stored(CardSize::Tile)/></div>
             <b>{count}</b>
-            <span class="app-tile__node" data-tip=place>{place}</span>
+            <span class="app-tile__node" data-tip=place><bdi>{place}</bdi></span>
         </div>
     }
     .into_any()

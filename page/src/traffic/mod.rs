@@ -22,7 +22,6 @@ use crate::page::{Page, page};
 use crate::text::{Message, label};
 use crate::widgets::IconButton;
 use orrery_i18n::Lang;
-use orrery_ui_model::intent::Intent;
 use orrery_view::subject::Subject;
 
 impl Page {

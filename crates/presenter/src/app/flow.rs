@@ -2,6 +2,8 @@
 
 use smol_str::{SmolStr, format_smolstr};
 
+use orrery_api::Object;
+use orrery_api::types::Pod;
 use orrery_app::{Graph, Workload, workload_of};
 use orrery_cluster::Cluster;
 use orrery_cluster::steady::{Cause, Failure, Rates, Stream, Way};
@@ -96,6 +98,20 @@ fn set_rates(AppView { cards, edges, .. }: &mut AppView, rates: &[(usize, Rates)
     }
 }
 
+/// Returns the pod at which a failure began, even if it is deleted or its node is off.
+fn root_pod(cluster: &Cluster, failure: &Failure) -> Option<Object> {
+    let ip = failure.root_span().backend.as_ref()?.ip;
+    let mut streams = cluster.steady_traffic().streams.iter().filter(|it| it.is_running);
+    cluster.backend_pod(ip).or_else(|| streams.find_map(|it| Some(it.pods.get(&ip)?.pod.clone())))
+}
+
+/// Names the node of that pod, if it is off.
+fn stopped_node(cluster: &Cluster, failure: &Failure) -> Option<Message> {
+    let pod = root_pod(cluster, failure)?;
+    let node = &pod.get::<Pod>()?.spec.node_name;
+    (!cluster.network().is_up(cluster.topology().host(node)?)).then(|| texts::went_to_stopped(node))
+}
+
 /// Returns the card at which a failure began.
 fn root_card(
     diagram: &Diagram,
@@ -108,10 +124,7 @@ fn root_card(
     }
     let span = failure.root_span();
     let objects = cluster.app_sources().objects;
-    let of_pod = || {
-        let pod = cluster.backend_pod(span.backend.as_ref()?.ip)?;
-        diagram.card_of(&workload_of(objects, &pod))
-    };
+    let of_pod = || diagram.card_of(&workload_of(objects, &root_pod(cluster, failure)?));
     let of_call = || {
         let caller = graph.workload(&workload_of(objects, span.caller.as_ref()?))?;
         diagram.callee(caller, span.call.as_ref()?)
@@ -186,7 +199,9 @@ pub(super) fn add(diagram: &mut Diagram, graph: &Graph, cluster: &Cluster, hides
     if let Some(root) = root {
         diagram.view.cards[root].is_root_cause = true;
     }
-    let cause = root.map(|at| cause(&diagram.view.cards[at]));
+    let cause = root.zip(latest).map(|(at, failure)| {
+        stopped_node(cluster, failure).unwrap_or_else(|| cause(&diagram.view.cards[at]))
+    });
     diagram.view.caption = [Lang::En, Lang::Ko].map(|lang| match &cause {
         Some(cause) => format_smolstr!("{} {}", outcome.brief(lang), cause.brief(lang)),
         None => SmolStr::from(outcome.brief(lang)),

@@ -15,7 +15,7 @@ use orrery_view::story::Fault;
 /// What the page has received about the application.
 #[derive(Default)]
 pub(super) struct Shown {
-    view: Arc<AppView>,
+    pub(super) view: Arc<AppView>,
     pub(super) edited: String,
 }
 
@@ -235,6 +235,17 @@ fn a_small_application_shows_its_nodes_and_its_services_endpoints() {
         "Every request fails. The Service `api` has no ready endpoint."
     );
     assert_eq!(page.app.plan(), plan);
+}
+
+#[test]
+fn a_node_that_is_off_is_named_and_the_service_is_not_blamed() {
+    let mut page = open(&tier("api", 8080, ""), "$ traffic start api\nwait 2s");
+    let node = page.app.card("api").tiles[0].pod.node.clone().unwrap();
+    page.send(Intent::Fault(Fault::StopHost(node.clone())));
+    page.play(6);
+    let AppView { caption, cards, .. } = &*page.app.view;
+    assert!(caption[0].ends_with(&format!("`{node}`, which is off.")), "{caption:?}");
+    assert!(cards.iter().all(|it| it.is_root_cause == (it.kind == CardKind::Workload)));
 }
 
 #[test]

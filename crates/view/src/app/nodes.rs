@@ -21,6 +21,8 @@ const NODE_WIDTH_MIN: f64 = 86.0;
 const POD_WIDTH_MAX: f64 = 320.0;
 /// The width from which a named pod also has room for its counts.
 const COUNTS_WIDTH: f64 = 140.0;
+/// The most pods on a node that are named although they are narrower.
+const NARROW_MAX: usize = 6;
 /// The width from which each pod has its own probe.
 const PROBE_WIDTH: f64 = 210.0;
 
@@ -67,7 +69,8 @@ impl Grid {
             (1..=rows_max).map(with_rows).find(|it| it.width >= size.min_width().max(least_width))
         };
         let named = |has_probe: bool| {
-            let widths = [PROBE_WIDTH, COUNTS_WIDTH, 0.0];
+            let widths =
+                [PROBE_WIDTH, COUNTS_WIDTH, if slots > NARROW_MAX { COUNTS_WIDTH } else { 0.0 }];
             widths.into_iter().find_map(|width| fit(CardSize::Name, has_probe, width))
         };
         fit(CardSize::Full, input.has_probes, 0.0)
@@ -117,6 +120,7 @@ impl NodesLayout {
         let width = ((area.w - GAP) / columns as f64 - GAP).floor();
         let frame = HEAD + PAD + CASE + if input.has_meters { METERS } else { 0.0 };
         let room = ((area.h - LANE) / rows as f64 - GAP - frame).floor();
+        let room = room.max(CardSize::Name.height(input.needs));
         let grid = Grid::choose(input, width, room);
         let room = room.max(grid.total_height());
         let node = |at: usize| {

@@ -113,7 +113,7 @@ impl CardPlan {
             (Form::Phone, _) => 256,
             (_, CardKind::Entry) if self.chips.is_empty() => (self.name * 8 + 30).clamp(92, 200),
             (Form::Full, _) => (self.name * 8 + 64).max(self.subtitle * 6 + 24).clamp(170, 320),
-            _ => (self.name * 8 + 56).clamp(140, 240),
+            _ => (self.name * 8 + 56).clamp(144, 240),
         }
     }
 
@@ -271,8 +271,15 @@ impl Plan {
             edges.push(Edge { from, to, weight, label_width, label_height });
             edge_keys.push(edge.key.clone());
         }
+        let mut layout = app_layout::layout(&cards, &edges, attempt.direction, attempt.room);
+        if self.shows_nodes && layout.height <= ROW_HEIGHT_MAX {
+            let is_loose = |at: usize| edges.iter().all(|edge| edge.from != at && edge.to != at);
+            for (_, card) in layout.cards.iter_mut().enumerate().filter(|(at, _)| is_loose(*at)) {
+                card.y = (layout.height - card.height) / 2;
+            }
+        }
         Geometry {
-            layout: app_layout::layout(&cards, &edges, attempt.direction, attempt.room),
+            layout,
             form: attempt.form,
             is_vertical: attempt.direction == Direction::Down,
             has_door: self.cards.first().is_some_and(|card| card.kind == CardKind::Users),

@@ -2,6 +2,7 @@
 
 use super::*;
 use orrery_scenario::{Script, check_lesson, from_markdown};
+use orrery_view::app::AppQuery;
 
 /// Returns the script of the manual's example.
 fn sample() -> String {
@@ -119,7 +120,9 @@ fn traffic_that_a_step_has_played_stays_until_the_next_step() {
     page.watch();
     let stream = page.traffic.view.stream.clone().unwrap();
     assert!(!stream.is_running && page.traffic.requests.answered > 0);
-    let parts: Vec<_> = stream.service_parts.iter().map(|it| it.1.as_str()).collect();
+    page.send(Intent::App(AppQuery { is_open: true, calls_of: None }));
+    let service = &page.app.view.card("Service/default/web").unwrap().services[0];
+    let parts: Vec<_> = service.parts.iter().map(|it| it.1.as_str()).collect();
     assert_eq!(parts, ["10.96.0.50", "run=web", "81 → 80"]);
     page.act(PlayerAction::Next);
     page.play(2);
