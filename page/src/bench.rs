@@ -60,6 +60,9 @@ $ kubectl patch deployment cards -p '{"spec":{"replicas":3,"template":{"spec":{"
 $ kubectl expose deployment cards --port=80
 wait 30s
 "#;
+/// What a full card shows. Unless they are named, a pod is a cube.
+const CARD_PARTS: &str =
+    "control-plane kubelet address endpoints containers image ports restarts cpu memory probes";
 /// The workload for standalone members, run every `PUT_FRAMES` frames.
 const PUT: &str = "etcdctl put bench frames --endpoints=https://192.168.1.11:2379";
 const PUT_FRAMES: usize = 20;
@@ -211,6 +214,13 @@ fn on_frame(frames: StoredValue<FrameSamples, LocalStorage>, spent_ms: f64) {
     let Some((page, members, has_traffic, count)) = counted else { return };
     let run = |line: &str| page.send(Intent::Run(line.to_owned()));
     let name = frames.with_value(|frames| frames.name);
+    if members.is_none() && count == STARTUP_FRAMES {
+        let has_users = has_traffic || name == PLOT_FRAMES;
+        page.centre.set(if has_users { Centre::App } else { Centre::Cluster });
+        if matches!(name, CARD_FRAMES | PLOT_FRAMES) {
+            page.store.focus.update(|focus| _ = focus.set("only", CARD_PARTS));
+        }
+    }
     match (members, count) {
         (None, STARTUP_FRAMES) if has_cards(name) => {
             page.send(Intent::Zoom(card_pod(page).filter(|_| name == CLOSE_UP_FRAMES)));
