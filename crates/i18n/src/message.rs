@@ -6,6 +6,7 @@
 //!
 //! Invariant: a message compiles only if each language uses exactly the declared arguments.
 
+use orrery_view::Bilingual;
 use std::fmt::Display;
 
 use smol_str::SmolStr;
@@ -53,7 +54,7 @@ impl Message {
     }
 
     /// Returns the brief text in English and in Korean.
-    pub fn brief_in_both(self) -> [SmolStr; 2] {
+    pub fn brief_in_both(self) -> Bilingual<SmolStr> {
         [Lang::En, Lang::Ko].map(|lang| self.brief(lang).into())
     }
 

@@ -7,6 +7,7 @@ use orrery_cluster::Session;
 use orrery_diagnosis::machine::drill_fault;
 use orrery_i18n::Lang;
 use orrery_scenario::Script;
+use orrery_view::Bilingual;
 
 const SCRIPT: &str = include_str!("drill.case");
 
@@ -23,7 +24,7 @@ impl Player {
     }
 
     /// Describes the fault at the start of the drill, in English and Korean.
-    pub(super) fn describe_fault(&self, session: &Session) -> [String; 2] {
+    pub(super) fn describe_fault(&self, session: &Session) -> Bilingual {
         let mut copy = session.clone();
         self.records[0].start.seek(&mut copy);
         [Lang::En, Lang::Ko].map(|lang| {

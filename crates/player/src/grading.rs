@@ -11,6 +11,7 @@ use super::hand_in::{Attempt, Budget, Work};
 use orrery_cluster::IssuedCommand;
 use orrery_scenario::{Action, LessonStep, Script, ScriptRunner, Step, step_failure};
 use orrery_sim::Duration;
+use orrery_view::Bilingual;
 use orrery_view::grading::{
     Grade, GradeError, GradeRow, GradedLesson, GradedTask, HandIn, TaskState, clean_name, credit,
 };
@@ -21,7 +22,7 @@ const MARGIN: Duration = Duration::from_secs(60);
 
 /// A lesson that is ready to grade hand-ins.
 pub struct Grader {
-    titles: [String; 2],
+    titles: Bilingual,
     tasks: Vec<TaskStart>,
 }
 

@@ -31,6 +31,7 @@ use orrery_cluster::{Branch, BranchId, Command, IssuedCommand, Moment, Session, 
 use orrery_scenario::{
     Action, Check, CheckResult, Control, Evaluation, FinalResult, LessonStep, Monitor, Script,
 };
+use orrery_view::Bilingual;
 use orrery_view::editor::FileView;
 use orrery_view::player::{Outcome, Phase};
 use playback::Playback;
@@ -73,7 +74,7 @@ pub struct Player {
     /// The simulated time that plays quickly, at the learner's request.
     fast_forward: Range<Time>,
     /// The description of a drill's fault, which follows its explanation.
-    fault: [String; 2],
+    fault: Bilingual,
     /// Whether this is a task of an exam, which is not evaluated and offers no help.
     is_exam: bool,
     /// The name of the learner whose hand-in this is; empty for the user's own attempt.

@@ -5,6 +5,7 @@ use smol_str::{SmolStr, ToSmolStr, format_smolstr};
 use orrery_cluster::{Branch, Command, Session, Topology};
 use orrery_i18n::Lang;
 use orrery_sim::Duration;
+use orrery_view::Bilingual;
 use orrery_view::clock::{BranchId, BranchView};
 use orrery_view::story::plain;
 
@@ -37,7 +38,7 @@ pub(crate) fn all(session: &Session, replays: &[ReplayResult]) -> Vec<BranchView
     session.branches().iter().zip(0..).map(view).collect()
 }
 
-fn change(command: &Command, topology: &Topology) -> [SmolStr; 2] {
+fn change(command: &Command, topology: &Topology) -> Bilingual<SmolStr> {
     if let Command::Type { line } = command {
         return [summary(line), summary(line)];
     }

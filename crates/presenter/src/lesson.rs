@@ -2,6 +2,7 @@
 
 use orrery_cluster::{Branch, BranchId, Command, Session, Style};
 use orrery_scenario::{self as scenario, LessonStep, Script, ScriptRunner};
+use orrery_view::Bilingual;
 use orrery_view::clock;
 use orrery_view::clock::SeekTo;
 use orrery_view::focus::{Focus, is_setting};
@@ -15,7 +16,7 @@ use super::presenter::Presenter;
 /// The title and steps of a lesson.
 #[derive(Clone, Debug)]
 pub(crate) struct Lesson {
-    titles: [String; 2],
+    titles: Bilingual,
     steps: Vec<LessonStep>,
 }
 

@@ -14,6 +14,7 @@ use orrery_i18n::Lang;
 use orrery_ui_model::console::ConsoleChange;
 use orrery_ui_model::intent::Intent;
 use orrery_ui_model::panel::{Panel, Topic};
+use orrery_view::Bilingual;
 use orrery_view::app::AppView;
 use orrery_view::clock::{BranchId, BranchView, ClockView, Speed};
 use orrery_view::compare::Comparison;
@@ -206,7 +207,7 @@ pub enum Notice {
     /// An untranslated message from Kubernetes or the engine.
     Text(SmolStr),
     /// A message in English and in Korean.
-    Message([String; 2]),
+    Message(Bilingual),
     /// The engine has paused, because its memory is nearly used up.
     MemoryIsLow,
     /// A replay with a fix has ended. Holds the failed requests without the fix and with it.

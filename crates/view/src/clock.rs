@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
 
 use super::walkthrough::StepCursor;
+use crate::Bilingual;
 
 /// A playback speed, relative to real time.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
@@ -135,7 +136,7 @@ pub struct BranchView {
     /// The first command of its own, if it has one.
     pub name: SmolStr,
     /// What that command changed, in a few words of English and Korean.
-    pub change: [SmolStr; 2],
+    pub change: Bilingual<SmolStr>,
     /// The time at which the branch forked from its parent.
     pub from: Duration,
 }

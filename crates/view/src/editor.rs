@@ -3,6 +3,7 @@
 use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
 
+use crate::Bilingual;
 use crate::interned::Label;
 use crate::review::FixView;
 
@@ -48,7 +49,7 @@ pub struct Diagnostic {
     pub to: Caret,
     pub severity: Severity,
     /// The message in English and Korean, with names in backticks.
-    pub message: [SmolStr; 2],
+    pub message: Bilingual<SmolStr>,
     /// Kubernetes' own words; empty if it has none.
     pub original: String,
     /// Alternative remedies.
@@ -91,15 +92,15 @@ pub struct ExampleView {
     /// The file name that the example opens as.
     pub file: SmolStr,
     /// The title in English and Korean.
-    pub title: [SmolStr; 2],
+    pub title: Bilingual<SmolStr>,
     /// A one-sentence description in both languages; empty if the title suffices.
-    pub about: [SmolStr; 2],
+    pub about: Bilingual<SmolStr>,
     /// The name of the lesson to take again after failing this challenge; may be empty.
     pub review: SmolStr,
     /// The exams that may draw this challenge, each with its domain: `cka:storage ckad:design`.
     pub exams: SmolStr,
     /// The terms that this lesson explains, in both languages; may be empty.
-    pub terms: [SmolStr; 2],
+    pub terms: Bilingual<SmolStr>,
     pub text: String,
 }
 
@@ -110,7 +111,7 @@ pub struct ExampleGroup {
     #[serde(deserialize_with = "crate::interned::label")]
     pub id: Label,
     /// The title in English and Korean.
-    pub title: [SmolStr; 2],
+    pub title: Bilingual<SmolStr>,
     pub examples: Vec<ExampleView>,
 }
 

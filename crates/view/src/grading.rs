@@ -13,6 +13,7 @@ mod text;
 
 use serde::{Deserialize, Serialize};
 
+use crate::Bilingual;
 use crate::player::CheckView;
 
 pub use links::has_link;
@@ -39,19 +40,19 @@ pub struct HandIn {
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct GradedLesson {
     /// The title in English and Korean.
-    pub title: [String; 2],
+    pub title: Bilingual,
     pub tasks: Vec<GradedTask>,
 }
 
 /// A task that counts. Its texts are in English and Korean.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct GradedTask {
-    pub heading: [String; 2],
+    pub heading: Bilingual,
     /// The name of each check.
     pub goals: [Vec<String>; 2],
     /// The lesson's own solution, as lines of its script.
     pub solution: String,
-    pub why: [String; 2],
+    pub why: Bilingual,
 }
 
 /// The grades of one hand-in.
@@ -105,7 +106,7 @@ pub enum GradeError {
     /// The session is not that of a lesson in progress.
     NoLesson,
     /// The hand-in is for the lesson with this title.
-    OtherLesson([String; 2]),
+    OtherLesson(Bilingual),
     /// The learner's copy of the lesson has this number of tasks, and the teacher's has another.
     OtherTasks(usize),
     /// The hand-in is too large, or its replay does not end.

@@ -11,6 +11,7 @@ use super::raft::MessageView;
 use super::story::Explanation;
 use super::subject::Subject;
 use super::walkthrough::Step;
+use crate::Bilingual;
 
 /// The scheduler's result for one node.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
@@ -19,7 +20,7 @@ pub enum NodeVerdict {
     Scored(Vec<i64>),
     /// A filter rejected the node; holds the plugin, and its reason with the free resources in
     /// English and Korean.
-    Refused(SmolStr, [SmolStr; 2]),
+    Refused(SmolStr, Bilingual<SmolStr>),
 }
 
 /// One node in a scheduling decision.
@@ -185,7 +186,7 @@ impl WriteView {
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct WalkthroughView {
     /// The title in English and Korean.
-    pub title: [SmolStr; 2],
+    pub title: Bilingual<SmolStr>,
     pub steps: Vec<Step>,
     /// Whether more steps may follow.
     pub is_ongoing: bool,

@@ -77,3 +77,6 @@ pub mod treegrid;
 pub mod tutorial;
 pub mod vi;
 pub mod walkthrough;
+
+/// A text in English and in Korean. Index it with a `Lang` of `orrery_i18n`.
+pub type Bilingual<T = String> = [T; 2];

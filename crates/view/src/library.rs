@@ -7,6 +7,7 @@ use std::collections::BTreeMap;
 
 use smol_str::SmolStr;
 
+use crate::Bilingual;
 use crate::editor::{ExampleGroup, ExampleView, FileView};
 use crate::interned::intern;
 
@@ -161,7 +162,7 @@ pub fn is_tutorial(name: &str, text: &str) -> bool {
     (is_named || text.lines().any(is_fence)) && script_of(name, text).is_none()
 }
 
-fn entry(path: &str, title: [SmolStr; 2], text: String) -> ExampleView {
+fn entry(path: &str, title: Bilingual<SmolStr>, text: String) -> ExampleView {
     let file = path.rsplit('/').next().unwrap_or(path);
     let id = file.rsplit_once('.').map_or(file, |(stem, _)| stem);
     let (about, review, exams, terms) = Default::default();

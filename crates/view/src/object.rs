@@ -10,6 +10,7 @@ use super::order;
 use super::pod::{OwnerSlot, PodDisplayState, PodId};
 use super::subject::ObjectId;
 use super::treegrid::Row;
+use crate::Bilingual;
 
 /// An object other than a pod or a node.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
@@ -36,7 +37,7 @@ pub struct ObjectView {
 pub struct UncreatedPods {
     pub count: u32,
     /// The cause in English and Korean.
-    pub reason: [SmolStr; 2],
+    pub reason: Bilingual<SmolStr>,
 }
 
 impl ObjectView {

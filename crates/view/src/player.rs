@@ -6,6 +6,7 @@
 use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
 
+use crate::Bilingual;
 use crate::focus::Focus;
 use crate::inspector::WalkthroughView;
 use crate::walkthrough::StepContent;
@@ -21,9 +22,9 @@ pub struct PlayerView {
     /// The lesson's name in the library; empty for any other lesson.
     pub id: SmolStr,
     /// The title in English and Korean.
-    pub title: [String; 2],
+    pub title: Bilingual,
     /// The headings of the steps reached so far.
-    pub headings: Vec<[String; 2]>,
+    pub headings: Vec<Bilingual>,
     /// The number of steps.
     pub total: usize,
     /// The index of the step shown.
@@ -62,7 +63,7 @@ impl PlayerView {
             StepContent::Lesson(text) => Some(text),
             _ => None,
         });
-        let owned = |texts: &[SmolStr; 2]| texts.each_ref().map(SmolStr::to_string);
+        let owned = |texts: &Bilingual<SmolStr>| texts.each_ref().map(SmolStr::to_string);
         let shown = steps.clone().nth(current)?;
         let step = PlayerStep {
             phase: Phase::Done,
@@ -183,11 +184,11 @@ pub struct CheckView {
     pub is_broken: bool,
     pub holds: bool,
     /// What the check found, in English and Korean.
-    pub value: [String; 2],
+    pub value: Bilingual,
     /// Why it fails, in English and Korean; may be empty.
     #[doc(hidden)]
     #[serde(default)]
-    pub reason: [String; 2],
+    pub reason: Bilingual,
 }
 
 /// What the learner does in the player.

@@ -11,6 +11,7 @@ use smol_str::SmolStr;
 use super::node::{NodeCondition, Power};
 use super::pod::{PodDisplayState, PodId, PodView};
 use super::subject::ObjectId;
+use crate::Bilingual;
 
 /// A position on the page's clock. Anything before the clock's start is zero.
 pub type Moment = Duration;
@@ -342,7 +343,7 @@ pub struct UsageSample {
 pub struct Milestone {
     pub at: Moment,
     /// In English and Korean.
-    pub label: [String; 2],
+    pub label: Bilingual,
     pub is_failure: bool,
 }
 
@@ -357,9 +358,9 @@ pub struct CloseUp {
     /// which its present instance ran, oldest first.
     pub usage: Vec<Vec<UsageSample>>,
     /// One sentence in English and Korean, with names in backticks.
-    pub headline: [String; 2],
+    pub headline: Bilingual,
     /// A second sentence, or empty.
-    pub remark: [String; 2],
+    pub remark: Bilingual,
     /// Whether the pod no longer exists, or not yet. The headline says which. `pod` and `detail`
     /// then hold its manifest's part, and how it stopped if that is known.
     pub is_gone: bool,

@@ -5,6 +5,7 @@
 use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
 
+use crate::Bilingual;
 use crate::editor::{Caret, Diagnostic, FileView};
 use crate::stress::DiffLine;
 
@@ -55,7 +56,7 @@ pub fn fingerprint(text: &str) -> u64 {
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct FixView {
     /// The label in English and Korean, with names in backticks.
-    pub label: [String; 2],
+    pub label: Bilingual,
     pub is_certain: bool,
     /// The name and the suggested value of each field of its form.
     pub fields: Vec<(String, String)>,
@@ -93,7 +94,7 @@ pub struct FixPreview {
     /// `None` if the fix does not fit the text.
     pub text: Option<String>,
     /// The labels of the fixes that *Fix all* chose.
-    pub labels: Vec<[String; 2]>,
+    pub labels: Vec<Bilingual>,
     pub diff: Vec<DiffLine>,
     /// The number of lines that `diff` leaves out at its end.
     pub omitted: usize,

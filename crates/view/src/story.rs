@@ -9,6 +9,7 @@ use smol_str::SmolStr;
 use super::source_line::SourceLine;
 use super::subject::{Location, ObjectId, Subject};
 use super::walkthrough::Step;
+use crate::Bilingual;
 
 /// A request to start or end a story: a command's trace, played one sentence at a time.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
@@ -35,9 +36,9 @@ pub struct StoryView {
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct StoryStep {
     /// A word or two, for the time bar.
-    pub label: [SmolStr; 2],
+    pub label: Bilingual<SmolStr>,
     /// The sentence, in which backticks enclose names.
-    pub text: [SmolStr; 2],
+    pub text: Bilingual<SmolStr>,
     /// The object that the sentence is about.
     pub object: ObjectId,
     pub is_failure: bool,
@@ -125,9 +126,9 @@ pub enum ActivityEvent {
     /// A component's own message, verbatim.
     Said(Actor, SmolStr),
     /// A user's action that the engine has worded, in English and Korean.
-    Did([SmolStr; 2]),
+    Did(Bilingual<SmolStr>),
     /// What a step or a state means, in English and Korean, and the stage of a write that it is.
-    Explained(Option<WriteStage>, [SmolStr; 2]),
+    Explained(Option<WriteStage>, Bilingual<SmolStr>),
     /// A node or a pod was updated in a way that has a name of its own.
     Changed(Actor, ObjectId, StateChange),
 }

@@ -1,8 +1,9 @@
 //! A runnable tutorial: the code blocks of a page, the reader's actions and each block's result.
 //!
-//! A block is identified by its index in [`TutorialPage::blocks`]. A `[String; 2]` is a text in
+//! A block is identified by its index in [`TutorialPage::blocks`]. A `Bilingual` is a text in
 //! English and Korean.
 
+use crate::Bilingual;
 use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
@@ -83,13 +84,13 @@ pub struct BlockView {
     /// The name of the block's file; empty for commands.
     pub label: String,
     /// The state in a word or two, such as `Applied` or `Exit code 1`.
-    pub status: [String; 2],
+    pub status: Bilingual,
     /// The block's first command, shortened for a list.
     pub summary: String,
     pub output: String,
-    pub notes: Vec<[String; 2]>,
+    pub notes: Vec<Bilingual>,
     /// The labels of the buttons below the notes.
-    pub choices: Vec<[String; 2]>,
+    pub choices: Vec<Bilingual>,
     /// The prompt of a program that waits for input, or else empty.
     pub prompt: String,
     /// The names of the pods that the block made.
@@ -107,5 +108,5 @@ pub enum TutorialChange {
     /// The earlier views are void, after a page arrived or a reset. Every block's view follows.
     Cleared,
     /// The set-up is invalid or has failed.
-    Error([String; 2]),
+    Error(Bilingual),
 }

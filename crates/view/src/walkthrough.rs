@@ -16,6 +16,7 @@ use super::flight::FlightKind;
 use super::focus::Focus;
 use super::story::{ActivityEvent, Actor, StoryStep};
 use super::subject::{Location, MessageId, ObjectId, Subject};
+use crate::Bilingual;
 
 /// One step of a walkthrough.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
@@ -50,8 +51,8 @@ pub enum StepContent {
 /// The text of a lesson step, in English and Korean.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct LessonText {
-    pub heading: [SmolStr; 2],
-    pub text: [SmolStr; 2],
+    pub heading: Bilingual<SmolStr>,
+    pub text: Bilingual<SmolStr>,
     /// The view to switch to: `placement`, `network`, `raft` or `objects`; empty keeps the current
     /// one.
     pub view: SmolStr,
@@ -106,11 +107,11 @@ pub enum TraceStep {
     /// A packet reaches a pod's port.
     Delivered(SmolStr, u16),
     /// A proxy chooses a route for the request; holds a description in English and Korean.
-    RouteChosen([SmolStr; 2]),
+    RouteChosen(Bilingual<SmolStr>),
     /// A server responds with this status code, or 0 if there is none.
     Responded(SmolStr, u16),
     /// A request gets no response; holds the reason in English and Korean.
-    NoResponse([SmolStr; 2]),
+    NoResponse(Bilingual<SmolStr>),
 }
 
 impl TraceStep {

@@ -9,6 +9,7 @@ use crate::panel::prose;
 use crate::widgets::{Button, Modal, diff};
 use orrery_i18n::{Lang, editor as texts};
 use orrery_ui_model::intent::Intent;
+use orrery_view::Bilingual;
 use orrery_view::editor::{Diagnostic, FileView};
 use orrery_view::review::{FixChoice, FixPreview, FixRequest, FixView};
 
@@ -152,7 +153,7 @@ fn preview(fix: &FixPreview, lang: Lang) -> AnyView {
         let text = texts::DOES_NOT_FIT[lang];
         return view! { <p class="dialog__error" role="alert">{text}</p> }.into_any();
     }
-    let label = |it: &[String; 2]| view! { <li>{prose(&it[lang])}</li> }.into_any();
+    let label = |it: &Bilingual| view! { <li>{prose(&it[lang])}</li> }.into_any();
     let omitted = (fix.omitted > 0).then(|| texts::more_lines(fix.omitted).text(lang));
     let name = texts::PREVIEW[lang];
     view! {

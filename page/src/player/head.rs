@@ -9,9 +9,10 @@ use crate::page::Page;
 use crate::text::{Message, label, t};
 use crate::widgets::IconButton;
 use orrery_i18n::{Lang, layout, teaching as texts};
+use orrery_view::Bilingual;
 use orrery_view::player::PlayerAction;
 
-pub fn head(page: Page, state: PlayerState, title: Memo<[String; 2]>) -> impl IntoView {
+pub fn head(page: Page, state: PlayerState, title: Memo<Bilingual>) -> impl IntoView {
     // Practice of a challenge that the exam has too does not count, so it has no countdown.
     let id = part(page, |view| if view.is_exam { view.id.clone() } else { Default::default() });
     let progress = move || match (page.course.exam_minutes(&id.get()), state.position.get()) {

@@ -16,6 +16,7 @@ use crate::page::{Page, page};
 use crate::text::t;
 use orrery_i18n::Lang;
 use orrery_ui_model::intent::Intent;
+use orrery_view::Bilingual;
 use orrery_view::clock::SeekTo;
 use orrery_view::player::{CheckView, Phase, PlayerAction, PlayerStep, PlayerView};
 use orrery_view::subject::Subject;
@@ -44,7 +45,7 @@ pub struct PlayerState {
 const BODY: &str = ".player__body";
 
 /// A lesson's title and the index of one of its steps.
-type StepKey = ([String; 2], usize);
+type StepKey = (Bilingual, usize);
 
 fn act(page: Page, action: PlayerAction) {
     if let (PlayerAction::Leave, Some(workspace)) = (&action, page.workspace.get_untracked()) {
@@ -97,7 +98,7 @@ pub fn Player() -> impl IntoView {
     panels::reveal_cited_output(page);
     let earlier = move || {
         let (lang, current) = (page.lang.get(), state.position.get().0);
-        let item = |(at, heading): (usize, &[String; 2])| {
+        let item = |(at, heading): (usize, &Bilingual)| {
             view! {
                 <li>
                     <button
@@ -144,7 +145,7 @@ pub fn Player() -> impl IntoView {
 }
 
 /// Sets the view that each step asks for, and moves the focus to what is new.
-fn follow_step(page: Page, state: PlayerState, title: Memo<[String; 2]>) {
+fn follow_step(page: Page, state: PlayerState, title: Memo<Bilingual>) {
     Effect::new(move |before: Option<Option<(StepKey, Phase, usize)>>| {
         // A lesson has no steps while its engine loads.
         let (current, _) = Some(state.position.get()).filter(|(_, total)| *total > 0)?;

@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use leptos::prelude::*;
 
+use orrery_view::Bilingual;
 use orrery_view::tutorial::{BlockView, TutorialChange};
 
 #[derive(Clone, Copy, Default)]
@@ -11,7 +12,7 @@ pub struct TutorialStore {
     /// The blocks that have a button, in the page's order.
     pub blocks: RwSignal<Vec<Arc<BlockView>>>,
     /// What is wrong with the set-up.
-    pub error: RwSignal<Option<[String; 2]>>,
+    pub error: RwSignal<Option<Bilingual>>,
 }
 
 impl TutorialStore {

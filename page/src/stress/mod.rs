@@ -33,6 +33,7 @@ use crate::page::{Page, page};
 use crate::text::Message;
 use orrery_i18n::{Lang, Texts};
 use orrery_protocol::stress::{Input, Results};
+use orrery_view::Bilingual;
 use orrery_view::stress::{Finding, Options, Progress, Report};
 use runner::Runner;
 use selection::Selection;
@@ -55,7 +56,7 @@ pub struct Stress {
     results: RwSignal<Option<Arc<Results>>>,
     progress: RwSignal<Progress>,
     /// Why the test could not run, in each language.
-    error: RwSignal<Option<[String; 2]>>,
+    error: RwSignal<Option<Bilingual>>,
     is_running: RwSignal<bool>,
     /// The user's choice; without one, the first finding is shown where there is room.
     selected: RwSignal<Option<Selection>>,

@@ -10,13 +10,14 @@ use crate::widgets::IconButton;
 use crate::{dom, url};
 use orrery_i18n::stress::actions as labels;
 use orrery_i18n::{Lang, stress as texts};
+use orrery_view::Bilingual;
 use orrery_view::embed::Pane;
 use orrery_view::stress::{Disruption, RunId, Source};
 
 /// The run that was opened last.
 #[derive(Default)]
 pub(super) struct Watched {
-    title: [String; 2],
+    title: Bilingual,
     disruption: Disruption,
     /// The files that are applied to the cluster that it replaced.
     applied: Vec<Source>,

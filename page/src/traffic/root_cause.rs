@@ -6,6 +6,7 @@ use crate::page::Page;
 use crate::panel::blocks::prose;
 use crate::text::StateIcon;
 use orrery_i18n::traffic as texts;
+use orrery_view::Bilingual;
 use orrery_view::editor::Caret;
 use orrery_view::pod::PodDisplayState;
 use orrery_view::source_line::SourceLine;
@@ -22,7 +23,7 @@ pub fn root_cause(page: Page, root: &RootCauseView) -> AnyView {
             </button>
         }
     });
-    let step = |step: &[String; 2]| view! { <li>{prose(lang.pick(step).as_str())}</li> };
+    let step = |step: &Bilingual| view! { <li>{prose(lang.pick(step).as_str())}</li> };
     let evidence = Some(lang.pick(&root.evidence).clone()).filter(|it| !it.is_empty());
     let stored = root.stored_value.as_ref().map(|it| texts::stored_value(it).brief(lang));
     view! {

@@ -12,6 +12,7 @@ use crate::derived::{distinct, memo};
 use crate::dom;
 use crate::embed::api::{object, post};
 use orrery_i18n::Lang;
+use orrery_view::Bilingual;
 use orrery_view::tutorial::{BlockState, BlockView};
 
 /// The interval at which a session is saved while it plays.
@@ -86,7 +87,7 @@ impl Tutorial {
 }
 
 fn block_event(block: &BlockView, lang: Lang) -> JsValue {
-    let translated = |texts: &[[String; 2]]| -> Array {
+    let translated = |texts: &[Bilingual]| -> Array {
         texts.iter().map(|text| JsValue::from(lang.pick(text))).collect()
     };
     object(&[

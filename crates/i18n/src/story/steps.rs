@@ -4,6 +4,7 @@ use smol_str::SmolStr;
 
 use crate::josa::Josa;
 use crate::{Lang, Texts};
+use orrery_view::Bilingual;
 use orrery_view::story::{ActivityEvent, Actor, Sentence, plain};
 use orrery_view::walkthrough::{ObjectWrites, StepContent, TraceStep, Verb};
 
@@ -361,7 +362,7 @@ fn destinations(rules: &[SmolStr]) -> Vec<String> {
 
 /// Returns a trace step's note in English and Korean.
 // long: one match arm per kind of trace step.
-fn notes(trace: &TraceStep) -> [String; 2] {
+fn notes(trace: &TraceStep) -> Bilingual {
     let texts: [&str; 2] = match trace {
         TraceStep::Rejected(_, reason)
         | TraceStep::Unschedulable(_, reason)

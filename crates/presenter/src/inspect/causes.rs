@@ -19,6 +19,7 @@ use orrery_scheduler as scheduler;
 use orrery_sim::{RecordId, SharedSort};
 use orrery_terminal::{Run, RunState};
 use orrery_timeline::{self as timeline, Payload};
+use orrery_view::Bilingual;
 use orrery_view::story::{ActivityEvent, Actor};
 use orrery_view::subject::{Location, ObjectId};
 use orrery_view::walkthrough::Step;
@@ -80,7 +81,7 @@ pub(crate) fn command_behind(ctx: InspectContext<'_>, end: RecordId) -> Option<R
 }
 
 /// Returns the step that says what is left out from the moment of `first` on.
-fn omission(first: &Step, text: [SmolStr; 2]) -> Step {
+fn omission(first: &Step, text: Bilingual<SmolStr>) -> Step {
     Step::from_event(first.at, first.position, ActivityEvent::Explained(None, text))
 }
 

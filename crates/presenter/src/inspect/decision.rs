@@ -5,6 +5,7 @@ use smol_str::{SmolStr, format_smolstr};
 use orrery_diagnosis::Shortage;
 use orrery_i18n::diagnosis::amount;
 use orrery_scheduler::explain::{self, Decided, OnNode};
+use orrery_view::Bilingual;
 use orrery_view::inspector::{Decision, NodeScore, NodeVerdict};
 use orrery_view::story::{Deciding, Explanation};
 
@@ -60,7 +61,7 @@ pub(super) fn explanation(decision: &explain::Decision) -> Explanation {
 
 /// Returns the filter plugin's message for a rejected node, with the free amounts, in English and
 /// Korean.
-fn rejection_message(rejection: &explain::Refused) -> [SmolStr; 2] {
+fn rejection_message(rejection: &explain::Refused) -> Bilingual<SmolStr> {
     let message = rejection.status.message();
     if rejection.short_of.is_empty() {
         return [message.clone(), message];

@@ -21,6 +21,7 @@ use smol_str::{SmolStr, ToSmolStr};
 
 use orrery_cluster::{BranchId, Cluster, Command, Session};
 use orrery_sim::RecordId;
+use orrery_view::Bilingual;
 use orrery_view::inspector::{
     ComponentActivity, Field, InspectorView, Section, Value, WalkthroughView,
 };
@@ -36,7 +37,7 @@ use super::picture::PictureTracker;
 use trace::CommandTrace;
 
 /// Replaces the reason of a failed request during a challenge, in English and Korean.
-pub(crate) const HIDDEN_REASON: [SmolStr; 2] = [
+pub(crate) const HIDDEN_REASON: Bilingual<SmolStr> = [
     SmolStr::new_static("the reason is hidden during a challenge"),
     SmolStr::new_static("챌린지 중에는 원인을 표시하지 않습니다"),
 ];

@@ -3,18 +3,19 @@
 use orrery_api::Typed;
 use orrery_api::types::Pod;
 use orrery_i18n::{Message, pod_state as texts};
+use orrery_view::Bilingual;
 use orrery_view::pod::PodDisplayState;
 use orrery_view::pod_detail::{
     CloseUp, ContainerDetail, ContainerRole, ContainerState, ProbeDetail, ProbeKind, ProbeState,
 };
 
 /// Returns a message in English and in Korean.
-pub(super) fn both(message: Message) -> [String; 2] {
+pub(super) fn both(message: Message) -> Bilingual {
     message.brief_in_both().map(String::from)
 }
 
 /// Returns the state of a pod that exists, with its main cause.
-pub(super) fn headline(view: &CloseUp, pod: &Typed<Pod>) -> [String; 2] {
+pub(super) fn headline(view: &CloseUp, pod: &Typed<Pod>) -> Bilingual {
     let containers =
         || view.detail.containers.iter().filter(|it| it.role != ContainerRole::Ephemeral);
     if view.pod.is_last_reported {
@@ -43,7 +44,7 @@ pub(super) fn headline(view: &CloseUp, pod: &Typed<Pod>) -> [String; 2] {
 }
 
 /// Returns the most pressing fact that the headline leaves out.
-pub(super) fn remark(view: &CloseUp) -> Option<[String; 2]> {
+pub(super) fn remark(view: &CloseUp) -> Option<Bilingual> {
     let containers = || view.detail.containers.iter();
     if let Some(signal) = containers().rev().find_map(signal) {
         return Some(both(signal));

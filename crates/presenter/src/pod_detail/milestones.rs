@@ -10,6 +10,7 @@ use orrery_etcd as etcd;
 use orrery_i18n::pod_state as texts;
 use orrery_kubelet::{self as kubelet, ContainerRecord, PodRecord};
 use orrery_sim::{RecordId, Time};
+use orrery_view::Bilingual;
 use orrery_view::lanes::{LanesView, Marker, MarkerKind};
 use orrery_view::pod_detail::{Milestone, PodDetail};
 use orrery_view::story::ActivityEvent;
@@ -66,7 +67,7 @@ impl Milestones {
         &mut self,
         record: &kubelet::Record,
         pod: &Typed<Pod>,
-    ) -> Option<([String; 2], bool)> {
+    ) -> Option<(Bilingual, bool)> {
         match record {
             kubelet::Record::Pod(about, PodRecord::Deleting) if about.uid == pod.uid() => {
                 let was_deleting = std::mem::replace(&mut self.is_deleting, true);

@@ -7,6 +7,7 @@ use orrery_cluster::steady::Span;
 use orrery_diagnosis::request::{self, Findings, RootCause, result_of};
 use orrery_diagnosis::{Diagnosis, Remedy};
 use orrery_manifest::edit::value_at;
+use orrery_view::Bilingual;
 use orrery_view::story::Fault;
 use orrery_view::traffic::failure::{
     CallBasis, HopState, HopView, Repair, RepairAction, RootCauseView,
@@ -44,7 +45,7 @@ pub(super) fn root_cause(
     session: &Session,
     findings: &Findings,
     root: &RootCause,
-    met: Option<[String; 2]>,
+    met: Option<Bilingual>,
 ) -> Option<RootCauseView> {
     let in_both =
         |read: fn(&Diagnosis) -> String| Some(root.diagnosis.as_ref()?.each_ref().map(read));

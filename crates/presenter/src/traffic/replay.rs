@@ -12,6 +12,7 @@ use orrery_diagnosis::request::Examination;
 use orrery_protocol::host::{Change, Notice};
 use orrery_sim::{Duration, Time};
 use orrery_terminal::ShellAction;
+use orrery_view::Bilingual;
 use orrery_view::editor::FileView;
 
 use crate::presenter::Presenter;
@@ -60,7 +61,7 @@ pub(crate) struct RemainingFailure {
     pub number: u64,
     pub has_same_cause: bool,
     /// The cause in English and Korean.
-    pub cause: [String; 2],
+    pub cause: Bilingual,
 }
 
 impl ReplayResult {

@@ -7,6 +7,7 @@ use orrery_protocol::host::Change;
 use orrery_sim::{Duration, Time};
 use orrery_terminal::{Hint, Run, Terminal};
 use orrery_tutorial::runner::in_both;
+use orrery_view::Bilingual;
 use orrery_view::tutorial::{BlockState, BlockView, TutorialChange};
 
 use crate::activity;
@@ -40,7 +41,7 @@ impl Shown {
 struct PrintedHint {
     shell: u8,
     command: u64,
-    text: [String; 2],
+    text: Bilingual,
 }
 
 impl PrintedHint {

@@ -9,6 +9,7 @@ use orrery_protocol::host::{Change, Slice};
 use orrery_sim::Duration;
 use orrery_tutorial::runner::{Runner, Setup, SetupError, in_both, setup_of};
 use orrery_ui_model::intent::Intent;
+use orrery_view::Bilingual;
 use orrery_view::tutorial::{TutorialAction, TutorialChange, TutorialPage};
 
 use super::presenter::Presenter;
@@ -24,7 +25,7 @@ enum SetupState {
     #[default]
     Ready,
     Running(Box<Setup>),
-    Failed([String; 2]),
+    Failed(Bilingual),
 }
 
 #[derive(Default)]

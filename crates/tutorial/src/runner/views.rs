@@ -2,6 +2,7 @@
 
 use orrery_cluster::Session;
 use orrery_i18n::{Lang, Message, blocks as texts, shorten};
+use orrery_view::Bilingual;
 use orrery_view::tutorial::{BlockState, BlockView};
 
 use super::Runner;
@@ -15,7 +16,7 @@ const SUMMARY_MAX: usize = 80;
 const QUOTE_MAX: usize = 300;
 
 /// Returns a message in English and Korean.
-pub fn in_both(message: impl Into<Message>) -> [String; 2] {
+pub fn in_both(message: impl Into<Message>) -> Bilingual {
     let message = message.into();
     [Lang::En, Lang::Ko].map(|lang| message.text(lang))
 }
@@ -47,7 +48,7 @@ fn rank(outcome: &Option<Outcome>) -> u8 {
     }
 }
 
-fn state_and_status(outcome: Option<Outcome>, plan: &Plan) -> (BlockState, [String; 2]) {
+fn state_and_status(outcome: Option<Outcome>, plan: &Plan) -> (BlockState, Bilingual) {
     let (state, status) = match outcome {
         None => (BlockState::Running, texts::RUNNING),
         Some(Outcome::Failed(code)) => {

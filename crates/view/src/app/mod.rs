@@ -9,6 +9,7 @@ pub mod plan;
 use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
 
+use crate::Bilingual;
 use crate::focus::{Focus, Part};
 use crate::owners::SYSTEM_COLOUR;
 use crate::pod::{OwnerSlot, PodView};
@@ -19,7 +20,7 @@ use crate::subject::ObjectId;
 pub const SMALL_WORKLOADS_MAX: usize = 2;
 
 /// A text in English and in Korean, in which backticks enclose a name.
-pub type Words = [SmolStr; 2];
+pub type Words = Bilingual<SmolStr>;
 
 /// What the page wants of the view.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]

@@ -15,6 +15,7 @@ use smol_str::SmolStr;
 
 use super::pod::{OwnerSlot, PodDisplayState, PodView};
 use super::subject::ObjectId;
+use crate::Bilingual;
 
 pub use command::{REQUEST_COUNT, send_command};
 pub use grid::{Wires, columns};
@@ -173,7 +174,7 @@ pub enum RequestOutcome {
     /// Received this error status code.
     ErrorStatus(u16),
     /// Received no response; holds the reason in English and Korean.
-    Failed([SmolStr; 2]),
+    Failed(Bilingual<SmolStr>),
 }
 
 /// The path of a request, with the indices of its trace steps.

@@ -1,5 +1,6 @@
 //! The user's writes, as the Raft view lists them.
 
+use crate::Bilingual;
 use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
 
@@ -10,7 +11,7 @@ pub struct RaftWrite {
     pub label: SmolStr,
     pub outcome: WriteOutcome,
     /// The outcome in English and Korean.
-    pub text: [SmolStr; 2],
+    pub text: Bilingual<SmolStr>,
     /// The term and the index of its log entry, if it has had one.
     pub entry: Option<(u64, u64)>,
 }

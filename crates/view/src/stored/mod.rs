@@ -20,6 +20,7 @@ mod tree;
 use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
 
+use crate::Bilingual;
 use crate::pod::{OwnerSlot, PodDisplayState};
 use crate::subject::ObjectId;
 
@@ -106,7 +107,7 @@ pub struct Gauge {
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum Trouble {
     /// The reason is in English and Korean.
-    Uncreated(usize, [SmolStr; 2]),
+    Uncreated(usize, Bilingual<SmolStr>),
     Unschedulable(usize, SmolStr),
     Failing(usize, SmolStr),
 }

@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
+use crate::Bilingual;
 use crate::pod::PodId;
 use crate::source_line::SourceLine;
 use crate::story::Fault;
@@ -19,9 +20,9 @@ pub struct FailureView {
     /// What was requested: `GET shop.example.com/api`.
     pub address: String,
     /// What the client saw.
-    pub symptom: [String; 2],
+    pub symptom: Bilingual,
     pub pod: Option<PodId>,
-    pub cause: [String; 2],
+    pub cause: Bilingual,
     /// The request and the calls that it caused, in tree order; empty if it caused none.
     pub hops: Vec<HopView>,
     pub root_cause: Option<RootCauseView>,
@@ -29,11 +30,11 @@ pub struct FailureView {
     pub calls: Vec<CallBasis>,
     pub diagram: Option<Diagram>,
     /// May be empty.
-    pub assumption: [String; 2],
+    pub assumption: Bilingual,
     /// The object whose behavior form changes the assumption.
     pub assumed_of: Option<ObjectId>,
     /// May be empty.
-    pub fix: [String; 2],
+    pub fix: Bilingual,
     pub change: Option<ManifestChange>,
     pub repairs: Vec<Repair>,
 }
@@ -46,7 +47,7 @@ pub struct HopView {
     pub name: String,
     pub from: Duration,
     pub to: Duration,
-    pub result: [String; 2],
+    pub result: Bilingual,
     pub state: HopState,
 }
 
@@ -64,9 +65,9 @@ pub struct RootCauseView {
     /// The object that has the fault.
     pub origin: Option<ObjectId>,
     /// Sentences that lead from the fault to the failure.
-    pub steps: Vec<[String; 2]>,
+    pub steps: Vec<Bilingual>,
     /// A verbatim message or log line; may be empty.
-    pub evidence: [String; 2],
+    pub evidence: Bilingual,
     pub line: Option<SourceLine>,
     /// The value that the line's field has in the cluster, if that is another.
     pub stored_value: Option<String>,
@@ -75,7 +76,7 @@ pub struct RootCauseView {
 /// A call that the result rests on.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct CallBasis {
-    pub text: [String; 2],
+    pub text: Bilingual,
     /// The workload that makes it.
     pub caller: ObjectId,
     pub line: Option<SourceLine>,
@@ -84,7 +85,7 @@ pub struct CallBasis {
 /// A button that repairs the cluster.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Repair {
-    pub label: [String; 2],
+    pub label: Bilingual,
     pub action: RepairAction,
 }
 
@@ -101,7 +102,7 @@ pub struct ManifestChange {
     /// The YAML lines that it sets.
     pub lines: Vec<String>,
     /// The label of its button.
-    pub action: [String; 2],
+    pub action: Bilingual,
 }
 
 /// What the parties to a request did, on one clock in milliseconds.

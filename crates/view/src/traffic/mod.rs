@@ -7,6 +7,7 @@ pub mod plot;
 use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
 
+use crate::Bilingual;
 use crate::pod::{PodId, PodView};
 use crate::rollout::Revision;
 use crate::subject::ObjectId;
@@ -42,7 +43,7 @@ pub struct StreamView {
     pub target: ObjectId,
     pub is_running: bool,
     /// How the users reach it, in English and Korean.
-    pub way: [SmolStr; 2],
+    pub way: Bilingual<SmolStr>,
     pub is_from_outside: bool,
     /// The Services whose pods get its requests.
     pub services: Vec<ObjectId>,

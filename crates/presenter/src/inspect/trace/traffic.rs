@@ -11,6 +11,7 @@ use orrery_i18n::josa::Josa;
 use orrery_network_policy::{Refusal, Way};
 use orrery_proxy as proxy;
 use orrery_sim::{HostId, RecordId};
+use orrery_view::Bilingual;
 use orrery_view::walkthrough::TraceStep;
 
 /// Maximum number of triggers followed to attribute a hop to the command.
@@ -138,7 +139,7 @@ pub(crate) fn hop_step(host: &SmolStr, hop: &Hop) -> TraceStep {
 }
 
 /// Returns why a call failed, in English and Korean.
-pub(crate) fn error_texts(error: &CallError) -> [SmolStr; 2] {
+pub(crate) fn error_texts(error: &CallError) -> Bilingual<SmolStr> {
     [error.to_smolstr(), korean(error)]
 }
 

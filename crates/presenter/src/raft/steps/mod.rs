@@ -21,6 +21,7 @@ use orrery_etcd::raft::{RawNode, Role};
 use orrery_etcd::{self as etcd, Proposal};
 use orrery_i18n::{Lang, Message, raft_steps as texts};
 use orrery_timeline as timeline;
+use orrery_view::Bilingual;
 use orrery_view::story::{ActivityEvent, WriteStage};
 
 type Entry = timeline::Record<Record>;
@@ -30,7 +31,7 @@ type Node = RawNode<Proposal<Stored>>;
 pub(crate) struct RaftStep {
     /// The stage of the user's write, and the last log index that has reached it; 0 if it has none.
     pub stage: Option<(WriteStage, u64)>,
-    text: [SmolStr; 2],
+    text: Bilingual<SmolStr>,
 }
 
 impl RaftStep {
@@ -283,7 +284,7 @@ fn timers(cluster: &Cluster) -> Option<RaftStep> {
         let (name, timeout) = (name_of(cluster, node.id()), node.randomized_election_timeout());
         texts::timer(&name, node.election_elapsed().min(timeout), timeout).brief_in_both()
     };
-    let mut timers: Vec<[SmolStr; 2]> = nodes.iter().take(LISTED_MAX).map(timer).collect();
+    let mut timers: Vec<Bilingual<SmolStr>> = nodes.iter().take(LISTED_MAX).map(timer).collect();
     let unlisted = nodes.len() - timers.len();
     timers.extend((unlisted > 0).then(|| texts::more_timers(unlisted).brief_in_both()));
     let text = [Lang::En, Lang::Ko].map(|lang| {
