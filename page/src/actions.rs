@@ -5,7 +5,7 @@ use wasm_bindgen::JsCast;
 use web_sys::{Element, MouseEvent};
 
 use orrery_ui_model::actions::{self, MenuGroup};
-use orrery_view::stage::Rect;
+use orrery_view::geometry::Rect;
 use orrery_view::subject::Subject;
 
 use super::dom;

@@ -7,7 +7,7 @@ use wasm_bindgen::prelude::Closure;
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{Element, HtmlElement};
 
-use orrery_view::stage::Rect;
+use orrery_view::geometry::Rect;
 
 /// Returns the root element, which carries the language and theme attributes.
 pub fn root() -> Option<HtmlElement> {

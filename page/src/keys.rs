@@ -5,7 +5,7 @@ use wasm_bindgen::JsCast;
 use web_sys::{Element, KeyboardEvent};
 
 use orrery_ui_model::keys::{Area, KeyAction, Press, action, latin_key};
-use orrery_view::stage::roving::Direction;
+use orrery_view::geometry::roving::Direction;
 
 use super::page::{Dialog, Page};
 

@@ -8,8 +8,8 @@ use std::time::Duration;
 use crate::intent::Intent;
 use orrery_view::clock::SeekTo;
 use orrery_view::clock::{ClockView, StepSize};
+use orrery_view::geometry::roving::Direction;
 use orrery_view::lanes::LanesView;
-use orrery_view::stage::roving::Direction;
 
 /// A key press, as the browser reports it.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]

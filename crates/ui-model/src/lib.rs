@@ -6,7 +6,7 @@
 //! - `panel`: machines, logs, usage, the cloud and *Why*, as blocks. `console`: the terminal.
 //! - `component_status`: a component's label on the map. `overview_paint`, `overview_table`: the
 //!   large map as layers of color, and as a table. `announce`: screen reader output.
-//! - `pod_picture`: a pod, from its tile to its close-up.
+//! - `pod_card`: a pod, from its tile to its close-up.
 //! - `share`: links and embed snippets. `embed`: where an embed's panes stand.
 //!
 //! Invariant: no Leptos and no browser here.
@@ -27,7 +27,7 @@ pub mod operations;
 pub mod overview_paint;
 pub mod overview_table;
 pub mod panel;
-pub mod pod_picture;
+pub mod pod_card;
 pub mod share;
 pub mod shells;
 pub mod timebar;

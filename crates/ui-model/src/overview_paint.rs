@@ -6,10 +6,10 @@
 use std::fmt::Write as _;
 
 use orrery_i18n::Lang;
+use orrery_view::geometry::label::host_name;
 use orrery_view::overview::grid::{Grid, Placement};
 use orrery_view::overview::{Cell, Overview, PodState, Zone};
 use orrery_view::pod::OwnerSlot;
-use orrery_view::stage::label::host_name;
 
 /// The fullness, in percent, at which each of the colors `--full-0` to `--full-4` begins.
 pub const FULLNESS_STEPS: [u8; 5] = [0, 20, 40, 60, 80];

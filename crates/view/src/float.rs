@@ -1,6 +1,6 @@
 //! Positioning of menus and tooltips: next to their anchor and inside the window.
 
-use super::stage::{Point, Rect};
+use super::geometry::{Point, Rect};
 
 /// The preferred side of the anchor.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

@@ -12,7 +12,7 @@
 //! - `stress`: the options and the report of a stress test.
 //! - `compare`: branch comparison. `player`, `progress`: lessons with tasks.
 //! - `editor`, `library`, `highlight`, `vi`: editor text; `document`: saving and opening sessions.
-//! - `map`, `stage`, `app_layout`, `float`, `layout`, `embed`: geometry.
+//! - `map`, `geometry`, `app_layout`, `float`, `layout`, `embed`: geometry.
 //! - `format`, `order`: numbers, times and names.
 //! - `sample`: fixture clusters for tests.
 //!
@@ -35,6 +35,7 @@ pub mod float;
 #[doc(hidden)]
 pub mod focus;
 pub mod format;
+pub mod geometry;
 pub mod glossary;
 pub mod grading;
 pub mod highlight;
@@ -64,7 +65,6 @@ pub mod review;
 pub mod rollout;
 pub mod sample;
 pub mod source_line;
-pub mod stage;
 #[doc(hidden)]
 pub mod stored;
 pub mod story;

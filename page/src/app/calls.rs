@@ -18,9 +18,9 @@ use orrery_ui_model::intent::Intent;
 use orrery_view::app::geometry::popover_style;
 use orrery_view::app::{AppQuery, CallChoice, CallNeed, CallView, CardView, Words};
 use orrery_view::editor::{Caret, FileView};
+use orrery_view::geometry::Rect;
 use orrery_view::highlight::yaml_line;
 use orrery_view::source_line::SourceLine;
-use orrery_view::stage::Rect;
 use orrery_view::subject::{ObjectId, Subject};
 
 const POPOVER: &str = "app-popover";

@@ -20,7 +20,7 @@ use crate::widgets::IconButton;
 use orrery_i18n::app as texts;
 use orrery_view::app::geometry::Geometry;
 use orrery_view::app::plan::{Form, Plan};
-use orrery_view::stage::Rect;
+use orrery_view::geometry::Rect;
 
 const ARROWHEADS: &str = concat!(
     r#"<marker id="app-tip" orient="auto" overflow="visible"><path d="M-4-2L-1 0-4 2z"/></marker>"#,

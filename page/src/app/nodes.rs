@@ -12,9 +12,9 @@ use orrery_ui_model::intent::Intent;
 use orrery_view::app::nodes::{NodesInput, NodesLayout, assign_slots};
 use orrery_view::focus::{Focus, Part};
 use orrery_view::format::count;
+use orrery_view::geometry::Rect;
 use orrery_view::pod::{PodId, PodView};
 use orrery_view::pod_card::{CardSize, Needs, PodTraffic};
-use orrery_view::stage::Rect;
 use orrery_view::traffic::BackendView;
 
 /// The most workers that are drawn whether or not they have pods.

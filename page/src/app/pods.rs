@@ -12,10 +12,10 @@ use crate::store::set_if_changed;
 use orrery_i18n::{Lang, app as texts};
 use orrery_ui_model::keys::Area;
 use orrery_view::app::{CardView, Tile};
+use orrery_view::geometry::roving::{Direction, MapKey};
 use orrery_view::pod::{PodId, PodView};
 use orrery_view::pod_card::CardSize;
 use orrery_view::rollout::{self, Revision};
-use orrery_view::stage::roving::{Direction, MapKey};
 
 /// The pods that are drawn, in the order of the arrow keys.
 #[derive(Clone, Copy)]

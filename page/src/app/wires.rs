@@ -11,9 +11,9 @@ use crate::derived::{distinct, memo};
 use crate::dom;
 use crate::page::Page;
 use orrery_view::app::{AppView, CardKind};
+use orrery_view::geometry::Point;
+use orrery_view::geometry::path::Path;
 use orrery_view::pod::PodId;
-use orrery_view::stage::Point;
-use orrery_view::stage::path::Path;
 use orrery_view::traffic::{Dot, StreamView};
 
 /// The least distance between two failures. Closer ones would smear into a bar.

@@ -11,7 +11,7 @@ use crate::page::{Centre, page};
 use crate::pod_card::render::{picture, ticks};
 use crate::widgets::{Button, IconButton};
 use orrery_i18n::pod_card as texts;
-use orrery_ui_model::pod_picture::{Context, close_up};
+use orrery_ui_model::pod_card::{Context, close_up};
 
 pub use zoom::{details_button, zoom_button};
 

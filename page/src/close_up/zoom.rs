@@ -10,7 +10,7 @@ use crate::widgets::menu::{Group, Item};
 use orrery_i18n::pod_card as texts;
 use orrery_ui_model::intent::Intent;
 use orrery_ui_model::keys::latin_key;
-use orrery_view::stage::roving::MapKey;
+use orrery_view::geometry::roving::MapKey;
 use orrery_view::subject::{ObjectId, Subject};
 
 /// Returns the pod or the Service that `subject` is, if it is one.

@@ -8,12 +8,12 @@ use crate::dom;
 use crate::page::Page;
 use crate::pod_card::{KubeletProbe, PodCard};
 use crate::store::set_if_changed;
+use orrery_view::geometry::Rect;
 use orrery_view::map::floor::{Detail, Floor};
 use orrery_view::map::seats;
 use orrery_view::order;
 use orrery_view::pod::{PodDisplayState, PodId};
 use orrery_view::pod_card::CardSize;
-use orrery_view::stage::Rect;
 
 pub(super) fn floor(
     page: Page,

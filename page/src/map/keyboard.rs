@@ -10,7 +10,7 @@ use crate::keys::{LocalAction, press};
 use crate::page::Page;
 use crate::store::set_if_changed;
 use orrery_ui_model::keys::Area;
-use orrery_view::stage::roving::{Direction, MapKey};
+use orrery_view::geometry::roving::{Direction, MapKey};
 
 /// What the arrow keys visit. The objects in etcd have a tab stop and keys of their own.
 const ITEMS: &str = ".map :is(.map__part, .map__chassis, .pod__face)";

@@ -13,11 +13,11 @@ use crate::icons::Icon;
 use crate::page::Page;
 use orrery_i18n::map as texts;
 use orrery_ui_model::component_status::{PartStatus, Tone};
+use orrery_view::geometry::roving::MapKey;
 use orrery_view::map::floor::Detail;
 use orrery_view::map::masters::{is_well, working};
 use orrery_view::map::wire::Wire;
 use orrery_view::node::MasterView;
-use orrery_view::stage::roving::MapKey;
 use orrery_view::subject::{Location, Part};
 
 /// The columns of the rack. etcd comes last, beside what it stores.

@@ -6,12 +6,12 @@
 mod canvas;
 mod floor;
 mod keyboard;
-mod large;
 mod legend;
 mod masters;
 pub(crate) mod meters;
 pub(crate) mod more;
 mod node;
+mod overview;
 mod part;
 mod plane;
 pub(crate) mod scene;
@@ -49,7 +49,7 @@ pub fn ClusterMap() -> impl IntoView {
     view! {
         <section class="stage" aria-label=t(Lang::panel_stage)>
             {move || if page.store.is_large.get() {
-                view! { <large::LargeMap/> }.into_any()
+                view! { <overview::LargeMap/> }.into_any()
             } else if page.as_table.get() {
                 view! { <table::PlacementTable/> }.into_any()
             } else {

@@ -14,10 +14,10 @@ use orrery_i18n::focus::EMPTY_NODE;
 use orrery_ui_model::component_status::{PartStatus, Tone};
 use orrery_ui_model::map::{HostState, Note, PodTally};
 use orrery_view::focus::{self, Focus};
+use orrery_view::geometry::roving::MapKey;
 use orrery_view::map::wire::{Wire, is_reporting};
 use orrery_view::node::{NodeComponents, NodeCondition, Power};
 use orrery_view::pod::PodId;
-use orrery_view::stage::roving::MapKey;
 use orrery_view::subject::{Location, Part, Subject};
 
 /// A tiled floor in perspective.

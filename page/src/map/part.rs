@@ -8,7 +8,7 @@ use crate::dom;
 use crate::page::Page;
 use orrery_i18n::{Lang, map as texts};
 use orrery_ui_model::component_status::Tone;
-use orrery_view::stage::roving::MapKey;
+use orrery_view::geometry::roving::MapKey;
 use orrery_view::subject::{Location, Part, Subject};
 
 /// What a disc says.

@@ -14,10 +14,10 @@ use crate::stored::{CommandPill, Stored};
 use crate::text::t;
 use orrery_i18n::{Lang, map as texts};
 use orrery_ui_model::component_status::Tone;
+use orrery_view::geometry::roving::MapKey;
 use orrery_view::map::Form;
 use orrery_view::map::masters::working;
 use orrery_view::map::wire::{Wire, is_reporting};
-use orrery_view::stage::roving::MapKey;
 use orrery_view::subject::{Location, Part};
 
 /// The ends of etcd's drum. They stretch with its width.

@@ -8,6 +8,7 @@ use crate::page::Page;
 use crate::store::ViewStore;
 use orrery_view::flight::Flight;
 use orrery_view::focus::{Focus, Part};
+use orrery_view::geometry::roving::MapKey;
 use orrery_view::map::floor::Detail;
 use orrery_view::map::seats::Demand;
 use orrery_view::map::wire::Wire;
@@ -15,7 +16,6 @@ use orrery_view::map::{Form, columns, masters};
 use orrery_view::node::MasterView;
 use orrery_view::pod::{PodId, PodView};
 use orrery_view::pod_card::Needs;
-use orrery_view::stage::roving::MapKey;
 use orrery_view::subject::{Location, ObjectId, Subject};
 
 /// The share of a node's CPU or memory from which its requests are shown, in percent.

@@ -13,11 +13,11 @@ use crate::map::scene::{changed, is_selected, tab_stop};
 use crate::page::{Page, page};
 use crate::text::StateIcon;
 use orrery_i18n::pod_card as texts;
-use orrery_ui_model::pod_picture::{Context, card, probe};
+use orrery_ui_model::pod_card::{Context, card, probe};
+use orrery_view::geometry::roving::MapKey;
 use orrery_view::pod::{PodDisplayState, PodId, PodView};
 use orrery_view::pod_card::{CardSize, Needs, PodTraffic};
 use orrery_view::rollout::{self, Revision};
-use orrery_view::stage::roving::MapKey;
 use render::{picture, ticks};
 
 /// Renders a cube, whose color and state the stylesheet takes from `--owner` and `data-state`.

@@ -6,7 +6,7 @@ use leptos::prelude::*;
 
 use crate::derived::{distinct, memo};
 use crate::page::Page;
-use orrery_ui_model::pod_picture::{Content, Context, Element};
+use orrery_ui_model::pod_card::{Content, Context, Element};
 
 /// The simulated time between two drawings of a countdown during playback.
 const TICK_MS: u64 = 250;

@@ -6,9 +6,9 @@ use crate::derived::distinct;
 use crate::icons::Icon;
 use crate::page::{Page, page};
 use orrery_i18n::{Lang, raft_labels as labels};
+use orrery_view::geometry::Point;
 use orrery_view::node::RaftRole;
 use orrery_view::raft::{RaftMember, RingLayout, Side};
-use orrery_view::stage::Point;
 use orrery_view::subject::{Location, Part, Subject};
 
 use super::logs::TERM_COLOURS;

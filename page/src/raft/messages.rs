@@ -9,8 +9,8 @@ use crate::derived::{distinct, memo};
 use crate::icons::Icon;
 use crate::page::{Page, page};
 use orrery_view::flight::{FlightKind, SEEN};
+use orrery_view::geometry::Point;
 use orrery_view::raft::{CLIENT, Pose, RaftMessage, RingLayout};
-use orrery_view::stage::Point;
 use orrery_view::subject::{MessageId, Subject};
 
 #[component]

@@ -10,8 +10,8 @@ use crate::dom;
 use crate::page::Page;
 use crate::widgets::menu::{Group, Item};
 use orrery_ui_model::intent::Intent;
+use orrery_view::geometry::Point;
 use orrery_view::raft::{RaftAction, RingLayout};
-use orrery_view::stage::Point;
 
 /// Maximum drag distance that still counts as a click.
 const CLICK_PX: f64 = 8.0;

@@ -9,8 +9,8 @@ use crate::page::page;
 use crate::text::t;
 use orrery_i18n::Lang;
 use orrery_i18n::raft_labels::ELECTION_TIMER;
+use orrery_view::geometry::Point;
 use orrery_view::raft::{CLIENT, RING, RaftView, RingLayout};
-use orrery_view::stage::Point;
 
 use super::client::Client;
 use super::member::{Member, leads};

@@ -6,7 +6,7 @@ use web_sys::MouseEvent;
 use super::{Picture, dom_id};
 use crate::derived::memo;
 use crate::page::{Centre, Page};
-use orrery_view::stage::Rect;
+use orrery_view::geometry::Rect;
 use orrery_view::stored::{Action, Figure, Outline, Span, TextLine};
 
 pub(super) fn render(page: Page, picture: Picture, key: String, is_button: bool) -> AnyView {

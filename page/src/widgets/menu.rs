@@ -11,7 +11,7 @@ use crate::page::{Page, page};
 use crate::text::{Message, t};
 use orrery_i18n::Lang;
 use orrery_view::float::{Side, position};
-use orrery_view::stage::Rect;
+use orrery_view::geometry::Rect;
 
 /// The number of items above which a menu has a search field.
 const UNSEARCHED_MAX: usize = 24;

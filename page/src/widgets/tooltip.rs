@@ -7,7 +7,7 @@ use web_sys::Element;
 
 use crate::dom;
 use orrery_view::float::{Side, position};
-use orrery_view::stage::Rect;
+use orrery_view::geometry::Rect;
 use std::time::Duration;
 
 /// A tooltip's contents and anchor.

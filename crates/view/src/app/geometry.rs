@@ -4,9 +4,9 @@ use smol_str::SmolStr;
 
 use super::plan::Form;
 use crate::app_layout::{Layout, Rect, Route};
-use crate::stage::path::Path;
-use crate::stage::roving::Direction as Arrow;
-use crate::stage::{self, Point};
+use crate::geometry::path::Path;
+use crate::geometry::roving::Direction as Arrow;
+use crate::geometry::{self, Point};
 
 /// The free room around the diagram.
 pub(super) const MARGIN: i32 = 8;
@@ -25,7 +25,7 @@ pub struct Geometry {
     /// Whether users come in from outside.
     pub(super) has_door: bool,
     /// The area outside the cluster, if it is drawn.
-    pub outside: Option<stage::Rect>,
+    pub outside: Option<geometry::Rect>,
     /// The number of cards that fold for lack of room.
     pub foldable: usize,
     pub card_keys: Vec<SmolStr>,
@@ -44,8 +44,8 @@ pub struct Wire {
     pub millis: i32,
 }
 
-fn bounds(rect: &Rect) -> stage::Rect {
-    stage::Rect::new(rect.x.into(), rect.y.into(), rect.width.into(), rect.height.into())
+fn bounds(rect: &Rect) -> geometry::Rect {
+    geometry::Rect::new(rect.x.into(), rect.y.into(), rect.width.into(), rect.height.into())
 }
 
 fn heading(Route { points, label }: &Route) -> &'static str {
@@ -96,9 +96,9 @@ impl Geometry {
     }
 
     /// Returns the outside: a strip, which ends where something else stands in the users' column.
-    fn outside_beside(&self, users: stage::Rect, left: f64) -> stage::Rect {
+    fn outside_beside(&self, users: geometry::Rect, left: f64) -> geometry::Rect {
         if self.is_vertical {
-            return stage::Rect::new(
+            return geometry::Rect::new(
                 -BEYOND,
                 -BEYOND,
                 2.0 * BEYOND,
@@ -115,7 +115,7 @@ impl Geometry {
                 bottom = users.bottom() + DOOR_GAP;
             }
         }
-        stage::Rect::new(-BEYOND, top, BEYOND + right, bottom - top)
+        geometry::Rect::new(-BEYOND, top, BEYOND + right, bottom - top)
     }
 
     /// Returns where the users' wire crosses the cluster's edge.
@@ -132,11 +132,11 @@ impl Geometry {
         (self.layout.width.into(), self.layout.height.into())
     }
 
-    pub fn cards(&self) -> impl Iterator<Item = stage::Rect> {
+    pub fn cards(&self) -> impl Iterator<Item = geometry::Rect> {
         self.layout.cards.iter().map(bounds)
     }
 
-    pub fn card(&self, key: &str) -> Option<stage::Rect> {
+    pub fn card(&self, key: &str) -> Option<geometry::Rect> {
         self.rect(key).map(bounds)
     }
 
@@ -154,7 +154,7 @@ impl Geometry {
     pub fn way_down(&self, key: &str) -> Option<Vec<Point>> {
         let card = self.card(key)?;
         let is_free = |x: &f64| {
-            let shaft = stage::Rect::new(x - 6.0, card.bottom() + 1.0, 12.0, BEYOND);
+            let shaft = geometry::Rect::new(x - 6.0, card.bottom() + 1.0, 12.0, BEYOND);
             !self.cards().any(|other| other.overlaps(&shaft))
         };
         if let Some(x) = [card.middle(), card.right() - 20.0].into_iter().find(is_free) {
@@ -204,10 +204,15 @@ impl Geometry {
 
 /// Returns the CSS variables that put a popover above or below its anchor and the `cards` that it
 /// is about, on the roomier side. The stylesheet keeps it within `bounds`.
-pub fn popover_style(anchor: stage::Rect, cards: &[stage::Rect], bounds: stage::Rect) -> String {
+pub fn popover_style(
+    anchor: geometry::Rect,
+    cards: &[geometry::Rect],
+    bounds: geometry::Rect,
+) -> String {
     let x = anchor.middle() - bounds.x;
     let top = cards.iter().map(|card| card.y).fold(anchor.y, f64::min) - bounds.y;
-    let bottom = cards.iter().map(stage::Rect::bottom).fold(anchor.bottom(), f64::max) - bounds.y;
+    let bottom =
+        cards.iter().map(geometry::Rect::bottom).fold(anchor.bottom(), f64::max) - bounds.y;
     match top > bounds.h - bottom {
         true => format!("--x:{x:.0}px;--gap:{:.0}px;--top:auto", bounds.h - top),
         false => format!("--x:{x:.0}px;--gap:{bottom:.0}px;--bottom:auto"),
@@ -220,10 +225,10 @@ mod tests {
 
     #[test]
     fn a_popover_clears_its_cards() {
-        let label = stage::Rect::new(300.0, 350.0, 60.0, 80.0);
-        let cards = [stage::Rect::new(100.0, 300.0, 200.0, 180.0)];
+        let label = geometry::Rect::new(300.0, 350.0, 60.0, 80.0);
+        let cards = [geometry::Rect::new(100.0, 300.0, 200.0, 180.0)];
         let style =
-            |height| popover_style(label, &cards, stage::Rect::new(0.0, 50.0, 900.0, height));
+            |height| popover_style(label, &cards, geometry::Rect::new(0.0, 50.0, 900.0, height));
         assert_eq!(style(800.0), "--x:330px;--gap:430px;--bottom:auto");
         assert_eq!(style(500.0), "--x:330px;--gap:250px;--top:auto");
     }

@@ -2,10 +2,10 @@
 //!
 //! Invariant: pods get the largest size at which all nodes fit. If none fits, the picture scrolls.
 
+use crate::geometry::path::Path;
+use crate::geometry::{Point, Rect};
 use crate::pod::PodId;
 use crate::pod_card::{CardSize, Needs, PROBE_HEIGHT};
-use crate::stage::path::Path;
-use crate::stage::{Point, Rect};
 
 const GAP: f64 = 8.0;
 const PAD: f64 = 5.0;

@@ -1,7 +1,7 @@
 //! The size and the position of the seats on a node's floor.
 
+use crate::geometry::Rect;
 use crate::pod_card::{CardSize, Needs, PROBE_HEIGHT};
-use crate::stage::Rect;
 
 const GAP: f64 = 4.0;
 /// The most cubes that stand in one row with their names.

@@ -3,8 +3,8 @@
 //! Invariant: all zones share one cell size, so that their areas can be compared.
 
 use super::{Cell, PodState, Zone};
+use crate::geometry::roving::Direction;
 use crate::order;
-use crate::stage::roving::Direction;
 
 /// The gap between zones, in pixels. `style/large-map.css` has the same dimensions.
 pub const GAP: u32 = 8;

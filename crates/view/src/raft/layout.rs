@@ -2,7 +2,7 @@
 
 use super::CLIENT;
 use super::ring::{member_radius, on_way, seat};
-use crate::stage::Point;
+use crate::geometry::Point;
 
 /// The height of a card.
 const CARD_HEIGHT: f64 = 32.0;

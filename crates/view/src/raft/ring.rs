@@ -2,7 +2,7 @@
 //!
 //! Invariant: no two members touch, and a message stays between its sender and receiver.
 
-use crate::stage::Point;
+use crate::geometry::Point;
 
 /// The width and height of the ring's drawing.
 pub const RING: (f64, f64) = (720.0, 400.0);

@@ -3,7 +3,7 @@
 use super::figure::{GAP, LINE, ROW, band, hexagon};
 use super::text::{fitting, plain, strong};
 use super::{Context, Figure, Phrase, Role};
-use crate::stage::{Point, Rect};
+use crate::geometry::{Point, Rect};
 
 /// Draws the inside of the namespace `default`.
 pub(super) fn draw(cx: Context, area: Rect) -> Figure {

@@ -1,9 +1,9 @@
 //! The shapes of the picture of etcd. All coordinates are pixels from the picture's top left.
 
 use super::{Context, Detail, Effect, Phrase, Span, StoredObject};
+use crate::geometry::{Point, Rect};
 use crate::owners::SYSTEM_COLOUR;
 use crate::pod::OwnerSlot;
-use crate::stage::{Point, Rect};
 use crate::subject::ObjectId;
 
 /// The height of a line of text.

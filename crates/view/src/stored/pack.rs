@@ -3,7 +3,7 @@
 use std::ops::Range;
 
 use super::figure::{GAP, LINE};
-use crate::stage::Rect;
+use crate::geometry::Rect;
 
 /// The distance between a frame and what it holds, at its sides and bottom.
 pub(super) const PADDING: f64 = 6.0;

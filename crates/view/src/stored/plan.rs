@@ -5,9 +5,9 @@ use super::pack::{self, Group, PADDING, Packed, Size};
 use super::text::{fitting, plain, shorten, strong, width};
 use super::{Action, Context, Detail, Effect, Figure, Phrase, Role, Span, StoredObject};
 use super::{empty, sheets, tree};
+use crate::geometry::Rect;
 use crate::object::rank;
 use crate::order;
-use crate::stage::Rect;
 use crate::subject::ObjectId;
 
 /// Maximum number of workloads that are drawn as trees.

@@ -3,8 +3,8 @@
 use super::figure::{LINE, after, band, hexagon_around};
 use super::text::{fitting, plain, strong, width};
 use super::{Context, Detail, Figure, Phrase, Role, Span, StoredObject};
+use crate::geometry::{Point, Rect};
 use crate::pod::PodDisplayState;
-use crate::stage::{Point, Rect};
 
 /// Maximum number of wanted pods whose records have names.
 const NAMED_MAX: usize = 3;

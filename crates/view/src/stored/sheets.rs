@@ -5,7 +5,7 @@ use super::pack::Size;
 use super::records::{self, Records, Stamp};
 use super::text::{fitting, plain, strong, width};
 use super::{Context, Detail, Figure, Gauge, Phrase, Role, Span, StoredObject};
-use crate::stage::{Point, Rect};
+use crate::geometry::{Point, Rect};
 
 const GLYPH_WIDTH: f64 = 17.0;
 /// The width of a line's gauge.

@@ -5,7 +5,7 @@ use super::pack::Size;
 use super::records::Records;
 use super::text::{fitting, plain, strong, width};
 use super::{Context, Detail, Figure, Phrase, Role, Span, StoredObject};
-use crate::stage::{Point, Rect};
+use crate::geometry::{Point, Rect};
 
 /// The least width of a tree that leads to the right. A narrower one leads down.
 const ACROSS_MIN: f64 = 280.0;

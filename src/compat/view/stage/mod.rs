@@ -11,4 +11,4 @@ pub mod tiles;
 pub mod workers;
 
 pub use orrery_ui_model::component_status as status;
-pub use orrery_view::stage::{Point, Rect, label, path, roving};
+pub use orrery_view::geometry::{Point, Rect, label, path, roving};
