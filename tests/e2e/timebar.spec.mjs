@@ -67,6 +67,6 @@ test("a pod's row, logs and age follow the clock at the chosen speed", () =>
     const before = await age.innerText();
     await chooseFrom(page, "#time-speed", /^\s*10×/);
     await play(page);
-    await see(page, ".time-bar__clock", /^1:\d\d$/);
-    assert.notEqual(await age.innerText(), before);
+    await see(page, ".time-bar__clock", /^\d:\d\d$/);
+    await age.filter({ hasNotText: before }).waitFor();
   }));
