@@ -64,7 +64,7 @@ fn has_edits(page: Page) -> bool {
 
 /// Asks for the story of the Apply that was just sent. The engine knows whether it is the first.
 pub fn play_first(page: Page) {
-    let can_skip = document().get_element_by_id(PLAY_BUTTON).is_some();
+    let can_skip = !page.embed || document().get_element_by_id(PLAY_BUTTON).is_some();
     if !can_skip || page.centre.get_untracked() != Centre::Cluster {
         return;
     }

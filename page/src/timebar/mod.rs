@@ -12,7 +12,7 @@ use std::time::Duration;
 use leptos::prelude::*;
 
 pub use menu::menu_groups;
-pub use transport::{Buttons, PLAY_BUTTON};
+pub use transport::PLAY_BUTTON;
 
 use crate::derived::{distinct, memo};
 use crate::page::{Page, page};
@@ -47,7 +47,7 @@ pub fn TimeBar() -> impl IntoView {
             aria-label=t(Lang::time_bar)
             data-playing=move || store.playing.get().then_some("")
         >
-            <Buttons/>
+            <transport::Buttons/>
             {track}
             {move || has_trace.get().then(transport::Skip)}
         </div>

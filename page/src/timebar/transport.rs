@@ -119,5 +119,5 @@ pub fn Clock(start: ReadSignal<Duration>) -> impl IntoView {
             None => instant(clock.time),
         }
     });
-    view! { <span class="time-bar__clock" data-tip=t(|lang| texts::AGE[lang])>{text}</span> }
+    view! { <span class="time-bar__clock" title=t(|lang| texts::AGE[lang])>{text}</span> }
 }

@@ -3,6 +3,7 @@
 use orrery_api::Object;
 use orrery_cluster::{Cluster, Session};
 use orrery_sim::{Duration, Time};
+use orrery_terminal::RunState;
 use orrery_view::story::Actor;
 use orrery_view::subject::{ObjectId, Part};
 use orrery_view::walkthrough::Step;
@@ -116,6 +117,9 @@ impl Lookahead {
             return Some(vec![steps::sent(write, &self.trace.program), refusal]);
         }
         let stuck = writes.iter().rev().find_map(|write| self.until_fault(write));
+        // What a failed command did store is not its story.
+        let run = self.session.runs().newest_first().next();
+        let accepts_short = accepts_short && run.is_some_and(|it| it.state == RunState::Exited(0));
         stuck.or_else(|| Some(self.steps_to(&writes.first().filter(|_| accepts_short)?.object)?.1))
     }
 

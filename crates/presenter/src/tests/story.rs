@@ -136,6 +136,7 @@ fn other_kinds_have_their_own_steps() {
     check(CONFIG_MAP, "Send, Store");
     check(&format!("{CONFIG_MAP}---\n{}", deployment("image: nginx")), WHOLE);
     check("not: [yaml", "");
+    check(&format!("{CONFIG_MAP}---\n{}", deployment("image: nginx").replace("/v1", "/v9")), "");
 }
 
 #[test]
@@ -149,7 +150,7 @@ fn a_story_that_fails_stops_at_the_cause() {
         (deployment("image: 'nginx:no-such-tag'"), "no-such-tag"),
         (deployment("image: nginx, envFrom: [{secretRef: {name: keys}}]"), "keys"),
         (deployment("image: busybox, command: [sh, -c, 'sleep 2; exit 3']"), "code 3"),
-        (deployment("image: nginx, readinessProbe: {httpGet: {port: 81}}"), "81"),
+        (deployment("image: nginx, readinessProbe: {httpGet: {port: 81}}"), "readinessProbe"),
     ] {
         let mut page = started(&text);
         watch(&mut page, 45);
