@@ -362,6 +362,10 @@ impl Presenter {
         if !script.desk.aside.is_empty() {
             self.stashed = Some(StashedCluster::Document(script.desk.aside));
             self.sandbox.resumes = true;
+            // Outside the Raft view, the sandbox must not stand in for the cluster.
+            if self.is_in_sandbox() && !self.sandbox.open && !self.has_lesson() {
+                self.swap_with_stashed();
+            }
         }
         self.out.push(Change::Seed(seed));
         self.out.push(Change::Opened(OpenResult {

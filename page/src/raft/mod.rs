@@ -19,7 +19,7 @@ use leptos::prelude::*;
 
 use super::derived::{distinct, memo};
 use super::keys::press;
-use super::page::page;
+use super::page::{Page, page};
 use orrery_ui_model::intent::Intent;
 use orrery_ui_model::keys::Area;
 
@@ -39,8 +39,10 @@ pub struct RaftState {
 pub fn RaftSandbox() -> impl IntoView {
     let page = page();
     page.send(Intent::Bench(true));
+    save_swap(page);
     on_cleanup(move || {
         page.send(Intent::Bench(false));
+        save_swap(page);
         // A selection in the sandbox means nothing in the user's cluster.
         if page.store.inspector.with_untracked(Option::is_none) {
             page.selected.set(None);
@@ -78,5 +80,12 @@ pub fn RaftSandbox() -> impl IntoView {
                 </Show>
             </div>
         </section>
+    }
+}
+
+/// Saves a session that the user has changed, since the sandbox and the cluster may have swapped.
+fn save_swap(page: Page) {
+    if page.change_count.get_untracked() > 0 && !untrack(|| page.store.has_lesson()) {
+        page.note_change();
     }
 }

@@ -181,3 +181,17 @@ fn the_raft_view_opens_a_sandbox_until_the_user_chooses_otherwise() {
         assert_eq!(open(&mut page), members);
     }
 }
+
+#[test]
+fn a_session_saved_in_the_sandbox_opens_on_its_cluster_in_other_views() {
+    let mut page = Page::new();
+    page.apply("deployment");
+    let cluster = page.host.report();
+    act(&mut page, Intent::PreferSandbox);
+    act(&mut page, Intent::Bench(true));
+    act(&mut page, Intent::Raft(RaftAction::Write));
+    let mut page = reloaded(&page);
+    assert_eq!(page.host.report(), cluster);
+    act(&mut page, Intent::Bench(true));
+    assert_eq!(page.raft.writes.len(), 1);
+}
