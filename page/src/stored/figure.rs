@@ -55,6 +55,12 @@ pub(super) fn render(page: Page, picture: Picture, key: String, is_button: bool)
             None => {}
         }
     };
+    let look_inside = move |_: MouseEvent| {
+        let id = figure.with_untracked(|it| it.object().cloned());
+        if let Some(id) = id.filter(|id| matches!(id.kind.as_str(), "Pod" | "Service")) {
+            page.zoom(id);
+        }
+    };
     let on_menu = move |event: MouseEvent| {
         if let Some(id) = &object {
             page.open_context_menu(&event, &id.clone().into(), &id.name);
@@ -77,6 +83,7 @@ pub(super) fn render(page: Page, picture: Picture, key: String, is_button: bool)
             tabindex=tabindex
             on:focus=move |_| picture.focused.set(own_key())
             on:click=on_click
+            on:dblclick=look_inside
             on:contextmenu=on_menu
         >
             {content}

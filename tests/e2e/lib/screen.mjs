@@ -120,7 +120,7 @@ export const openView = (page, name) => page.locator(".header__view", { hasText:
 /** @param {Page} page */
 const playButton = (page) => button(page.locator(".time-bar"), /^(Play|재생)$/);
 /** @param {Page} page */
-const pauseButton = (page) => button(page.locator(".time-bar"), /^(Pause|일시 ?정지)$/);
+const pauseButton = (page) => button(page.locator(".time-bar"), /^(Pause|일시 중지)$/);
 
 /**
  * Starts time, unless it runs.

@@ -114,7 +114,8 @@ impl NetworkState {
                 let service = called(call).filter(|it| it.is_users());
                 if service.is_some() && position <= cluster.moment().position {
                     last = service;
-                    if position >= command {
+                    // An Ingress controller passes the call on.
+                    if position >= command && service.is_some_and(|it| !it.sheet.id.is_system()) {
                         break;
                     }
                 }
