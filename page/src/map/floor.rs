@@ -54,7 +54,7 @@ pub(super) fn floor(
             <For
                 each=from_left
                 key=|seat| seat.clone()
-                children=move |(at, id)| seat(page, &id, at, floor, size)
+                children=move |(at, id)| seat(page, &id, at, floor, size, detail)
             />
             {probe}
         </div>
@@ -68,14 +68,19 @@ fn seat(
     at: usize,
     floor: ReadSignal<Floor>,
     size: Signal<CardSize>,
+    detail: Signal<Detail>,
 ) -> AnyView {
     let Some(cell) = page.store.pods.cell(id) else { return ().into_any() };
     let pod = cell.get_untracked();
     let class = dom::classes("map__seat", &[("arriving", pod.look == PodDisplayState::Waiting)]);
+    let name = move || match detail.get() {
+        Detail::Names => pod.owner.id.name.to_string(),
+        _ => pod.short_name().to_owned(),
+    };
     view! {
         <div class=class style=move || floor.get().seat(at).style()>
             <PodCard pod=cell size=size/>
-            <span class="map__pod-name" aria-hidden="true"><bdi>{pod.short_name().to_owned()}</bdi></span>
+            <span class="map__pod-name" aria-hidden="true"><bdi>{name}</bdi></span>
         </div>
     }
     .into_any()
