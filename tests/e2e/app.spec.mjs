@@ -188,7 +188,7 @@ test("by keyboard, a call becomes optional and another is added", () =>
 test("a phone scrolls to the cause of a failure, with the engine in a worker (ko, dark)", () => {
   const fronts = tier("web", 80, "{name: CART_URL, value: 'http://cart'}") + tier("cart", 80, "{name: API_URL, value: 'http://api:8080'}");
   const hash = session(THREE_TIERS + fronts, OUTAGE.replace("api", "web"), "cluster teaching\nnodes 21");
-  return playground.visit({ lang: "ko", theme: "dark", size: { width: 390, height: 700 }, hash }, async (page) => {
+  return playground.visit({ lang: "ko", theme: "dark", size: { width: 390, height: 700 }, query: { view: "app" }, hash }, async (page) => {
     await see(page, "[data-form=phone] .app-card--cause", "원인 보기");
     assert.equal(page.workers().length, 1);
     await eventually(async () => assert.deepEqual(await cutOff(page, ".app-card--cause, .users__count"), []));
