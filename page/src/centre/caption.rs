@@ -18,7 +18,7 @@ use orrery_view::clock::SeekTo;
 use orrery_view::embed::Pane;
 use orrery_view::lanes::{Marker, MarkerKind};
 use orrery_view::stored::CommandEffects;
-use orrery_view::story::{ActivityEvent, Sentence, TextSpan, plain};
+use orrery_view::story::{ActivityEvent, Sentence, plain};
 use orrery_view::walkthrough::{Step, StepContent};
 
 /// The simulated time for which the caption says what the user has just done.
@@ -225,15 +225,6 @@ fn button(label: &str, on_click: Box<dyn Fn() + Send + Sync>) -> AnyView {
         </Button>
     }
     .into_any()
-}
-
-/// Splits a text in which backticks enclose names.
-pub fn with_names(text: &str) -> Vec<TextSpan> {
-    let span = |(at, part): (usize, &str)| match at % 2 {
-        0 => TextSpan::Text(part.into()),
-        _ => TextSpan::Mono(part.into()),
-    };
-    text.split('`').enumerate().map(span).collect()
 }
 
 /// The button that jumps to the present, shown while paused in the past.

@@ -38,18 +38,13 @@ fn zoom_in(page: Page) {
     page.window.update(|it| *it = it.zoomed(true, now, extent).zoomed(true, now, extent));
 }
 
-/// Returns the speeds. An embed has no other menu, so it gets the step sizes here too.
 pub(super) fn speeds(page: Page) -> Vec<Group> {
     let current = page.store.clock.with(|clock| clock.speed);
     let item = |speed: Speed| Item {
         checked: speed == current,
         ..Item::new(&speed.to_string(), move || page.send(Intent::SetSpeed(speed)))
     };
-    let mut groups = vec![Group::new(page.lang.get().speed(), Speed::STOPS.map(item).into())];
-    if page.embed {
-        groups.extend(step_sizes(page));
-    }
-    groups
+    vec![Group::new(page.lang.get().speed(), Speed::STOPS.map(item).into())]
 }
 
 fn step_sizes(page: Page) -> Vec<Group> {
