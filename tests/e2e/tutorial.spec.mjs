@@ -83,6 +83,7 @@ test("the dock shows what each block touched, traces it, rewinds to it and reset
     await pods(dock, "ready").nth(1).waitFor();
     await button(block(page, 2), "Trace").click();
     await see(dock, ".caption__step", /^1 of/);
+    await seeOutput(block(page, 2), "web created");
     // A block that runs during a trace runs in the present.
     await run(block(page, 3), "web scaled");
     await pods(dock, "ready").nth(2).waitFor();

@@ -78,6 +78,7 @@ impl Tutorial {
             if page.change_count.get() > self.count_at_reset.get_value()
                 && !self.is_opening.get()
                 && !is_seeking.get()
+                && page.store.story.with(Option::is_none)
                 && let Some(saved) = untrack(|| self.workspace.get_value().saveable_document())
             {
                 self.emit("state", saved.hash.into());

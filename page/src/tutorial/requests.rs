@@ -44,10 +44,8 @@ impl Tutorial {
 
     pub(super) fn act(self, action: TutorialAction) {
         let page = self.page();
-        if !matches!(action, TutorialAction::Page(_)) {
-            crate::story::interrupt(page);
-            page.layout.close_details();
-        }
+        crate::story::interrupt(page);
+        page.layout.close_details();
         if matches!(action, TutorialAction::Page(_) | TutorialAction::Reset) {
             page.store.tutorial.error.set(None);
         }

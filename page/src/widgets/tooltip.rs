@@ -54,6 +54,12 @@ pub fn TooltipHost() -> impl IntoView {
                 show(e.target(), DELAY);
             }
         }),
+        // No other element is entered when the pointer leaves an embed.
+        window_event_listener(leptos::ev::pointerout, move |e| {
+            if e.related_target().is_none() {
+                hide();
+            }
+        }),
         window_event_listener(leptos::ev::focusin, move |e| {
             let focus_visible = e.target().and_then(|target| target.dyn_into::<Element>().ok());
             let focus_visible =

@@ -79,7 +79,8 @@ impl Presenter {
         let session = &self.session;
         let cluster = session.cluster();
         let is_valid = tutorial.shown.valid_until.is_some_and(|until| cluster.now() < until);
-        if session.is_seeking() || is_valid && !is_full_update {
+        // A trace only visits the past, so the blocks keep their output.
+        if session.is_seeking() || self.derived.story.is_some() || is_valid && !is_full_update {
             return;
         }
         let mut views = tutorial.runner.views(session);
