@@ -80,7 +80,7 @@ export class Sheet {
     };
     const background = tag("rect", {
       ...size,
-      ...paint("fill", this.#style.getPropertyValue("--bg")),
+      ...paint("fill", this.#style.getPropertyValue("--surface")),
     });
     const children =
       tag("title", {}, escape(this.title)) + this.#definitions + background + elements.join("\n");
@@ -99,7 +99,7 @@ export class Sheet {
     await image.decode();
     const context = canvas.getContext("2d");
     if (!context) throw new Error("no canvas");
-    context.fillStyle = this.#style.getPropertyValue("--bg");
+    context.fillStyle = this.#style.getPropertyValue("--surface");
     context.fillRect(0, 0, canvas.width, canvas.height);
     context.drawImage(image, 0, 0, canvas.width, canvas.height);
   }

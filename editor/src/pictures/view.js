@@ -16,9 +16,9 @@ import { trace } from "./trace.js";
  */
 const OMITTED = `.centre__top, .button, .icon-button, .segmented, .tabs,
   .invitation, input[type="range"],
-  .raft__head, .raft__hands, .raft__guide, .app__hint,
+  .raft__tools, .app__hint,
   .large__search, .large__button, .dashboard__bar, .pod__zoom,
-  .app-card__calls, .plane__action, .card__more, .pod__more, .legend__more,
+  .app-card__calls, .pod__more,
   details:not([open], .large__stand-ins)`;
 
 /** A failure that has a message for the user. `message` is the name of that text. */
