@@ -33,7 +33,7 @@ use orrery_timeline as timeline;
 use orrery_view::inspector::WalkthroughView;
 use orrery_view::story::Actor;
 use orrery_view::subject::{Location, Part};
-use orrery_view::walkthrough::{Step, StepMessage, TraceStep};
+use orrery_view::walkthrough::{Step, StepContent, StepMessage, TraceStep};
 
 use replication::Replication;
 use steps::{DeliveredMessage, TraceSteps};
@@ -163,7 +163,10 @@ impl CommandTrace {
     /// Returns the trace so far.
     pub(crate) fn view(&self) -> WalkthroughView {
         let mut view = self.steps.view();
-        view.is_ongoing &= self.replication.is_none() || self.line != LineState::Ended;
+        let last = view.steps.last().map(|step| &step.content);
+        let has_only_read = matches!(last, Some(StepContent::Trace(TraceStep::ApiResponse(_))));
+        let ends_with_line = has_only_read || self.replication.is_some();
+        view.is_ongoing &= !ends_with_line || self.line != LineState::Ended;
         view
     }
 

@@ -130,6 +130,7 @@ fn read_only_commands_have_short_traces() {
         captions(&get),
         "kubectl sends a request to the API server\nThe API server on master-1 responds"
     );
+    assert!(!get.is_ongoing);
     assert_eq!(captions(&trace(&[("echo hello", 5)])), "echo runs locally");
 }
 
