@@ -9,7 +9,7 @@ use crate::caption::columns;
 /// The distance below which markers share a mark.
 const GAP_PX: f64 = 10.0;
 /// The width of a letter in a label, and the width of the mark of failed requests.
-const LETTER_PX: f64 = 6.6;
+const LETTER_PX: f64 = 7.2;
 const FAILURE_PX: f64 = 44.0;
 /// The most characters of a label.
 const LABEL_MAX: usize = 18;
@@ -26,14 +26,14 @@ pub struct Mark {
 /// keep theirs.
 pub fn marks(lanes: &LanesView, scale: &Scale, lang: Lang) -> Vec<Mark> {
     let failures = lanes.requests.marks(scale);
-    let mut free_until = scale.width + GAP_PX;
+    let mut free_until = f64::INFINITY;
     let mut marks = Vec::new();
     for shape in scale.markers(&lanes.markers, GAP_PX).iter().rev() {
         let marker = &lanes.markers[shape.index];
         let text = shorten(&label(marker, lang), LABEL_MAX);
         let width = columns(&text) as f64 * LETTER_PX;
         let left = shape.x.min(scale.width - width);
-        let right = left + width + GAP_PX / 2.0;
+        let right = left + width + GAP_PX;
         let is_covered = failures.iter().any(|it| it.x < right && left < it.x + FAILURE_PX);
         let fits = left >= 0.0 && right <= free_until && !is_covered;
         if fits {

@@ -57,6 +57,9 @@ impl Situation {
                     && store.lanes.with(|it| it.requests.has_recent_failure(now()))
             }),
             recent: distinct(move || {
+                if store.player.with(|it| it.as_ref().is_some_and(|it| it.hides_causes)) {
+                    return None;
+                }
                 let now = now();
                 let lanes = store.lanes.get();
                 let mut recent = lanes.markers.iter().rev().take_while(|it| now < it.at + RECENT);

@@ -24,6 +24,10 @@ pub fn Marks(scale: Memo<Scale>) -> impl IntoView {
         if !has_control_plane && page.centre.get() != Centre::Raft {
             all.retain(|mark| !matches!(mark.kind, MarkerKind::Leader | MarkerKind::Trouble));
         }
+        // The labels would name the commands that set a lesson or a challenge up.
+        if page.store.player.with(Option::is_some) {
+            all.iter_mut().for_each(|mark| mark.label = None);
+        }
         all
     });
     let mark = |Mark { x, kind, label }: Mark| {
