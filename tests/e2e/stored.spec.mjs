@@ -1,0 +1,82 @@
+// The inside of etcd on the map: its objects, the last command, the keyboard, and many objects.
+
+import assert from "node:assert/strict";
+import { assertAccessible } from "./lib/accessibility.mjs";
+import { link } from "./lib/link.mjs";
+import { sizes } from "./lib/playground.mjs";
+import { openDetails, run, see } from "./lib/screen.mjs";
+import { playground, test } from "./lib/test.mjs";
+import { idle, ready } from "./lib/wait.mjs";
+
+/** @import { Page } from "playwright-core" */
+
+const WEB = "$ kubectl create deployment web --image=nginx --replicas=3\nwait 20s\n";
+
+/** @type {(script: string) => string} */
+const cluster = (script) => link(`cluster kubeadm\nnodes 3\n${script}`);
+
+/** @type {(page: Page, kind: string) => import("playwright-core").Locator} */
+const sheet = (page, kind) => page.locator(`.stored__sheet[data-kind="${kind}"]`);
+
+/** @param {Page} page */
+const places = (page) =>
+  page.locator(".stored__figure").evaluateAll((all) => all.map((it) => it.getBoundingClientRect().toJSON()));
+
+test("etcd shows what each command reads, stores, deletes or is refused", () =>
+  playground.visit({ size: sizes.laptop }, async (page) => {
+    await see(page, ".stored", "No app of yours yet.");
+    await ready(page);
+    for (const [command, label, drawn] of [
+      ["get nodes", "read 6 Nodes", "node-3"],
+      ["create namespace team", "1 stored", "namespace team"],
+      ["create configmap pages --as=jane", "403 authorization", "pages refused"],
+      ["create configmap pages", "1 stored", "ConfigMap pages"],
+      ["delete configmap pages", "1 deleted", "pages deleted"],
+    ]) {
+      await run(page, `kubectl ${command}`);
+      await see(page, ".command-pill", label);
+      await see(page, ".stored", drawn);
+    }
+    assert.equal(await sheet(page, "Node").count(), 0);
+  }));
+
+test("the keyboard goes from a Deployment to its pods, and a selection moves nothing", () =>
+  playground.visit({ size: sizes.laptop, hash: cluster(WEB) }, async (page) => {
+    await page.locator('.stored__record[data-state="ready"]').nth(2).waitFor();
+    await idle(page);
+    const before = await places(page);
+    await sheet(page, "Deployment").press("ArrowRight");
+    await see(page, ".stored :focus", "ReplicaSet");
+    await page.keyboard.press("ArrowRight");
+    const name = await page.locator(".stored__record:focus").getAttribute("data-name");
+    assert.equal(await page.locator('.stored [tabindex="0"]').count(), 1);
+    await page.keyboard.press("Enter");
+    await see(page, ".inspector", String(name));
+    assert.deepEqual(await places(page), before);
+    await assertAccessible(page);
+    await sheet(page, "Deployment").click({ button: "right" });
+    await see(page, ".menu__item", "Scale");
+  }));
+
+test("etcd says why pods have no node, or are not created", () => {
+  const script = `$ kubectl cordon node-1 node-2 node-3\n${WEB}$ kubectl create quota small --hard=pods=3\nwait 5s\n`;
+  return playground.visit({ size: sizes.laptop, hash: cluster(script), paused: false }, async (page) => {
+    await see(page, ".stored", "3 without a node: node(s) were unschedulable");
+    await openDetails(page, page.locator('.stored__record[data-state="unscheduled"]'));
+    await run(page, "kubectl scale deployment web --replicas=5; sleep 2");
+    await see(page, ".stored", /2 not created: .*small/);
+  });
+});
+
+test("on a phone, many objects stay inside etcd, and their count opens Objects", () => {
+  const hash = cluster(`${WEB}$ for i in $(seq 30); do kubectl create configmap settings-$i; done\n`);
+  return playground.visit({ size: sizes.phone, lang: "ko", hash }, async (page) => {
+    await see(page, ".stored__pile", "컨피그맵");
+    const overflow = await page
+      .locator(".stored")
+      .evaluate((it) => [it.scrollWidth - it.clientWidth, it.scrollHeight - it.clientHeight]);
+    assert.deepEqual(overflow, [0, 0]);
+    await page.locator(".stored__pile").first().click();
+    await page.getByRole("treegrid").getByText("settings-1").first().waitFor();
+  });
+});
