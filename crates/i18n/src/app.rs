@@ -4,8 +4,6 @@ use crate::{Lang, texts};
 
 texts! {
     APP = "App", "앱";
-    DIAGRAM = "Diagram", "다이어그램";
-    DIAGRAM_OR_TABLE = "Diagram or table", "다이어그램 또는 표";
     EMPTY = "No application yet", "아직 애플리케이션이 없습니다";
     EMPTY_HINT = "Apply workloads and Services to see how they connect.",
         "워크로드와 서비스를 적용하면 서로 어떻게 연결되는지 보여 줍니다.";

@@ -55,9 +55,6 @@ crate::texts! {
     CONNECTED = "connected", "연결됨";
     counts(answered: u64, failed: u64) = "{answered} answered, {failed} failed",
         "성공 {answered}건, 실패 {failed}건";
-    counts_with_degraded(answered: u64, degraded: u64, failed: u64) =
-        "{answered} answered ({degraded} degraded), {failed} failed",
-        "성공 {answered}건(일부 실패 {degraded}건), 실패 {failed}건";
     failed_of(failed: usize, count: usize) = "{failed} of {count} requests failed",
         "요청 {count}개 중 {failed}개 실패";
     OTHER_REASONS = "other reasons", "그 밖의 이유";

@@ -65,11 +65,6 @@ impl Revisions {
     }
 }
 
-/// Returns the revision of a workload that a pod runs, or ran.
-pub(crate) fn revision(cluster: &Cluster, workload: &ObjectId, pod: &Object) -> Option<Revision> {
-    revisions_of(cluster, workload)?.of(pod)
-}
-
 /// Returns the revisions of the user's pods in `picture`.
 pub(crate) fn view(cluster: &Cluster, picture: &Picture) -> Rollouts {
     let mut workloads: VecMap<&ObjectId, Option<Revisions>> = VecMap::new();

@@ -23,8 +23,8 @@ use orrery_view::app::plan::{Form, Plan};
 use orrery_view::geometry::Rect;
 
 const ARROWHEADS: &str = concat!(
-    r#"<marker id="app-tip" orient="auto" overflow="visible"><path d="M-4-2L-1 0-4 2z"/></marker>"#,
-    r#"<marker id="app-back" orient="auto" overflow="visible"><path d="M-4-2L-1 0-4 2z"/></marker>"#,
+    r#"<marker id="app-tip" orient="auto" overflow="visible"><path d="M-4-2l3 2-3 2z"/></marker>"#,
+    r#"<marker id="app-back" orient="auto" overflow="visible"><path d="M-4-2l3 2-3 2z"/></marker>"#,
 );
 const ZOOM_STEP: f64 = 1.25;
 /// The room that stays around a card that is scrolled into view.
@@ -151,8 +151,10 @@ fn Outside(geometry: Memo<Geometry>) -> impl IntoView {
         let mark = match geometry.with(Geometry::door) {
             Some(door) => {
                 let style = format!("left:{}px;top:{}px", door.x, door.y);
-                view! { <i class="app__door" style=style role="img" aria-label=way data-tip=way></i> }
-                    .into_any()
+                view! {
+                    <i class="app__door" style=style role="img" aria-label=way data-tip=way></i>
+                }
+                .into_any()
             }
             None => {
                 let users = geometry.with(|it| it.cards().next())?;
@@ -253,6 +255,10 @@ fn ZoomButtons(zoom: RwSignal<f64>, scale: Memo<f64>) -> impl IntoView {
             label=label(|lang| texts::ZOOM_IN[lang])
             on_click=move |_| zoom.set(scale.get_untracked() * ZOOM_STEP)
         />
-        <IconButton icon="fit" label=label(|lang| texts::FIT[lang]) on_click=move |_| zoom.set(0.0)/>
+        <IconButton
+            icon="fit"
+            label=label(|lang| texts::FIT[lang])
+            on_click=move |_| zoom.set(0.0)
+        />
     }
 }

@@ -75,9 +75,7 @@ impl Placement {
     pub(super) fn new(page: Page, area: Memo<Option<Rect>>) -> Self {
         let store = page.store;
         let gone = distinct(move || {
-            store.traffic.stream.with(|stream| {
-                stream.iter().flat_map(|it| &it.gone).map(|it| it.0.clone()).collect::<Vec<_>>()
-            })
+            store.traffic.stream.with(|it| Some(it.as_ref()?.gone.clone())).unwrap_or_default()
         });
         let wanted = distinct(move || {
             store.app.with(|app| {
@@ -183,7 +181,7 @@ fn node(page: Page, scene: Scene, name: SmolStr) -> AnyView {
             data-node=name.to_string()
         >
             {node_case::all(page, &name, pods)}
-            <For each=move || pods.get() key=|id| id.clone() children=move |id| pod(page, scene, id)/>
+            <For each=move || pods.get() key=PodId::clone children=move |id| pod(page, scene, id)/>
             {probe(pods, probe_bounds)}
         </div>
     }

@@ -26,8 +26,8 @@ impl PodOrder {
     pub(super) fn new(page: Page, pods: Memo<Vec<PodId>>) -> Self {
         Effect::new(move || {
             let pods = pods.get();
-            if !matches!(page.map_focus.get_untracked(), Some(MapKey::Pod(id)) if pods.contains(&id))
-            {
+            let focus = page.map_focus.get_untracked();
+            if !matches!(focus, Some(MapKey::Pod(id)) if pods.contains(&id)) {
                 set_if_changed(page.map_focus, pods.first().cloned().map(MapKey::Pod));
             }
         });

@@ -3,22 +3,20 @@
 use leptos::prelude::*;
 
 use super::{LANGUAGES, runner, word};
+use crate::dom;
 use crate::page::{Centre, Dialog, Page, page};
 use crate::panel::prose;
 use crate::text::label;
 use crate::widgets::IconButton;
-use crate::{dom, url};
 use orrery_i18n::stress::actions as labels;
 use orrery_i18n::{Lang, stress as texts};
 use orrery_view::Bilingual;
-use orrery_view::embed::Pane;
-use orrery_view::stress::{Disruption, RunId, Source};
+use orrery_view::stress::{RunId, Source};
 
 /// The run that was opened last.
 #[derive(Default)]
 pub(super) struct Watched {
     title: Bilingual,
-    disruption: Disruption,
     /// The files that are applied to the cluster that it replaced.
     applied: Vec<Source>,
     /// The view in which that cluster was shown.
@@ -51,7 +49,6 @@ pub(super) fn open_run(page: Page, run: RunId) {
     page.stress.watched.set(Watched {
         centre,
         title: LANGUAGES.map(title),
-        disruption: run.disruption,
         applied: untrack(|| own_applied(page)),
     });
     runner::open_run(page, run);
@@ -60,14 +57,8 @@ pub(super) fn open_run(page: Page, run: RunId) {
 /// Replaces the cluster with a run.
 pub(super) fn show(page: Page, script: String) {
     let Some(workspace) = page.workspace.get_untracked() else { return };
-    let disruption = page.stress.watched.with_untracked(|it| it.disruption);
-    // Only the map shows which nodes are gone.
-    let needs_nodes =
-        matches!(disruption, Disruption::Drain | Disruption::NodeLoss | Disruption::ZoneLoss);
-    let has = |pane: Pane| !page.embed || Pane::parse(&url::param("view")).contains(&pane);
-    let is_map = !has(Pane::App) || needs_nodes && has(Pane::Placement);
     page.dialog.set(None);
-    workspace.open_run(script, if is_map { Centre::Cluster } else { Centre::App });
+    workspace.open_run(script, Centre::App);
 }
 
 /// Returns to the user's own cluster, if a run is open.

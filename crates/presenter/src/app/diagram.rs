@@ -116,7 +116,7 @@ impl Diagram {
         diagram
     }
 
-    /// Returns the card of the users on one side of the cluster's edge, which is added if it is new.
+    /// Returns the card of the users outside or inside the cluster, which is added if it is new.
     pub(super) fn users(&mut self, is_outside: bool) -> usize {
         let cards = &mut self.view.cards;
         let kind = if is_outside { CardKind::Users } else { CardKind::Clients };

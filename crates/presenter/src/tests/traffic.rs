@@ -191,8 +191,7 @@ fn a_stale_rule_is_drawn_on_one_clock_and_a_sleep_fixes_it() {
     let stream = page.traffic.view.stream.clone().unwrap();
     assert_eq!(stream.rules, Some(("".into(), true)));
     assert_eq!(stream.backends.iter().filter(|it| it.is_in_rules && !it.is_endpoint).count(), 1);
-    assert_eq!(stream.gone.first().map(|it| &it.0.id), failure.pod.as_ref());
-    assert!(stream.gone[0].1.is_some_and(|it| it.is_old));
+    assert_eq!(stream.gone.first().map(|it| &it.id), failure.pod.as_ref());
     assert_eq!(page.traffic.rollouts.in_progress[0].wanted, 3);
     assert!(page.traffic.rollouts.pods.iter().any(|(_, it)| it.is_old && it.number == 1));
     let diagram = failure.diagram.as_ref().unwrap();

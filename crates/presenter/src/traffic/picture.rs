@@ -12,7 +12,6 @@ use orrery_diagnosis::shell;
 use orrery_sim::{Duration, Time, VecSet};
 use orrery_view::owners::Owners;
 use orrery_view::pod::{PodDisplayState, PodId, PodView};
-use orrery_view::rollout::Revision;
 use orrery_view::traffic::lane::RequestsLane;
 use orrery_view::traffic::plot::Sample;
 use orrery_view::traffic::{BackendView, Dot, NodeRate, RequestsView, StreamView};
@@ -22,7 +21,6 @@ use super::{autoscalers, entry};
 use crate::names::{instant, object_id};
 use crate::picture::PictureTracker;
 use crate::pods::{pod_id, pod_view};
-use crate::rollouts;
 
 /// The simulated time for which a request is drawn after it has ended. The request itself is too
 /// short to see.
@@ -36,7 +34,7 @@ fn gone_pods(
     stream: &Stream,
     rules: &[Ipv4Addr],
     pictures: &PictureTracker,
-) -> Vec<(PodView, Option<Revision>)> {
+) -> Vec<PodView> {
     let failures = cluster.steady_traffic().history.failures.iter();
     let drawn = failures.filter(|it| cluster.now() < it.ended + DRAWN_FOR);
     let failing =
@@ -49,11 +47,7 @@ fn gone_pods(
             object.get::<Pod>().filter(|_| stored.is_none_or(|it| it.uid() != object.uid()))?;
         let mut view = pod_view(object, pod, pictures.keys(), &mut Owners::default());
         view.owner.slot = pictures.color_of(&view.owner.id);
-        let revision = rollouts::revision(cluster, &view.owner.id, object);
-        Some((
-            PodView { look: PodDisplayState::Terminating, status: "Deleted".into(), ..view },
-            revision,
-        ))
+        Some(PodView { look: PodDisplayState::Terminating, status: "Deleted".into(), ..view })
     };
     ips.iter().filter_map(view).collect()
 }
@@ -139,7 +133,7 @@ pub(super) fn stream(
     let gone = pictures.map(|it| gone_pods(cluster, stream, in_rules.unwrap_or_default(), it));
     let gone = gone.unwrap_or_default();
     let stored = pictures.into_iter().flat_map(|it| it.current().pods.values());
-    let pods: Vec<&PodView> = stored.chain(gone.iter().map(|it| &it.0)).collect();
+    let pods: Vec<&PodView> = stored.chain(&gone).collect();
     let mut all = Vec::new();
     for (route, service) in entry::services(stream).into_iter().enumerate() {
         let own = backends(cluster, stream, service, in_rules, &pods);

@@ -9,7 +9,6 @@ use smol_str::SmolStr;
 
 use crate::Bilingual;
 use crate::pod::{PodId, PodView};
-use crate::rollout::Revision;
 use crate::subject::ObjectId;
 
 /// The rates that the page offers below the highest, in requests per second.
@@ -66,7 +65,7 @@ pub struct StreamView {
     /// The pods that the Services select; empty in a large cluster.
     pub backends: Vec<BackendView>,
     /// The deleted pods among them, which still get requests or have just lost some.
-    pub gone: Vec<(PodView, Option<Revision>)>,
+    pub gone: Vec<PodView>,
 }
 
 /// A HorizontalPodAutoscaler with a target for the CPU.
