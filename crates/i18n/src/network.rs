@@ -45,8 +45,8 @@ crate::texts! {
     PODS = "Pods", "파드";
     ALLOWED = "Access", "접근";
     DNS_ROLE = "resolves its name", "이름을 주소로 변환";
-    forwards(name: &str) = "kube-proxy’s rules on each node pass a request for `{name}` to one ready endpoint.",
-        "각 노드의 kube-proxy 규칙이 `{name}` 요청을 준비된 엔드포인트 하나로 전달합니다.";
+    forwards(name: &str) = "On the sender’s node, kube-proxy’s rules decide which endpoint gets a request for `{name}`.",
+        "`{name}` 요청을 받을 엔드포인트는 보내는 쪽 노드의 kube-proxy 규칙이 정합니다.";
     none_ready(name: &str) = "The Service `{name}` has no ready endpoint.",
         "`{name}` 서비스에는 준비된 엔드포인트가 없습니다.";
     ready_of(ready: usize, all: usize) = "{ready} of {all} ready", "{all}개 중 {ready}개 준비됨";

@@ -1,4 +1,4 @@
-//! The nodes in a Service's close-up: clients, kube-proxy and endpoints, and the wires between them.
+//! The nodes in a Service's close-up: clients, kube-proxy and endpoints, and their wires.
 
 use leptos::prelude::*;
 use smol_str::SmolStr;
@@ -113,7 +113,7 @@ fn Node(
     }
 }
 
-/// A node's kube-proxy: whether its rules are up to date, or what they pick for the selected request.
+/// A node's kube-proxy: whether its rules are up to date, or what they pick for a request.
 #[component]
 fn Proxy(at: usize, node: SmolStr, expanded: RwSignal<Option<SmolStr>>) -> impl IntoView {
     let page = page();

@@ -60,7 +60,7 @@ pub(crate) struct RaftSandbox {
     pub resumes: bool,
     /// True if the view showed the user's cluster when it was closed.
     pub prefers_cluster: bool,
-    /// True if the user's cluster played when it was stashed, and so plays on after the view closes.
+    /// True if the user's cluster played when it was stashed, and so plays on afterwards.
     pub cluster_played: bool,
     /// True if Play advances by captioned steps.
     pub plays_by_steps: bool,

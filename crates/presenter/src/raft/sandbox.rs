@@ -54,7 +54,7 @@ impl Presenter {
         }
     }
 
-    /// Plays by steps instead of in real time wherever that applies. A lesson with tasks, a tutorial
+    /// Plays by steps instead of in real time where that applies. A lesson with tasks, a tutorial
     /// and a walkthrough keep their own pace.
     pub(crate) fn choose_raft_pace(&mut self) {
         let applies = self.sandbox.open

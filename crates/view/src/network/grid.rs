@@ -20,7 +20,7 @@ pub fn columns(nodes: &[SmolStr], preferred: &[SmolStr]) -> Vec<SmolStr> {
     nodes.iter().filter(|node| chosen.contains(node)).cloned().collect()
 }
 
-/// The wires between two rows, as SVG paths in a box that is 100 high, and 100 wide for each column.
+/// The wires between two rows, as SVG paths in which each column is 100 by 100.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Wires {
     pub all: String,
