@@ -55,7 +55,8 @@ impl<'a> Packets<'a> {
     }
 
     fn is_dry_run(&mut self, request: RecordId) -> bool {
-        matches!(self.payload(request), Some(Payload::ToServer(ToServer::Request(_, it))) if it.dry_run)
+        let payload = self.payload(request);
+        matches!(payload, Some(Payload::ToServer(ToServer::Request(_, it))) if it.dry_run)
     }
 
     /// Returns the objects in a response, unless it is raw HTTP.
@@ -207,9 +208,9 @@ impl Exchange {
                 Some(Record::Etcd(_, etcd::Record::Written { key, .. })) if *key == wanted)
         });
         let writers: Vec<Option<Writer>> = own.map(|write| write.origin.writer).collect();
-        let is_by_terminal = writers.iter().any(|writer| {
-            matches!(writer, Some(Writer::At(at)) if topology.component(*at) == Some(Component::Terminal))
-        });
+        let is_terminal = |at| topology.component(at) == Some(Component::Terminal);
+        let is_by_terminal =
+            writers.iter().any(|it| matches!(it, Some(Writer::At(at)) if is_terminal(*at)));
         match (self.request.verb, code) {
             _ if !is_by_terminal && packets.is_dry_run(self.sent) => Effect::DryRun,
             _ if writers.is_empty() => Effect::Unchanged,
