@@ -53,8 +53,6 @@ crate::texts! {
     only_connects(target: &str) = "{target} (TCP connections)", "{target} (TCP 연결)";
     open_connections(count: u32) = "Connect {count} times", "{count}번 연결하기";
     CONNECTED = "connected", "연결됨";
-    counts(answered: u64, failed: u64) = "{answered} answered, {failed} failed",
-        "성공 {answered}건, 실패 {failed}건";
     failed_of(failed: usize, count: usize) = "{failed} of {count} requests failed",
         "요청 {count}개 중 {failed}개 실패";
     OTHER_REASONS = "other reasons", "그 밖의 이유";
