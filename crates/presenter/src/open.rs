@@ -585,6 +585,8 @@ mod tests {
         assert!(!kept(&relay).script.contains("namespace"), "the stash is not shared");
         let all = relay.save(&Workspace::default(), OpenAt::Resume);
         let (mut relay, _) = open(&all.hash);
+        relay.send(Intent::Bench(true));
+        work(&mut relay);
         assert_eq!(relay.save(&Workspace::default(), OpenAt::Resume), all);
         relay.send(Intent::Troupe(SandboxMembers::Cluster));
         work(&mut relay);
