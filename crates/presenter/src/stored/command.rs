@@ -95,7 +95,11 @@ impl CommandReader {
         let mut packets = Packets::new(session);
         for (id, record) in session.timeline().from(self.next).take_while(|(id, _)| *id < end) {
             // A gap means that the timeline has evicted records.
-            if self.is_partial || id != self.next {
+            if id != self.next && !self.is_partial {
+                self.is_partial = true;
+                self.state = None;
+            }
+            if self.is_partial {
                 break;
             }
             self.next = RecordId(id.0 + 1);
