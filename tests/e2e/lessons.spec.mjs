@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { assertAccessible } from "./lib/accessibility.mjs";
-import { hidden } from "./lib/fit.mjs";
+import { hidden, resize } from "./lib/fit.mjs";
 import { link } from "./lib/link.mjs";
 import { foot, solved, uiText } from "./lib/player.mjs";
 import { sizes } from "./lib/playground.mjs";
@@ -53,6 +53,8 @@ test("on a phone, a task opens the editor or the terminal, and the picture retur
     await solved(page).waitFor();
     await page.locator("#stage").waitFor();
     assert.deepEqual(await hidden(page, ".player__foot .button", 2), []);
+    await resize(page, { width: 844, height: 390 });
+    assert.ok(await page.locator(".player__body").evaluate((it) => it.clientHeight > 200));
     await press(foot(page), uiText.ko.keep);
     await page.locator(".player").waitFor({ state: "detached" });
   }));
