@@ -54,7 +54,7 @@ function recordFrames() {
 }
 
 test("no node and no resting pod moves in any frame of an Apply of 100 replicas and a rollout", () =>
-  playground.visit({ size: sizes.laptop, realTime: true, motion: "no-preference" }, async (page) => {
+  playground.visit({ size: sizes.laptop, motion: "no-preference" }, async (page) => {
     await ready(page);
     await run(page, "kubectl get nodes", "node-3");
     await page.evaluate(recordFrames);
