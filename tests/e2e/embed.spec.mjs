@@ -56,18 +56,25 @@ test("a reload and Open full keep the reader's work, until Start over", () =>
     assert.equal(await output(page, "namespace/mine").count(), 0);
   }));
 
-test("a refused manifest waits in the editor, and runs once it is corrected", () => {
+test("a refused manifest waits in the editor, and runs after a correction or a remedy", async () => {
   const pod = "apiVersion: v1\nkind: Pod\nmetadata: {name: a}\nspec:\n  containers: [{name: a, imgae: nginx}]";
   const hash = `yaml=${encodeURIComponent(pod)}`;
-  return playground.visit({ query: { embed: "1", play: "1" }, size, hash }, async (page) => {
+  await playground.visit({ query: { embed: "1", play: "1" }, size, hash }, async (page) => {
     await see(page, ".problems__one", /5:\d+.*image/);
     await see(page, ".apply-report", "unknown field");
     await button(page, "Play").waitFor();
-    assert.deepEqual(await hidden(page, "#apply"), []);
+    assert.deepEqual(await hidden(page, "#apply, .apply-report > h2", 2), []);
     await paste(page, pod.replace("imgae", "image"));
     await press(page, "Apply");
     await pods(page, "ready").waitFor();
     assert.equal(await page.locator(".editor").count(), 0);
+  });
+  await playground.visit({ query: { embed: "1" }, size, hash: "example=pod-dev" }, async (page) => {
+    await see(page, ".apply-report", 'namespaces "dev" not found');
+    const details = await openDetails(page, page.locator("#problem-line"));
+    await details.locator(".application__problem").getByRole("button").first().click();
+    await pods(page, "ready").waitFor();
+    await details.waitFor({ state: "detached" });
   });
 });
 

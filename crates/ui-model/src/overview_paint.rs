@@ -49,14 +49,6 @@ pub struct Layer {
     pub path: String,
 }
 
-impl Layer {
-    /// Returns all shapes as SVG path data.
-    pub fn svg_path(&self) -> String {
-        let rect = |(x, y, width, height): &Bounds| format!("M{x} {y}h{width}v{height}h-{width}z");
-        self.rects.iter().map(rect).collect::<String>() + &self.path
-    }
-}
-
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Label {
     pub text: String,
@@ -317,7 +309,9 @@ mod tests {
         let grid = Grid { columns: 1, width: pitch + 8, pitch };
         let palette = Palette { slot, pods_max: 10 };
         let drawing = ZoneDrawing::new(zone, grid, &grid.place(zone, false), palette, Lang::En);
-        drawing.layers.iter().map(|layer| (layer.color.clone(), layer.svg_path())).collect()
+        let rect = |(x, y, width, height): &Bounds| format!("M{x} {y}h{width}v{height}h-{width}z");
+        let path = |layer: &Layer| layer.rects.iter().map(rect).collect::<String>() + &layer.path;
+        drawing.layers.iter().map(|layer| (layer.color.clone(), path(layer))).collect()
     }
 
     #[test]

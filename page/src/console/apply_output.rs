@@ -45,16 +45,15 @@ pub fn show_map_after_apply(page: Page) {
     });
 }
 
-/// kubectl's output under a heading that says whether it failed; takes no space for `None`.
+/// kubectl's refusal of a manifest; takes no space for `None`.
 #[component]
 pub fn ApplyReport(#[prop(into)] output: Signal<Option<ApplyOutput>>) -> impl IntoView {
     let lang = page().lang;
     move || {
-        let ApplyOutput { text, has_failed } = output.get()?;
-        let title = if has_failed { Lang::apply_failed } else { Lang::apply_without_pods };
+        let text = output.get()?.text;
         Some(view! {
-            <div class="apply-report" class:apply-report--failed=has_failed role="status">
-                <h2>{t(title)}</h2>
+            <div class="apply-report" role="status">
+                <h2>{t(Lang::apply_failed)}</h2>
                 <pre tabindex="0" role="group" aria-label=lang.get().terminal_output()>{text}</pre>
             </div>
         })

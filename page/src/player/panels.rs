@@ -41,6 +41,9 @@ pub fn change_phase(page: Page, step: &PlayerStep, before: Phase) {
         page.layout.wants_editor.set(false);
         if page.shows_one_panel() && !(step.is_action && has_asked_for_output(page)) {
             page.panel.set(LayoutPanel::Stage);
+            if spares_terminal(page) {
+                page.layout.fit_terminal(None);
+            }
         }
     } else if step.has_commands && !page.store.is_large.get_untracked() && !spares_terminal(page) {
         page.layout.open_terminal();

@@ -24,7 +24,8 @@ pub fn header(tutorial: Tutorial) -> AnyView {
     };
     view! {
         <header class="tutorial__head">
-            <svg class="tutorial__logo" viewBox="0 0 24 24" aria-hidden="true" inner_html=LOGO></svg>
+            <svg class="tutorial__logo" viewBox="0 0 24 24" aria-hidden="true" inner_html=LOGO>
+            </svg>
             <h1>{tutorial.text(&texts::TITLE)}</h1>
             <p class="tutorial__about">{tutorial.text(&texts::SIMULATED)}</p>
             <button
