@@ -134,7 +134,9 @@ fn buttons(page: Page, subject: Memo<Option<Subject>>) -> AnyView {
     });
     let button = move |MenuItem { label, command, act, .. }: MenuItem| {
         let run = move |_| page.act(act.clone());
-        view! { <button type="button" class="button" data-tip=command on:click=run>{label}</button> }
+        view! {
+            <button type="button" class="button" data-tip=command on:click=run>{label}</button>
+        }
     };
     let all = move || items.get().into_iter().map(button).collect_view();
     view! { <div class="operations">{all}</div> }.into_any()

@@ -142,7 +142,10 @@ fn Details(subject: Memo<Option<Subject>>) -> impl IntoView {
     });
     let tabs = move || {
         let tabs = tabs(page, first.get());
-        view! { <Tabs name=NAME label=label(Lang::inspector) tabs=tabs chosen=chosen on_choose=choose/> }
+        let title = label(Lang::inspector);
+        view! {
+            <Tabs name=NAME label=title tabs=tabs chosen=chosen on_choose=choose/>
+        }
     };
     view! {
         <div class="inspector" id=application::ID tabindex="-1">

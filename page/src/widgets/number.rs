@@ -25,7 +25,6 @@ pub fn Number(
     value: RwSignal<u32>,
     #[prop(optional)] min: u32,
     max: u32,
-    #[prop(optional)] autofocus: bool,
     #[prop(into)] on_enter: Callback<()>,
 ) -> impl IntoView {
     let lang = page().lang;
@@ -70,7 +69,6 @@ pub fn Number(
                 id=id
                 class="dialog__number"
                 inputmode="numeric"
-                autofocus=autofocus
                 node_ref=field
                 value=value.get_untracked()
                 on:input=move |event| read(event_target(&event))

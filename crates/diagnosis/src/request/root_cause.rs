@@ -105,7 +105,7 @@ impl RootCause {
         root
     }
 
-    /// Returns whether the objects behind the fault are still as they were, so that its repairs fit.
+    /// Returns whether the objects behind the fault are unchanged, so that its repairs fit.
     pub fn persists(&self, cluster: &Cluster) -> bool {
         let ctx = Context { cluster, session: None, lang: Lang::En, is_brief: true };
         let present = |old: &Object| {
