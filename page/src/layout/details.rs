@@ -24,16 +24,22 @@ pub fn follow_selection(page: Page) -> Memo<bool> {
             close(page);
         }
     });
-    // A document opens with the details of what it has selected.
+    // A document opens with the details of its selection, which a worker sends later.
+    let awaits_selection = RwSignal::new(false);
     Effect::new(move || {
-        page.opened.track();
-        untrack(|| {
-            close(page);
-            let has_selection = page.store.inspector.with(Option::is_some);
-            layout
-                .wants_details
-                .set(has_selection && !page.store.is_guided() && page.centre.get() != Centre::Raft);
-        });
+        close(page);
+        awaits_selection.set(page.opened.with(Option::is_some));
+    });
+    Effect::new(move || {
+        let has_arrived = awaits_selection.get()
+            && page.selected.with(Option::is_some)
+            && page.store.inspector.with(Option::is_some);
+        if has_arrived {
+            awaits_selection.set(false);
+            if !page.store.is_guided() && page.centre.get() != Centre::Raft {
+                layout.wants_details.set(true);
+            }
+        }
     });
     memo(move || {
         let has_room = !layout.is_phone.get() || page.panel.get() == LayoutPanel::Inspector;
