@@ -129,7 +129,8 @@ impl Focus {
     /// Goes on to a lesson step that has these `show` lines. The parts and the nodes stay until a
     /// step changes them; the close-up and the highlights last for one step.
     pub fn enter_step(&mut self, shown: &[String]) {
-        self.clear_highlights();
+        self.highlighted.clear();
+        self.output.clear();
         self.zoom = SmolStr::default();
         for line in shown {
             if line == EVERYTHING {
@@ -141,9 +142,10 @@ impl Focus {
         }
     }
 
-    /// Removes the highlights from the picture and from the terminal.
+    /// Removes the highlights from the picture and from the terminal. The masters and the meters
+    /// stay, because they are drawn only while highlighted.
     pub fn clear_highlights(&mut self) {
-        self.highlighted.clear();
+        self.highlighted.retain(|it| matches!(it, Part::ControlPlane | Part::Meters));
         self.output.clear();
     }
 

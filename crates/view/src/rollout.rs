@@ -36,12 +36,28 @@ impl Rollouts {
     }
 }
 
-/// Returns the color of the pods of a revision. Successive revisions take turns between their
-/// workload's color and the one that other workloads get last.
+/// Returns the color of the pods of a revision. Revisions take turns between their workload's color
+/// and two that other workloads get late. There are three, because a rollback skips a number.
 pub const fn color(slot: OwnerSlot, revision: u64) -> OwnerSlot {
-    match (revision > 0 && revision.is_multiple_of(2), slot) {
-        (false, _) => slot,
-        (true, 6) => 5,
-        (true, _) => 6,
+    match (revision.saturating_sub(1) % 3, slot) {
+        (0, _) => slot,
+        (1, 6) | (2, 4) => 5,
+        (1, _) => 6,
+        _ => 4,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_revision_differs_in_color_from_the_next_two() {
+        for slot in 0..crate::owners::OWNER_COLOURS {
+            for revision in 1..5 {
+                assert_ne!(color(slot, revision), color(slot, revision + 1));
+                assert_ne!(color(slot, revision), color(slot, revision + 2));
+            }
+        }
     }
 }

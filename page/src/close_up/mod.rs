@@ -12,6 +12,7 @@ use crate::pod_card::render::{picture, ticks};
 use crate::widgets::{Button, IconButton};
 use orrery_i18n::pod_card as texts;
 use orrery_ui_model::pod_card::{Context, close_up};
+use orrery_view::rollout;
 
 pub use zoom::{details_button, zoom_button};
 
@@ -24,7 +25,10 @@ pub fn CloseUp() -> impl IntoView {
     let shown = page.store.close_up;
     let name = memo(move || shown.get().map(|it| it.pod.name.to_string()).unwrap_or_default());
     let color = memo(move || {
-        format!("--owner:var(--owner-{})", shown.get().map_or(0, |it| it.pod.owner.slot))
+        let Some(view) = shown.get() else { return String::new() };
+        let revision = page.store.rollouts.with(|it| it.revision(&view.pod.id));
+        let slot = rollout::color(view.pod.owner.slot, revision.map_or(0, |it| it.number));
+        format!("--owner:var(--owner-{slot})")
     });
     let successor = memo(move || shown.get()?.successor.clone());
     let follow = move || {

@@ -12,7 +12,7 @@ use crate::store::{ViewStore, set_if_changed};
 use crate::text::t;
 use orrery_i18n::{Lang, map as texts};
 use orrery_view::map::Form;
-use orrery_view::map::floor::Detail;
+use orrery_view::map::floor::{Detail, NAMED_MAX};
 use orrery_view::pod::PodView;
 
 pub(super) fn canvas(page: Page, is_still: bool) -> AnyView {
@@ -35,6 +35,7 @@ pub(super) fn canvas(page: Page, is_still: bool) -> AnyView {
             ("unfolded", scene.is_unfolded.get() && form != Form::Objects),
             ("cards", matches!(scene.detail.get(), Detail::Cards { .. })),
             ("meters", scene.has_meters.get()),
+            ("few-pods", scene.seats.get() <= NAMED_MAX),
             ("many", scene.nodes.with(Vec::len) > 3),
             ("rows", scene.nodes.with(Vec::len) > scene.columns.get()),
         ];

@@ -5,7 +5,7 @@ use crate::pod_card::{CardSize, Needs, PROBE_HEIGHT};
 
 const GAP: f64 = 4.0;
 /// The most cubes that stand in one row with their names.
-const NAMED_MAX: usize = 6;
+pub const NAMED_MAX: usize = 6;
 /// The room for the five letters that end a pod's name.
 const NAME_WIDTH: f64 = 37.0;
 const NAME_HEIGHT: f64 = 15.0;
