@@ -30,6 +30,7 @@ pub(crate) fn master_view(cluster: &Cluster, keys: &Keys, at: u8) -> MasterView 
     MasterView {
         power: power(cluster, host),
         condition: node_at(keys, &name).map_or(NodeCondition::NotReady, condition),
+        has_node: node_at(keys, &name).is_some(),
         etcd: cluster.etcd(at).map(|member| EtcdView {
             role: role(member.node().role()),
             term: member.node().term(),

@@ -39,8 +39,8 @@ impl HostState {
     }
 
     pub fn of_master(master: &MasterView) -> Self {
-        // A master need not have a Node, so only a lost one shows its condition.
-        let condition = Some(master.condition).filter(|it| *it == NodeCondition::Unreachable);
+        let is_notable = master.has_node && master.condition != NodeCondition::Ready;
+        let condition = is_notable.then_some(master.condition);
         Self { power: master.power, condition, is_cordoned: false }
     }
 

@@ -25,6 +25,7 @@ fn masters(picture: &mut Picture, count: usize, leader: Option<usize>, term: u64
             if n == active { Duty::Active } else { Duty::Standby }
         };
         let master = MasterView {
+            has_node: true,
             name: name.clone(),
             power: Power::On,
             condition: NodeCondition::Ready,

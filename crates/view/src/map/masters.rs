@@ -21,7 +21,7 @@ pub fn working(masters: &[MasterView], part: Part) -> Option<&MasterView> {
 pub fn is_well(master: &MasterView, masters: &[MasterView], cuts: &[Cut]) -> bool {
     let is_cut = |other: &MasterView| cuts.contains(&Cut::between(&master.name, &other.name));
     master.power == Power::On
-        && master.condition != NodeCondition::Unreachable
+        && (!master.has_node || master.condition == NodeCondition::Ready)
         && master.etcd.is_some()
         && master.apiserver.is_some()
         && master.scheduler.is_some()

@@ -133,7 +133,8 @@ impl StoredObject {
 
     /// Returns the object's claim to a place in the picture: the lower, the stronger.
     pub fn priority(&self) -> (bool, bool, usize) {
-        let is_touched = self.any(&|it| it.effect.is_some());
+        // The name of an Event says little, so Events displace nothing.
+        let is_touched = self.id.kind != "Event" && self.any(&|it| it.effect.is_some());
         (!is_touched, self.trouble.is_none(), crate::object::rank(&self.id.kind))
     }
 
