@@ -70,6 +70,12 @@ fn has_probe(page: Page, pods: &[PodId]) -> bool {
     })
 }
 
+/// Returns whether a probe matters more than the width that "In endpoints" needs.
+fn needs_probe(focus: &Focus) -> bool {
+    focus.asks_for_probe()
+        && (!focus.highlights(Part::Endpoints) || focus.highlights(Part::Readiness))
+}
+
 impl Placement {
     /// Places the nodes in `area`, while there is one.
     pub(super) fn new(page: Page, area: Memo<Option<Rect>>) -> Self {
@@ -110,7 +116,7 @@ impl Placement {
                 slots: nodes.first().map_or(0, |it| it.1.len()),
                 needs: Needs { containers: containers.unwrap_or(1).into(), has_traffic: true },
                 has_probes: has_probes.get(),
-                asks_for_probe: store.focus.with(Focus::asks_for_probe),
+                asks_for_probe: store.focus.with(needs_probe),
                 has_meters: store.focus.with(|it| it.asks_for(Part::Meters)),
             })
         });

@@ -29,7 +29,7 @@ struct Link {
     /// The index of the Service among those that the users call.
     route: Option<usize>,
     is_endpoint: bool,
-    is_in_rules: bool,
+    has_wire: bool,
 }
 
 fn links(page: Page, scene: Scene, stream: Option<&StreamView>) -> Vec<Link> {
@@ -38,19 +38,21 @@ fn links(page: Page, scene: Scene, stream: Option<&StreamView>) -> Vec<Link> {
     for (track, card) in app.cards.iter().filter(|card| !card.services.is_empty()).enumerate() {
         for service in &card.services {
             let route = stream.and_then(|it| it.services.iter().position(|id| *id == service.id));
-            let mut add = |pod: PodId, is_endpoint: bool, is_in_rules: bool| {
+            let mut add = |pod: PodId, is_endpoint: bool, has_wire: bool| {
                 links.push(Link {
                     card: card.key.clone(),
                     track,
                     pod,
                     route,
                     is_endpoint,
-                    is_in_rules,
+                    has_wire,
                 });
             };
             let backends = stream.iter().flat_map(|it| &it.backends);
             for backend in backends.filter(|it| Some(it.route) == route) {
-                add(backend.pod.clone(), backend.is_endpoint, backend.is_in_rules);
+                // A deleted pod is drawn only while requests to it are failing.
+                let is_gone = stream.iter().flat_map(|it| &it.gone).any(|it| it.id == backend.pod);
+                add(backend.pod.clone(), backend.is_endpoint, backend.is_in_rules || is_gone);
             }
             for id in scene.placement.pods().into_iter().filter(|_| route.is_none()) {
                 let cell = page.store.pods.cell(&id);
@@ -127,8 +129,7 @@ pub(super) fn all(page: Page, scene: Scene) -> AnyView {
         scene.placement.layout.with(|it| it.wire(&start, link.track, node, slot))
     };
     let wires = move |is_endpoint: bool| {
-        let own =
-            links.get().into_iter().filter(|it| it.is_in_rules && it.is_endpoint == is_endpoint);
+        let own = links.get().into_iter().filter(|it| it.has_wire && it.is_endpoint == is_endpoint);
         own.filter_map(|link| wire(&link)).map(|path| path.svg(8.0)).collect::<String>()
     };
     let ways = distinct(move || {

@@ -8,7 +8,7 @@ use orrery_app::{Call, Callee, Entry, EntryKind, Graph, ObjectRef, Objects, Sour
 use orrery_cluster::Cluster;
 use orrery_i18n::app as texts;
 use orrery_sim::{SharedSort, VecMap};
-use orrery_view::app::{AppView, CardKind, CardView, EdgeKind, EdgeView, SMALL_WORKLOADS_MAX};
+use orrery_view::app::{AppView, CardKind, CardView, EdgeKind, EdgeView};
 
 use super::tiles::LostNodes;
 use super::{chips, id_of, services, tiles};
@@ -235,8 +235,8 @@ impl Diagram {
         let workloads = service.workloads.iter().map(|at| self.card_of(&graph.workloads[*at].id));
         let workloads: Vec<Option<usize>> = workloads.collect();
         let id = service_ref(&service.key);
-        // The only Service of a small application has room for a card of its own.
-        let is_alone = graph.services.len() == 1 && graph.workloads.len() <= SMALL_WORKLOADS_MAX;
+        // An application's only Service has room for a card of its own.
+        let is_alone = graph.services.len() == 1;
         if let [only] = workloads[..]
             && !is_alone
         {

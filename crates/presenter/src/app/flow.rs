@@ -98,6 +98,16 @@ fn set_rates(AppView { cards, edges, .. }: &mut AppView, rates: &[(usize, Rates)
     }
 }
 
+/// Gives the users' edges the rate at which they send. The meters count requests as they end.
+fn set_users_rates(diagram: &mut Diagram, streams: &[&Stream]) {
+    let ways = streams.iter().filter_map(|it| Some((way_in(diagram, it)?, it.plan.rate)));
+    let ways: Vec<(usize, u32)> = ways.collect();
+    for (edge, _) in &ways {
+        diagram.view.edges[*edge].rate =
+            ways.iter().filter(|it| it.0 == *edge).map(|it| it.1).sum();
+    }
+}
+
 /// Returns the pod at which a failure began, even if it is deleted or its node is off.
 fn root_pod(cluster: &Cluster, failure: &Failure) -> Option<Object> {
     let ip = failure.root_span().backend.as_ref()?.ip;
@@ -178,6 +188,7 @@ pub(super) fn add(diagram: &mut Diagram, graph: &Graph, cluster: &Cluster, hides
         rates.extend(call_rates(diagram, workload, cluster));
     }
     set_rates(&mut diagram.view, &rates);
+    set_users_rates(diagram, &streams);
 
     let routes = streams.iter().flat_map(|it| &it.routes);
     let total = sum(routes.clone().map(|it| it.meter.rates(now)));

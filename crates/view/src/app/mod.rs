@@ -17,7 +17,7 @@ use crate::source_line::SourceLine;
 use crate::subject::ObjectId;
 
 /// The most workloads whose pods are drawn on their nodes without a lesson asking for it.
-pub const SMALL_WORKLOADS_MAX: usize = 2;
+const SMALL_WORKLOADS_MAX: usize = 2;
 
 /// A text in English and in Korean, in which backticks enclose a name.
 pub type Words = Bilingual<SmolStr>;
