@@ -42,7 +42,7 @@ pub struct Tutorial {
     workspace: StoredValue<Workspace>,
     port: StoredValue<Option<MessagePort>, LocalStorage>,
     layout: RwSignal<&'static str>,
-    /// The block that started last.
+    /// The block that is being traced, or else the one that started last.
     current: Memo<Option<Arc<BlockView>>>,
     is_opening: ReadSignal<bool>,
     /// The page's `change_count` after the last reset. There is nothing to save until it grows.
@@ -56,6 +56,10 @@ pub fn start(workspace: Workspace) -> AnyView {
         let page = workspace.page;
         let blocks = page.store.tutorial.blocks;
         let current = memo(move || {
+            if let Some(story) = page.store.story.get() {
+                let is_traced = |it: &(u32, String)| it.0 == story.command;
+                return blocks.get().into_iter().find(|block| block.commands.iter().any(is_traced));
+            }
             let started = blocks.get().into_iter().filter(|block| block.time.is_some());
             started.max_by_key(|block| block.time)
         });
