@@ -5,10 +5,10 @@
 // `error` fails the run. The page times its own frames: `frame-p95`, `traffic-frame-p95`,
 // `cards-frame-p95`, `plots-frame-p95` and `close-up-frame-p95`.
 //
-// Three startup times are measured from outside the page, on a first visit at 10 Mbit/s from a host
+// Two startup times are measured from outside the page, on a first visit at 10 Mbit/s from a host
 // that sends no cache headers: `first-cluster`, until the live cluster is up; `first-pod`, until a
-// pod runs after immediately pressing Apply and Play; `first-pod-example`, the same with Run an
-// example. `return-cluster` is `first-cluster` on a second visit, from a host that allows caching.
+// pod runs after immediately pressing Apply and skipping its story.
+// `return-cluster` is `first-cluster` on a second visit, from a host that allows caching.
 // `large-10000`, `large-150000`, `boutique` and `stress-test` run only when they are named.
 
 import { measureBoutique } from "./lib/app-benchmark.mjs";
@@ -18,7 +18,7 @@ import { Playground } from "./lib/playground.mjs";
 import { measureStress } from "./lib/stress.mjs";
 
 const timeoutMinutes = 20;
-const startupBenchmarks = ["first-cluster", "first-pod", "first-pod-example"];
+const startupBenchmarks = ["first-cluster", "first-pod"];
 /** Number of times the page is opened; the median is reported. */
 const runs = 5;
 const liveCluster = { selector: ".page:not([data-booting])", text: "" };
@@ -58,17 +58,16 @@ async function open(playground, body) {
   }
 }
 
+async function applyAndSkip(page) {
+  await page.locator("#apply").click();
+  await page.locator("#story-skip").click();
+}
+
 async function measureStartup(playground) {
   const seconds = startupBenchmarks.map(() => []);
   for (let run = 0; run < runs; run += 1) {
-    const [cluster, pod] = await firstVisit(playground, async (page) => {
-      await page.getByRole("button", { name: /^Apply/ }).click();
-      await page.locator(".transport").getByRole("button", { name: "Play", exact: true }).click();
-    });
-    const [, example] = await firstVisit(playground, (page) =>
-      page.getByRole("button", { name: "Run an example" }).click(),
-    );
-    [cluster, pod, example].forEach((at, index) => seconds[index].push(at));
+    const times = await firstVisit(playground, applyAndSkip);
+    times.forEach((at, index) => seconds[index].push(at));
   }
   for (const [index, name] of startupBenchmarks.entries()) {
     const median = seconds[index].sort((a, b) => a - b)[Math.floor(runs / 2)];
@@ -89,7 +88,7 @@ async function measureReturn(playground) {
       await isUp();
       seconds.push((Date.now() - start) / 1000);
     }
-    await page.getByRole("button", { name: "Run an example" }).click();
+    await applyAndSkip(page);
   });
   const median = seconds.sort((a, b) => a - b)[Math.floor(runs / 2)];
   console.log(`return-cluster-browser ${median.toFixed(2)} s`);
@@ -100,7 +99,7 @@ function firstVisit(playground, act) {
   let start;
   const prepare = () => (start = Date.now());
   const since = () => (Date.now() - start) / 1000;
-  return playground.visit({ prepare, motion: "no-preference" }, async (page) => {
+  return playground.visit({ prepare, paused: false, motion: "no-preference" }, async (page) => {
     await act(page);
     return Promise.all([liveCluster, runningPod].map((it) => page.evaluate(untilShown, it).then(since)));
   });

@@ -14,14 +14,13 @@ import { eventually, idle, TIMEOUT_MS } from "./lib/wait.mjs";
 const executablePath = process.env.FIREFOX;
 
 const READY = ".page:not([data-booting]) .cm-content";
-const transportButton = (icon) => `.transport__button:has(use[href="#i-${icon}"])`;
 
 /** Returns the position in the history and the pods, once the simulation is idle. */
 async function settledState(page) {
   await idle(page);
   return page.evaluate(() => ({
-    position: Number(document.querySelector(".position__now").textContent.replace(/\D/g, "")),
-    time: document.querySelector(".position__time").textContent,
+    position: Number(document.querySelector(".scrubber").getAttribute("aria-valuenow")),
+    time: document.querySelector(".time-bar__clock").textContent,
     pods: [...document.querySelectorAll(".pod__face")].map((pod) => pod.textContent).sort(),
   }));
 }
@@ -76,18 +75,16 @@ test.describe("Firefox", () => {
   test("applying, stepping and reloading work", () =>
     visit(async (page) => {
       const click = (selector) => page.locator(selector).click();
-      await click(".problems .button--primary");
-      await eventually(async () => {
-        const pods = await page.$$eval(".pod__face", (all) => all.map((pod) => pod.textContent));
-        assert.equal(pods.filter((pod) => pod.includes("Running")).length, 3, String(pods));
-      });
-      await click(transportButton("pause"));
-      await page.waitForSelector(transportButton("play"));
+      await click("#apply");
+      await click("#story-skip");
+      await page.waitForFunction(() => document.querySelectorAll('.pod-card[data-state="ready"]').length === 3);
+      await click("#time-play");
+      await page.waitForSelector(".time-bar:not([data-playing])");
       const paused = await settledState(page);
 
-      await click(transportButton("step-forward"));
+      await click("#time-next");
       const ahead = await waitForState(page, (now) => assert.ok(now.position > paused.position));
-      await click(transportButton("step-back"));
+      await click("#time-back");
       const back = await waitForState(page, (now) => assert.ok(now.position < ahead.position));
       assert.equal(back.pods.length, 3);
 

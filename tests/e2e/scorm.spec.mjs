@@ -73,7 +73,22 @@ const assertStored = (page, expected) =>
     assert.deepEqual(elements.map((element) => stored[element]?.replace(/,?#:\d+$/, "")), expected);
   });
 
-test("the manifest names the launch page and every file, and an unknown lesson is refused", async () => {
+async function assertSafeNames() {
+  const { FILE_LIST, buildPackage } = await import("../../editor/src/scorm/package.js");
+  const site = { [FILE_LIST]: "index.html\nlazy/scorm/index.html\n", "index.html": "", "lazy/scorm/index.html": "[]</script>" };
+  const build = async (lessons) => unzipSync(await buildPackage(lessons, async (path) => Buffer.from(site[path])));
+  const own = (name) => ({ name, title: { en: name, ko: name }, fragment: "lesson=" });
+  const text = (bytes) => String(Buffer.from(bytes));
+
+  const lessons = [...["a", "a", "a-2", "#", "", "파드", "노드", "x".repeat(300)].map(own), { ...own("a"), fragment: "example=a" }];
+  const names = JSON.parse(text((await build(lessons))["index.html"]).replace("</script>", "")).map(({ name }) => name);
+  assert.equal(new Set(names).size, lessons.length);
+  assert.deepEqual([names.filter((name) => !/^[\w-]{1,70}$/.test(name)), names.at(-1)], [[], "a"]);
+  assert.match(text((await build([own("<\0&")]))["imsmanifest.xml"]), /<title>&#60; &#38;<\/title>/);
+  await assert.rejects(build(Array(400).fill(own("lesson"))), /no room/);
+}
+
+test("the manifest names every file and keeps its released identifier, and lessons get safe names", async () => {
   const found = await playground.visit({ path: "platform.html" }, (page) =>
     page.evaluate((text) => {
       const xml = new DOMParser().parseFromString(text, "application/xml");
@@ -95,14 +110,32 @@ test("the manifest names the launch page and every file, and an unknown lesson i
 
   const refused = spawnSync(process.execPath, [pack, zip, "nonesuch"], { encoding: "utf8" });
   assert.deepEqual([refused.status, refused.stderr], [2, "the built page has no lesson `nonesuch`\n"]);
+  assert.match(readFileSync(join(site, "imsmanifest.xml"), "utf8"), /identifier="orrery-204bcf0603e9"/);
+  await assertSafeNames();
 });
 
-test("a solved lesson raises the score, and leaving finishes the session", () =>
+/** Runs in the platform's page: only changed values reach its server, and none while it is offline. */
+function sendOnlyChanges() {
+  const { API, platform } = globalThis;
+  const commit = API.LMSCommit;
+  platform.server = {};
+  API.LMSCommit = (empty) => {
+    const sent = platform.stored;
+    const result = commit(empty);
+    const changed = Object.entries(platform.stored).filter(([element, value]) => sent[element] !== value);
+    if (!platform.isOffline) Object.assign(platform.server, Object.fromEntries(changed));
+    return result;
+  };
+}
+
+test("a solved lesson raises the score, and leaving sends it again if its request was lost", () =>
   onPlatform({}, { "cmi.objectives._count": "0" }, async (page) => {
+    await page.evaluate(sendOnlyChanges);
     const launcher = await launch(page);
     const lesson = launcher.frameLocator("iframe");
     await assertStored(page, ["incomplete", "0", ""]);
     await lesson.getByRole("button", { name: "Show me" }).waitFor();
+    await page.evaluate(() => (globalThis.platform.isOffline = true));
     const line = lesson.getByRole("textbox", { name: "Command", exact: true });
     await line.fill(
       `kubectl patch service shop -p '{"spec":{"ports":[{"port":80,"targetPort":80}]}}'; ` +
@@ -111,20 +144,26 @@ test("a solved lesson raises the score, and leaving finishes the session", () =>
     await line.press("Enter");
     await assertStored(page, ["incomplete", "50", "closed-shop:solved"]);
     await launcher.getByText("1 of 2 solved").waitFor();
+    assert.doesNotMatch((await platform(page)).server["cmi.suspend_data"], /closed-shop/);
 
+    await page.evaluate(() => (globalThis.platform.isOffline = false));
     await page.locator("iframe").evaluate((frame) => (frame.srcdoc = "Closed"));
     await page.waitForFunction(() => globalThis.platform.state === "finished");
-    const { stored, errors } = await platform(page);
+    const { stored, errors, server } = await platform(page);
+    assert.match(server["cmi.suspend_data"], /closed-shop:solved/);
     const rest = ["score.min", "score.max", "exit"].map((name) => stored[`cmi.core.${name}`]);
     assert.deepEqual([errors, rest], [[], ["0", "100", "suspend"]]);
     assert.deepEqual(objectives(stored), ["closed-shop passed 100", "silent-node not attempted"]);
     assert.deepEqual(playground.server.requests.filter((path) => path.endsWith("/")), [], "platforms serve only files");
   }));
 
-test("progress is restored, and a shown solution completes a lesson without scoring", () => {
+test("progress is restored, also that of 0.9.2, and a shown solution completes a lesson without scoring", async () => {
   const stored = { "cmi.suspend_data": "silent-node:solved,gone:solved,?", "cmi.core.lesson_location": "silent-node" };
-  return onPlatform({ lang: "ko", size: sizes.phone }, stored, async (page) => {
+  await onPlatform({ lang: "ko", size: sizes.phone }, stored, async (page) => {
+    // The learner chooses another lesson while the first still downloads.
+    const held = new Promise((resolve) => page.route(/playground-[^/]+\.wasm/, resolve, { times: 1 }));
     const launcher = await launch(page);
+    await held;
     const lessons = launcher.getByRole("listitem").getByRole("button");
     await launcher.getByText("2개 중 1개 해결").waitFor();
     assert.equal(await lessons.last().getAttribute("aria-current"), "true");
@@ -136,15 +175,14 @@ test("progress is restored, and a shown solution completes a lesson without scor
     await launcher.frameLocator("iframe").getByRole("button", { name: "Show me" }).click();
     await assertStored(page, ["completed", "50", "silent-node:solved,closed-shop:shown"]);
     assert.match(await lessons.first().innerText(), /Solution seen/);
+    assert.equal((await platform(page)).stored["cmi.core.lesson_location"], "closed-shop");
     // This platform has no objectives.
     assert.deepEqual((await platform(page)).errors, ["LMSGetValue(cmi.objectives._count): 401"]);
     assert.equal(await launcher.locator("#warning").textContent(), "");
   });
-});
 
-test("the progress that a package of 0.9.2 stored is restored", () => {
   const sample = new URL("../recordings/stored/0.9.2/scorm.json", import.meta.url);
-  return onPlatform({}, JSON.parse(readFileSync(sample, "utf8")), async (page) => {
+  await onPlatform({}, JSON.parse(readFileSync(sample, "utf8")), async (page) => {
     const launcher = await launch(page);
     await launcher.getByText("1 of 2 solved").waitFor();
     await launcher.locator("[aria-current=true]", { hasText: "Solution seen" }).waitFor();
@@ -192,75 +230,20 @@ test("the page packs a teacher's lesson, which plays from another path and keeps
   });
 });
 
-test("any names become safe and unique, and a released package keeps its identifier", async () => {
-  const { FILE_LIST, buildPackage } = await import("../../editor/src/scorm/package.js");
-  const site = { [FILE_LIST]: "index.html\nlazy/scorm/index.html\n", "index.html": "", "lazy/scorm/index.html": "[]</script>" };
-  const build = async (lessons) => unzipSync(await buildPackage(lessons, async (path) => Buffer.from(site[path])));
-  const own = (name) => ({ name, title: { en: name, ko: name }, fragment: "lesson=" });
-  const text = (bytes) => String(Buffer.from(bytes));
-
-  const lessons = [...["a", "a", "a-2", "#", "", "파드", "노드", "x".repeat(300)].map(own), { ...own("a"), fragment: "example=a" }];
-  const names = JSON.parse(text((await build(lessons))["index.html"]).replace("</script>", "")).map(({ name }) => name);
-  assert.equal(new Set(names).size, lessons.length);
-  assert.deepEqual([names.filter((name) => !/^[\w-]{1,70}$/.test(name)), names.at(-1)], [[], "a"]);
-  assert.match(text((await build([own("<\0&")]))["imsmanifest.xml"]), /<title>&#60; &#38;<\/title>/);
-  await assert.rejects(build(Array(400).fill(own("lesson"))), /no room/);
-  assert.match(text(files["imsmanifest.xml"]), /identifier="orrery-204bcf0603e9"/);
-});
-
-test("another lesson opens while the first still downloads", () =>
-  onPlatform({}, {}, async (page) => {
-    const held = new Promise((resolve) => page.route(/playground-[^/]+\.wasm/, resolve, { times: 1 }));
-    const launcher = await launch(page);
-    await held;
-    await launcher.getByRole("listitem").getByRole("button").last().click();
-    await launcher.frameLocator("iframe").getByRole("button", { name: "Next" }).waitFor();
-    await eventually(async () => {
-      assert.equal((await platform(page)).stored["cmi.core.lesson_location"], "silent-node");
-    });
-  }));
-
-test("a platform that sends only changed values gets an outcome whose request was lost", () =>
-  onPlatform({}, {}, async (page) => {
-    await page.evaluate(() => {
-      const { API, platform } = globalThis;
-      const [commit, server] = [API.LMSCommit, {}];
-      Object.assign(platform, { server, isOffline: false });
-      API.LMSCommit = (empty) => {
-        const [sent, result] = [platform.stored, commit(empty)];
-        const changed = Object.entries(platform.stored).filter(([element, value]) => sent[element] !== value);
-        if (!platform.isOffline) Object.assign(server, Object.fromEntries(changed));
-        return result;
-      };
-    });
-    const launcher = await launch(page);
-    await launcher.frameLocator("iframe").getByRole("button", { name: "Show me" }).waitFor();
-    await page.evaluate(() => (globalThis.platform.isOffline = true));
-    await launcher.frameLocator("iframe").getByRole("button", { name: "Show me" }).click();
-    await assertStored(page, ["incomplete", "0", "closed-shop:shown"]);
-    assert.doesNotMatch((await platform(page)).server["cmi.suspend_data"], /closed-shop/);
-
-    await page.evaluate(() => (globalThis.platform.isOffline = false));
-    await page.locator("iframe").evaluate((frame) => (frame.srcdoc = "Closed"));
-    await page.waitForFunction(() => globalThis.platform.state === "finished");
-    assert.match((await platform(page)).server["cmi.suspend_data"], /closed-shop:shown/);
-  }));
-
-for (const failing of ["LMSGetValue", "LMSCommit"]) {
-  test(`a popup finds its opener's API, and tells the learner when ${failing} fails`, () => {
-    const stored = { "cmi.suspend_data": "silent-node:solved" };
-    return onPlatform({}, stored, async (page) => {
+test("the learner is told when the platform fails or is absent, and the lessons still run", async () => {
+  const stored = { "cmi.suspend_data": "silent-node:solved" };
+  for (const failing of ["LMSGetValue", "LMSCommit"]) {
+    await onPlatform({}, stored, async (page) => {
       await page.evaluate((failing) => (globalThis.platform.failing = failing), failing);
+      // A popup finds the API in its opener.
       const [popup] = await Promise.all([page.waitForEvent("popup"), page.evaluate(() => void open("index.html"))]);
       await popup.getByRole("alert").getByText("did not save your progress").waitFor();
       assert.deepEqual((await platform(page)).stored, stored);
     });
-  });
-}
-
-test("without a platform the lessons run, and the launch page is accessible", () =>
-  playground.visit({ path: "index.html", lang: "ko", theme: "dark" }, async (page) => {
+  }
+  await playground.visit({ path: "index.html", lang: "ko", theme: "dark" }, async (page) => {
     await page.getByRole("alert").getByText("진도가 저장되지 않습니다").waitFor();
     await page.frameLocator("iframe").getByRole("button", { name: "풀이 보기", exact: true }).waitFor();
     await assertAccessible(page);
-  }));
+  });
+});

@@ -6,8 +6,10 @@ import { createHash } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import { assertAccessible } from "./lib/accessibility.mjs";
 import { TEST_DATE, fixDate, installClock } from "./lib/clock.mjs";
-import { advance, button, type, uiText } from "./lib/player.mjs";
+import { openFiles, savedFile } from "./lib/files.mjs";
+import { advance, uiText } from "./lib/player.mjs";
 import { isExhaustive } from "./lib/scope.mjs";
+import { button, chooseFromMenu, nodes, output, printed, run, toast } from "./lib/screen.mjs";
 import { fillStorage, quotaSetter, restoreTables, storedEntries } from "./lib/storage.mjs";
 import { playground, test } from "./lib/test.mjs";
 import { elapse, eventually, ready } from "./lib/wait.mjs";
@@ -15,22 +17,12 @@ import { elapse, eventually, ready } from "./lib/wait.mjs";
 const SMALL_QUOTA = 1e6;
 const EXAM = `orrery-progress 1\nexam ${TEST_DATE + 3_600_000} image-pull no-names\n`;
 
-const toast = (page, text) => page.locator(".toasts__toast", { hasText: text });
-const line = (page, text) => page.locator(".terminal__line", { hasText: text });
-const created = (page, name) => line(page, `configmap/${name} created`);
+const created = (name) => `configmap/${name} created`;
 const rows = (page) => page.locator(".recent__row");
 const digest = (text) => createHash("sha256").update(text).digest("hex");
 const sample = async (name) => JSON.parse(await readFile(new URL(`../recordings/stored/${name}`, import.meta.url)));
-
-async function create(page, name) {
-  await type(page, `kubectl create configmap ${name}`);
-  await created(page, name).waitFor();
-}
-
-async function showRecent(page) {
-  await page.locator("#file-menu").click();
-  await page.getByRole("menuitem", { name: "Recent…" }).click();
-}
+const create = (page, name) => run(page, `kubectl create configmap ${name}`, created(name));
+const showRecent = (page) => chooseFromMenu(page, "Recent…");
 
 async function finishExam(page) {
   await page.locator("#learn-button").click();
@@ -131,7 +123,7 @@ class Journey {
   }
 
   async assertKept(tab = this.tab) {
-    for (const name of this.kept) await created(tab, name).waitFor();
+    for (const name of this.kept) await printed(tab, created(name));
   }
 
   async reload() {
@@ -152,10 +144,10 @@ class Journey {
     await second.close();
     if (this.isFull) return;
     const name = `late-${this.count}`;
-    await type(this.tab, `kubectl create configmap ${name}`);
+    await run(this.tab, `kubectl create configmap ${name}`);
     await this.assertKept();
     const conflict = toast(this.tab, "in Recent as a copy");
-    await conflict.or(created(this.tab, name)).waitFor();
+    await conflict.or(output(this.tab, created(name))).waitFor({ state: "attached" });
     const list = (await conflict.count()) ? this.copied : this.kept;
     list.push(name);
   }
@@ -169,7 +161,7 @@ class Journey {
     for (const name of this.copied) {
       await showRecent(this.tab);
       await rows(this.tab).filter({ hasText: name }).locator(".recent__open").click();
-      await line(this.tab, `kubectl create configmap ${name}`).waitFor();
+      await this.tab.locator(".terminal__line", { hasText: `kubectl create configmap ${name}` }).waitFor({ state: "attached" });
     }
   }
 }
@@ -177,16 +169,19 @@ class Journey {
 const firstSeed = Number(process.env.ORRERY_FIRST_SEED ?? 0);
 const seeds = Array.from({ length: isExhaustive ? 4 : 1 }, (_, index) => firstSeed + index);
 
-for (const [name, place] of Object.entries(places)) {
+const INTERRUPTIONS = ["reload", "close", "secondTab"];
+
+for (const [index, [name, place]] of Object.entries(places).entries()) {
   for (const seed of seeds) {
     const shuffled = (round) => {
       const rank = (action) => digest(`${name} ${seed} ${round} ${action}`);
-      return ["reload", "close", "secondTab"].sort((a, b) => rank(a).localeCompare(rank(b)));
+      return INTERRUPTIONS.toSorted((a, b) => rank(a).localeCompare(rank(b)));
     };
+    const whenFull = isExhaustive ? shuffled(2) : [INTERRUPTIONS[index]];
     test(`each answered command in ${name} is kept, or the page warns (seed ${seed})`, () =>
       onDevice(place, async (device) => {
         const journey = new Journey(device, place, await place.start(device));
-        for (const action of [...shuffled(1), "fill", ...shuffled(2)]) {
+        for (const action of [...shuffled(1), "fill", ...whenFull]) {
           await test.step(action, async () => {
             await journey.type();
             await journey[action]();
@@ -212,9 +207,8 @@ test("a failed write offers a file, and is made up for when there is room", () =
     const question = tab.waitForEvent("dialog");
     await tab.close({ runBeforeUnload: true });
     await (await question).dismiss();
-    const download = tab.waitForEvent("download");
-    await button(warning, "Save as file").click();
-    assert.match(await readFile(await (await download).path(), "utf8"), /configmap early[^]*configmap late/);
+    const file = await savedFile(tab, () => button(warning, "Save as file").click());
+    assert.match(file.text, /configmap early[^]*configmap late/);
 
     await device.makeRoom();
     await showRecent(tab);
@@ -228,26 +222,20 @@ test("an older tab catches up, and after a conflict the candidate chooses what i
     await create(second, "newer");
     await eventually(async () => assert.match((await storedEntries(first)).join(), /configmap newer/));
     await first.evaluate(() => dispatchEvent(new Event("focus")));
-    await created(first, "newer").waitFor();
+    await printed(first, created("newer"));
     await toast(first, "latest saved work").waitFor();
 
     // A file is the one kind of conflict that cannot be prevented by catching up first.
-    await type(first, "kubectl set image deployment/shop nginx=nginx:1.28-alpine");
-    await line(first, "image updated").waitFor();
-    const download = first.waitForEvent("download");
-    await first.locator("#file-menu").click();
-    await first.getByRole("menuitem", { name: "Save as file" }).click();
-    const buffer = await readFile(await (await download).path());
-    await type(first, "kubectl delete deployment shop");
-    await line(first, '"shop" deleted').waitFor();
-    const chooser = first.waitForEvent("filechooser");
-    await first.locator("#file-menu").click();
-    await first.getByRole("menuitem", { name: "Open…" }).click();
-    await (await chooser).setFiles({ name: "cluster.orrery", mimeType: "text/plain", buffer });
+    await run(first, "kubectl set image deployment/shop nginx=nginx:1.28-alpine");
+    await printed(first, "image updated");
+    const file = await savedFile(first);
+    await run(first, "kubectl delete deployment shop");
+    await printed(first, '"shop" deleted');
+    await openFiles(first, { [file.name]: file.text });
     await button(first, "Use my version").waitFor();
-    await line(first, '"shop" deleted').waitFor();
+    await printed(first, '"shop" deleted');
     await button(first, "Use my version").click();
-    await line(first, '"shop" deleted').waitFor({ state: "detached" });
+    await output(first, '"shop" deleted').waitFor({ state: "detached" });
     assert.match(await finishExam(first), /^50%/);
     await showRecent(first);
     await rows(first).filter({ hasText: /delete deployment shop.*Copy/ }).waitFor();
@@ -257,11 +245,11 @@ test("without a database the exam still works, and a look at the past costs no c
   onDevice(places["the exam"], async (device) => {
     const block = (tab) => tab.addInitScript(() => Object.defineProperty(globalThis, "indexedDB", { value: undefined }));
     const tab = await device.open("#example=image-pull", block);
-    await type(tab, "kubectl set image deployment/shop nginx=nginx:1.28-alpine; kubectl rollout status deployment/shop");
-    await line(tab, "successfully rolled out").waitFor();
+    await run(tab, "kubectl set image deployment/shop nginx=nginx:1.28-alpine; kubectl rollout status deployment/shop");
+    await printed(tab, "successfully rolled out");
     await toast(tab, "will not remember").waitFor();
     await tab.locator(".time-bar").getByRole("slider").first().press("Home");
-    await line(tab, "image updated").waitFor({ state: "detached" });
+    await output(tab, "image updated").waitFor({ state: "detached" });
     assert.match(await finishExam(tab), /^50%/);
   }));
 
@@ -275,8 +263,8 @@ test("Recent opens, renames and deletes sessions by keyboard, and clears the dev
     const { hash } = new URL(large.url());
     await large.close();
     const other = await device.open(hash);
-    await created(other, "large").waitFor();
-    await other.locator(".worker").first().click();
+    await printed(other, created("large"));
+    await nodes(other).first().locator(".map__chassis").click();
 
     const tab = await device.open();
     await create(tab, "small");
@@ -301,7 +289,7 @@ test("Recent opens, renames and deletes sessions by keyboard, and clears the dev
     }
     await tab.keyboard.press("Enter");
     await row.locator(":focus", { hasText: "<b>Week 3" }).press("Enter");
-    await created(tab, "large").waitFor();
+    await printed(tab, created("large"));
 
     await showRecent(tab);
     await button(rows(tab).filter({ hasText: "configmap small" }), "Delete").press("Enter");
@@ -319,7 +307,7 @@ test("Recent opens, renames and deletes sessions by keyboard, and clears the dev
     await tab.getByText("No session is saved").waitFor();
     await eventually(async () => assert.deepEqual(await tab.evaluate(() => Object.keys(localStorage)), ["other.site"]));
     assert.deepEqual(await storedEntries(tab), []);
-    assert.equal(await line(tab, "configmap").count(), 0);
+    assert.equal(await output(tab, "configmap").count(), 0);
   }));
 
 test("only sessions without an edit are evicted, the oldest first", () => {
@@ -348,19 +336,19 @@ test("the lesson and the running exam of 0.9.2 migrate whole, also if storage is
     const oldPlaces = (tab) => tab.evaluate((keys) => keys.map((key) => localStorage[key]), Object.keys(stored));
     await device.fill();
     const full = await places["a lesson"].resume(device);
-    await created(full, "one").waitFor();
+    await printed(full, created("one"));
     assert.deepEqual(await oldPlaces(full), Object.values(stored));
     await full.close();
 
     await device.makeRoom();
     const lesson = await places["a lesson"].resume(device);
-    await created(lesson, "one").waitFor();
+    await printed(lesson, created("one"));
     await eventually(async () => assert.doesNotMatch((await oldPlaces(lesson)).join(), /s1\./));
 
     const tab = await device.open("&learn=practice");
     await tab.getByText("3 of 12 opened").waitFor();
     await tab.locator('#exam a[href$="build-cronjob"]').click();
-    await created(tab, "first-screen").waitFor();
+    await printed(tab, created("first-screen"));
     assert.match(await finishExam(tab), /^7%/);
     assert.match(await tab.evaluate(() => localStorage["orrery.progress"]), /solved closed-shop\nsolved image-pull/);
   });
@@ -373,27 +361,27 @@ test("the graded exam and the large session of 0.9.2 migrate whole", async () =>
     await exam.locator(".exam .learn__score", { hasText: /^7%/ }).waitFor();
     await exam.locator(".exam__task--solved summary").click();
     await exam.locator(".exam__task--solved").getByRole("button").last().click();
-    await line(exam, "image updated").waitFor();
+    await printed(exam, "image updated");
 
     const old = await sample("0.9.2/session-storage.json");
     const restore = (tab) => tab.addInitScript((values) => Object.assign(sessionStorage, values), old.sessionStorage);
     const first = await device.open(old.address, restore);
-    await created(first, "two").waitFor();
+    await printed(first, created("two"));
     const { hash } = new URL(first.url());
     await first.close();
     const second = await device.open(hash);
-    for (const name of ["one", "large", "two"]) await created(second, name).waitFor();
+    for (const name of ["one", "large", "two"]) await printed(second, created(name));
   }));
 
 test("the database and the journal of 0.9.3 open whole", async () => {
   const { localStorage: stored, tables } = await sample("0.9.3/device.json");
   await onDevice({ stored, tables }, async (device) => {
-    await created(await places["a lesson"].resume(device), "in-lesson").waitFor();
+    await printed(await places["a lesson"].resume(device), created("in-lesson"));
     const tab = await openTask(device);
-    await created(tab, "in-exam").waitFor();
+    await printed(tab, created("in-exam"));
     await showRecent(tab);
     await rows(tab).getByText("3주차 실습").click();
-    await created(tab, "in-playground").waitFor();
+    await printed(tab, created("in-playground"));
     await eventually(async () => assert.equal(await tab.locator("#terminal-input").inputValue(), "kubectl ge"));
   });
 });

@@ -5,13 +5,13 @@ import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { link } from "./lib/link.mjs";
+import { run } from "./lib/screen.mjs";
 import { playground, test } from "./lib/test.mjs";
 
 const licenseFiles = ["LICENSE", "NOTICES.txt"];
 const built = (name) => readFileSync(new URL(`../../dist/${name}`, import.meta.url), "utf8");
 
-test("the notices credit the site's data and dependencies", () => {
-  const notices = built("NOTICES.txt");
+function assertCredits(notices) {
   for (const part of [/^leptos [\d.]+: MIT/m, /^serde [\d.]+: MIT OR Apache-2.0/m]) {
     assert.match(notices, part);
   }
@@ -22,20 +22,17 @@ test("the notices credit the site's data and dependencies", () => {
   for (const source of ["Kubernetes", "etcd", "flannel"]) {
     assert.match(notices, new RegExp(`^${source}: Apache-2.0$`, "m"));
   }
-});
+}
 
-test("the one-file HTML opens a lesson and runs commands without a request", () => {
+test("the single file credits its sources, and runs a lesson and commands without a request", () => {
+  assertCredits(built("NOTICES.txt"));
   const file = test.info().outputPath("orrery.html");
   execFileSync(process.execPath, [fileURLToPath(new URL("../../page/single/pack.mjs", import.meta.url)), file]);
   const requests = [];
   const prepare = (page) => page.on("request", (request) => requests.push(request.url()));
   return playground.visit({ path: pathToFileURL(file), hash: "example=spread", prepare, cold: true }, async (page) => {
     await page.locator(".player__steps button").first().waitFor();
-    await page.locator("#tab-terminal").click();
-    const line = page.getByRole("textbox", { name: "Command", exact: true });
-    await line.fill("kubectl explain pod.spec.nodeName");
-    await line.press("Enter");
-    await page.getByRole("log").getByText("NodeName indicates in which node").waitFor();
+    await run(page, "kubectl explain pod.spec.nodeName", "NodeName indicates in which node");
     await page.locator(".cm-editor").waitFor({ state: "attached" });
     await page.evaluate((hash) => (location.hash = hash), link("cluster bare\nnodes 30\nwait 1s\n"));
     await page.getByText("30 nodes · 0 pods", { exact: true }).waitFor();

@@ -3,46 +3,17 @@
 import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import { assertAccessible } from "./lib/accessibility.mjs";
-import { advance, button, solved, stored, type, uiText } from "./lib/player.mjs";
+import { openFiles, savedFile } from "./lib/files.mjs";
+import { advance, solved, stored, uiText } from "./lib/player.mjs";
 import { sizes } from "./lib/playground.mjs";
+import { button, chooseFromMenu, press, run, see } from "./lib/screen.mjs";
 import { playground, test } from "./lib/test.mjs";
-import { laptop, see } from "./lib/visitor.mjs";
 import { ready } from "./lib/wait.mjs";
 
 /** @typedef {import("playwright-core").Page} Page */
 
-/**
- * Presses a button that saves a file, and returns the file's text.
- * @param {Page} page
- * @param {string} name
- */
-async function saved(page, name) {
-  const download = page.waitForEvent("download");
-  await button(page, name).click();
-  return readFile(await (await download).path(), "utf8");
-}
-
-/**
- * Chooses an item of the File menu.
- * @param {Page} page
- * @param {string} name
- */
-async function choose(page, name) {
-  await page.locator("#file-menu").click();
-  await page.getByRole("menuitem", { name }).click();
-}
-
-/**
- * Opens files with the File menu.
- * @param {Page} page
- * @param {Record<string, string>} texts
- */
-async function open(page, texts) {
-  const chooser = page.waitForEvent("filechooser");
-  await choose(page, "Open…");
-  const files = Object.entries(texts).map(([name, text]) => ({ name, mimeType: "text/plain", buffer: Buffer.from(text) }));
-  await (await chooser).setFiles(files);
-}
+/** Presses a button that saves a file, and returns the file's text. */
+const saved = async (page, name) => (await savedFile(page, () => press(page, name))).text;
 
 /**
  * Takes a lesson in a small embed as far as its task, types a command, and starts to hand in.
@@ -53,9 +24,9 @@ async function open(page, texts) {
  */
 function attempt(lesson, { name, command, met }, finish) {
   const options = { size: { width: 600, height: 400 }, query: { embed: "1" }, hash: `lesson=${encodeURIComponent(lesson)}` };
-  return playground.visit(options, async (/** @type {Page} */ page) => {
+  return playground.visit(options, async (page) => {
     await advance(page, uiText.en);
-    await type(page, command);
+    await run(page, command);
     await page.locator(".player__check--met").nth(met - 1).waitFor();
     await page.locator("#hand-in").click();
     await page.keyboard.insertText(name);
@@ -64,14 +35,14 @@ function attempt(lesson, { name, command, met }, finish) {
 }
 
 test("a teacher writes a lesson and embeds it, and reads a right and a wrong hand-in in one table", async () => {
-  const lesson = await playground.visit({ size: laptop, paused: false }, async (/** @type {Page} */ page) => {
+  const lesson = await playground.visit({ size: sizes.laptop, paused: false }, async (page) => {
     await ready(page);
-    await type(page, "kubectl create deployment web --image=nginx --replicas=2; kubectl rollout status deployment web");
+    await run(page, "kubectl create deployment web --image=nginx --replicas=2; kubectl rollout status deployment web");
     await see(page, ".terminal__line", "successfully rolled out");
-    await type(page, "clear");
-    await type(page, "kubectl scale deployment web --replicas=4; kubectl expose deployment web --port=80");
+    await run(page, "clear");
+    await run(page, "kubectl scale deployment web --replicas=4; kubectl expose deployment web --port=80");
     await see(page, ".terminal__line", "service/web exposed");
-    await choose(page, "Make a lesson from this");
+    await chooseFromMenu(page, "Make a lesson from this");
     await page.locator("#check-lesson").click();
     await see(page, "#check-verdict", "The lesson passes");
     await page.keyboard.press("Escape");
@@ -88,9 +59,9 @@ test("a teacher writes a lesson and embeds it, and reads a right and a wrong han
     return page.getByLabel("Link to your work").inputValue();
   });
 
-  await playground.visit({ size: laptop }, async (/** @type {Page} */ page) => {
+  await playground.visit({ size: sizes.laptop }, async (page) => {
     await ready(page);
-    await open(page, { "lesson.md": lesson, "a.orrery": file, "b.orrery": file.slice(0, 200), "c.txt": link });
+    await openFiles(page, { "lesson.md": lesson, "a.orrery": file, "b.orrery": file.slice(0, 200), "c.txt": link });
     await see(page, "#grades-status", "3 of 3 done");
     await assertAccessible(page);
     const csv = (await saved(page, "Save as CSV")).split("\r\n");
@@ -105,12 +76,8 @@ test("a teacher writes a lesson and embeds it, and reads a right and a wrong han
 
     // The form's first heading is 학번 in CP949.
     const form = `\xc7\xd0\xb9\xf8;Link;Note\r\n01;${link.replace("#", "%23")};=1\r\n02;;${"late ".repeat(20)}\r\n03;https://example.org/#tab.19b;\r\n`;
-    const chooser = page.waitForEvent("filechooser");
-    await button(page, "Add files…").click();
-    await (await chooser).setFiles([
-      { name: "form.csv", mimeType: "text/csv", buffer: Buffer.from(form, "latin1") },
-      { name: "mailed.orrery", mimeType: "text/plain", buffer: Buffer.from(`\n${file}`.replaceAll("\n", " \r\n")) },
-    ]);
+    const more = { "form.csv": Buffer.from(form, "latin1"), "mailed.orrery": `\n${file}`.replaceAll("\n", " \r\n") };
+    await openFiles(page, more, () => press(page, "Add files…"));
     await see(page, "#grades-status", "7 of 7 done");
     const wide = (await saved(page, "Save as CSV")).split("\r\n");
     assert.equal(wide[0], `${csv[0]},학번,Note`);
@@ -130,19 +97,19 @@ test("a teacher writes a lesson and embeds it, and reads a right and a wrong han
 });
 
 test("a hand-in of a lesson of the course finds that lesson, and leaves the teacher's progress alone", () =>
-  playground.visit({ size: laptop }, async (/** @type {Page} */ page) => {
+  playground.visit({ size: sizes.laptop }, async (page) => {
     await ready(page);
     const file = await readFile(new URL("../recordings/hand-ins/first-pod.orrery", import.meta.url), "utf8");
-    await open(page, { "first-pod.orrery": file });
+    await openFiles(page, { "first-pod.orrery": file });
     await button(page, "Solved").click();
     await solved(page).waitFor();
-    await type(page, "kubectl get pods -o name");
+    await run(page, "kubectl get pods -o name");
     await see(page, ".terminal__line", "pod/shop-new");
     assert.equal(await stored(page), null);
   }));
 
 test("on a phone, a term opens its definition and an action's command keeps the map in view", () =>
-  playground.visit({ lang: "ko", theme: "dark", size: sizes.phone, hash: "example=first-pod" }, async (/** @type {Page} */ page) => {
+  playground.visit({ lang: "ko", theme: "dark", size: sizes.phone, hash: "example=first-pod" }, async (page) => {
     await button(page, uiText.ko.next).click();
     const term = page.locator(".prose__term", { hasText: "컨테이너" }).first();
     await term.press("Enter");

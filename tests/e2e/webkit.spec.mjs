@@ -54,10 +54,10 @@ async function zoomedBox(tab, selector) {
 }
 
 async function assertPlayheadFollowsClick(tab) {
-  const lanes = await zoomedBox(tab, ".scrubber");
+  const track = await zoomedBox(tab, ".scrubber");
   const head = await zoomedBox(tab, ".scrubber__head");
-  const x = (lanes.x + head.x) / 2;
-  await tab.clickAt({ x, y: lanes.y + lanes.height / 2 });
+  const x = (track.x + head.x) / 2;
+  await tab.clickAt({ x, y: track.y + track.height / 2 });
   await eventually(async () => {
     const moved = await zoomedBox(tab, ".scrubber__head");
     assert.ok(Math.abs(moved.x - x) < 8, `the playhead is at ${moved.x}, and the pointer at ${x}`);
@@ -83,6 +83,6 @@ test("a tutorial runs, a link replays as natively, large text follows the pointe
     await assertRecordHash(tab, "pod-and-node");
     await assertPlayheadFollowsClick(tab);
     await assertMenuOpensAtButton(tab);
-    await tab.evaluate(() => document.querySelector(".problems .button--primary").click());
+    await click(tab, "#apply");
     await eventually(async () => assert.match((await storedEntries(tab)).join(), /^command kubectl apply/m));
   }));

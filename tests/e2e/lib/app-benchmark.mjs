@@ -3,6 +3,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { link } from "./link.mjs";
+import { play } from "./screen.mjs";
 import { ready } from "./wait.mjs";
 
 /** @typedef {import("playwright-core").Page} Page */
@@ -35,7 +36,7 @@ wait 2s
       return Number(/([\d,]+)\s+answered/.exec(text)?.[1].replaceAll(",", ""));
     };
     await page.locator(".app-edge--active .app-edge__label").first().waitFor();
-    await page.locator(".transport").getByRole("button", { name: "Play", exact: true }).click();
+    await play(page);
     // These keys choose the highest speed.
     for (const key of "llllll") await page.locator(".scrubber").press(key);
     const before = await answered();

@@ -1,5 +1,6 @@
 // Benchmarks of large clusters in the page, driven as a user would: New cluster, then the terminal.
 
+import { chooseFromMenu } from "./screen.mjs";
 import { ready } from "./wait.mjs";
 
 /** @typedef {import("playwright-core").Page} Page */
@@ -23,8 +24,7 @@ export function measureLarge(playground, name) {
   const { workers, deployments, replicas } = largeBenchmarks[name];
   return playground.visit({ motion: "no-preference" }, async (page) => {
     await ready(page);
-    await page.locator("#file-menu").click();
-    await page.getByRole("menuitem", { name: /^New cluster/ }).click();
+    await chooseFromMenu(page, /^New cluster/);
     await page.locator("#zones-5").click();
     await page.locator("#workers").fill(String(workers));
     let start = Date.now();

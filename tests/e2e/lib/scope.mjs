@@ -8,3 +8,11 @@ export const isExhaustive = Boolean(process.env.ORRERY_ALL);
  * @param {T[]} variants
  */
 export const twins = (variants) => (isExhaustive ? variants : variants.slice(0, 1));
+
+/**
+ * Returns the cases that a test repeats: the `usual` ones, and with `all` also the `further` ones.
+ * @template T
+ * @param {T[]} usual
+ * @param {T[]} further
+ */
+export const cases = (usual, further) => (isExhaustive ? [...usual, ...further] : usual);

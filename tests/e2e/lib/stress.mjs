@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { example } from "./examples.mjs";
+import { chooseFromMenu, paste } from "./screen.mjs";
 import { ready } from "./wait.mjs";
 
 /** @typedef {import("playwright-core").Page} Page */
@@ -9,18 +10,13 @@ import { ready } from "./wait.mjs";
 /** The library's example, whose shop has findings. */
 export const FRAGILE = example("fragile");
 /** The longest wait for a whole test. Only a failing one reaches it. */
-export const TEST_MS_MAX = 400_000;
+const TEST_MS_MAX = 400_000;
 
 /**
- * Replaces the editor's text.
+ * Starts the stress test of the editor's file.
  * @param {Page} page
- * @param {string} text
  */
-export async function paste(page, text) {
-  await page.locator(".cm-content").click();
-  await page.keyboard.press("Control+a");
-  await page.keyboard.insertText(text);
-}
+export const startTest = (page) => chooseFromMenu(page, /^(Stress test|스트레스 테스트)/);
 
 /**
  * Waits until a number of rows have their marks.
@@ -41,13 +37,11 @@ export const rows = (page, count) =>
 export const ended = (page) => page.locator(".stress progress").waitFor({ state: "detached", timeout: TEST_MS_MAX });
 
 /**
- * Starts a test, cancels it, and runs it again with few seeds.
+ * Cancels the test that has just started, and runs it again with few seeds.
  * @param {Page} page
  * @param {number} seeds
- * @param {string} button The selector of the button that starts it.
  */
-export async function runWith(page, seeds, button = "#stress-test") {
-  await page.locator(button).click();
+export async function rerunWith(page, seeds) {
   await page.locator(".results__row").first().waitFor();
   await page.locator("#stress-run").click();
   await ended(page);
@@ -77,10 +71,11 @@ export async function assertNoSidewaysScroll(page) {
 export async function measureStress(page) {
   await ready(page);
   await paste(page, FRAGILE);
+  await page.locator("#main-menu").click();
   const start = Date.now();
   const print = (/** @type {string} */ name) =>
     console.log(`stress-${name}-browser ${((Date.now() - start) / 1000).toFixed(1)} s`);
-  await page.locator("#stress-test").click();
+  await page.getByRole("menuitem", { name: "Stress test" }).click();
   await rows(page, 1);
   print("first-row");
   await rows(page, 7);
