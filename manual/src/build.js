@@ -5,7 +5,7 @@
 import { cpSync, mkdirSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { build } from "esbuild";
-import { addressErrors } from "./addresses.js";
+import { addressErrors, moveErrors } from "./addresses.js";
 import { manualPage, readerPage, urlIn } from "./layout.js";
 import { fileUrl, groupsOf, read, readPages, resolveLinks, root } from "./pages.js";
 
@@ -43,12 +43,12 @@ const copies = [...files].map((source) => ({ source, url: fileUrl(source) }));
 for (const { source, url } of copies) {
   cpSync(join(root, source), join(dir, url), { recursive: true });
 }
-errors.push(...addressErrors([...pages, ...copies]));
+errors.push(...addressErrors([...pages, ...copies]), ...moveErrors(pages));
 
 const scripts = ["reader", "search", "search-box"].map((name) => `manual/src/${name}.js`);
 const options = { absWorkingDir: root, outdir: resolve(dir), bundle: true, minify: true };
 await build({ ...options, entryPoints: scripts, format: "esm", external: ["./search.js"] });
-await build({ ...options, entryPoints: ["manual/src/theme.js"] });
+await build({ ...options, entryPoints: ["manual/src/theme.js", "manual/src/redirect.js"] });
 await build({ ...options, entryPoints: ["style/manual.css"] });
 
 for (const error of errors) console.error(error);

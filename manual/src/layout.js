@@ -1,6 +1,7 @@
 // The HTML of a page of the manual, and of the reader.
 
 import { deflateRawSync } from "node:zlib";
+import { movedFrom } from "./addresses.js";
 import { escapeHtml, htmlToken, languageOf, render } from "./markdown.js";
 import { textsIn } from "./texts.js";
 
@@ -60,19 +61,18 @@ function liveExample(block, lang) {
 allow="clipboard-write"></iframe>`;
 }
 
-/** The anchors that releases gave to headings which have another title now. */
-const FORMER_ANCHORS = new Map([
-  ["index.html#use", "how-to"],
-  ["index.html#develop", "for-maintainers"],
-]);
+/** @param {string} url */
+function redirectScript(url) {
+  const moved = movedFrom(url);
+  if (moved.length === 0) return "";
+  return `<script src="redirect.js" data-moved="${escapeHtml(JSON.stringify(moved))}"></script>`;
+}
 
 /** @param {Page} page */
 function article({ tokens, lang, sections, url }) {
-  const parts = tokens.flatMap((token) => {
-    if (token.type === "fence") return [token, htmlToken(liveExample(token, lang))];
-    const former = FORMER_ANCHORS.get(`${url}#${token.attrGet("id")}`);
-    return former ? [token, htmlToken(`<span id="${former}"></span>`)] : [token];
-  });
+  const parts = tokens.flatMap((token) =>
+    token.type === "fence" ? [token, htmlToken(liveExample(token, lang))] : [token],
+  );
   const headings = sections.filter(({ tag }) => tag === "h2");
   if (headings.length > 5 && url !== urlIn("index", lang)) {
     const items = headings.map((it) => `<li><a href="#${it.id}">${escapeHtml(it.title)}</a></li>`);
@@ -115,7 +115,8 @@ export function manualPage(page, { pages, groups, isRunnable }) {
   return frame({
     lang,
     title: page.sections[0].title,
-    head: `<script type="module" src="search-box.js"></script>${tutorial}`,
+    head: `${redirectScript(page.url)}
+<script type="module" src="search-box.js"></script>${tutorial}`,
     tools: `<form class="search" role="search">
 <input type="search" aria-label="${texts.search}" placeholder="${texts.search}" autocomplete="off">
 <div class="search__results" tabindex="-1" hidden><p role="status"></p><div></div></div>

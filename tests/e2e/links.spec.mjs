@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { cases } from "./lib/scope.mjs";
-import { nodes, printed, run, toast } from "./lib/screen.mjs";
+import { nodes, run, see, toast } from "./lib/screen.mjs";
 import { assertRecordHash, readStored } from "./lib/stored-links.mjs";
 import { playground, test } from "./lib/test.mjs";
 import { elapse, eventually, idle, ready } from "./lib/wait.mjs";
@@ -38,7 +38,7 @@ test("stored links open to their states, and an old one names its version and re
   await openStored("slider-attempt");
   await openStored("pod-and-node", async (page) => {
     await page.getByText("This was saved with version 0.1.0.").first().waitFor();
-    await printed(page, "# was httpd-frontend-7c8df986bf-8xsvr when this session was saved");
+    await see(page, ".terminal__line", "# was httpd-frontend-7c8df986bf-8xsvr when this session was saved");
     await assertRecordHash(page, "pod-and-node");
   });
 });

@@ -243,7 +243,7 @@ test("the page copes with a broken cache, a missing preview and edited lessons, 
     assert.ok(await page.evaluate(() => globalThis.wasBrokenOff));
     assert.ok(await downloadError(page).isHidden());
     await chooseFrom(page, "#library", edited);
-    await see(page, ".player", edited);
+    await page.locator(".player__steps [aria-current]").waitFor();
 
     await idle(page);
     assert.match(await page.evaluate(sendInvalidMessage), /panicked at[^]*RuntimeError/);

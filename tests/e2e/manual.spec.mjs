@@ -51,9 +51,12 @@ test("released addresses lead to their sections, and an example script opens in 
   playground.visit({ path: "docs/guide.html", hash: "control-time" }, async (page) => {
     const go = (address) => page.goto(new URL(address, page.url()).href);
     await page.locator("h2:target", { hasText: "Control time" }).waitFor();
-    await page.locator('img[src="files/docs/playground.png"]').evaluate((image) => image.decode());
+    await go("guide.html#several-shells");
+    await page.locator("h2:target", { hasText: "Several shells" }).waitFor();
     await go("index.html#how-to");
-    await page.locator("#use > :target").waitFor({ state: "attached" });
+    await page.locator("#use:target").waitFor();
+    await go("first-apply.html");
+    await page.locator('img[src="files/docs/playground.png"]').evaluate((image) => image.decode());
 
     await go("traffic.html");
     const script = await page.locator(".language-case").first().innerText();

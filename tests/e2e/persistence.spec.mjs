@@ -4,6 +4,7 @@
 import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
 import { assertAccessible } from "./lib/accessibility.mjs";
+import { installClock } from "./lib/clock.mjs";
 import { drop, savedFile } from "./lib/files.mjs";
 import { variants } from "./lib/playground.mjs";
 import { isExhaustive, twins } from "./lib/scope.mjs";
@@ -92,7 +93,6 @@ test("reload and Back restore the screen, even before the address is written", (
         }
       });
     }
-    await page.locator("#details-back").click();
     await chooseFromFile(page, /^deployment.yaml$/);
     await see(page, ".cm-line", /^\s*na$/);
   }));
@@ -187,7 +187,7 @@ test("the address alone or a file restores a session, and without storage a larg
 
 const labels = {
   en: { objects: "Objects", create: "New cluster", undo: "Undo", back: "Back to my cluster" },
-  ko: { objects: "오브젝트", create: "새 클러스터", undo: "실행 취소", back: /내 클러스터/ },
+  ko: { objects: "오브젝트", create: "새 클러스터", undo: "실행 취소", back: "내 클러스터로 돌아가기" },
 };
 
 for (const variant of twins(variants)) {
@@ -220,11 +220,13 @@ for (const variant of twins(variants)) {
       await page.goBack();
       await assertRestored(page, before);
 
+      await run(page, "kubectl create namespace more", "more created");
+      const changed = await settledScreen(page);
       await page.evaluate(() => (location.hash = "#yaml=kind%3A%20Pod%0A"));
       await button(page, label.back).waitFor();
       await eventually(async () => assert.equal((await page.evaluate(readScreen)).text[0], "kind: Pod"));
       await press(page, label.back);
-      await assertRestored(page, before);
+      await assertRestored(page, changed);
     }));
 }
 
@@ -233,6 +235,7 @@ test("two tabs with long texts do not overwrite each other", () =>
     await paste(first, longText(1));
     assert.match(await updatedHash(first), /^#saved\./);
     const second = await first.context().newPage();
+    await second.addInitScript(installClock);
     await second.goto(first.url().split("#")[0]);
     await ready(second);
     await paste(second, longText(2));

@@ -1,69 +1,202 @@
-// Takes the README's screenshots of the built page: `cargo xtask picture`.
+// Takes the pictures of the manual and the README, in both languages: `cargo xtask picture`.
+//
+// Arguments choose pictures by name. ImageMagick reduces their colors, for the site's size budget.
 
+import { execFileSync } from "node:child_process";
+import { readFileSync } from "node:fs";
+import { basename } from "node:path";
 import { fileURLToPath } from "node:url";
-import { Playground } from "./lib/playground.mjs";
-import { ended, FRAGILE, paste, rows } from "./lib/stress.mjs";
-import { idle, ready } from "./lib/wait.mjs";
+import { chromium } from "playwright-core";
+import { launchOptions, Profile } from "./lib/browser.mjs";
+import { link } from "./lib/link.mjs";
+import { Playground, sizes } from "./lib/playground.mjs";
+import { openDetails, paste, pause, pods, press, run } from "./lib/screen.mjs";
+import { ended, FRAGILE, rows, startTest } from "./lib/stress.mjs";
+import { elapse, idle, ready } from "./lib/wait.mjs";
 
-/** @typedef {import("playwright-core").Page} Page */
-
-const PICTURES = [
-  { lang: "en", file: "use/playground.png", apply: /^Apply/ },
-  { lang: "ko", file: "use/playground.ko.png", apply: /^적용/ },
-];
+/** @import { Page } from "playwright-core" */
 
 /**
- * Applies the first example, waits until its pods run and selects one of them.
- *
- * @param {Page} page
- * @param {(typeof PICTURES)[number]} picture
+ * @typedef {object} Picture
+ * @property {string} [script] The script that the page opens.
+ * @property {object} [options] Further options of the visit.
+ * @property {string} [manualPage] The page of the manual to open instead of the playground.
+ * @property {(page: Page) => Promise<unknown>} [act]
+ * @property {string} [clip] The selector of the part to take; by default the whole window.
+ * @property {number} [colors]
  */
-async function capture(page, { file, apply }) {
-  await page.locator(".worker", { hasText: "Ready" }).nth(2).waitFor();
-  await ready(page);
-  const playOrPause = page.locator(".transport__button--main");
-  await page.getByRole("button", { name: apply }).click();
-  await page.locator(".terminal__line", { hasText: "created" }).waitFor();
-  await playOrPause.click();
-  const running = page.locator(".worker .pod__face", { hasText: "Running" });
-  await page.locator(".legend__ready", { hasText: "3/3" }).waitFor();
-  await playOrPause.click();
-  await page.locator("#terminal-input").fill("kubectl get pods");
-  await page.keyboard.press("Enter");
-  await page.locator(".terminal__line", { hasText: "RESTARTS" }).waitFor();
-  await running.first().click();
-  await page.mouse.move(0, 0);
-  await idle(page);
-  await page.screenshot({ path: fileURLToPath(new URL(`../../docs/${file}`, import.meta.url)) });
+
+/** @param {string} path */
+const inDocs = (path) => fileURLToPath(new URL(`../../docs/${path}`, import.meta.url));
+
+/**
+ * Returns the first code block of a page, so that its picture shows what the reader will try.
+ * @param {string} name
+ */
+const firstBlock = (name) => readFileSync(inDocs(`use/${name}.md`), "utf8").split(/^```\w*\n/m)[1];
+
+/**
+ * Returns a script of these commands, and of waits for these numbers of seconds.
+ * @param {(string | number)[]} steps
+ */
+function scriptOf(...steps) {
+  const lines = steps.map((step) => (typeof step === "number" ? `wait ${step}s` : step.trim().replace(/^/gm, "$ ")));
+  return ["cluster teaching", ...lines, ""].join("\n");
+}
+
+/** @param {number} replicas */
+const web = (replicas) => `kubectl create deployment web --image=nginx:1.27 --replicas=${replicas}`;
+const STAGE = ".page__stage";
+const APP = { query: { view: "app" } };
+const SMALL_WINDOW = { size: { width: 1100, height: 600 } };
+
+/** @type {Record<string, Picture>} */
+const PICTURES = {
+  "use/playground": {
+    options: { paused: false },
+    colors: 255,
+    async act(page) {
+      await page.locator("#apply").click();
+      await page.locator(".steps__go").nth(4).click();
+    },
+  },
+  "start/drain": { script: scriptOf(web(3), 20, "kubectl drain node-2 --ignore-daemonsets", 20), clip: STAGE },
+  "start/tutorial": {
+    manualPage: "getting-started",
+    options: { paused: false },
+    async act(page) {
+      for (const index of [0, 1, 2]) {
+        const block = page.locator("orrery-block").nth(index);
+        await block.locator("button.run").click();
+        await block.locator(".done").waitFor();
+      }
+    },
+  },
+  "use/map": { script: scriptOf(web(30), 30, "kubectl set image deployment/web nginx=nginx:1.28", 5), clip: STAGE },
+  "use/editor": {
+    async act(page) {
+      await paste(page, firstBlock("editor"));
+      await page.locator("#fix-all").click();
+    },
+    clip: ".dialog",
+  },
+  "use/why": {
+    script: scriptOf("kubectl create deployment web --image=nginx:1.27-alpne", 20),
+    options: SMALL_WINDOW,
+    act: (page) => openDetails(page, pods(page)),
+  },
+  "use/pod": {
+    script: `cluster teaching
+file shop.yaml <<EOF
+${firstBlock("pod")}EOF
+$ kubectl apply -f shop.yaml
+wait 30s
+$ kubectl exec shop -- rm /tmp/ready
+wait 6s
+`,
+    act: (page) => pods(page).dblclick(),
+    clip: STAGE,
+  },
+  "use/traffic": {
+    script: scriptOf(web(3), "kubectl expose deployment web --port=80", 20, "traffic start web", 15, "kubectl rollout restart deployment web", 3),
+    options: APP,
+    clip: STAGE,
+  },
+  "use/app": { script: scriptOf(firstBlock("app"), 20, "kubectl scale deployment db --replicas=0", 5), options: { ...APP, size: { width: 1366, height: 500 } }, clip: STAGE },
+  "use/ingress": { script: scriptOf(firstBlock("add-ons"), "traffic start ingress/web", 20), options: APP, clip: STAGE },
+  "use/raft": {
+    options: { query: { view: "raft" } },
+    async act(page) {
+      await press(page, /^(Write a value|값 쓰기)/);
+      await idle(page);
+      await page.locator("#time-next").click();
+    },
+    clip: STAGE,
+  },
+  "use/terminal": {
+    script: scriptOf(web(3), 20),
+    act: (page) => run(page, "kubectl get pods -o wide", "NOMINATED"),
+    clip: `${STAGE}, .page__console`,
+  },
+  "use/large": {
+    script: `cluster bare qps=1000\nnodes 1000 zones=5\n$ ${web(10_000)}\nwait 60s\n`,
+    options: { realTime: true },
+    act: (page) => page.locator(".large__size", { hasText: "10,000" }).waitFor(),
+    clip: STAGE,
+  },
+  "use/lesson": {
+    options: { ...SMALL_WINDOW, hash: "example=first-deployment" },
+    act: (page) => page.locator(".player__body").waitFor().then(() => pause(page)),
+  },
+  "use/share": { script: scriptOf(web(3), 20), act: (page) => page.locator("#share-button").click(), clip: ".dialog" },
+  "check/stress-test": {
+    options: { size: sizes.desktop },
+    async act(page) {
+      await paste(page, FRAGILE);
+      await startTest(page);
+      await rows(page, 7);
+      await ended(page);
+    },
+    clip: ".dialog",
+  },
+};
+
+/**
+ * Runs in the page: returns the rectangle around these elements.
+ * @param {Element[]} elements
+ */
+function boundsOf(elements) {
+  const boxes = elements.map((element) => element.getBoundingClientRect());
+  const x = Math.min(...boxes.map((box) => box.left));
+  const y = Math.min(...boxes.map((box) => box.top));
+  const width = Math.max(...boxes.map((box) => box.right)) - x;
+  const height = Math.max(...boxes.map((box) => box.bottom)) - y;
+  return { x, y, width, height };
 }
 
 /**
- * Runs the stress test of the example.
- *
  * @param {Page} page
- * @param {string} file
+ * @param {Picture} picture
  */
-async function captureStress(page, file) {
-  await ready(page);
-  await paste(page, FRAGILE);
-  await page.locator("#stress-test").click();
-  await rows(page, 7);
-  await ended(page);
+async function capture(page, { script, manualPage, act, clip }) {
+  if (!manualPage) await ready(page);
+  if (script) await idle(page);
+  await act?.(page);
   await page.mouse.move(0, 0);
-  await page.screenshot({ path: fileURLToPath(new URL(`../../docs/${file}`, import.meta.url)) });
+  await elapse(page, 500);
+  const style = ".toasts, .tooltip { display: none !important }";
+  return page.screenshot({ style, clip: clip ? await page.locator(clip).evaluateAll(boundsOf) : undefined });
 }
 
+/**
+ * @param {string} name
+ * @param {string} lang
+ */
+async function take(name, lang) {
+  const picture = PICTURES[name];
+  const { script, manualPage, colors = 64 } = picture;
+  const suffix = lang === "ko" ? ".ko" : "";
+  const path = manualPage && `docs/${manualPage}${suffix}.html`;
+  /** @type {any} The untyped `visit` takes any subset of its options. */
+  const options = { lang, path, size: sizes.laptop, hash: script && link(script), ...picture.options };
+  const input = await playground.visit(options, (/** @type {Page} */ page) => capture(page, picture));
+  const file = `${name}${suffix}.png`;
+  execFileSync("convert", ["png:-", "-strip", "+dither", "-colors", String(colors), "-quality", "90", `png8:${inDocs(file)}`], { input });
+  console.log(`docs/${file}`);
+}
+
+const requested = process.argv.slice(2);
+const { executablePath, args } = launchOptions({ testing: true });
+// Text with colored fringes would use up the palette.
+const browser = await chromium.launch({ executablePath, args: [...args, "--disable-lcd-text"] });
 const playground = new Playground(undefined);
-await playground.start();
+await playground.start(await Profile.open(browser));
 try {
-  for (const picture of PICTURES) {
-    /** @type {any} The untyped `visit` takes any subset of its options. */
-    const options = { lang: picture.lang, size: { width: 1440, height: 900 } };
-    await playground.visit(options, (/** @type {Page} */ page) => capture(page, picture));
-    const stress = picture.file.replace("use/playground", "check/stress-test");
-    await playground.visit(options, (/** @type {Page} */ page) => captureStress(page, stress));
-    console.log(`docs/${picture.file}\ndocs/${stress}`);
+  for (const name of Object.keys(PICTURES)) {
+    if (requested.length > 0 && !requested.includes(basename(name))) continue;
+    for (const lang of ["en", "ko"]) await take(name, lang);
   }
 } finally {
   await playground.stop();
+  await browser.close();
 }

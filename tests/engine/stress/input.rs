@@ -136,8 +136,8 @@ fn dump() -> String {
         "cluster kubelets\nnodes 4 zones=2\ndns\nseed 9\nfile a.yaml <<EOF\n{STURDY}---\n{operated}EOF
 $ kubectl create ns shop && kubectl apply -n shop -f a.yaml\nwait 30s\n"
     ));
-    let guide =
-        std::fs::read_to_string(orrery_testkit::checkout().join("docs/use/guide.md")).unwrap();
+    let path = orrery_testkit::checkout().join("docs/reference/screen.md");
+    let guide = std::fs::read_to_string(path).unwrap();
     let command = guide.lines().find(|line| line.starts_with("kubectl get nodes,")).unwrap();
     assert_eq!(run(&mut session, &format!("{command} > /tmp/dump.yaml")), "");
     let text = session.cluster().terminal().file("/tmp/dump.yaml").unwrap();
