@@ -130,6 +130,9 @@ fn Proxy(at: usize, node: SmolStr, expanded: RwSignal<Option<SmolStr>>) -> impl 
             _ => lang.rules_sync(sync.get()),
         }
     };
+    let lacks_proxy =
+        network_memo(page, move |view| view.columns.get(at).is_some_and(|it| it.lacks_proxy));
+    let absence = move || lacks_proxy.get().then(|| texts::NO_PROXY[page.lang.get()]);
     let id = rules::button_id(&node);
     let is_rest = node.is_empty();
     let node = StoredValue::new(node);
@@ -150,8 +153,9 @@ fn Proxy(at: usize, node: SmolStr, expanded: RwSignal<Option<SmolStr>>) -> impl 
                     <use_ href=PROXY_GLYPH></use_>
                 </svg>
             </span>
-            <strong>"kube-proxy"</strong>" "
+            <strong>{t(|lang| texts::RULES[lang])}</strong>" "
             <span>{state}</span>
+            <span class="net__note">{absence}</span>
         </button>
     }
 }

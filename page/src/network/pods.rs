@@ -58,6 +58,11 @@ fn pod(page: Page, row: Row, position: (usize, usize), shown: Memo<GridPod>) -> 
         Row::Endpoints => trace.mark(PathHop::Target, |path| path.target == Some(position)),
     };
     let pod = memo(move || shown.with(|it| it.pod.clone()));
+    // Clients belong to various workloads, which the end of a name does not tell apart.
+    let name = move || match row {
+        Row::Clients => pod.with(|pod| pod.name.to_string()),
+        Row::Endpoints => shown.with(|it| it.short_name.to_string()),
+    };
     let note = move || {
         shown.with(|it| match (&it.blocked_client, it.pod.look) {
             (Some(client), _) => Some(page.lang.get().client_blocked(client)),
@@ -78,7 +83,7 @@ fn pod(page: Page, row: Row, position: (usize, usize), shown: Memo<GridPod>) -> 
                 <PodCard pod=pod size=Signal::stored(CardSize::Tile) is_tab_stop=true/>
                 {received}
             </div>
-            <strong aria-hidden="true">{move || shown.with(|it| it.short_name.to_string())}</strong>
+            <strong aria-hidden="true">{name}</strong>
             <span class="net__ip">{move || shown.with(|it| it.ip.to_string())}</span>
             <span class="net__note">{note}</span>
         </div>

@@ -146,6 +146,7 @@ impl<'a> GridBuilder<'a> {
                 name: SmolStr::default(),
                 nodes: rest.len(),
                 is_ready: rest.iter().all(|column| column.is_ready),
+                lacks_proxy: rest.iter().all(|column| column.lacks_proxy),
                 rules: oldest.unwrap_or(RulesSync::UpToDate),
             });
         }

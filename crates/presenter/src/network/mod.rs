@@ -132,6 +132,7 @@ impl NetworkState {
 
 /// Removes the reasons of failures, which would give a challenge's cause away.
 fn hide_reasons(view: &mut NetworkView) {
+    view.columns.iter_mut().for_each(|column| column.lacks_proxy = false);
     for row in &mut view.requests {
         row.reasons.clear();
         if let RequestOutcome::Failed(reason) = &mut row.outcome {
@@ -149,7 +150,9 @@ fn column(session: &Session, picture: &Picture, name: &SmolStr) -> Column {
         Some(worker) => worker.condition == NodeCondition::Ready,
         None => picture.masters.contains_key(name),
     };
-    Column { name: name.clone(), nodes: 1, is_ready, rules: freshness(session, name) }
+    let cluster = session.cluster();
+    let lacks_proxy = cluster.topology().host(name).and_then(|host| cluster.proxy(host)).is_none();
+    Column { name: name.clone(), nodes: 1, is_ready, lacks_proxy, rules: freshness(session, name) }
 }
 
 /// Returns how stale a node's kube-proxy rules are.

@@ -7,7 +7,7 @@
 //!
 //! Invariant: the view of an animated message does not change until it is removed.
 
-use orrery_cluster::{Cluster, Payload, PayloadSummary, Record, Session, Summary, port};
+use orrery_cluster::{Cluster, Command, Payload, PayloadSummary, Record, Session, Summary, port};
 use orrery_etcd::raft::MessageType;
 use orrery_sim::{RecordId, Time};
 use orrery_view::clock::Speed;
@@ -176,10 +176,12 @@ fn message(id: MessageId, summary: &Summary, pose: Pose, lost: bool) -> Option<R
     })
 }
 
-/// Returns the member that got the user's latest write.
+/// Returns the member that got the user's latest write, unless another command has followed.
 pub(crate) fn client_member(session: &Session) -> Option<usize> {
     let write = session.cluster().etcd_writes().last()?;
-    match &session.timeline().get(write.id)?.payload {
+    let typed = session.done().iter().rfind(|it| matches!(*it.command, Command::Type { .. }))?;
+    let arrival = session.timeline().get(write.id).filter(|it| it.time > typed.at.time)?;
+    match &arrival.payload {
         Record::Message(summary) => Some(endpoints(summary).1),
         _ => None,
     }

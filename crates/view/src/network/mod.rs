@@ -51,6 +51,8 @@ pub struct Column {
     /// Whether the nodes are ready.
     pub is_ready: bool,
     pub rules: RulesSync,
+    /// Whether kube-proxy runs on none of the nodes. Its rules outlast it.
+    pub lacks_proxy: bool,
 }
 
 /// The sync state of a node's kube-proxy rules, best first.
