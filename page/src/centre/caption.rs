@@ -57,7 +57,8 @@ impl Situation {
                     && store.lanes.with(|it| it.requests.has_recent_failure(now()))
             }),
             recent: distinct(move || {
-                if store.player.with(|it| it.as_ref().is_some_and(|it| it.hides_causes)) {
+                // A lesson explains its own commands, and hides those that set it up.
+                if store.has_lesson() {
                     return None;
                 }
                 let now = now();
@@ -167,10 +168,11 @@ fn of_state(page: Page, situation: Situation) -> Sentence {
     let rollouts = store.rollouts.get();
     let pods = store.picture.with_value(|picture| pods_state(picture, &rollouts, lang));
     let command = store.stored.command.get().filter(|command| match &pods {
+        _ if store.has_lesson() => false,
         // The count of pods says more than the write that changed it.
         Some(_) => recent.is_some() && !changes_pods(command),
         // A tutorial's reader takes longer than a few seconds.
-        None => recent.is_some() || command.wrote() || page.embed || store.has_lesson(),
+        None => recent.is_some() || command.wrote() || page.embed,
     });
     let command = command.map(|it| orrery_i18n::stored::sentence(&it, lang));
     command
