@@ -44,8 +44,8 @@ crates/view/src/raft/mod.rs MEMBERS_MAX count
     etcd members in the Raft sandbox | Not accepted
 crates/apiserver/src/admission/pod_limit.rs PODS_MAX count
     Pods in a cluster, or replicas of one workload | The API server responds with Forbidden
-page/src/operations.rs REPLICAS_MAX count
-    Replicas in the **Scale** dialog | Use `kubectl scale`
+page/src/inspector/replicas.rs REPLICAS_MAX count
+    Replicas in **Details** | Use `kubectl scale`
 crates/cloud/src/disk.rs QUOTA GiB
     Cloud disks, in total | Provisioning fails";
 

@@ -41,8 +41,10 @@ impl Rollouts {
 pub const fn color(slot: OwnerSlot, revision: u64) -> OwnerSlot {
     match (revision.saturating_sub(1) % 3, slot) {
         (0, _) => slot,
-        (1, 6) | (2, 4) => 5,
+        (1, 1 | 6) | (2, 2 | 4) => 5,
+        (1, 2) => 4,
         (1, _) => 6,
+        (_, 1) => 3,
         _ => 4,
     }
 }
@@ -50,6 +52,13 @@ pub const fn color(slot: OwnerSlot, revision: u64) -> OwnerSlot {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_first_two_workloads_never_share_a_color() {
+        for revision in 1..4 {
+            assert!((1..4).all(|other| color(0, revision) != color(1, other)));
+        }
+    }
 
     #[test]
     fn a_revision_differs_in_color_from_the_next_two() {

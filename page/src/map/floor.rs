@@ -74,7 +74,7 @@ fn seat(
     let pod = cell.get_untracked();
     let class = dom::classes("map__seat", &[("arriving", pod.look == PodDisplayState::Waiting)]);
     let name = move || match detail.get() {
-        Detail::Names => pod.owner.id.name.to_string(),
+        Detail::Names if pod.short_name() != pod.name.as_str() => pod.owner.id.name.to_string(),
         _ => pod.short_name().to_owned(),
     };
     view! {

@@ -15,7 +15,10 @@ use orrery_view::subject::Part;
 
 pub(super) fn legend(page: Page) -> AnyView {
     let lang = page.lang;
-    let agent = move |part: Part| view! { <li>{glyph(part.short())}{move || words(part, lang.get()).0}</li> };
+    let agent = move |part: Part| {
+        let name = move || words(part, lang.get()).0;
+        view! { <li>{glyph(part.short())}{name}</li> }
+    };
     let colors = memo(move || rollout_colors(page.store));
     let revisions = move || {
         let (old, new) = colors.get()?;

@@ -86,6 +86,7 @@ impl Host {
         let Self { page, name, state, pods, .. } = self;
         let key = move || MapKey::Host(name.get_value());
         let subject = move || Subject::node(&name.get_value());
+        let open_menu = move |event| page.open_context_menu(&event, &subject(), &name.get_value());
         view! {
             <button
                 type="button"
@@ -95,7 +96,7 @@ impl Host {
                 data-tip=move || self.label()
                 on:focus=move |_| page.map_focus.set(Some(key()))
                 on:click=move |_| page.select(subject())
-                on:contextmenu=move |event| page.open_context_menu(&event, &subject(), &name.get_value())
+                on:contextmenu=open_menu
             >
                 <b class="map__hostname"><bdi>{name.get_value().to_string()}</bdi></b>
                 <span class="map__condition">{move || state.get().condition.map(NodeCondition::label)}</span>

@@ -111,7 +111,7 @@ impl Floor {
         Self { size: CardSize::Tile, is_named, has_probe: false, first, columns, rows, pitch }
     }
 
-    /// Returns the bounds of a seat. Cards pile up from the floor, and cubes spread from its middle.
+    /// Returns the bounds of a seat. Cards pile up, and cubes spread from the middle.
     pub fn seat(&self, index: usize) -> Rect {
         let first = self.first;
         if self.size != CardSize::Tile {

@@ -1,4 +1,4 @@
-//! The choices of the cluster map that depend on counts and sizes. `style/map.css` places its parts.
+//! The choices of the map that depend on counts and sizes. `style/map.css` places its parts.
 //!
 //! - `masters`: the masters as one control plane. `wire`: the wire that a message takes.
 //! - `seats`: which place each pod has on its node. `floor`: where those places are.
