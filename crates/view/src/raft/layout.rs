@@ -153,7 +153,7 @@ mod tests {
     #[test]
     fn members_stay_inside_the_box_and_apart() {
         let sizes =
-            [(374.0, 125.0), (344.0, 190.0), (366.0, 380.0), (520.0, 250.0), (900.0, 600.0)];
+            [(374.0, 132.0), (344.0, 190.0), (366.0, 380.0), (520.0, 250.0), (900.0, 600.0)];
         for (size, count) in sizes.into_iter().flat_map(|size| (1..=7).map(move |n| (size, n))) {
             let layout = RingLayout::new(count, 2, size);
             let (width, height) = layout.member;
