@@ -11,7 +11,7 @@ use super::localized;
 use super::nodes::{Nodes, Placement};
 use super::notes::Pills;
 use super::pods::PodOrder;
-use crate::derived::memo;
+use crate::derived::{distinct, memo};
 use crate::dom;
 use crate::page::{Page, page};
 use crate::store::set_if_changed;
@@ -48,7 +48,7 @@ impl Scene {
         popover: PopoverState,
     ) -> Self {
         let store = page.store;
-        let plan = memo(move || store.focus.with(|focus| Plan::of(&store.app.get(), focus)));
+        let plan = distinct(move || store.focus.with(|focus| Plan::of(&store.app.get(), focus)));
         let geometry = memo(move || plan.with(|it| it.place(size.get(), is_folded.get())));
         let form = memo(move || geometry.with(|it| it.form));
         let area = memo(move || {

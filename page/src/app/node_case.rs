@@ -93,7 +93,7 @@ pub(super) fn all(page: Page, name: &SmolStr, pods: Memo<Vec<PodId>>) -> AnyView
 /// Renders the requests to a node's pods in the last second, and those that failed.
 fn rate(page: Page, node: SmolStr) -> AnyView {
     let stream = page.store.traffic.stream;
-    let rate = memo(move || {
+    let rate = distinct(move || {
         stream.with(|it| it.as_ref()?.nodes.iter().find(|it| it.node == node).cloned())
     });
     let label = move || {

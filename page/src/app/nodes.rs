@@ -231,7 +231,7 @@ fn pod(page: Page, scene: Scene, id: PodId) -> Option<AnyView> {
         layout.with(|it| it.grid.has_probe_for_each().then(|| it.probe(Some(slot))))
     });
     let probed = vec![id.clone()];
-    let size = memo(move || layout.with(|it| it.grid.size));
+    let size = distinct(move || layout.with(|it| it.grid.size));
     let traffic = distinct(move || {
         page.store.traffic.stream.with(|stream| {
             let BackendView { answered, failed, is_endpoint, .. } =

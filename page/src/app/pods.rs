@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 use web_sys::KeyboardEvent;
 
-use crate::derived::memo;
+use crate::derived::{distinct, memo};
 use crate::dom;
 use crate::keys::{LocalAction, press};
 use crate::page::Page;
@@ -84,7 +84,7 @@ pub(super) fn tiles(page: Page, order: PodOrder, card: Memo<CardView>) -> AnyVie
 }
 
 fn tile(page: Page, order: PodOrder, card: Memo<CardView>, first: Tile) -> AnyView {
-    let tile = memo(move || {
+    let tile = distinct(move || {
         card.with(|it| {
             it.tiles.iter().find(|it| it.pod.id == first.pod.id).unwrap_or(&first).clone()
         })

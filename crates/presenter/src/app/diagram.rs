@@ -63,6 +63,12 @@ fn controller_pods(objects: &dyn Objects, kind: EntryKind) -> Vec<Object> {
     pods.filter(|it| it.get().is_some_and(runs)).cloned().collect()
 }
 
+/// Returns whether an Ingress names a class that does not exist, so that no controller serves it.
+fn names_missing_class(entry: &Entry, objects: &dyn Objects) -> bool {
+    let class = entry.object.part("spec").at("ingressClassName").text();
+    !class.is_empty() && objects.get(Resource::INGRESSCLASSES, &Key::new("", class)).is_none()
+}
+
 fn add_name(edge: &mut EdgeView, name: SmolStr) {
     if !edge.names.contains(&name) {
         edge.names.push(name);
@@ -208,7 +214,9 @@ impl Diagram {
                 let Some(at) = self.add_card(&entry.id, CardKind::Entry) else { continue };
                 let card = &mut self.view.cards[at];
                 let pods = controller.get_or_insert_with(|| controller_pods(objects, kind));
-                tiles::add(card, pods, lost, pictures);
+                if !names_missing_class(entry, objects) {
+                    tiles::add(card, pods, lost, pictures);
+                }
                 card.without_pods = texts::NO_CONTROLLER.map(SmolStr::new_static);
             }
         }

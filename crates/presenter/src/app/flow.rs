@@ -145,11 +145,13 @@ fn root_card(
         .or_else(|| diagram.card_of(&failure.plan.entry).filter(|_| failure.root == 0))
 }
 
+/// Counts the ready workloads. For one or two, the caption about their pods says more.
 fn readiness(view: &AppView) -> Option<Message> {
-    let counts = view.cards.iter().filter_map(|card| card.ready);
-    let ready = counts.clone().filter(|(ready, wanted)| *ready >= 1.max(*wanted)).count();
-    let all = counts.count();
-    (all > 0 && view.omitted == 0).then(|| texts::workloads_ready(ready, all))
+    let all = view.cards.iter().filter(|card| card.ready.is_some()).count();
+    let well =
+        view.cards.iter().filter(|card| card.trouble.is_none()).filter_map(|card| card.ready);
+    let ready = well.filter(|(ready, wanted)| *ready >= 1.max(*wanted)).count();
+    (all > 2 && view.omitted == 0).then(|| texts::workloads_ready(ready, all))
 }
 
 fn failing(total: Rates, routes: usize) -> Message {

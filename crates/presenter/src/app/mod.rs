@@ -69,6 +69,7 @@ fn input_versions(objects: &dyn Objects) -> Vec<Option<u64>> {
         Resource::DEPLOYMENTS,
         Resource::ENDPOINTSLICES,
         Resource::HORIZONTALPODAUTOSCALERS,
+        Resource::INGRESSCLASSES,
         Resource::INGRESSES,
         Resource::JOBS,
         Resource::NAMESPACES,
