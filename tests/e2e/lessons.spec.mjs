@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { assertAccessible } from "./lib/accessibility.mjs";
-import { hidden, resize } from "./lib/fit.mjs";
+import { hidden } from "./lib/fit.mjs";
 import { link } from "./lib/link.mjs";
 import { foot, solved, uiText } from "./lib/player.mjs";
 import { sizes } from "./lib/playground.mjs";
@@ -26,15 +26,17 @@ test("a task is pinned above the editor, and the picture keeps its size while th
   playground.visit({ size: sizes.laptop, hash: twoTasks, waitFor: ".player__count" }, async (page) => {
     await see(page, ".cm-line", "kind: Namespace");
     assert.deepEqual(await hidden(page, "#player-heading, .player__check, #apply", 3), []);
-    const before = await page.locator("#stage").boundingBox();
+    let before = await page.locator("#stage").boundingBox();
     await assertAccessible(page);
     await press(page, "Apply");
     await solved(page).waitFor();
     await page.locator("#lesson-tab[aria-current]").waitFor();
     await page.locator(".player :focus").waitFor();
+    assert.deepEqual(await page.locator("#stage").boundingBox(), before);
 
     await press(foot(page), "Next");
     await page.locator("#player-heading:focus").press("Tab");
+    before = await page.locator("#stage").boundingBox();
     await page.keyboard.press("Enter");
     await page.locator("#terminal-input:focus").waitFor();
     await run(page, "kubectl create namespace c");
@@ -53,7 +55,7 @@ test("on a phone, a task opens the editor or the terminal, and the picture retur
     await solved(page).waitFor();
     await page.locator("#stage").waitFor();
     assert.deepEqual(await hidden(page, ".player__foot .button", 2), []);
-    await resize(page, { width: 844, height: 390 });
+    await page.setViewportSize({ width: 844, height: 390 });
     assert.ok(await page.locator(".player__body").evaluate((it) => it.clientHeight > 200));
     await press(foot(page), uiText.ko.keep);
     await page.locator(".player").waitFor({ state: "detached" });

@@ -36,7 +36,10 @@ pub fn terminal_height(lesson: &PlayerView, is_raft: bool) -> Option<f64> {
     let is_question = step.phase == Phase::Predicting || step.prediction.is_some();
     let cited = step.focus.output.len().min(CITATIONS_MAX);
     let is_needed = step.has_commands || is_task || cited > 0 || is_question && !is_raft;
-    is_needed.then_some(TERMINAL_HEIGHT + CITATION_HEIGHT * cited as f64)
+    // A typed task needs more lines too, unless the lesson has composed its picture.
+    let is_typed = is_task && !step.is_action && !step.shows.iter().any(|it| it == "files");
+    let added = cited.max(usize::from(is_typed && !step.focus.is_limited()));
+    is_needed.then_some(TERMINAL_HEIGHT + CITATION_HEIGHT * added as f64)
 }
 
 /// Returns whether a button's command is run for what it prints, so that the terminal must open.
