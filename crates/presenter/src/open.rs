@@ -155,7 +155,8 @@ impl DocumentLoader {
     /// Returns whether the document is valid and describes a large cluster to display.
     pub(crate) fn suits_worker(&self) -> bool {
         let LoadStage::Replaying { runner, .. } = &self.stage else { return false };
-        !self.stash_result && is_large(runner.session().cluster())
+        // A worker would open a stashed cluster alone, without the drafts and the sandbox.
+        !self.stash_result && !self.is_stashed && is_large(runner.session().cluster())
     }
 
     /// Runs one slice.

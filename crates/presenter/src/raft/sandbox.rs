@@ -17,6 +17,7 @@ use orrery_view::overview::CARDS_MAX;
 use orrery_view::raft::SandboxMembers;
 
 use crate::open::StashedCluster;
+use crate::picture::is_large;
 use crate::presenter::Presenter;
 use crate::raft::playback::Due;
 use crate::work::Work;
@@ -49,7 +50,9 @@ impl Presenter {
     /// Starts the sandbox in which the Raft view first opens. Only the user writes to its members.
     pub(crate) fn prefer_sandbox(&mut self) {
         let is_chosen = self.sandbox.prefers_cluster || self.has_lesson() || self.loader.is_some();
-        if !is_chosen && !self.is_in_sandbox() && self.stashed.is_none() {
+        // Once stashed and saved, a large cluster would reopen without a worker.
+        let stays = is_chosen || is_large(self.session.cluster());
+        if !stays && !self.is_in_sandbox() && self.stashed.is_none() {
             self.set_sandbox_members(SandboxMembers::Alone(3));
         }
     }
