@@ -115,7 +115,8 @@ impl Presenter {
             PictureChange::Pod(pod) => pod.controller.is_none(),
             _ => false,
         };
-        if self.pictures.loads().is_none() && update.iter().any(is_status) {
+        let is_stale = self.needs_full_update || update.iter().any(is_status);
+        if self.pictures.loads().is_none() && is_stale {
             self.panels.forget_diagnoses();
         }
         self.out.extend(update.into_iter().map(Change::Picture));

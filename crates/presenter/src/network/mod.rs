@@ -83,6 +83,9 @@ impl NetworkState {
         let mut view = builder.view(self.rules_of.as_ref());
         if hides_causes {
             hide_reasons(&mut view);
+            if let Some(service) = &mut view.service {
+                service.selector = "…".into();
+            }
         }
         view
     }
