@@ -120,7 +120,10 @@ fn App(examples: Option<String>) -> impl IntoView {
     let document = url::document();
     let names_no_cluster = document.is_none() && seed == DEFAULT_SEED && params.masters.is_none();
     // Such an address opens the sandbox that the Raft tab opens. An embed's host may run kubectl.
-    let opens_sandbox = names_no_cluster && params.centre == page::Centre::Raft && !params.embed;
+    let opens_sandbox = names_no_cluster
+        && params.seed.is_none()
+        && params.centre == page::Centre::Raft
+        && !params.embed;
     let members = params.members.or(opens_sandbox.then_some(3));
     let is_first_cluster = names_no_cluster && members.is_none();
     let examples = examples.unwrap_or_default();

@@ -141,7 +141,7 @@ pub fn open_details_afterwards(page: Page) {
             return;
         }
         is_due.set(false);
-        if untrack(|| page.store.playing.get() && !page.layout.is_phone.get() && !has_edits(page)) {
+        if untrack(|| page.store.playing.get() && !has_edits(page)) {
             page.show_details();
         }
     });

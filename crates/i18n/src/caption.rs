@@ -36,8 +36,8 @@ crate::texts! {
         "{controller}{이} 이를 보고 {kind} `{name}`{을} 변경했습니다.";
     PODS = "Pods", "파드";
     created_pod(controller: &str, pod: &str) =
-        "{controller} created the pod `{pod}`: so far, only a record.",
-        "{controller}{이} 파드 `{pod}`{을} 만들었습니다. 아직은 기록일 뿐입니다.";
+        "{controller} created the pod `{pod}`, one copy of your app: so far, only a record.",
+        "{controller}{이} 앱의 실행 단위인 파드 `{pod}`{을} 만들었습니다. 아직은 기록일 뿐입니다.";
     SCHEDULE = "Schedule", "스케줄링";
     scheduled(node: &str, pod: &str) =
         "The scheduler chose `{node}` for the pod `{pod}`.",
@@ -45,7 +45,7 @@ crate::texts! {
     PULL = "Pull image", "이미지 받기";
     pulling(node: &str, image: &str, pod: &str) =
         "The kubelet on `{node}` has the runtime pull `{image}` for `{pod}`.",
-        "`{node}`의 kubelet이 런타임으로 `{pod}`의 이미지 `{image}`{을} 받습니다.";
+        "`{node}`의 kubelet이 런타임을 통해 `{pod}`의 이미지 `{image}`{을} 내려받습니다.";
     INIT = "Init", "초기화";
     started_init(node: &str, container: &str, pod: &str) =
         "The runtime on `{node}` started the init container `{container}` of `{pod}`.",

@@ -54,8 +54,8 @@ messages! {
     logs_not_simulated = "This cluster runs no containers, so its pods have no logs.",
         "이 클러스터는 컨테이너를 실행하지 않으므로 파드에 로그가 없습니다.";
     logs_of_component =
-        "A simulated component prints only its failures here. The Activity tab lists what it does.",
-        "시뮬레이션된 컴포넌트는 오류만 여기에 출력합니다. 컴포넌트가 한 일은 동작 로그 탭에 있습니다.";
+        "A simulated component prints only its failures here. Activity, in the Menu, lists what it does.",
+        "시뮬레이션된 컴포넌트는 오류만 여기에 출력합니다. 컴포넌트가 한 일은 메뉴의 동작 로그에 있습니다.";
     trace_command = "Trace this command", "이 명령의 과정 보기";
     step_before = "Back", "이전";
     step_next = "Next", "다음";

@@ -137,6 +137,8 @@ fn handle_request(workspace: Workspace, kind: &str, value: &JsValue) -> Result<J
                 let thousandths = (number(value)? * 1000.0).clamp(1.0, 1e6) as u32;
                 page.send(Intent::SetSpeed(Speed::STOPS[Speed { thousandths }.stop()]));
             }
+            // A host that waits for an election counts on the speed that it chose.
+            page.raft.is_real_time.set(true);
             page.send(Intent::Play);
         }
         "pause" => page.send(Intent::Pause),

@@ -55,7 +55,7 @@ fn cluster(page: Page, lang: Lang) -> Group {
 fn application(page: Page, lang: Lang) -> Group {
     let mut items =
         vec![Item::submenu(page, lang.examples(), BUTTON, move || editor::examples(page))];
-    if editor::has_manifest(page) {
+    if editor::has_manifest(page) && !page.store.has_only_etcd() {
         items.push(Item::new(lang.apply(), move || editor::apply(page)));
         items.push(Item::new(lang.stress_test(), move || stress::test_active_file(page)));
     }

@@ -21,10 +21,11 @@ pub fn view_for(page: Page, centre: Centre) -> Centre {
 /// Shows App once for each document, lesson step or start of users. The person may then leave it.
 pub fn follow(page: Page) {
     let store = page.store;
-    // A seek passes through times with and without users.
+    // A seek passes through times with and without users, and the Raft sandbox has none.
     let is_on = distinct(move || {
-        let is_passing =
-            store.loading.get().is_some() || store.clock.with(|it| it.seeking_percent.is_some());
+        let is_passing = store.loading.get().is_some()
+            || store.has_only_etcd()
+            || store.clock.with(|it| it.seeking_percent.is_some());
         (!is_passing).then(|| store.traffic.is_on.get() && !store.is_large.get())
     });
     let step = distinct(move || {
