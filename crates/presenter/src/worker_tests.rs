@@ -281,3 +281,20 @@ fn a_query_is_answered_from_the_cache_and_refreshed() {
     page.settle();
     assert!(page.host.export().contains("web"));
 }
+
+#[test]
+fn a_large_cluster_that_was_saved_behind_the_sandbox_keeps_its_drafts() {
+    let mut page = Page::large();
+    page.send(Intent::Bench(true));
+    page.send(Intent::Troupe(orrery_view::raft::SandboxMembers::Alone(3)));
+    page.settle();
+    let draft = FileView { name: "draft.yaml".into(), text: "kind: Pod\n".into() };
+    let workspace = Workspace { drafts: vec![draft.clone()], ..Workspace::default() };
+    let saved = page.host.save(&workspace, OpenAt::Current);
+
+    let mut page = Page::new(false);
+    page.send(Intent::Open(saved.hash));
+    page.settle();
+    assert_eq!(page.overview.map(|it| it.totals().nodes), Some(24));
+    assert_eq!(page.opened.map(|it| it.files), Some(vec![draft]));
+}
