@@ -97,13 +97,15 @@ test("a story that fails ends at the cause, which Why explains", () =>
     await see(page, ".inspector", /Secret keys/);
   }));
 
-test("on a phone, the story plays on the map and stays there", () =>
+test("on a phone, the story plays on the map and leads to the slider", () =>
   playground.visit({ ...fresh, size: sizes.phone, lang: "ko", theme: "dark" }, async (/** @type {Page} */ page) => {
     await page.locator("#tab-editor").click();
     await applyUntil(page, 7);
     await see(page, ".caption", "준비되었다고 보고했습니다");
     assert.deepEqual(await hidden(page, ".caption__sentence, .time-bar > button", 5), []);
     await page.locator("#story-skip").click();
+    await page.locator("#replicas").waitFor();
+    await page.locator("#details-back").click();
     await see(page, ".caption", "파드 3개가 모두 준비되었습니다");
     await nodes(page).first().waitFor();
     await assertAccessible(page);
