@@ -70,3 +70,15 @@ test("a pod's row, logs and age follow the clock at the chosen speed", () =>
     await see(page, ".time-bar__clock", /^\d:\d\d$/);
     await age.filter({ hasNotText: before }).waitFor();
   }));
+
+test("the caption counts down for a stopped node, and Skip leads to the next deadline", () => {
+  const script = "cluster teaching\n$ kubectl create deployment web --image=nginx --replicas=3\nwait 20s\n";
+  return playground.visit({ hash: link(script) }, async (page) => {
+    await ready(page);
+    await chooseFrom(page, "#break-menu", "Stop node-2");
+    await play(page);
+    await see(page, ".caption", "NotReady in about");
+    await press(page.locator(".caption"), "Skip");
+    await see(page, ".caption", "Eviction starts in");
+  });
+});
