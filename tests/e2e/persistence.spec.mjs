@@ -9,8 +9,8 @@ import { drop, savedFile } from "./lib/files.mjs";
 import { variants } from "./lib/playground.mjs";
 import { isExhaustive, twins } from "./lib/scope.mjs";
 import {
-  apply, button, chooseFrom, chooseFromFile, nodes, openDetails, openView, output, paste, playUntil, pods, press,
-  printed, run, see, toast,
+  apply, button, chooseFrom, chooseFromFile, nodes, openDetails, openView, output, paste, pause, playUntil, pods,
+  press, printed, run, see, toast,
 } from "./lib/screen.mjs";
 import { playground, test } from "./lib/test.mjs";
 import { elapse, eventually, idle, ready } from "./lib/wait.mjs";
@@ -221,6 +221,7 @@ for (const variant of twins(variants)) {
       await assertRestored(page, before);
 
       await run(page, "kubectl create namespace more", "more created");
+      await pause(page);
       const changed = await settledScreen(page);
       await page.evaluate(() => (location.hash = "#yaml=kind%3A%20Pod%0A"));
       await button(page, label.back).waitFor();

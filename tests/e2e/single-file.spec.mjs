@@ -5,7 +5,7 @@ import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { link } from "./lib/link.mjs";
-import { run } from "./lib/screen.mjs";
+import { run, see } from "./lib/screen.mjs";
 import { playground, test } from "./lib/test.mjs";
 
 const licenseFiles = ["LICENSE", "NOTICES.txt"];
@@ -35,7 +35,7 @@ test("the single file credits its sources, and runs a lesson and commands withou
     await run(page, "kubectl explain pod.spec.nodeName", "NodeName indicates in which node");
     await page.locator(".cm-editor").waitFor({ state: "attached" });
     await page.evaluate((hash) => (location.hash = hash), link("cluster bare\nnodes 30\nwait 1s\n"));
-    await page.getByText("30 nodes · 0 pods", { exact: true }).waitFor();
+    await see(page, ".large__size", "30 nodes · 0 pods");
     assert.equal(page.workers().length, 1);
     await assert.rejects(page.evaluate(() => globalThis.orrery.load("./lazy/scorm.js")), /not part of the single file/);
     const external = requests.filter((url) => !/^(data|blob):/.test(url) && !url.includes("/orrery.html"));

@@ -94,22 +94,6 @@ export async function misfits(page, step, picture, rules) {
 }
 
 /**
- * Returns the box of each element that matches, and whether its text is clipped.
- * @param {Page} page
- * @param {string} selector
- */
-export function boxes(page, selector) {
-  return page.locator(selector).evaluateAll((elements) =>
-    elements.map((element) => {
-      const { left, top, right, bottom } = element.getBoundingClientRect();
-      const name = `${element.classList[0]} "${element.textContent?.slice(0, 24)}"`;
-      const isCut = element.scrollWidth > element.clientWidth;
-      return { name, box: { left, top, right, bottom }, isCut };
-    }),
-  );
-}
-
-/**
  * Returns the problems of one `inView` rule.
  * @param {Page} page
  * @param {string} selector

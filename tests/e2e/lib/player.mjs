@@ -1,32 +1,20 @@
 // Drives the lesson player.
 
-/** @import { Locator, Page } from "playwright-core" */
+import { button } from "./screen.mjs";
+
+/** @import { Page } from "playwright-core" */
 
 export const uiText = {
-  en: { next: "Next", skip: "Skip ahead", noIdea: "No idea", show: "Show me", hint: "Hint", keep: /^Keep playing/, exam: "Start in CKA style", finish: "Finish the exam", grade: "Finish and grade", back: "Back to the exam" },
+  en: { next: "Next", skip: "Skip", noIdea: "No idea", show: "Show me", hint: "Hint", keep: /^Keep playing/, exam: "Start in CKA style", finish: "Finish the exam", grade: "Finish and grade", back: "Back to the exam" },
   ko: { next: "다음", skip: "건너뛰기", noIdea: "모르겠음", show: "풀이 보기", hint: "힌트", keep: /계속 실험/, exam: "CKAD 유형으로 시작", finish: "시험 종료", grade: "종료하고 채점", back: "시험으로 돌아가기" },
 };
 
-/**
- * @param {Page | Locator} within
- * @param {string | RegExp} name
- */
-export const button = (within, name) => within.getByRole("button", { name, exact: typeof name === "string" });
 /** @param {Page} page */
 export const foot = (page) => page.locator(".player__foot");
 /** @param {Page} page */
 export const solved = (page) => page.locator(".player__outcome--solved");
 /** @param {Page} page */
 export const stored = (page) => page.evaluate(() => localStorage.getItem("orrery.progress"));
-
-/**
- * @param {Page} page
- * @param {string} command
- */
-export async function type(page, command) {
-  await page.locator("#terminal-input").fill(command);
-  await page.locator("#terminal-input").press("Enter");
-}
 
 /**
  * Answers and advances by keyboard until a task or the end of the lesson. Actions are watched.

@@ -152,22 +152,6 @@ export async function playUntil(page, locator) {
 }
 
 /**
- * Plays at a high speed for at least this many simulated seconds, then pauses at the earlier speed.
- * A link whose script has a `wait` is exact, and costs less.
- * @param {Page} page
- * @param {number} seconds
- */
-export async function passTime(page, seconds) {
-  const marks = output(page, /^time has passed$/);
-  const marksBefore = await marks.count();
-  await run(page, `sleep ${seconds}; echo time has passed`);
-  for (const key of "llll") await page.locator(".scrubber").press(key);
-  await playUntil(page, marks.nth(marksBefore));
-  for (const key of "jjjj") await page.locator(".scrubber").press(key);
-  await pause(page);
-}
-
-/**
  * Returns the workers on the map, or the one with this name.
  * @param {Page} page
  * @param {string} [name]
