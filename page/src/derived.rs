@@ -6,6 +6,9 @@
 //!
 //! Invariant: subscribers of a `distinct` signal are not woken until its value changes.
 //!
+//! In an effect, a view closure or `distinct`, read a memo before any memo derived from it.
+//! Otherwise a change of the source that leaves the derived memo equal does not rerun the closure.
+//!
 //! Both functions box their closure, so they are monomorphized once per value type instead of once
 //! for each of about a hundred call sites.
 

@@ -93,7 +93,7 @@ pub fn Caption() -> impl IntoView {
     };
     let content = move || {
         match has_outlook.get() {
-        true => blocks::all(page, outlook.get().blocks).into_any(),
+        true => (move || blocks::all(page, outlook.get().blocks)).into_any(),
         false => view! {
             <p class="caption__sentence" title=text style=move || format!("--columns:{}", columns(&text.get()))>
                 {move || view! { <RichText sentence=sentence.get()/> }}

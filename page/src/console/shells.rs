@@ -79,7 +79,7 @@ pub fn ShellPanes() -> impl IntoView {
     view! {
         <div class="shells" class:shells--one=is_alone>
             <div class="shells__bar" role="group" aria-label=t(|lang| texts::SHELLS[lang])>
-                {move || (!is_alone.get()).then(|| tabs(page, numbers.get()))}
+                {move || (numbers.with(Vec::len) != 1).then(|| tabs(page, numbers.get()))}
                 <IconButton
                     icon="plus"
                     class="icon-button--small"

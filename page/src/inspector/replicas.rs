@@ -76,8 +76,9 @@ pub fn Replicas(id: ObjectId) -> impl IntoView {
     Effect::new(move || {
         // The browser clamps the value, so the end is set first.
         if let Some(slider) = slider.get() {
+            let count = count.get();
             slider.set_max(&end.get().to_string());
-            slider.set_value(&count.get().to_string());
+            slider.set_value(&count.to_string());
         }
     });
     let delay = StoredValue::new(KEY_PAUSE);

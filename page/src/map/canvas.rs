@@ -29,6 +29,8 @@ pub(super) fn canvas(page: Page, is_still: bool) -> AnyView {
         keyboard::keep_tab_stop(page, scene);
     }
     let class = move || {
+        let nodes = scene.nodes.with(Vec::len);
+        let columns = scene.columns.get();
         let form = scene.form.get();
         let modifiers = [
             (form.slug(), true),
@@ -36,14 +38,15 @@ pub(super) fn canvas(page: Page, is_still: bool) -> AnyView {
             ("cards", matches!(scene.detail.get(), Detail::Cards { .. })),
             ("meters", scene.has_meters.get()),
             ("few-pods", scene.seats.get() <= NAMED_MAX),
-            ("many", scene.nodes.with(Vec::len) > 3),
-            ("rows", scene.nodes.with(Vec::len) > scene.columns.get()),
+            ("many", nodes > 3),
+            ("rows", nodes > columns),
         ];
         dom::classes("map", &modifiers)
     };
     let style = move || {
+        let nodes = scene.nodes.with(Vec::len);
         let columns = scene.columns.get();
-        format!("--columns:{columns};--rows:{}", scene.nodes.with(Vec::len).div_ceil(columns))
+        format!("--columns:{columns};--rows:{}", nodes.div_ceil(columns))
     };
     let title = move || {
         page.lang.get().map_title(store.masters.len(), store.workers.len(), store.pods.len())
@@ -85,11 +88,12 @@ pub(super) fn canvas(page: Page, is_still: bool) -> AnyView {
 
 /// Returns the number of the user's pods on the nodes that a lesson or a link leaves out.
 fn hidden_pods(store: ViewStore, scene: Scene) -> usize {
+    let drawn = scene.nodes.get();
     let mut hidden = store.workers.keys();
     if matches!(scene.form.get(), Form::Objects | Form::Marks) {
         hidden.extend(store.masters.keys());
     }
-    scene.nodes.with(|drawn| hidden.retain(|name| !drawn.contains(name)));
+    hidden.retain(|name| !drawn.contains(name));
     let pods = hidden.iter().flat_map(|name| pods_on(store, name));
     let cells = pods.filter_map(|id| store.pods.cell(&id));
     cells.filter(|it| !it.with_untracked(PodView::is_system)).count()

@@ -68,15 +68,16 @@ pub fn follow(page: Page) {
         })
     });
     Effect::new(move |before: Option<Option<usize>>| {
+        let step = step.get();
         let named = named.get();
         let replaces = match before {
-            Some(before) => named.is_some() || before != step.get(),
+            Some(before) => named.is_some() || before != step,
             None => chosen.with_untracked(Option::is_none),
         };
         if replaces {
             chosen.set(named);
         }
-        step.get()
+        step
     });
     Effect::new(move || {
         let service = chosen.get();

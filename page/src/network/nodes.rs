@@ -124,7 +124,7 @@ fn Proxy(at: usize, node: SmolStr, expanded: RwSignal<Option<SmolStr>>) -> impl 
     let mark = memo(move || trace.mark(PathHop::Rules, |path| path.from == Some(at)));
     let state = move || {
         let lang = page.lang.get();
-        match mark.get().and(trace.path.get()) {
+        match trace.path.get().filter(|_| mark.get().is_some()) {
             Some(path) if !path.chosen_address.is_empty() => lang.rules_pick(&path.chosen_address),
             Some(path) if path.rules.is_none() => lang.no_destination().to_owned(),
             _ => lang.rules_sync(sync.get()),

@@ -76,9 +76,9 @@ fn RequestItem(
         let seconds = page.store.clock.with(|clock| clock.time.saturating_sub(sent).as_secs());
         (seconds >= RECENT_SECONDS).then_some(seconds)
     });
-    let time = move || match age.get() {
-        Some(seconds) => page.lang.get().seconds_ago(seconds),
-        None => with(&|request| instant(request.at)),
+    let time = move || match (with(&|request| instant(request.at)), age.get()) {
+        (_, Some(seconds)) => page.lang.get().seconds_ago(seconds),
+        (sent, None) => sent,
     };
     let any = network_memo(page, |view| view.requests.iter().any(|request| request.is_selected));
     let is_tab_stop = move || is_chosen.get() || (row == 0 && !any.get());

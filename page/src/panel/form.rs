@@ -17,9 +17,10 @@ pub fn behavior(tab: Memo<&'static str>) -> AnyView {
         page.selected.get().filter(|_| matches!(tab.get(), "why" | "summary")).map(Topic::Behavior)
     });
     let shown = move || {
+        let is_summary = tab.get() == "summary";
         let all = panel.get().blocks;
         let has_notes = all.first().is_some_and(|notes| *notes != Block::Columns(vec![Vec::new()]));
-        blocks::all(page, if has_notes || tab.get() == "summary" { all } else { Vec::new() })
+        blocks::all(page, if has_notes || is_summary { all } else { Vec::new() })
     };
     view! { <div class="info-panel">{shown}</div> }.into_any()
 }

@@ -51,7 +51,7 @@ pub fn Client() -> impl IntoView {
     let write = memo(move || command.get()?.write());
     let is_waiting = move || write.with(Option::is_some) && page.store.busy.get();
     // The screen has room for the answer's first word.
-    let screen = move || match write.get().and_then(|_| command.get()?.answer) {
+    let screen = move || match command.get().and_then(|it| write.get().and(it.answer)) {
         _ if is_waiting() => "…".into_any(),
         Some(answer) => answer.split([' ', ':']).next().map(str::to_owned).into_any(),
         None => view! { <Icon name="chevron-right"/>"_" }.into_any(),

@@ -155,7 +155,7 @@ fn keep_drawn(block: Block, palette: Memo<Palette>, element: NodeRef<html::Canva
         if !dom::root_is("data-theme", theme) {
             dom::set_root("data-theme", theme);
         }
-        let (placement, grid) = (placement.read(), grid.get());
+        let (grid, placement) = (grid.get(), placement.read());
         let (zone, palette) = (zone.read_untracked(), palette.get_untracked());
         let drawing = ZoneDrawing::new(&zone, grid, &placement, palette, page.lang.get());
         canvas::draw(&element, (grid.width, placement.height), &drawing);
