@@ -117,6 +117,7 @@ impl Placement {
                 needs: Needs { containers: containers.unwrap_or(1).into(), has_traffic: true },
                 has_probes: has_probes.get(),
                 asks_for_probe: store.focus.with(needs_probe),
+                is_brief: !store.has_lesson() && !store.focus.with(|it| it.asks_for_cards()),
                 has_meters: store.focus.with(|it| it.asks_for(Part::Meters)),
             })
         });

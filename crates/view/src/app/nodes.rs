@@ -37,6 +37,8 @@ pub struct NodesInput {
     pub has_probes: bool,
     /// Whether a lesson or a link names a probe, which then stays in place of the containers.
     pub asks_for_probe: bool,
+    /// Whether a pod has at most its name and status, however much room there is.
+    pub is_brief: bool,
     pub has_meters: bool,
 }
 
@@ -77,6 +79,7 @@ impl Grid {
             .or_else(|| fit(CardSize::Summary, input.has_probes, 0.0))
             .or_else(|| named(true).filter(|_| input.has_probes && input.asks_for_probe))
             .or_else(|| fit(CardSize::Summary, false, 0.0))
+            .filter(|_| !input.is_brief)
             .or_else(|| named(false))
             .unwrap_or_else(|| Self::of_cubes(slots, width, height))
     }
