@@ -46,6 +46,8 @@ pub(crate) struct AppState {
 /// What the view keeps of a session between updates.
 #[derive(Default)]
 pub(crate) struct AppCache {
+    /// Whether the page has the plots of a later second than the diagram.
+    pub has_old_rates: bool,
     branch: BranchId,
     /// The number of commands that had run at the last update.
     commands: usize,
@@ -158,7 +160,8 @@ impl Presenter {
             self.derived.replay.is_some() || matches!(self.work, Work::Seek(_) | Work::Failure(_));
         let is_urgent = self.needs_full_update || self.work == Work::Idle;
         let is_due = |cycle: u64| is_urgent || self.frame % cycle == UpdateSlot::App as u64;
-        if !self.app.query.is_open || is_passing || !is_due(UPDATE_CYCLE) {
+        let has_old_rates = std::mem::take(&mut self.derived.app.has_old_rates);
+        if !self.app.query.is_open || is_passing || !(has_old_rates || is_due(UPDATE_CYCLE)) {
             return;
         }
         let is_thorough = is_due(SLOW_CYCLE);

@@ -112,6 +112,10 @@ impl Presenter {
                 false => state.traffic.targets.clone(),
             };
             let stream = stream.map(|stream| picture::stream(cluster, stream, pictures));
+            // App's rates are of the same second as the plots, so they change together.
+            let samples = stream.as_ref().map(|it| &it.samples);
+            let is_next_second = samples != state.traffic.stream.as_ref().map(|it| &it.samples);
+            self.derived.app.has_old_rates |= is_next_second && self.speed <= Speed::REAL;
             let view = TrafficView { targets, stream };
             if view != *state.traffic {
                 state.traffic = view.into();
@@ -120,7 +124,11 @@ impl Presenter {
         }
         let has_dots =
             pictures.is_some() && (self.work != Work::Play || self.speed <= DOTS_SPEED_MAX);
-        let requests = picture::requests(cluster, stream, has_dots);
+        let mut requests = picture::requests(cluster, stream, has_dots);
+        // The totals change together with the pods' counts.
+        if !is_due && !has_changed {
+            requests = RequestsView { dots: requests.dots, ..state.requests };
+        }
         if requests != state.requests {
             state.requests.clone_from(&requests);
             self.out.push(Change::Requests(requests));
