@@ -74,14 +74,14 @@ for (const [lang, ui] of twins(Object.entries(uiText))) {
 test("10,000 replicas spread evenly over five zones, and rewind", () =>
   playground.visit({ hash: "example=large-spread" }, async (page) => {
     const press = (name) => page.locator(".player__foot").getByRole("button", { name }).press("Enter");
-    await page.getByText("1,000 nodes · 0 pods", { exact: true }).waitFor();
+    await page.locator(".large").getByText("1,000 nodes · 0 pods", { exact: true }).waitFor();
     await page.workers()[0].evaluate(lengthenBatches);
     for (const name of ["Next", "No idea", "Skip ahead"]) await press(name);
     await page.locator(".large__legend").getByText("10,000 pods ready").waitFor({ timeout: 180_000 });
     assert.equal(await page.locator(".zone__load", { hasText: "2,000 pods" }).count(), 5);
     await idle(page);
     await page.locator(".player__steps button").first().click();
-    await page.getByText("1,000 nodes · 0 pods", { exact: true }).waitFor();
+    await page.locator(".large").getByText("1,000 nodes · 0 pods", { exact: true }).waitFor();
   }));
 
 test("a large cluster is refused if memory is short, and can be canceled", () => {

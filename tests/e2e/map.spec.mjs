@@ -60,6 +60,9 @@ test("no node and no resting pod moves in any frame of an Apply of 100 replicas 
     await page.evaluate(recordFrames);
     await apply(page, HUNDRED);
     await play(page);
+    await pods(nodes(page)).nth(99).waitFor();
+    // Each kubelet pulls the image for one pod after another, which is slow in real time.
+    for (const key of "ll") await page.locator(".scrubber").press(key);
     await pods(nodes(page), "ready").nth(99).waitFor();
     await openDetails(page, pods(nodes(page)));
     await run(page, "kubectl set image deploy/web web=nginx:1.29; kubectl rollout status deploy/web", "successfully rolled out");
