@@ -42,7 +42,8 @@ function recordFrames() {
     const arriving = new Set(document.getAnimations().map((it) => it.effect.target));
     for (const it of document.querySelectorAll(".map :is(.map__chassis, .map__part, .pod__face)")) {
       if (arriving.has(it.closest(".map__seat"))) continue;
-      const { x, y, width, height } = it.getBoundingClientRect();
+      const shape = it.querySelector(".map__disc") ?? it;
+      const { x, y, width, height } = shape.getBoundingClientRect();
       const place = [x, y, width, height].map(Math.round).join();
       record.places[it.id] ??= [];
       if (record.places[it.id].at(-1) !== place) record.places[it.id].push(place);
