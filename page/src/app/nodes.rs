@@ -110,14 +110,16 @@ impl Placement {
             let nodes = nodes.get();
             let cells = pods_in(&nodes).into_iter().filter_map(|id| store.pods.cell(&id));
             let containers = cells.map(|cell| cell.with_untracked(|pod| pod.ready.1)).max();
+            let slots = nodes.first().map_or(0, |it| it.1.len());
+            let needs_cards = store.has_lesson() || store.focus.with(|it| it.asks_for_cards());
             NodesLayout::new(&NodesInput {
                 area: area.get().unwrap_or_default(),
                 nodes: nodes.len(),
-                slots: nodes.first().map_or(0, |it| it.1.len()),
+                slots,
                 needs: Needs { containers: containers.unwrap_or(1).into(), has_traffic: true },
                 has_probes: has_probes.get(),
                 asks_for_probe: store.focus.with(needs_probe),
-                is_brief: !store.has_lesson() && !store.focus.with(|it| it.asks_for_cards()),
+                is_brief: slots > 2 && !needs_cards,
                 has_meters: store.focus.with(|it| it.asks_for(Part::Meters)),
             })
         });
