@@ -90,7 +90,7 @@ Object.assign(globalThis, {
         "파드를 늘렸더니 요청이 실패합니다. 손님을 보내기 전에 쿠버네티스가 쇼핑몰에 먼저 물어보게 만듭니다.",
       ],
       steps: 6,
-      view: "placement",
+      view: "app",
       map: "1.1.0.0.1",
     },
     "liveness": {
@@ -103,7 +103,7 @@ Object.assign(globalThis, {
         "실행 중인데도 응답하지 않는 프로그램을 자동으로 재시작합니다. 시작이 느릴 뿐인 프로그램은 죽이지 않아야 합니다.",
       ],
       steps: 6,
-      view: "placement",
+      view: "app",
       map: "1.1.0.0.1",
     },
     "settings": {
@@ -142,7 +142,7 @@ Object.assign(globalThis, {
         "새 버전에는 새 파드가 필요합니다. 쇼핑몰을 멈추지 않고 파드를 교체하고, 교체 속도도 조절해 봅니다.",
       ],
       steps: 7,
-      view: "placement",
+      view: "app",
       map: "1.1.0.1.2",
     },
     "rollback": {
@@ -155,7 +155,7 @@ Object.assign(globalThis, {
         "롤아웃이 성공해도 쇼핑몰은 멈출 수 있습니다. 정상 버전으로 되돌리고, 다음번에는 잘못된 버전을 일찍 막아 봅니다.",
       ],
       steps: 6,
-      view: "placement",
+      view: "app",
       map: "1.1.0.1.2",
     },
     "pod-stop": {
@@ -168,7 +168,7 @@ Object.assign(globalThis, {
         "계획된 종료에서도 요청이 실패할 수 있습니다. 그 이유를 알아보고, 손님이 눈치채지 못하게 파드를 종료해 봅니다.",
       ],
       steps: 7,
-      view: "placement",
+      view: "app",
       map: "1.1.0.1.1",
     },
     "no-dropped-requests": {
@@ -181,7 +181,7 @@ Object.assign(globalThis, {
         "지금까지 배운 것을 모아, 허술한 디플로이먼트를 손님이 쇼핑하는 중에도 업데이트할 수 있게 고칩니다.",
       ],
       steps: 7,
-      view: "placement",
+      view: "app",
       map: "1.1.0.0.1",
     },
     "first-namespace": {
@@ -701,7 +701,7 @@ Object.assign(globalThis, {
         "요청이 길고 라우팅이 느리면 preStop만으로는 부족합니다. preStop 대기 시간과 유예 기간을 함께 정해 봅니다.",
       ],
       steps: 7,
-      view: "placement",
+      view: "app",
       map: "1.1.0.1.1",
     },
     "keep-alive": {
@@ -714,7 +714,7 @@ Object.assign(globalThis, {
         "서비스는 요청이 아니라 연결을 분산합니다. 이것이 업데이트와 스케일링에 미치는 영향과 해결 방법을 알아봅니다.",
       ],
       steps: 6,
-      view: "placement",
+      view: "app",
       map: "1.1.0.1.1",
     },
     "bad-probes": {
@@ -727,7 +727,7 @@ Object.assign(globalThis, {
         "엄격한 프로브는 바쁜 파드를 재시작하고 멀쩡한 파드를 서비스에서 뺍니다. 과부하와 고장을 구분하도록 조정해 봅니다.",
       ],
       steps: 7,
-      view: "placement",
+      view: "app",
       map: "1.1.0.1.2",
     },
     "throttling": {
@@ -740,7 +740,7 @@ Object.assign(globalThis, {
         "CPU 제한의 절반만 쓰는 앱도 그 제한 때문에 느려질 수 있습니다. 부하가 큰 노드에서는 작은 CPU 요청도 원인이 됩니다.",
       ],
       steps: 5,
-      view: "placement",
+      view: "app",
       map: "1.1.0.1.1",
     },
     "autoscaler-lag": {
@@ -753,7 +753,7 @@ Object.assign(globalThis, {
         "부하가 늘면 파드가 자동으로 추가되게 하고, 얼마나 늦는지 확인한 뒤 여유 용량을 확보해 봅니다.",
       ],
       steps: 8,
-      view: "placement",
+      view: "app",
       map: "1.1.0.0.0.1",
     },
     "drain": {
@@ -766,7 +766,7 @@ Object.assign(globalThis, {
         "노드를 드레인하고, 그동안에도 쇼핑몰이 멈추지 않도록 PodDisruptionBudget으로 보호합니다.",
       ],
       steps: 7,
-      view: "placement",
+      view: "app",
       map: "1.1.0.3.0",
     },
     "lost-zone": {
@@ -779,7 +779,7 @@ Object.assign(globalThis, {
         "레플리카를 여러 영역에 분산하고, 그래도 남는 피해가 무엇인지 확인합니다.",
       ],
       steps: 7,
-      view: "placement",
+      view: "app",
       map: "1.1.0.2.0.2.0",
     },
     "canary": {
@@ -792,7 +792,7 @@ Object.assign(globalThis, {
         "안정 버전 옆에 카나리를 띄워, 버그가 있어도 트래픽의 일부만 영향을 받게 합니다.",
       ],
       steps: 6,
-      view: "placement",
+      view: "app",
       map: "1.1.0.2.2",
     },
     "blue-green": {
@@ -805,7 +805,7 @@ Object.assign(globalThis, {
         "새 버전을 기존 버전 옆에 띄워 테스트한 뒤, 레이블 하나만 바꿔 사용자를 옮깁니다.",
       ],
       steps: 6,
-      view: "placement",
+      view: "app",
       map: "1.1.0.1.2",
     },
     "stress-test": {
@@ -818,7 +818,7 @@ Object.assign(globalThis, {
         "운영 환경에서 겪기 전에 매니페스트를 롤아웃, 드레인, 장애 상황으로 테스트하고 문제를 고칩니다.",
       ],
       steps: 6,
-      view: "placement",
+      view: "app",
       map: "1.1.0.1.1",
     },
     "root-cause": {
@@ -844,7 +844,7 @@ Object.assign(globalThis, {
         "쇼핑몰의 포트를 바꿉니다. 두 버전 모두 정상인데도 넘어가는 도중에 요청이 실패합니다.",
       ],
       steps: 5,
-      view: "placement",
+      view: "app",
       map: "1.1.0.1.1",
     },
     "volumes": {
@@ -948,7 +948,7 @@ Object.assign(globalThis, {
         "서비스 세 개를 주소 하나로 공개하고, 호스트 이름과 경로에 따라 요청을 나눕니다.",
       ],
       steps: 5,
-      view: "network",
+      view: "placement",
       map: "1.1.0.3",
     },
     "gateway-migration": {
@@ -961,7 +961,7 @@ Object.assign(globalThis, {
         "기존 인그레스 컨트롤러 옆에 게이트웨이를 만들고, 사이트 두 개를 하나씩 옮깁니다.",
       ],
       steps: 5,
-      view: "network",
+      view: "app",
       map: "1.1.0.3",
     },
     "network-policy": {
