@@ -290,7 +290,7 @@ fn a_large_cluster_that_was_saved_behind_the_sandbox_keeps_its_drafts() {
     page.settle();
     let draft = FileView { name: "draft.yaml".into(), text: "kind: Pod\n".into() };
     let workspace = Workspace { drafts: vec![draft.clone()], ..Workspace::default() };
-    let saved = page.host.save(&workspace, OpenAt::Current);
+    let saved = page.host.save(&workspace, OpenAt::Resume);
 
     let mut page = Page::new(false);
     page.send(Intent::Open(saved.hash));
