@@ -76,7 +76,7 @@ test("10,000 replicas spread evenly over five zones, and rewind", () =>
     const press = (name) => page.locator(".player__foot").getByRole("button", { name }).press("Enter");
     await page.locator(".large").getByText("1,000 nodes · 0 pods", { exact: true }).waitFor();
     await page.workers()[0].evaluate(lengthenBatches);
-    for (const name of ["Next", "No idea", "Skip ahead"]) await press(name);
+    for (const name of ["Next", "No idea", "Skip"]) await press(name);
     await page.locator(".large__legend").getByText("10,000 pods ready").waitFor({ timeout: 180_000 });
     assert.equal(await page.locator(".zone__load", { hasText: "2,000 pods" }).count(), 5);
     await idle(page);
