@@ -18,11 +18,11 @@ use orrery_view::clock::Speed;
 use orrery_view::document::OpenResult;
 use orrery_view::editor::FileView;
 use orrery_view::geometry::roving::MapKey;
-use orrery_view::lanes::Window;
 use orrery_view::layout::prints_answer;
 use orrery_view::library::Library;
 use orrery_view::picture::PictureChange;
 use orrery_view::subject::{ObjectId, Subject};
+use orrery_view::timebar::Window;
 
 use super::appearance;
 use super::editor::Files;

@@ -28,7 +28,6 @@ use orrery_view::editor::{ExampleGroup, FileView};
 use orrery_view::flight::{Flight, StepView};
 use orrery_view::focus::Focus;
 use orrery_view::inspector::{InspectorView, Section, WalkthroughView};
-use orrery_view::lanes::LanesView;
 use orrery_view::network::NetworkView;
 use orrery_view::node::{BalancerView, MasterView, WorkerView};
 use orrery_view::object::ObjectView;
@@ -44,6 +43,7 @@ use orrery_view::rollout::Rollouts;
 use orrery_view::story::{ActivityEvent, StoryView};
 use orrery_view::stream::StreamWindow;
 use orrery_view::subject::{ObjectId, Subject};
+use orrery_view::timebar::LanesView;
 use orrery_view::walkthrough::current_step;
 
 pub use keyed::Keyed;

@@ -29,6 +29,10 @@ pub mod intent {
     pub use orrery_view::clock::SeekTo;
 }
 
+pub mod lanes {
+    pub use orrery_view::timebar::*;
+}
+
 pub mod overview {
     pub use orrery_ui_model::{overview_paint as paint, overview_table as table};
     pub use orrery_view::overview::*;

@@ -380,17 +380,17 @@ crates/repair/src/indentation/document.rs LINES_MAX lines
     Document whose indentation the editor restores | It offers no fix
 crates/diagnosis/src/workload.rs PODS_MAX count
     Pods that a workload's diagnosis examines | The rest are not examined
-crates/presenter/src/panels/tables.rs ROWS_MAX rows
+crates/presenter/src/panel/tables.rs ROWS_MAX rows
     Tables tab, at a time | The rest are not shown
-crates/presenter/src/panels/usage.rs NODES_MAX nodes
+crates/presenter/src/panel/usage.rs NODES_MAX nodes
     Usage tab, at a time | The rest are not shown
-crates/presenter/src/panels/logs.rs LINES_MAX lines
+crates/presenter/src/panel/logs.rs LINES_MAX lines
     Logs tab | Only the latest matches are shown
 crates/cluster/src/logs.rs CONTAINERS_MAX containers
     Search in the Logs tab without a collector | The rest are not searched
-crates/presenter/src/panels/cloud.rs ROWS_MAX rows
+crates/presenter/src/panel/cloud.rs ROWS_MAX rows
     Cloud tab | The rest are not shown
-crates/presenter/src/panels/machine.rs CONTAINERS_MAX containers
+crates/presenter/src/panel/machine.rs CONTAINERS_MAX containers
     Machine panel | The rest are not shown
 crates/view/src/network/grid.rs COLUMNS_MAX columns
     Nodes in a Service's close-up | The last column holds the rest
@@ -398,7 +398,7 @@ crates/presenter/src/network/grid.rs REQUESTS_MAX rows
     Requests in a Service's close-up | The rest are not shown
 crates/presenter/src/network/grid.rs RULE_SERVICES_MAX count
     Services whose rules are listed for a node | The rest are not shown
-crates/presenter/src/inspect/causes.rs CAUSES_MAX count
+crates/presenter/src/inspector/causes.rs CAUSES_MAX count
     Causes shown for an event | The middle of the chain is left out
 page/src/compare.rs ROWS_MAX rows
     Differences in a branch comparison | The rest are not shown

@@ -65,7 +65,7 @@ pub mod stored;
 mod story;
 pub mod stress;
 pub mod teaching;
-mod time;
+mod timebar;
 pub mod traffic;
 pub mod usage;
 mod workspace;

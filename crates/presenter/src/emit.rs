@@ -11,7 +11,7 @@ use super::overview::LargeMap;
 use super::presenter::{Presenter, UpdateSlot};
 use super::raft::steps::{self as raft_steps, RaftStep};
 use super::work::Work;
-use super::{branches, flights, steps};
+use super::{branches, flight, steps};
 
 /// Number of frames between updates of message positions, on frames that no `UpdateSlot` uses. The
 /// page animates messages in between.
@@ -34,9 +34,9 @@ impl Presenter {
                 // The large map draws no messages.
                 Vec::new()
             } else if playing {
-                flights::while_playing(cluster, self.session.timeline(), self.speed)
+                flight::while_playing(cluster, self.session.timeline(), self.speed)
             } else {
-                flights::while_paused(cluster)
+                flight::while_paused(cluster)
             };
             let flights = match &step {
                 Some(step) => self.step_flights(step, flights),

@@ -12,7 +12,7 @@ use orrery_view::story::Fault;
 use orrery_view::subject::ObjectId;
 
 use super::context::context;
-use super::panels::behavior::override_line;
+use super::panel::behavior::override_line;
 use super::presenter::Presenter;
 use super::raft::steps::is_write;
 use super::work::Work;

@@ -22,10 +22,10 @@ use orrery_view::player::PlayerAction;
 use orrery_view::subject::Subject;
 
 use super::document;
-use super::history::History;
 use super::lesson::Lesson;
 use super::picture::is_large;
 use super::presenter::Presenter;
+use super::timebar::History;
 use super::work::{Work, is_up};
 use orrery_player::{Origin, Player};
 

@@ -10,8 +10,8 @@ use orrery_ui_model::shells::ShellInput;
 use orrery_view::clock::Speed;
 use orrery_view::player::PlayerAction;
 
-use super::history::History;
 use super::presenter::Presenter;
+use super::timebar::History;
 use super::work::Work;
 
 /// Maximum number of intents that wait for the end of a step. One more finishes the step at once.

@@ -27,8 +27,8 @@ use super::names::instant;
 use super::network::NetworkState;
 use super::open::{DocumentLoader, StashedCluster};
 use super::overview::LargeMap;
-use super::panels::suggestions::Suggester;
-use super::panels::{Panels, application, behavior};
+use super::panel::suggestions::Suggester;
+use super::panel::{Panels, application, behavior};
 use super::picture::PictureTracker;
 use super::pod_detail::PodDetails;
 use super::presses::Presses;
@@ -36,7 +36,7 @@ use super::raft::RaftSandbox;
 use super::throttle::ChangeThrottle;
 use super::traffic::TrafficState;
 use super::work::Work;
-use super::{document, editor, inspect};
+use super::{document, editor, inspector};
 
 /// Number of frames between updates of the text-heavy views while playing.
 pub(super) const UPDATE_CYCLE: u64 = 12;
@@ -455,7 +455,7 @@ impl Host for Presenter {
     }
 
     fn logs(&self, subject: &Subject) -> String {
-        inspect::logs::of(&self.pictures, self.session.cluster(), subject)
+        inspector::logs::of(&self.pictures, self.session.cluster(), subject)
     }
 
     fn panel(&mut self, topic: &Topic, lang: Lang) -> Panel {

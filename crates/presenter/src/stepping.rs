@@ -14,7 +14,7 @@ use orrery_view::clock::StepSize;
 use super::presenter::Presenter;
 use super::raft::messages::is_peer;
 use super::work::{Work, timeline_step_size};
-use super::{flights, raft};
+use super::{flight, raft};
 
 /// The numbers of events that a step back searches, in turn, for the previous stop.
 const SEARCHED_BACK: [u64; 4] = [32, 512, 8192, 65_536];
@@ -185,7 +185,7 @@ fn is_drawn(record: &Record) -> bool {
 fn is_routine(record: &Record) -> bool {
     match record {
         Record::Timer(_, Timer::Etcd(timer)) => *timer == etcd::Timer::Tick,
-        Record::Message(summary) | Record::Lost(summary) => flights::is_heartbeat(&summary.said),
+        Record::Message(summary) | Record::Lost(summary) => flight::is_heartbeat(&summary.said),
         _ => false,
     }
 }

@@ -9,7 +9,7 @@ use crate::intent::Intent;
 use orrery_view::clock::SeekTo;
 use orrery_view::clock::{ClockView, StepSize};
 use orrery_view::geometry::roving::Direction;
-use orrery_view::lanes::LanesView;
+use orrery_view::timebar::LanesView;
 
 /// A key press, as the browser reports it.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]

@@ -1,8 +1,8 @@
 //! The time bar's marks: where they stand, and which of them have room for a label.
 
 use orrery_i18n::{Lang, shorten};
-use orrery_view::lanes::{LanesView, Marker, MarkerKind, Scale};
 use orrery_view::story::ActivityEvent;
+use orrery_view::timebar::{LanesView, Marker, MarkerKind, Scale};
 
 use crate::caption::columns;
 
@@ -70,7 +70,7 @@ fn verb(line: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use orrery_view::lanes::Window;
+    use orrery_view::timebar::Window;
     use std::time::Duration;
 
     #[test]

@@ -8,7 +8,7 @@
 //! - `stored`: what etcd holds, and what the last command did to it.
 //! - `overview`: a large cluster, counted by node.
 //! - `app`: the application. `network`: Service traffic. `raft`: etcd members.
-//! - `clock`, `lanes`: time; `stream`: the Activity log; `inspector`: the Details panel.
+//! - `clock`, `timebar`: time; `stream`: the Activity log; `inspector`: the Details panel.
 //! - `stress`: the options and the report of a stress test.
 //! - `compare`: branch comparison. `player`, `progress`: lessons with tasks.
 //! - `editor`, `library`, `highlight`, `vi`: editor text; `document`: saving and opening sessions.
@@ -41,7 +41,6 @@ pub mod grading;
 pub mod highlight;
 pub mod inspector;
 pub mod interned;
-pub mod lanes;
 pub mod layout;
 pub mod library;
 #[doc(hidden)]
@@ -71,6 +70,7 @@ pub mod story;
 pub mod stream;
 pub mod stress;
 pub mod subject;
+pub mod timebar;
 pub mod traffic;
 pub mod treegrid;
 #[doc(hidden)]

@@ -16,9 +16,9 @@ use orrery_ui_model::intent::Intent;
 use orrery_ui_model::panel::Topic;
 use orrery_view::clock::SeekTo;
 use orrery_view::embed::Pane;
-use orrery_view::lanes::{Marker, MarkerKind};
 use orrery_view::stored::CommandEffects;
 use orrery_view::story::{ActivityEvent, Sentence, plain};
+use orrery_view::timebar::{Marker, MarkerKind};
 use orrery_view::walkthrough::{Step, StepContent};
 
 /// The simulated time for which the caption says what the user has just done.

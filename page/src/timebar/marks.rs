@@ -8,8 +8,8 @@ use crate::text::StateIcon;
 use orrery_ui_model::timebar::{Mark, marks};
 use orrery_view::focus::Part;
 use orrery_view::format::count;
-use orrery_view::lanes::{MarkerKind, Scale};
 use orrery_view::pod::PodDisplayState;
+use orrery_view::timebar::{MarkerKind, Scale};
 
 fn left(x: f64) -> String {
     format!("left:{x:.1}px")

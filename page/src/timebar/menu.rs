@@ -9,7 +9,7 @@ use crate::widgets::menu::{Group, Item};
 use orrery_i18n::{Lang, caption as texts};
 use orrery_ui_model::intent::Intent;
 use orrery_view::clock::{SeekTo, Speed, StepSize};
-use orrery_view::lanes::Window;
+use orrery_view::timebar::Window;
 
 /// Returns the items of the menu that the element with the `id` `opener` opens.
 pub fn menu_groups(page: Page, opener: &'static str) -> Vec<Group> {

@@ -18,7 +18,7 @@ use crate::derived::{distinct, memo};
 use crate::page::{Page, page};
 use crate::text::t;
 use orrery_i18n::Lang;
-use orrery_view::lanes::MarkerKind;
+use orrery_view::timebar::MarkerKind;
 
 #[component]
 pub fn TimeBar() -> impl IntoView {

@@ -5,7 +5,7 @@ use leptos::prelude::*;
 use crate::page::page;
 use crate::text::PlainText;
 use orrery_view::format::instant;
-use orrery_view::lanes::Scale;
+use orrery_view::timebar::Scale;
 
 /// Half of the preview's maximum width.
 const HALF_PX: f64 = 130.0;

@@ -18,7 +18,7 @@ use orrery_ui_model::intent::Intent;
 use orrery_ui_model::keys::Area;
 use orrery_view::clock::SeekTo;
 use orrery_view::format::instant;
-use orrery_view::lanes::{Scale, Window};
+use orrery_view::timebar::{Scale, Window};
 
 use super::marks::{Failures, Marks};
 use super::preview::Preview;

@@ -4,7 +4,7 @@ use std::net::Ipv4Addr;
 
 use smol_str::{SmolStr, ToSmolStr, format_smolstr};
 
-use crate::inspect::trace::hop_step;
+use crate::inspector::trace::hop_step;
 use crate::names::hop_location;
 use orrery_api::types::Service;
 use orrery_api::{Key, Resource};

@@ -23,7 +23,7 @@ use orrery_view::node::NodeCondition;
 use orrery_view::picture::Picture;
 use orrery_view::subject::ObjectId;
 
-use super::inspect::{HIDDEN_REASON, Inspector};
+use super::inspector::{HIDDEN_REASON, Inspector};
 use super::names::id_from_store_key;
 use calls::{Call, Calls};
 use grid::GridBuilder;

@@ -11,9 +11,9 @@ use orrery_i18n::pod_state as texts;
 use orrery_kubelet::{self as kubelet, ContainerRecord, PodRecord};
 use orrery_sim::{RecordId, Time};
 use orrery_view::Bilingual;
-use orrery_view::lanes::{LanesView, Marker, MarkerKind};
 use orrery_view::pod_detail::{Milestone, PodDetail};
 use orrery_view::story::ActivityEvent;
+use orrery_view::timebar::{LanesView, Marker, MarkerKind};
 
 use super::headline::both;
 use crate::names::instant;

@@ -18,10 +18,10 @@ use std::sync::Arc;
 
 use orrery_protocol::host::Change;
 use orrery_sim::VecMap;
-use orrery_view::lanes::LanesView;
 use orrery_view::pod::PodId;
 use orrery_view::pod_detail::PodDetail;
 use orrery_view::subject::ObjectId;
+use orrery_view::timebar::LanesView;
 
 use self::close_up::Zoom;
 use self::source::{Source, stored_pod};

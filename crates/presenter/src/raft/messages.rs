@@ -16,7 +16,7 @@ use orrery_view::raft::{CLIENT, Pose, RaftMessage};
 use orrery_view::subject::MessageId;
 
 use crate::events::{Records, label};
-use crate::flights::{self, Delivery};
+use crate::flight::{self, Delivery};
 
 /// The messages currently animated.
 #[derive(Default)]
@@ -44,7 +44,7 @@ impl RaftAnimations {
         speed: Speed,
     ) -> Vec<RaftMessage> {
         let (now, duration) = (cluster.now(), speed.simulated(SEEN));
-        let latest = flights::latest(cluster, records, speed, 2);
+        let latest = flight::latest(cluster, records, speed, 2);
         let latest: Vec<Delivery<'_>> = latest.filter(|arrived| is_peer(arrived.summary)).collect();
         for animation in std::mem::take(&mut self.animations) {
             if animation.since > now || now.since(animation.since) >= duration * 2 {
@@ -82,7 +82,7 @@ impl RaftAnimations {
         };
         let slot = self.animations.iter_mut().find(same);
         let is_free = slot.as_ref().is_none_or(|animation| {
-            animation.is_heartbeat && !flights::is_heartbeat(&arrived.summary.said)
+            animation.is_heartbeat && !flight::is_heartbeat(&arrived.summary.said)
         });
         if !is_free {
             return;
@@ -99,7 +99,7 @@ impl Animation {
     fn new(arrived: &Delivery<'_>, since: Time, progress: f64) -> Option<Self> {
         let Delivery { id, time, summary, lost, .. } = *arrived;
         let message = message(MessageId::Arrived(id.0), summary, Pose::Flies(progress), lost)?;
-        let is_heartbeat = flights::is_heartbeat(&summary.said);
+        let is_heartbeat = flight::is_heartbeat(&summary.said);
         Some(Self { arrived: time, since, is_heartbeat, is_chained: false, message })
     }
 
@@ -168,7 +168,7 @@ fn message(id: MessageId, summary: &Summary, pose: Pose, lost: bool) -> Option<R
         from,
         to,
         label: label(&summary.said),
-        kind: flights::kind(&summary.said),
+        kind: flight::kind(&summary.said),
         is_response: is_response(&summary.said),
         pose,
         lost,
@@ -243,7 +243,7 @@ fn client_message(
         from,
         to,
         label,
-        kind: flights::kind(&summary.said),
+        kind: flight::kind(&summary.said),
         is_response: to == CLIENT,
         pose: Pose::Stands(0.5),
         lost,

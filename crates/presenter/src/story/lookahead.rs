@@ -10,7 +10,7 @@ use orrery_view::walkthrough::Step;
 
 use super::pod::FollowedPod;
 use super::{handle_event, is_line, steps};
-use crate::inspect::trace::{CommandTrace, TracedWrite};
+use crate::inspector::trace::{CommandTrace, TracedWrite};
 use crate::names::resource_of;
 use crate::picture::objects_with_prefix;
 

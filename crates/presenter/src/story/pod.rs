@@ -16,7 +16,7 @@ use orrery_view::walkthrough::{Step, StepMessage};
 
 use super::lookahead::stored;
 use super::steps;
-use crate::inspect::trace::request_behind;
+use crate::inspector::trace::request_behind;
 use crate::names::{instant, object_id};
 
 /// The time for which a ready pod is watched: without a probe, it is ready until it crashes.

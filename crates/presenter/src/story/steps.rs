@@ -12,7 +12,7 @@ use orrery_view::story::{Actor, StoryStep};
 use orrery_view::subject::{Location, MessageId, ObjectId, Part};
 use orrery_view::walkthrough::{Step, StepContent, StepMessage};
 
-use crate::inspect::trace::TracedWrite;
+use crate::inspector::trace::TracedWrite;
 use crate::names::{instant, object_id};
 use crate::source_line;
 

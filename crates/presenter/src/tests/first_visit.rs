@@ -1,8 +1,8 @@
 //! What a first-time visitor does: steps a write and an election, and presses the remedies.
 
 use orrery_ui_model::panel::ButtonAction;
-use orrery_view::lanes::MarkerKind;
 use orrery_view::raft::{MemberAction, RaftAction};
+use orrery_view::timebar::MarkerKind;
 
 use super::*;
 
@@ -66,7 +66,7 @@ fn the_ticks_before_an_election_are_one_step() {
 fn a_crashed_leader_leaves_the_timeline_and_its_restart_is_explained() {
     let mut page = raft(Config::etcd(1, 3, 0));
     page.send(Intent::Raft(RaftAction::Member("m3".into(), MemberAction::Crash)));
-    let mut history = crate::history::History::default();
+    let mut history = crate::timebar::History::default();
     history.update(&page.host.session);
     assert_eq!(history.view(&page.host.session).terms.last().unwrap().leader, None);
     page.send(Intent::Fault(Fault::HealAll));

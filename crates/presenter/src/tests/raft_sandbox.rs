@@ -36,7 +36,7 @@ fn reloaded(page: &Page) -> Page {
     other
 }
 
-fn ready_lane(page: &mut Page) -> Vec<orrery_view::lanes::ReadyPoint> {
+fn ready_lane(page: &mut Page) -> Vec<orrery_view::timebar::ReadyPoint> {
     page.host.derived.history.view(&page.host.session).ready.clone()
 }
 

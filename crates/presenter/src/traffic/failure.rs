@@ -14,8 +14,8 @@ use orrery_view::subject::Subject;
 use orrery_view::traffic::failure::{Diagram, DiagramLane, FailureView, ManifestChange, Party};
 
 use super::hops;
-use crate::inspect::HIDDEN_REASON;
-use crate::inspect::trace::error_texts;
+use crate::inspector::HIDDEN_REASON;
+use crate::inspector::trace::error_texts;
 use crate::names::object_id;
 use crate::presenter::Presenter;
 

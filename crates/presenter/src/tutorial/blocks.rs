@@ -12,7 +12,7 @@ use orrery_view::tutorial::{BlockState, BlockView, TutorialChange};
 
 use crate::activity;
 use crate::hints::korean_hint;
-use crate::inspect::InspectContext;
+use crate::inspector::InspectContext;
 use crate::presenter::Presenter;
 
 /// The simulated time between updates while no block starts or ends.

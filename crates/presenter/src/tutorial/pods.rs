@@ -7,8 +7,8 @@ use orrery_etcd::{self as etcd, KeyChange};
 use orrery_sim::RecordId;
 use orrery_terminal::Run;
 
-use crate::inspect::InspectContext;
-use crate::inspect::causes::command_behind;
+use crate::inspector::InspectContext;
+use crate::inspector::causes::command_behind;
 use crate::names::id_from_store_key;
 
 /// Maximum number of pods whose commands are kept. These are the newest.

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
-use crate::lanes::Scale;
+use crate::timebar::Scale;
 
 /// The time for which a failure counts as recent.
 const RECENT: Duration = Duration::from_secs(3);
@@ -68,7 +68,7 @@ impl RequestsLane {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::lanes::Window;
+    use crate::timebar::Window;
 
     #[test]
     fn close_failures_share_a_mark_and_none_is_lost() {

@@ -28,12 +28,12 @@ use orrery_view::inspector::{
 use orrery_view::subject::{Location, MessageId, ObjectId, Subject};
 use orrery_view::walkthrough::{Step, StepContent, TraceStep};
 
-use super::flights;
-use super::history::History;
+use super::flight;
 use super::lesson::Lesson;
 use super::names::instant;
 use super::network::calls::Calls;
 use super::picture::PictureTracker;
+use super::timebar::History;
 use trace::CommandTrace;
 
 /// Replaces the reason of a failed request during a challenge, in English and Korean.
@@ -313,7 +313,7 @@ impl Inspector {
             Some(Subject::Message(id)) => {
                 let exists = match id {
                     MessageId::UnderWay(number) => {
-                        flights::find(ctx.session.cluster(), *number).is_some()
+                        flight::find(ctx.session.cluster(), *number).is_some()
                     }
                     MessageId::Arrived(_) => true,
                 };

@@ -6,7 +6,7 @@ use orrery_diagnosis::{Context, call_notes};
 use orrery_i18n::diagnosis as texts;
 use orrery_ui_model::panel::{Block, Cell, Headline};
 
-use crate::inspect::trace::error_texts;
+use crate::inspector::trace::error_texts;
 use crate::names::{backend_label, object_id};
 
 pub(super) fn blocks(ctx: Context<'_>, object: &Object) -> Vec<Block> {

@@ -16,9 +16,9 @@ use orrery_scheduler as scheduler;
 use orrery_scheduler::explain::Decided;
 use orrery_sim::{Duration, RecordId, VecMap};
 use orrery_timeline as timeline;
-use orrery_view::lanes::{LanesView, Marker, MarkerKind, ReadyPoint, TermBand};
 use orrery_view::story::ActivityEvent;
 use orrery_view::subject::is_system_namespace;
+use orrery_view::timebar::{LanesView, Marker, MarkerKind, ReadyPoint, TermBand};
 
 use super::command_events::{command_event, is_code_query, run_event};
 use super::events;

@@ -3,7 +3,7 @@
 use smol_str::{SmolStr, ToSmolStr, format_smolstr};
 
 use crate::names::{address_location, instant};
-use crate::{events, flights};
+use crate::{events, flight};
 use orrery_cluster::{Cluster, Payload, PayloadSummary, Record, Summary};
 use orrery_etcd::raft::{Context, Entry, MessageType};
 use orrery_i18n::raft_terms;
@@ -29,13 +29,13 @@ pub(super) fn view(ctx: InspectContext<'_>, id: MessageId) -> InspectorView {
 
 fn in_flight(ctx: InspectContext<'_>, number: u64) -> Option<InspectorView> {
     let cluster = ctx.session.cluster();
-    let packet = flights::find(cluster, number)?;
+    let packet = flight::find(cluster, number)?;
     let summary =
         Summary { from: packet.from, to: packet.to, said: PayloadSummary::of(&packet.payload) };
     let mut fields = common_fields(cluster, &summary);
     fields.push(field("Transport", text(format!("{:?}", packet.via))));
     Some(InspectorView {
-        message: raft_message(cluster, packet, flights::arrival(cluster, number)),
+        message: raft_message(cluster, packet, flight::arrival(cluster, number)),
         ..build_view(ctx, &summary, fields, packet.cause)
     })
 }

@@ -16,9 +16,9 @@ use orrery_ui_model::panel::{Block, Topic};
 
 use super::{Context, ObjectId, ObjectRef, id_of};
 use crate::names::resource_of;
-use crate::panels::Panels;
+use crate::panel::Panels;
 
-const CASES: &str = "src/panels/why/cases";
+const CASES: &str = "src/panel/why/cases";
 
 fn topic(session: &Session, subject: &str) -> Topic {
     let (kind, name) = subject.split_once(' ').unwrap_or((subject, ""));

@@ -8,9 +8,9 @@ use orrery_view::pod::PodView;
 use orrery_view::story::plain;
 use orrery_view::subject::ObjectId;
 
-use crate::history::History;
-use crate::inspect::{InspectContext, object};
+use crate::inspector::{InspectContext, object};
 use crate::picture::PictureTracker;
+use crate::timebar::History;
 
 /// One pod per node, and a restart of node-3 that is the last thing to happen before the fault.
 const SETUP: &str = "cluster kubeadm\nnodes 3\n\

@@ -3,7 +3,7 @@
 use smol_str::{SmolStr, ToSmolStr};
 
 use crate::events::label;
-use crate::flights;
+use crate::flight;
 use crate::names::{address_location, instant};
 use orrery_cluster::{Record, Session, Summary};
 use orrery_sim::{RecordId, SharedSort, VecSet};
@@ -54,7 +54,7 @@ impl<'a> DeliveredMessage<'a> {
             to: address_location(message.to, topology),
             description: message.said.to_smolstr(),
             label: label(&message.said),
-            kind: flights::kind(&message.said),
+            kind: flight::kind(&message.said),
         }
     }
 }
