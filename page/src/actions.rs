@@ -11,57 +11,56 @@ use orrery_view::subject::Subject;
 use super::dom;
 use super::page::Page;
 use super::widgets::menu::{Group, Item};
+use crate::close_up::zoom_group;
 
-impl Page {
-    /// Converts action groups to menu groups.
-    pub fn menu_groups(self, groups: Vec<MenuGroup>) -> Vec<Group> {
-        let item = move |action: actions::MenuItem| Item {
-            label: action.label,
-            detail: action.command,
-            harmful: action.harmful,
-            checked: false,
-            on_choose: Callback::new(move |()| self.act(action.act.clone())),
-        };
-        (groups.into_iter())
-            .map(|group| Group {
-                title: group.title,
-                items: group.hands.into_iter().map(item).collect(),
-            })
-            .collect()
-    }
+/// Converts action groups to menu groups.
+pub fn menu_groups(page: Page, groups: Vec<MenuGroup>) -> Vec<Group> {
+    let item = move |action: actions::MenuItem| Item {
+        label: action.label,
+        detail: action.command,
+        harmful: action.harmful,
+        checked: false,
+        on_choose: Callback::new(move |()| page.act(action.act.clone())),
+    };
+    (groups.into_iter())
+        .map(|group| Group {
+            title: group.title,
+            items: group.hands.into_iter().map(item).collect(),
+        })
+        .collect()
+}
 
-    /// Returns the actions currently available for `subject`.
-    pub fn actions_for(self, subject: &Subject) -> Vec<Group> {
-        let lang = self.lang.get_untracked();
-        let picture = self.store.picture;
-        let actions = picture.with_value(|picture| actions::actions_for(picture, subject, lang));
-        let mut groups = self.menu_groups(actions);
-        groups.extend(self.zoom_group(subject));
-        groups
-    }
+/// Returns the actions currently available for `subject`.
+pub fn actions_for(page: Page, subject: &Subject) -> Vec<Group> {
+    let lang = page.lang.get_untracked();
+    let picture = page.store.picture;
+    let actions = picture.with_value(|picture| actions::actions_for(picture, subject, lang));
+    let mut groups = menu_groups(page, actions);
+    groups.extend(zoom_group(page, subject));
+    groups
+}
 
-    /// Opens the action menu of `subject` at the pointer for a right click, otherwise below the
-    /// element.
-    pub fn open_context_menu(self, event: &MouseEvent, subject: &Subject, name: &str) {
-        event.prevent_default();
-        event.stop_propagation();
-        let target = event.current_target();
-        let Some(element) = target.and_then(|target| target.dyn_into::<Element>().ok()) else {
-            return;
-        };
-        let (x, y) = (f64::from(event.client_x()), f64::from(event.client_y()));
-        let by_pointer = event.button() == 2 && (x, y) != (0.0, 0.0);
-        let anchor = if by_pointer { Rect::new(x, y, 0.0, 0.0) } else { dom::rect(&element) };
-        let label = self.lang.get_untracked().actions_of(name);
-        self.open_menu(anchor, element.id(), label, self.actions_for(subject));
-    }
+/// Opens the action menu of `subject` at the pointer for a right click, otherwise below the
+/// element.
+pub fn open_context_menu(page: Page, event: &MouseEvent, subject: &Subject, name: &str) {
+    event.prevent_default();
+    event.stop_propagation();
+    let target = event.current_target();
+    let Some(element) = target.and_then(|target| target.dyn_into::<Element>().ok()) else {
+        return;
+    };
+    let (x, y) = (f64::from(event.client_x()), f64::from(event.client_y()));
+    let by_pointer = event.button() == 2 && (x, y) != (0.0, 0.0);
+    let anchor = if by_pointer { Rect::new(x, y, 0.0, 0.0) } else { dom::rect(&element) };
+    let label = page.lang.get_untracked().actions_of(name);
+    page.menu.open(anchor, element.id(), label, actions_for(page, subject));
+}
 
-    /// Opens the action menu of `subject` below the element with this `id`.
-    pub fn open_actions_at(self, id: &str, subject: &Subject, name: &str) {
-        if let Some(element) = document().get_element_by_id(id) {
-            let label = self.lang.get_untracked().actions_of(name);
-            let anchor = dom::rect(&element);
-            self.open_menu(anchor, id.to_string(), label, self.actions_for(subject));
-        }
+/// Opens the action menu of `subject` below the element with this `id`.
+pub fn open_actions_at(page: Page, id: &str, subject: &Subject, name: &str) {
+    if let Some(element) = document().get_element_by_id(id) {
+        let label = page.lang.get_untracked().actions_of(name);
+        let anchor = dom::rect(&element);
+        page.menu.open(anchor, id.to_string(), label, actions_for(page, subject));
     }
 }

@@ -39,7 +39,7 @@ pub fn sync_url(page: Page) {
     });
     Effect::new(move |before: Option<()>| {
         let centre = page.centre.get();
-        let table = page.as_table.get();
+        let table = page.layout.as_table.get();
         // In an embed, `view` lists the available panes, not the visible one.
         if before.is_some() && !page.embed {
             // Without a view, an address with users opens App.

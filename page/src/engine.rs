@@ -1,4 +1,4 @@
-//! Loads the engine's WebAssembly module and the other files that `index.html` downloads.
+//! The engine: its handle, its WebAssembly module and the other files that `index.html` downloads.
 //!
 //! The script in `index.html` reports a failed download and offers a retry, so its promises stay
 //! pending until they succeed. Only the optional preview can fail.
@@ -8,14 +8,74 @@ use std::collections::VecDeque;
 
 use js_sys::Promise;
 use js_sys::futures::JsFuture;
-use leptos::prelude::window;
+use leptos::prelude::*;
 use wasm_bindgen::prelude::*;
 
+use orrery_protocol::host::Host;
+use orrery_protocol::relay::Relay;
 use orrery_protocol::remote::{Remote, try_decode};
 use orrery_protocol::worker::Port;
+use orrery_view::clock::Speed;
 use orrery_view::picture::PictureChange;
 
 use crate::dom;
+use crate::frame::Frame;
+use crate::store::set_if_changed;
+
+/// The handle of the page's engine.
+#[derive(Clone, Copy)]
+pub struct Engine {
+    pub relay: StoredValue<RefCell<Relay>, LocalStorage>,
+    pub frame: StoredValue<Frame, LocalStorage>,
+    /// Whether the map shows the prerecorded default cluster instead of a live one.
+    pub shows_preview: RwSignal<bool>,
+    /// Commands queued until the cluster is ready.
+    pub queued: RwSignal<Vec<String>>,
+    /// The speed actually achieved, if lower than requested.
+    pub actual_speed: RwSignal<Option<Speed>>,
+    /// Changes when the engine's worker has a new response to a query.
+    pub query_updates: RwSignal<u64>,
+    /// The number of the host page's requests that wait for the simulation. While there are any,
+    /// the frame loop also runs out of view.
+    pub open_requests: StoredValue<u32>,
+}
+
+impl Engine {
+    pub fn new(relay: Relay) -> Self {
+        Self {
+            relay: StoredValue::new_local(RefCell::new(relay)),
+            frame: StoredValue::default(),
+            shows_preview: RwSignal::default(),
+            queued: RwSignal::default(),
+            actual_speed: RwSignal::default(),
+            query_updates: RwSignal::default(),
+            open_requests: StoredValue::default(),
+        }
+    }
+
+    /// Calls `with` on the relay, which stands in for the engine until it has loaded.
+    pub fn with_host<T>(self, with: impl FnOnce(&mut dyn Host) -> T) -> T {
+        self.relay.with_value(|relay| with(&mut *relay.borrow_mut()))
+    }
+
+    /// Returns whether the engine is in a worker that has yet to respond to an intent or a query.
+    pub fn waits_for_worker(self) -> bool {
+        self.with_host(|host| host.worker()).is_some_and(|worker| worker.has_pending)
+    }
+
+    /// Returns whether playback is making up for the time that loading took.
+    pub fn is_catching_up(self) -> bool {
+        self.relay.with_value(|relay| relay.borrow().is_catching_up())
+    }
+
+    /// Copies the relay's state into the signals.
+    pub fn publish(self) {
+        let worker = self.with_host(|host| host.worker());
+        set_if_changed(self.query_updates, worker.unwrap_or_default().updates);
+        set_if_changed(self.shows_preview, self.relay.with_value(|it| it.borrow().shows_preview()));
+        set_if_changed(self.queued, self.relay.with_value(|it| it.borrow().queued_lines()));
+    }
+}
 
 #[wasm_bindgen]
 extern "C" {

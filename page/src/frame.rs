@@ -28,14 +28,14 @@ pub struct Frame {
 }
 
 /// Schedules a frame unless one is already scheduled.
-pub fn wake(page: Page, frame: StoredValue<Frame, LocalStorage>) {
-    frame.try_update_value(|state| {
+pub fn wake(page: Page) {
+    page.engine.frame.try_update_value(|state| {
         if state.animation_frame.is_none() {
-            let run = move || tick(page, frame, false);
+            let run = move || tick(page, false);
             state.animation_frame = request_animation_frame_with_handle(run).ok();
         }
-        if state.timeout.is_none() && page.open_requests.get_value() > 0 {
-            let run = move || tick(page, frame, true);
+        if state.timeout.is_none() && page.engine.open_requests.get_value() > 0 {
+            let run = move || tick(page, true);
             state.timeout = set_timeout_with_handle(run, FRAME_TIMEOUT).ok();
         }
     });
@@ -51,9 +51,9 @@ fn has_time(start_ms: f64, budget: Duration) -> bool {
     dom::now_ms() - start_ms < budget.as_secs_f64() * 1000.0
 }
 
-fn tick(page: Page, frame: StoredValue<Frame, LocalStorage>, is_unseen: bool) {
+fn tick(page: Page, is_unseen: bool) {
     let start = dom::now_ms();
-    let Some(mut state) = frame.try_update_value(std::mem::take) else {
+    let Some(mut state) = page.engine.frame.try_update_value(std::mem::take) else {
         return;
     };
     if let Some(animation_frame) = state.animation_frame.take() {
@@ -64,8 +64,8 @@ fn tick(page: Page, frame: StoredValue<Frame, LocalStorage>, is_unseen: bool) {
     }
     let elapsed_ms = state.last_ms.map_or(0.0, |last| (start - last).max(0.0));
     let elapsed = Duration::from_micros((elapsed_ms * 1000.0) as u64);
-    let speed = page.with_host(|host| host.speed());
-    if is_unseen || page.is_catching_up() {
+    let speed = page.engine.with_host(|host| host.speed());
+    if is_unseen || page.engine.is_catching_up() {
         state.pace.begin_long(elapsed, speed);
     } else {
         state.pace.begin(elapsed, speed);
@@ -74,17 +74,17 @@ fn tick(page: Page, frame: StoredValue<Frame, LocalStorage>, is_unseen: bool) {
         }
     }
     let has_time = |pace: &Pace, slice: Slice| has_time(start, pace.share(slice.is_loading));
-    let busy = page.with_host(|host| state.pace.run(host, &has_time)).has_more_work();
-    let is_playing = page.with_host(|host| host.speed()).is_some();
+    let busy = page.engine.with_host(|host| state.pace.run(host, &has_time)).has_more_work();
+    let is_playing = page.engine.with_host(|host| host.speed()).is_some();
     let keep_running = busy || is_playing && !untrack(|| crate::stress::holds_cluster(page));
     state.last_ms = keep_running.then_some(start);
     let reached = speed.and_then(|speed| state.pace.shortfall(speed));
-    if page.actual_speed.get_untracked() != reached {
-        page.actual_speed.set(reached);
+    if page.engine.actual_speed.get_untracked() != reached {
+        page.engine.actual_speed.set(reached);
     }
-    frame.set_value(state);
+    page.engine.frame.set_value(state);
     page.drain();
-    if keep_running || page.waits_for_worker() {
-        wake(page, frame);
+    if keep_running || page.engine.waits_for_worker() {
+        wake(page);
     }
 }

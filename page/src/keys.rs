@@ -8,6 +8,7 @@ use orrery_ui_model::keys::{Area, KeyAction, Press, action, latin_key};
 use orrery_view::geometry::roving::Direction;
 
 use super::page::{Dialog, Page};
+use crate::close_up::leave_zoom;
 
 /// A key action that the focused component must handle itself.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -32,11 +33,11 @@ pub fn listen(page: Page) {
         }
         let is_shortcut = match latin_key(event.key(), &event.code()).as_str() {
             "Escape" if page.store.comparison.with_untracked(Option::is_none) => {
-                return page.leave_zoom();
+                return leave_zoom(page);
             }
             "Escape" => return page.end_comparison(),
             "?" => true,
-            _ if page.learn.get_untracked() => false,
+            _ if page.learn.is_open.get_untracked() => false,
             // Space activates any other element that has the focus.
             " " => target.matches("body, #stage") == Ok(true),
             key => matches!(key, "," | "." | "k" | "K"),
@@ -77,10 +78,10 @@ pub fn press(page: Page, area: Area, event: &KeyboardEvent, local: impl FnOnce(L
         KeyAction::Menu => local(LocalAction::Menu),
         KeyAction::Help => page.dialog.set(Some(Dialog::Help)),
         KeyAction::Zoom(zoom_in) => {
-            page.window.update(|window| *window = window.zoomed(zoom_in, now, extent));
+            page.timebar.window.update(|window| *window = window.zoomed(zoom_in, now, extent));
         }
         KeyAction::Pan(right) => {
-            page.window.update(|window| *window = window.panned(right, extent))
+            page.timebar.window.update(|window| *window = window.panned(right, extent))
         }
         KeyAction::Deselect => page.send(orrery_ui_model::intent::Intent::Select(None)),
     }

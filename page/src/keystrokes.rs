@@ -44,7 +44,7 @@ pub fn measure(page: Page, input: Benchmarks, report: impl FnOnce(&[f64]) + 'sta
         // The microtask runs after the effects that render the diagnostics.
         queue_microtask(move || typist.update_value(Typist::record_sample));
     });
-    page.files.open("shops.yaml".into(), input.manifest);
+    page.editor.files.open("shops.yaml".into(), input.manifest);
     set_timeout(move || go_to_error(typist), EDITOR_LOAD_DELAY);
 }
 

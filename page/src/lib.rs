@@ -4,7 +4,7 @@
 //! for each user action, and read signals from [`store`]. There is one signal per object, so a
 //! change to one pod updates only that pod's element.
 //!
-//! - `page`: UI state, provided to every component as a context.
+//! - `page`: the engine's handle and each feature's state, provided as a context.
 //! - `engine`: loads the engine, a second WebAssembly module.
 //! - `workspace`: saves and restores the user's work; `embed`: embedded mode; `share`: links.
 //! - `storage`: what is kept on the device.
@@ -31,7 +31,6 @@ mod editor;
 mod embed;
 mod engine;
 mod export_import;
-mod focus;
 mod frame;
 mod header;
 mod icons;
@@ -45,7 +44,6 @@ mod loading;
 mod manual;
 mod map;
 mod network;
-mod notices;
 mod objects;
 mod operations;
 mod page;
@@ -65,6 +63,7 @@ mod stress;
 mod teaching;
 mod text;
 mod timebar;
+mod toasts;
 mod traffic;
 mod tutorial;
 mod url;
@@ -129,7 +128,7 @@ fn App(examples: Option<String>) -> impl IntoView {
     let examples = examples.unwrap_or_default();
     if document.is_some() {
         // The document includes its own files.
-        page.files.clear(false);
+        page.editor.files.clear(false);
     }
     // A full session defines its own topology, but a manifest or example may need these settings.
     if document.is_none_or(|document| document.contains('=')) {
@@ -141,7 +140,7 @@ fn App(examples: Option<String>) -> impl IntoView {
         }
     }
     spawn_local_scoped_with_cancellation(connect(page, seed, examples, is_first_cluster));
-    page.follow_language();
+    learn::follow_language(page);
     story::follow(page);
     picture_choice::follow(page);
     traffic::follow(page);
@@ -155,7 +154,7 @@ fn App(examples: Option<String>) -> impl IntoView {
         });
     }
     leptos::task::spawn_local(page.sessions.sync());
-    page.follow_player();
+    learn::follow_player(page);
     dom::remove("shell");
     view! { <layout::Layout/> }.into_any()
 }
@@ -168,10 +167,10 @@ async fn connect(page: Page, seed: u64, examples: String, is_first_cluster: bool
         Ok(library) => {
             page.store.examples.set(library.groups);
             let document = url::document().unwrap_or_default();
-            page.preview_lesson(&document);
-            page.download_lesson(&page.lesson_files(&document)).await;
+            learn::preview_lesson(page, &document);
+            page.learn.download_lesson(&page.learn.lesson_files(&document)).await;
         }
-        Err(error) if !examples.is_empty() => page.offer(&error, None),
+        Err(error) if !examples.is_empty() => page.toasts.offer(&error, None),
         Err(_) => {}
     }
     let Some(mut remote) = engine::start(seed, examples.clone()).await else { return };

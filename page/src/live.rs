@@ -25,7 +25,7 @@ pub fn LiveRegion() -> impl IntoView {
                 pods_sentence(picture.pods.values().filter(|pod| all || !pod.is_system()), lang)
             }),
         };
-        let scrubbing = page.scrubbing.get_untracked();
+        let scrubbing = page.timebar.scrubbing.get_untracked();
         let offered =
             announcer.try_update_value(|announcer| announcer.offer(PAUSE, scrubbing, &sentence));
         if let Some(sentence) = offered.flatten() {

@@ -29,7 +29,7 @@ pub fn LoadingProgress() -> impl IntoView {
                 <Button on_click=move |_| page.send(Intent::Interrupt)>{t(Lang::cancel)}</Button>
             </div>
         </Show>
-        {move || page.course.awaited.get().map(|name| lesson_download(page, name))}
+        {move || page.learn.awaited.get().map(|name| lesson_download(page, name))}
     }
 }
 

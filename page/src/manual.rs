@@ -21,7 +21,7 @@ pub fn open(page: Page) {
 
 /// Opens the active file in the reader, whose tab starts with a copy of this tab's storage.
 pub fn run_as_tutorial(page: Page) {
-    let Some((_, text)) = page.active_file() else { return };
+    let Some((_, text)) = page.editor.active_file() else { return };
     if text.len() > TUTORIAL_BYTES_MAX {
         report(page, texts::TOO_LARGE);
     } else if TAB.put("markdown", &text) {
@@ -49,5 +49,5 @@ fn open_tab(page: Page, paths: Texts, missing: Texts) {
 }
 
 fn report(page: Page, message: Texts) {
-    page.offer(message[page.lang.get_untracked()], None);
+    page.toasts.offer(message[page.lang.get_untracked()], None);
 }

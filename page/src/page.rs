@@ -1,8 +1,6 @@
-//! `Page`: UI state, and the components' access to the engine.
+//! `Page`: the engine's handle, the settings and the state of each feature. Its methods are the
+//! actions that span features.
 
-use std::cell::RefCell;
-use std::rc::Rc;
-use std::sync::Arc;
 use std::time::Duration;
 
 use leptos::prelude::*;
@@ -14,32 +12,17 @@ use orrery_protocol::relay::Relay;
 use orrery_ui_model::actions::MenuAction;
 use orrery_ui_model::intent::Intent;
 use orrery_ui_model::shells::ShellInput;
-use orrery_view::clock::Speed;
-use orrery_view::document::OpenResult;
-use orrery_view::editor::FileView;
-use orrery_view::geometry::roving::MapKey;
+use orrery_view::editor::Caret;
 use orrery_view::layout::prints_answer;
 use orrery_view::library::Library;
 use orrery_view::picture::PictureChange;
+use orrery_view::story::StoryAction;
 use orrery_view::subject::{ObjectId, Subject};
-use orrery_view::timebar::Window;
 
-use super::appearance;
-use super::editor::Files;
-use super::frame::Frame;
-use super::inspector::{self, InspectorState};
-use super::layout::LayoutState;
-use super::learn::Course;
-use super::network::NetworkState;
-use super::playback::Playback;
-use super::raft::RaftState;
-use super::storage::SessionStore;
-use super::store::{ViewStore, set_if_changed};
-use super::stress::Stress;
-use super::teaching::Grades;
-use super::url::{self, UrlParams};
-use super::widgets::menu::OpenMenu;
-use super::workspace::Workspace;
+use crate::engine::Engine;
+use crate::store::ViewStore;
+use crate::url::{self, UrlParams};
+use crate::{appearance, close_up, inspector, layout, learn, playback, story, stress, toasts};
 
 /// The view shown in the center of the page.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
@@ -123,104 +106,43 @@ pub enum Dialog {
     SetImage(ObjectId, Vec<(SmolStr, SmolStr)>),
 }
 
-/// A temporary notification.
-#[derive(Clone)]
-pub struct Toast {
-    pub id: u64,
-    pub notice: Notice,
-    /// An optional action button.
-    pub action: Option<ToastAction>,
-    /// Whether it stays until it is dismissed.
-    pub is_warning: bool,
-}
-
-/// A toast's button: its label and its handler.
-///
-/// Not a `Callback`, which would be disposed with the component that created it, such as a dialog.
-pub type ToastAction = (fn(Lang) -> &'static str, Arc<dyn Fn() + Send + Sync>);
-
 /// The context shared by all components. It holds only handles, so it is cheap to copy.
 #[derive(Clone, Copy)]
 pub struct Page {
+    pub engine: Engine,
     /// The signals fed by the engine.
     pub store: ViewStore,
+    /// The selection, which a worker confirms later.
+    pub selected: RwSignal<Option<Subject>>,
+
+    /// Whether the page is embedded in another.
+    pub embed: bool,
     pub lang: RwSignal<Lang>,
     /// Whether the theme is dark.
     pub dark: RwSignal<bool>,
-    /// The view shown in the center.
-    pub centre: RwSignal<Centre>,
-    /// Whether the page is embedded in another.
-    pub embed: bool,
-    /// Whether the Placement and App views are tables instead of pictures.
-    pub as_table: RwSignal<bool>,
-    /// The workload whose calls the App view is to open.
-    pub wanted_calls: RwSignal<Option<ObjectId>>,
-    /// The panel that was last asked for. Setting it brings that panel into view.
-    pub panel: RwSignal<LayoutPanel>,
-    /// The slug of the panel in the terminal's place: the terminal or the activity log.
-    pub console: RwSignal<&'static str>,
-    pub layout: LayoutState,
-    /// Whether the Learn view covers the cluster.
-    pub learn: RwSignal<bool>,
-    pub course: Course,
-    pub grades: Grades,
-    pub inspector: InspectorState,
-    pub stress: Stress,
-    pub raft: RaftState,
-    pub network: NetworkState,
-    pub story: crate::story::StoryState,
-    pub(crate) playback: StoredValue<Playback>,
-    pub selected: RwSignal<Option<Subject>>,
-    /// The focused item on the map.
-    pub map_focus: RwSignal<Option<MapKey>>,
-    /// The `id` of the element from which the close-up was opened.
-    pub(crate) zoom_opener: StoredValue<String>,
-    /// The time range that the lanes show.
-    pub window: RwSignal<Window>,
-    /// Whether the user is dragging the timeline.
-    pub scrubbing: RwSignal<bool>,
     /// Whether single-character shortcuts are enabled.
     pub single_keys: RwSignal<bool>,
-    /// The speed actually achieved, if lower than requested.
-    pub actual_speed: RwSignal<Option<Speed>>,
-    /// The files open in the editor.
-    pub files: Files,
-    /// A position for the editor to jump to.
-    pub reveal: RwSignal<Option<orrery_view::editor::Caret>>,
-    /// A line for the editor to scroll to, without taking the focus.
-    pub scroll_to: RwSignal<Option<u32>>,
-    /// The open menu.
-    pub menu: RwSignal<Option<OpenMenu>>,
-    /// The open dialog.
+
+    pub app: crate::app::AppState,
+    pub centre: RwSignal<Centre>,
+    pub close_up: close_up::CloseUpState,
     pub dialog: RwSignal<Option<Dialog>>,
-    /// The visible toasts.
-    pub toasts: RwSignal<Vec<Toast>>,
-    /// Saves and opens sessions; `None` until the engine has loaded.
-    pub workspace: RwSignal<Option<Workspace>>,
-    /// The sessions on this device.
-    pub sessions: SessionStore,
-    /// Whether the map shows the prerecorded default cluster instead of a live one.
-    pub shows_preview: RwSignal<bool>,
-    /// Commands queued until the cluster is ready.
-    pub queued: RwSignal<Vec<String>>,
-    /// The manifest to open when no other file is open.
-    pub first_file: StoredValue<Option<FileView>>,
-    /// The number of user actions that should be persisted.
-    pub change_count: RwSignal<u64>,
-    /// The last command since the session was saved; empty after an edit that is no command.
-    pub unsaved_edit: StoredValue<Option<String>>,
-    /// The result of opening a document.
-    pub opened: RwSignal<Option<OpenResult>>,
-    /// Changes when the engine's worker has a new response to a query.
-    query_updates: RwSignal<u64>,
-    /// The number of the host page's requests that wait for the simulation. While there are any,
-    /// the frame loop also runs out of view.
-    pub open_requests: StoredValue<u32>,
-    /// Whether Apply was the user's last command or move in a lesson.
-    pub has_just_applied: StoredValue<bool>,
-    pub(crate) next_toast: StoredValue<u64>,
-    relay: StoredValue<Rc<RefCell<Relay>>, LocalStorage>,
-    frame: StoredValue<Frame, LocalStorage>,
+    pub editor: crate::editor::EditorState,
+    pub inspector: inspector::InspectorState,
+    pub layout: layout::LayoutState,
+    pub learn: learn::LearnState,
+    pub map: crate::map::MapState,
+    pub menu: crate::widgets::menu::MenuState,
+    pub network: crate::network::NetworkState,
+    pub playback: playback::Playback,
+    pub raft: crate::raft::RaftState,
+    pub sessions: crate::storage::SessionStore,
+    pub story: story::StoryState,
+    pub stress: stress::Stress,
+    pub teaching: crate::teaching::Grades,
+    pub timebar: crate::timebar::TimeBarState,
+    pub toasts: toasts::ToastState,
+    pub workspace: crate::workspace::WorkspaceState,
 }
 
 /// Returns the `Page` context.
@@ -231,56 +153,39 @@ pub fn page() -> Page {
 impl Page {
     /// Creates a page configured by `params`, waiting for an engine with this seed.
     pub fn new(params: &UrlParams, seed: u64, library: Library) -> Self {
-        let relay = Relay::with_library(seed, &library);
         let store = ViewStore::new();
+        let lang = RwSignal::new(params.lang);
+        let toasts = toasts::ToastState::new(lang);
         let page = Self {
+            engine: Engine::new(Relay::with_library(seed, &library)),
             store,
-            learn: RwSignal::new(params.learn.is_some()),
-            course: Course::new(params),
-            grades: Grades::default(),
-            inspector: InspectorState::default(),
-            stress: Stress::new(),
-            raft: RaftState::default(),
-            network: NetworkState::default(),
-            story: Default::default(),
-            lang: RwSignal::new(params.lang),
-            dark: RwSignal::new(params.dark),
-            centre: RwSignal::new(params.centre),
-            embed: params.embed,
-            as_table: RwSignal::new(params.table),
-            wanted_calls: RwSignal::new(None),
-            panel: RwSignal::new(LayoutPanel::Stage),
-            console: RwSignal::new("terminal"),
-            layout: LayoutState::new(params.embed),
-            playback: StoredValue::new(Playback::restore(params.embed)),
             selected: RwSignal::new(None),
-            map_focus: RwSignal::new(None),
-            zoom_opener: StoredValue::new(String::new()),
-            window: RwSignal::new(Window::All),
-            scrubbing: RwSignal::new(false),
+            embed: params.embed,
+            lang,
+            dark: RwSignal::new(params.dark),
             single_keys: RwSignal::new(true),
-            actual_speed: RwSignal::new(None),
-            files: Files::new(),
-            reveal: RwSignal::new(None),
-            scroll_to: RwSignal::new(None),
-            menu: RwSignal::new(None),
-            dialog: RwSignal::new(None),
-            toasts: RwSignal::new(Vec::new()),
-            workspace: RwSignal::new(None),
-            shows_preview: RwSignal::new(false),
-            queued: RwSignal::new(Vec::new()),
-            first_file: StoredValue::new(library.first()),
-            change_count: RwSignal::new(0),
-            sessions: SessionStore::default(),
-            unsaved_edit: StoredValue::new(None),
-            opened: RwSignal::new(None),
-            query_updates: RwSignal::new(0),
-            open_requests: StoredValue::new(0),
-            has_just_applied: StoredValue::new(false),
-            next_toast: StoredValue::new(0),
-            relay: StoredValue::new_local(Rc::new(RefCell::new(relay))),
-            frame: StoredValue::new_local(Frame::default()),
+            app: Default::default(),
+            centre: RwSignal::new(params.centre),
+            close_up: Default::default(),
+            dialog: Default::default(),
+            editor: Default::default(),
+            inspector: Default::default(),
+            layout: layout::LayoutState::new(params),
+            learn: learn::LearnState::new(params, store.examples, lang, toasts),
+            map: Default::default(),
+            menu: Default::default(),
+            network: Default::default(),
+            playback: playback::Playback::restore(params.embed),
+            raft: Default::default(),
+            sessions: Default::default(),
+            story: Default::default(),
+            stress: stress::Stress::new(),
+            teaching: Default::default(),
+            timebar: Default::default(),
+            toasts,
+            workspace: Default::default(),
         };
+        page.editor.first_file.set_value(library.first());
         appearance::sync_url(page);
         appearance::follow_color_scheme(page.dark);
         page.drain();
@@ -296,8 +201,8 @@ impl Page {
                 self.send(Intent::PreferSandbox);
             }
         }
-        if self.learn.get_untracked() {
-            self.show_learn(false);
+        if self.learn.is_open.get_untracked() {
+            learn::show_learn(self, false);
         }
         let is_selected = self.selected.with_untracked(|it| matches!(it, Some(Subject::Object(_))));
         if centre == Centre::Raft && is_selected {
@@ -306,10 +211,55 @@ impl Page {
         if centre == Centre::Raft {
             self.layout.close_details();
         }
-        self.end_zoom();
+        close_up::end_zoom(self);
         self.centre.set(centre);
-        self.panel.set(LayoutPanel::Stage);
+        self.layout.panel.set(LayoutPanel::Stage);
         self.end_comparison();
+    }
+
+    /// Shows the editor and puts its cursor at `at`.
+    pub fn focus_editor(self, at: Caret) {
+        self.show_panel(LayoutPanel::Editor);
+        // A hidden element cannot take the focus, and the panel appears only after this call.
+        request_animation_frame(move || _ = self.editor.reveal.try_set(Some(at)));
+    }
+
+    /// Brings a panel into view. The Raft view has no editor, so it gives way to the cluster.
+    pub fn show_panel(self, panel: LayoutPanel) {
+        let is_raft = untrack(|| self.centre.get() == Centre::Raft && !self.store.has_lesson());
+        if panel == LayoutPanel::Editor && is_raft && !self.embed {
+            self.show_view(Centre::Cluster);
+        }
+        self.layout.panel.set(panel);
+    }
+
+    /// Opens Details on the selection, or on the application if there is none.
+    pub fn show_details(self) {
+        let is_overview = self.selected.get_untracked().is_none_or(|it| it == Subject::Script);
+        self.layout.wants_overview.set(is_overview);
+        self.layout.wants_details.set(true);
+        self.layout.panel.set(LayoutPanel::Inspector);
+    }
+
+    /// Runs a command of the user's in the terminal, and lets time run unless it is held.
+    pub fn run_command(self, intent: Intent) {
+        story::interrupt(self);
+        let is_held = untrack(|| playback::is_held(self));
+        if !is_held && !self.store.playing.get_untracked() {
+            self.send(Intent::Play);
+        }
+        let is_apply = matches!(intent, Intent::Apply { .. });
+        self.send(intent);
+        if is_apply && !is_held {
+            story::play_first(self);
+        }
+    }
+
+    /// Opens the story of a command at its first step. Closing it returns to the present.
+    pub fn open_trace(self, command: Subject) {
+        if let Subject::Command(number) = command {
+            self.send(Intent::Story(StoryAction::Open(number)));
+        }
     }
 
     /// Ends the branch comparison, if one is open.
@@ -321,7 +271,8 @@ impl Page {
 
     /// Sends an intent to the engine and applies the resulting changes.
     pub fn send(self, intent: Intent) {
-        let (is_persisted, is_reported) = (intent.needs_save(), intent.is_command());
+        let is_persisted = intent.needs_save();
+        let is_reported = intent.is_command();
         if let Intent::Select(subject) = &intent {
             self.selected.set(subject.clone());
         }
@@ -335,40 +286,40 @@ impl Page {
                 | Intent::Override(..)
         ) {
             // Commands must see the current contents of the editor's files.
-            for (file, text) in self.files.all() {
-                self.with_host(|host| host.send(Intent::Save { file, text }));
+            for (file, text) in self.editor.files.all() {
+                self.engine.with_host(|host| host.send(Intent::Save { file, text }));
             }
         }
         if is_persisted {
-            self.note_intent(&intent);
+            self.workspace.note_intent(&intent);
         }
         if is_reported || matches!(intent, Intent::Player(_) | Intent::Seek(_)) {
-            self.has_just_applied.set_value(matches!(intent, Intent::Apply { .. }));
+            self.editor.has_just_applied.set_value(matches!(intent, Intent::Apply { .. }));
         }
         // Commands can be large, and never concern the playback.
         let sent = (is_persisted && !is_reported).then(|| intent.clone());
-        self.with_host(|host| host.send(intent));
+        self.engine.with_host(|host| host.send(intent));
         if is_reported {
             // Store the report outside wasm right away, for the crash page.
-            super::panic::remember("report", &self.with_host(|host| host.report()));
+            super::panic::remember("report", &self.engine.with_host(|host| host.report()));
         }
         self.drain();
         self.wake();
         if let Some(intent) = sent {
-            self.follow_playback(&intent);
+            playback::follow(self, &intent);
         }
     }
 
     /// Connects the engine and replays the intents queued so far.
     pub fn connect(self, engine: Box<dyn Host>) {
-        self.relay.with_value(|relay| relay.borrow_mut().connect(engine));
+        self.engine.relay.with_value(|relay| relay.borrow_mut().connect(engine));
         self.drain();
         self.wake();
     }
 
     /// Shows the prerecorded default cluster until the engine has booted it.
     pub fn show_preview(self, picture: Vec<PictureChange>) {
-        self.relay.with_value(|relay| relay.borrow_mut().show_preview(picture));
+        self.engine.relay.with_value(|relay| relay.borrow_mut().show_preview(picture));
         self.drain();
     }
 
@@ -385,7 +336,7 @@ impl Page {
             self.show_details();
         } else if is_trace {
             self.layout.close_details();
-            self.panel.set(LayoutPanel::Stage);
+            self.layout.panel.set(LayoutPanel::Stage);
         }
     }
 
@@ -399,9 +350,9 @@ impl Page {
                 let has_terminal = !self.embed && self.centre.get_untracked() != Centre::Raft;
                 let is_question = matches!(&intent, Intent::Run(line) if prints_answer(line));
                 if is_question && has_terminal
-                    || self.panel.get_untracked() == LayoutPanel::Activity
+                    || self.layout.panel.get_untracked() == LayoutPanel::Activity
                 {
-                    self.panel.set(LayoutPanel::Terminal);
+                    self.layout.panel.set(LayoutPanel::Terminal);
                 }
                 self.run_command(intent);
             }
@@ -413,16 +364,11 @@ impl Page {
         }
     }
 
-    /// Calls `with` on the relay, which stands in for the engine until it has loaded.
-    pub fn with_host<T>(self, with: impl FnOnce(&mut dyn Host) -> T) -> T {
-        self.relay.with_value(|relay| with(&mut *relay.borrow_mut()))
-    }
-
     /// Reads logs or a panel. A worker responds later, which reruns the calling memo.
     pub fn query<T>(self, read: impl FnOnce(&mut dyn Host) -> T) -> T {
-        self.query_updates.track();
-        let result = self.with_host(read);
-        if self.waits_for_worker() {
+        self.engine.query_updates.track();
+        let result = self.engine.with_host(read);
+        if self.engine.waits_for_worker() {
             self.wake();
         }
         result
@@ -430,91 +376,62 @@ impl Page {
 
     /// Passes a current export to `then`, once a worker has responded.
     pub fn fetch(self, read: fn(&mut dyn Host) -> String, then: Box<dyn FnOnce(String)>) {
-        let result = self.with_host(read);
-        if !self.waits_for_worker() {
+        let result = self.engine.with_host(read);
+        if !self.engine.waits_for_worker() {
             return then(result);
         }
         self.drain();
-        self.after_worker(Box::new(move || then(self.with_host(read))));
+        self.after_worker(Box::new(move || then(self.engine.with_host(read))));
     }
 
     /// Calls `then` once the engine has responded to everything sent so far.
     pub fn after_worker(self, then: Box<dyn FnOnce()>) {
         const POLL_INTERVAL: Duration = Duration::from_millis(10);
-        if self.waits_for_worker() {
+        if self.engine.waits_for_worker() {
             self.wake();
             return set_timeout(move || self.after_worker(then), POLL_INTERVAL);
         }
         then();
     }
 
-    /// Returns whether the engine is in a worker that has yet to respond to an intent or a query.
-    pub fn waits_for_worker(self) -> bool {
-        self.with_host(|host| host.worker()).is_some_and(|worker| worker.has_pending)
-    }
-
-    /// Returns whether playback is making up for the time that loading took.
-    pub fn is_catching_up(self) -> bool {
-        self.relay.with_value(|relay| relay.borrow().is_catching_up())
-    }
-
     /// Applies all pending changes from the engine.
     pub fn drain(self) {
-        for change in self.with_host(|host| host.changes()) {
+        for change in self.engine.with_host(|host| host.changes()) {
             match self.store.apply(change) {
                 // `editor::vi` opens the file that a program waits for.
                 Some(Change::Open(file))
                     if self.store.editing.with_untracked(|it| it.as_ref() == Some(&file)) => {}
                 Some(Change::Open(file)) => {
-                    self.follow_files(|| self.files.open(file.name, file.text))
+                    self.workspace.follow_files(|| self.editor.files.open(file.name, file.text))
                 }
                 Some(Change::Edited(file)) => {
-                    self.follow_files(|| self.files.put(file.name, file.text))
+                    self.workspace.follow_files(|| self.editor.files.put(file.name, file.text))
                 }
                 Some(Change::Notice(notice)) => {
                     if matches!(notice, Notice::Replayed(..)) {
-                        self.note_edit();
+                        self.workspace.note_edit();
                     }
-                    self.notify(notice);
+                    toasts::notify(self, notice);
                 }
-                Some(Change::Opened(opened)) => self.opened.set(Some(opened)),
+                Some(Change::Opened(opened)) => self.workspace.opened.set(Some(opened)),
                 _ => {}
             }
         }
-        let (shows_preview, queued) = self.relay.with_value(|relay| {
-            let relay = relay.borrow();
-            (relay.shows_preview(), relay.queued_lines())
-        });
-        let worker = self.with_host(|host| host.worker());
-        set_if_changed(self.query_updates, worker.unwrap_or_default().updates);
-        set_if_changed(self.shows_preview, shows_preview);
-        set_if_changed(self.queued, queued);
+        self.engine.publish();
         let shown = self.store.inspector.with_untracked(|inspector| {
             inspector.as_ref().map(|inspector| inspector.subject.clone())
         });
         // A worker may not have received the latest selection yet.
-        if shown.is_some() && !self.waits_for_worker() && shown != self.selected.get_untracked() {
+        if shown.is_some()
+            && !self.engine.waits_for_worker()
+            && shown != self.selected.get_untracked()
+        {
             self.selected.set(shown);
         }
     }
 
     /// Runs the frame loop until the engine is idle.
     pub fn wake(self) {
-        super::frame::wake(self, self.frame);
-    }
-
-    /// Updates the active file with text typed in the editor.
-    pub fn type_text(self, text: String) {
-        if let Some(file) = untrack(|| self.files.active())
-            && file.text.with_untracked(|old| *old != text)
-        {
-            file.text.set(text);
-            self.note_edit();
-        }
-    }
-
-    /// Returns the name and text of the active file.
-    pub fn active_file(self) -> Option<(SmolStr, String)> {
-        self.files.active_text()
+        super::frame::wake(self);
     }
 }

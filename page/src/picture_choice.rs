@@ -2,6 +2,7 @@
 
 use leptos::prelude::*;
 
+use crate::close_up::end_zoom;
 use crate::derived::memo;
 use crate::page::{Page, page};
 use crate::store::set_if_changed;
@@ -25,11 +26,11 @@ pub fn follow(page: Page) {
     let awaits_pod = RwSignal::new(false);
     Effect::new(move || {
         // Opening a document closes the close-up, even if the step stays the same.
-        page.opened.track();
+        page.workspace.opened.track();
         let of_step = step.get().map(|(_, focus)| focus).filter(|it| *it != Focus::default());
         let focus = of_step.unwrap_or_else(|| untrack(|| of_url(page)));
         if focus.zoom.is_empty() {
-            untrack(|| page.end_zoom());
+            untrack(|| end_zoom(page));
         }
         awaits_pod.set(!focus.zoom.is_empty());
         set_if_changed(store.focus, focus);
@@ -90,7 +91,8 @@ fn of_url(page: Page) -> Focus {
         if !values.is_empty()
             && let Err(name) = focus.set(setting, &values)
         {
-            page.offer(&texts::unknown_part(setting, name).text(page.lang.get_untracked()), None);
+            page.toasts
+                .offer(&texts::unknown_part(setting, name).text(page.lang.get_untracked()), None);
         }
     }
     focus

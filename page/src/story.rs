@@ -47,7 +47,7 @@ pub fn marked_line(page: Page) -> Memo<Option<u32>> {
     memo(move || {
         let at = current.get()?;
         let line = with_steps(page, |steps| steps.get(at)?.story()?.line.clone())?;
-        let file = page.files.active().filter(|file| file.name == line.file)?;
+        let file = page.editor.files.active().filter(|file| file.name == line.file)?;
         let is_unchanged = file.text.with(|text| {
             let found = text.lines().nth((line.number as usize).saturating_sub(1));
             found.is_some_and(|it| it.trim() == line.text)
@@ -58,7 +58,7 @@ pub fn marked_line(page: Page) -> Memo<Option<u32>> {
 
 /// Returns whether the open file has changed since it was applied.
 fn has_edits(page: Page) -> bool {
-    let Some((name, text)) = page.active_file() else { return false };
+    let Some((name, text)) = page.editor.active_file() else { return false };
     page.store.applied.with_untracked(|all| all.iter().any(|it| it.name == name && it.text != text))
 }
 
@@ -129,7 +129,7 @@ fn show_picture(page: Page) {
         page.show_view(Centre::Cluster);
     }
     page.layout.close_details();
-    page.panel.set(LayoutPanel::Stage);
+    page.layout.panel.set(LayoutPanel::Stage);
 }
 
 /// Opens Details after the story of the first Apply, once it has something to show.

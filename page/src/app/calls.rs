@@ -52,7 +52,7 @@ impl PopoverState {
             untrack(|| page.send(Intent::App(AppQuery { is_open: true, calls_of })));
         });
         Effect::new(move || {
-            if let Some(caller) = page.wanted_calls.get() {
+            if let Some(caller) = page.app.wanted_calls.get() {
                 state.open_wanted(page, &caller);
             }
         });
@@ -65,7 +65,7 @@ impl PopoverState {
         if app.cards.is_empty() {
             return;
         }
-        page.wanted_calls.set(None);
+        page.app.wanted_calls.set(None);
         match app.cards.iter().find(|card| card.object.as_ref() == Some(caller)) {
             Some(card) => self.open(&card.key, None, &name_id(&card.key)),
             None => untrack(|| page.select(Subject::Object(caller.clone()))),
@@ -164,7 +164,7 @@ fn is_replaying(page: Page) -> bool {
 }
 
 fn choose(page: Page, choice: CallChoice) {
-    let drafts = page.files.all().into_iter().map(|(name, text)| FileView { name, text });
+    let drafts = page.editor.files.all().into_iter().map(|(name, text)| FileView { name, text });
     page.send(Intent::Select(None));
     page.send(Intent::SetCall(choice, drafts.collect()));
 }
@@ -214,12 +214,12 @@ fn quote(page: Page, quote: &SourceLine, lang: Lang) -> AnyView {
     let tokens = yaml_line(quote.text.trim()).into_iter().map(|(token, text)| {
         view! { <span class=format!("yaml__{}", token.slug())>{text.to_string()}</span> }
     });
-    let file = page.files.named(&quote.file).filter(|_| !page.embed);
+    let file = page.editor.files.named(&quote.file).filter(|_| !page.embed);
     let is_closed = file.is_none();
     let line = quote.number;
     let show = move |_| {
         if let Some(file) = &file {
-            page.files.put(file.name.clone(), file.text.get_untracked());
+            page.editor.files.put(file.name.clone(), file.text.get_untracked());
             page.focus_editor(Caret { line, col: 1 });
         }
     };
@@ -258,19 +258,17 @@ fn adder(page: Page, key: SmolStr, card: Memo<CardView>) -> AnyView {
     .into_any()
 }
 
-impl Page {
-    /// Shows the calls of a workload, where they can be changed. An embed that lacks the App view
-    /// selects the workload instead.
-    pub fn show_calls(self, caller: ObjectId) {
-        if !self.embed {
-            self.show_view(Centre::App);
-        } else if self.centre.get_untracked() == Centre::App {
-            // The details may cover the diagram.
-            self.send(Intent::Select(None));
-            self.panel.set(LayoutPanel::Stage);
-        } else {
-            return self.select(caller.into());
-        }
-        self.wanted_calls.set(Some(caller));
+/// Shows the calls of a workload, where they can be changed. An embed that lacks the App view
+/// selects the workload instead.
+pub fn show_calls(page: Page, caller: ObjectId) {
+    if !page.embed {
+        page.show_view(Centre::App);
+    } else if page.centre.get_untracked() == Centre::App {
+        // The details may cover the diagram.
+        page.send(Intent::Select(None));
+        page.layout.panel.set(LayoutPanel::Stage);
+    } else {
+        return page.select(caller.into());
     }
+    page.app.wanted_calls.set(Some(caller));
 }

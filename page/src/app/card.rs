@@ -7,6 +7,7 @@ use web_sys::{KeyboardEvent, MouseEvent};
 use super::calls::PopoverState;
 use super::diagram::Scene;
 use super::{card_memo, name_of, pods, show_cause};
+use crate::actions::{open_actions_at, open_context_menu};
 use crate::derived::memo;
 use crate::dom;
 use crate::icons::Icon;
@@ -60,14 +61,14 @@ pub(super) fn Card(key: SmolStr, scene: Scene) -> impl IntoView {
                 dom::focus(&name_id(&next.unwrap_or(key)));
             }
             (LocalAction::Menu, Some(id)) => {
-                page.open_actions_at(&name_id(&key), &id.into(), &name);
+                open_actions_at(page, &name_id(&key), &id.into(), &name);
             }
             (LocalAction::Menu, None) => {}
         });
     };
     let on_menu = move |event: MouseEvent| {
         if let CardView { object: Some(id), name, .. } = card.get_untracked() {
-            page.open_context_menu(&event, &id.into(), &name);
+            open_context_menu(page, &event, &id.into(), &name);
         }
     };
     view! {
@@ -200,7 +201,7 @@ fn foot(page: Page, scene: Scene, card: &CardView) -> AnyView {
     let chips = shown.iter().map(|at| chip(page, scene.popover, card, &card.chips[*at]));
     let more = (more > 0).then(|| {
         let show_table = move |_| {
-            page.as_table.set(true);
+            page.layout.as_table.set(true);
             dom::focus_soon("stage");
         };
         view! {

@@ -24,12 +24,21 @@ use crate::derived::memo;
 use crate::icons::Icon;
 use crate::page::{Page, page};
 use crate::text::{label, t};
-use crate::traffic::UsersBar;
+use crate::traffic::{UsersBar, show_degraded, show_failure};
 use crate::widgets::Empty;
 use calls::{Popover, PopoverState};
 use orrery_i18n::{Lang, Texts, app as texts};
 use orrery_ui_model::intent::Intent;
 use orrery_view::app::{AppQuery, CardView};
+use orrery_view::subject::ObjectId;
+
+pub use calls::show_calls;
+
+#[derive(Clone, Copy, Default)]
+pub struct AppState {
+    /// The workload whose calls are to open.
+    wanted_calls: RwSignal<Option<ObjectId>>,
+}
 
 #[component]
 pub fn AppPanel() -> impl IntoView {
@@ -44,7 +53,7 @@ pub fn AppPanel() -> impl IntoView {
             let title = label(|lang| texts::EMPTY[lang]);
             let hint = label(|lang| texts::EMPTY_HINT[lang]);
             view! { <Empty icon="app" title=title hint=hint/> }.into_any()
-        } else if page.as_table.get() {
+        } else if page.layout.as_table.get() {
             view! { <table::AppTable popover=popover/> }.into_any()
         } else {
             view! { <diagram::Diagram popover=popover/> }.into_any()
@@ -68,7 +77,7 @@ pub fn AppTools() -> impl IntoView {
     let has_failure = memo(move || {
         // The card at which failures begin has the same button.
         let has_flag = app.with(|it| it.cards.iter().any(|card| card.is_root_cause));
-        app.with(|it| it.failure.is_some()) && (!has_flag || page.as_table.get())
+        app.with(|it| it.failure.is_some()) && (!has_flag || page.layout.as_table.get())
     });
     let count = memo(move || app.with(|it| it.cards.iter().flat_map(CardView::warnings).count()));
     let warnings = move || match count.get() {
@@ -82,7 +91,7 @@ pub fn AppTools() -> impl IntoView {
             </button>
         </Show>
         <Show when=move || count.get() != 0>
-            <button type="button" class="app__warnings" on:click=move |_| page.as_table.set(true)>
+            <button type="button" class="app__warnings" on:click=move |_| page.layout.as_table.set(true)>
                 <Icon name="warning"/>
                 {warnings}
             </button>
@@ -93,8 +102,8 @@ pub fn AppTools() -> impl IntoView {
 /// Shows the latest failed request, or else the latest degraded one.
 fn show_cause(page: Page) {
     match page.store.app.with_untracked(|it| it.failure) {
-        Some(number) => page.show_failure(number),
-        None => page.show_degraded(),
+        Some(number) => show_failure(page, number),
+        None => show_degraded(page),
     }
 }
 

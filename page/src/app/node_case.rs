@@ -4,6 +4,7 @@ use leptos::prelude::*;
 use smol_str::SmolStr;
 use web_sys::MouseEvent;
 
+use crate::actions::open_context_menu;
 use crate::derived::{distinct, memo};
 use crate::map::meters::meters;
 use crate::page::Page;
@@ -67,7 +68,7 @@ pub(super) fn all(page: Page, name: &SmolStr, pods: Memo<Vec<PodId>>) -> AnyView
         store.workers.cell(&name.get_value()).filter(|_| is_asked)
     };
     let on_menu =
-        move |event: MouseEvent| page.open_context_menu(&event, &subject(), &name.get_value());
+        move |event: MouseEvent| open_context_menu(page, &event, &subject(), &name.get_value());
     view! {
         <button
             type="button"

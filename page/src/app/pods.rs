@@ -3,6 +3,7 @@
 use leptos::prelude::*;
 use web_sys::KeyboardEvent;
 
+use crate::actions::open_actions_at;
 use crate::derived::{distinct, memo};
 use crate::dom;
 use crate::keys::{LocalAction, press};
@@ -26,9 +27,9 @@ impl PodOrder {
     pub(super) fn new(page: Page, pods: Memo<Vec<PodId>>) -> Self {
         Effect::new(move || {
             let pods = pods.get();
-            let focus = page.map_focus.get_untracked();
+            let focus = page.map.focus.get_untracked();
             if !matches!(focus, Some(MapKey::Pod(id)) if pods.contains(&id)) {
-                set_if_changed(page.map_focus, pods.first().cloned().map(MapKey::Pod));
+                set_if_changed(page.map.focus, pods.first().cloned().map(MapKey::Pod));
             }
         });
         Self(pods)
@@ -40,7 +41,7 @@ impl PodOrder {
             // The card around a tile has the same keys.
             event.stop_propagation();
             let LocalAction::Move(arrow) = action else {
-                return page.open_actions_at(&dom_id(&pod.id), &pod.subject(), &pod.name);
+                return open_actions_at(page, &dom_id(&pod.id), &pod.subject(), &pod.name);
             };
             let mut pods = self.0.get_untracked();
             if matches!(arrow, Direction::Left | Direction::Up) {

@@ -10,6 +10,7 @@ use super::diagram::Scene;
 use crate::derived::{distinct, memo};
 use crate::dom;
 use crate::page::Page;
+use crate::traffic::selected_failure;
 use orrery_view::app::{AppView, CardKind};
 use orrery_view::geometry::Point;
 use orrery_view::geometry::path::Path;
@@ -149,7 +150,7 @@ pub(super) fn all(page: Page, scene: Scene) -> AnyView {
     let dots = memo(move || {
         let is_playing = page.store.playing.get();
         let mut dots = if is_still && is_playing { Vec::new() } else { traffic.dots.get() };
-        let is_selected = !is_playing && page.selected_failure().is_some();
+        let is_selected = !is_playing && selected_failure(page).is_some();
         if let Some(failure) = traffic.failure.get().filter(|_| is_selected) {
             dots.insert(
                 0,

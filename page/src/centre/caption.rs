@@ -124,7 +124,7 @@ fn sentence(page: Page, situation: Situation) -> Sentence {
             .map_or_else(|| lang.step(&step.content), |it| emphasized(&it.text[lang]));
     }
     if situation.is_booting.get() {
-        let invitation = invitation(page).filter(|_| page.queued.with(Vec::is_empty));
+        let invitation = invitation(page).filter(|_| page.engine.queued.with(Vec::is_empty));
         return invitation.unwrap_or_else(|| emphasized(lang.state_booting()));
     }
     if situation.is_stepping.get() || page.centre.get() == Centre::Raft || store.has_trace() {

@@ -27,14 +27,15 @@ use orrery_i18n::{Lang, layout};
 #[component]
 pub fn CentrePanel() -> impl IntoView {
     let page = page();
-    let has_engine = move || page.workspace.with(Option::is_some);
+    let has_engine = move || page.workspace.is_started();
     let is_comparing = distinct(move || page.store.comparison.with(Option::is_some));
     let centre = distinct(move || page.centre.get());
     let is_zoomed = distinct(move || page.store.close_up.with(Option::is_some));
     let placement = move || page.centre.get() == Centre::Cluster && !is_comparing.get();
     let is_app = move || centre.get() == Centre::App && !is_comparing.get();
     let is_sampled = distinct(move || page.store.overview.get().is_some_and(|it| it.is_sampled));
-    let is_table = move || page.as_table.get() && (placement() || is_app()) && !is_zoomed.get();
+    let is_table =
+        move || page.layout.as_table.get() && (placement() || is_app()) && !is_zoomed.get();
     let is_incomplete =
         move || is_sampled.get() && !placement() && !is_app() && page.centre.get() != Centre::Raft;
     let is_run = distinct(move || is_watching(page));
@@ -48,7 +49,7 @@ pub fn CentrePanel() -> impl IntoView {
                     <Show when=placement><ShowEverything/></Show>
                     <Show when=move || is_app() && !is_zoomed.get()><AppTools/></Show>
                     <Show when=is_table>
-                        <Button on_click=move |_| page.as_table.set(false)>
+                        <Button on_click=move |_| page.layout.as_table.set(false)>
                             {t(|lang| layout::AS_PICTURE[lang])}
                         </Button>
                     </Show>

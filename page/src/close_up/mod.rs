@@ -5,6 +5,7 @@ mod zoom;
 use leptos::prelude::*;
 use web_sys::{KeyboardEvent, MouseEvent};
 
+use crate::actions::open_context_menu;
 use crate::derived::memo;
 use crate::icons::Icon;
 use crate::page::{Centre, page};
@@ -14,7 +15,13 @@ use orrery_i18n::pod_card as texts;
 use orrery_ui_model::pod_card::{Context, close_up};
 use orrery_view::rollout;
 
-pub use zoom::{details_button, zoom_button};
+pub use zoom::{details_button, end_zoom, leave_zoom, zoom, zoom_button, zoom_by_key, zoom_group};
+
+#[derive(Clone, Copy, Default)]
+pub struct CloseUpState {
+    /// The `id` of the element from which the close-up was opened.
+    opener: StoredValue<String>,
+}
 
 /// The `id` of the button that closes the close-up.
 const BACK: &str = "close-up-back";
@@ -34,7 +41,9 @@ pub fn CloseUp() -> impl IntoView {
     let follow = move || {
         let pod = successor.get()?;
         let label = *page.lang.get().pick(&texts::SUCCESSOR);
-        Some(view! { <Button on_click=move |_| page.zoom(pod.clone())>{label}</Button> }.into_any())
+        Some(
+            view! { <Button on_click=move |_| zoom(page, pod.clone())>{label}</Button> }.into_any(),
+        )
     };
     let back = move || match page.centre.get() {
         Centre::App => *page.lang.get().pick(&texts::BACK_TO_APP),
@@ -42,14 +51,14 @@ pub fn CloseUp() -> impl IntoView {
     };
     let open_menu = move |event: MouseEvent| {
         if let Some(view) = shown.get_untracked() {
-            page.open_context_menu(&event, &view.pod.subject(), &view.pod.name);
+            open_context_menu(page, &event, &view.pod.subject(), &view.pod.name);
         }
     };
     let on_key = move |event: KeyboardEvent| {
         if event.key() == "Escape" {
             event.prevent_default();
             event.stop_propagation();
-            page.leave_zoom();
+            leave_zoom(page);
         }
     };
     let ticks = ticks(page, Signal::stored(true));
@@ -71,7 +80,7 @@ pub fn CloseUp() -> impl IntoView {
                     disabled=Signal::derive(move || shown.get().is_none_or(|it| it.is_gone))
                     on_click=open_menu
                 />
-                <button type="button" id=BACK class="button" on:click=move |_| page.leave_zoom()>
+                <button type="button" id=BACK class="button" on:click=move |_| leave_zoom(page)>
                     <Icon name="zoom-out"/>{back}
                 </button>
             </div>

@@ -37,7 +37,7 @@ pub fn zoom_button(page: Page, pod: ObjectId, id: Option<&'static str>) -> AnyVi
             aria-label=label
             data-tip=label
             data-key=id.is_none().then_some("Z")
-            on:click=move |_| page.zoom(pod.clone())
+            on:click=move |_| zoom(page, pod.clone())
         >
             <Icon name="zoom-in"/>
         </button>
@@ -45,68 +45,66 @@ pub fn zoom_button(page: Page, pod: ObjectId, id: Option<&'static str>) -> AnyVi
     .into_any()
 }
 
-impl Page {
-    /// Opens the close-up of a pod or a Service, and moves the focus into it.
-    pub fn zoom(self, id: ObjectId) {
-        if id.kind == "Service" {
-            return crate::network::look_inside(self, id);
-        }
-        if self.store.close_up.with_untracked(Option::is_none) {
-            let opener = document().active_element().map(|it| it.id());
-            self.zoom_opener.set_value(opener.unwrap_or_default());
-        }
-        if !matches!(self.centre.get_untracked(), Centre::App | Centre::Cluster) {
-            self.show_view(Centre::Cluster);
-        }
-        self.end_comparison();
-        self.panel.set(LayoutPanel::Stage);
-        self.send(Intent::Zoom(Some(id)));
-        self.after_worker(Box::new(|| dom::focus_soon(super::BACK)));
+/// Opens the close-up of a pod or a Service, and moves the focus into it.
+pub fn zoom(page: Page, id: ObjectId) {
+    if id.kind == "Service" {
+        return crate::network::look_inside(page, id);
     }
+    if page.store.close_up.with_untracked(Option::is_none) {
+        let opener = document().active_element().map(|it| it.id());
+        page.close_up.opener.set_value(opener.unwrap_or_default());
+    }
+    if !matches!(page.centre.get_untracked(), Centre::App | Centre::Cluster) {
+        page.show_view(Centre::Cluster);
+    }
+    page.end_comparison();
+    page.layout.panel.set(LayoutPanel::Stage);
+    page.send(Intent::Zoom(Some(id)));
+    page.after_worker(Box::new(|| dom::focus_soon(super::BACK)));
+}
 
-    /// Opens a pod's close-up if the key is Z.
-    pub fn zoom_by_key(self, event: &KeyboardEvent, pod: ObjectId) {
-        let is_modified = event.ctrl_key() || event.alt_key() || event.meta_key();
-        let is_z = latin_key(event.key(), &event.code()).eq_ignore_ascii_case("z");
-        if is_z && !is_modified && self.single_keys.get_untracked() {
-            event.prevent_default();
-            self.zoom(pod);
-        }
+/// Opens a pod's close-up if the key is Z.
+pub fn zoom_by_key(page: Page, event: &KeyboardEvent, pod: ObjectId) {
+    let is_modified = event.ctrl_key() || event.alt_key() || event.meta_key();
+    let is_z = latin_key(event.key(), &event.code()).eq_ignore_ascii_case("z");
+    if is_z && !is_modified && page.single_keys.get_untracked() {
+        event.prevent_default();
+        zoom(page, pod);
     }
+}
 
-    /// Returns the menu group that opens the close-up of `subject`, unless that is open.
-    pub fn zoom_group(self, subject: &Subject) -> Option<Group> {
-        let open = self.store.close_up.get_untracked().map(|it| it.pod.object());
-        let pod = zoomable(subject).filter(|pod| Some(pod) != open.as_ref())?;
-        let item = Item {
-            label: self.lang.get_untracked().pick(&texts::ZOOM).to_string(),
-            detail: String::new(),
-            harmful: false,
-            checked: false,
-            on_choose: Callback::new(move |()| self.zoom(pod.clone())),
-        };
-        Some(Group { title: String::new(), items: vec![item] })
-    }
+/// Returns the menu group that opens the close-up of `subject`, unless that is open.
+pub fn zoom_group(page: Page, subject: &Subject) -> Option<Group> {
+    let open = page.store.close_up.get_untracked().map(|it| it.pod.object());
+    let pod = zoomable(subject).filter(|pod| Some(pod) != open.as_ref())?;
+    let item = Item {
+        label: page.lang.get_untracked().pick(&texts::ZOOM).to_string(),
+        detail: String::new(),
+        harmful: false,
+        checked: false,
+        on_choose: Callback::new(move |()| zoom(page, pod.clone())),
+    };
+    Some(Group { title: String::new(), items: vec![item] })
+}
 
-    /// Closes the close-up, if one is open.
-    pub fn end_zoom(self) {
-        if self.store.close_up.with_untracked(Option::is_some) {
-            self.send(Intent::Zoom(None));
-        }
+/// Closes the close-up, if one is open.
+pub fn end_zoom(page: Page) {
+    if page.store.close_up.with_untracked(Option::is_some) {
+        page.send(Intent::Zoom(None));
     }
+}
 
-    /// Closes the close-up, and focuses what opened it, or else its pod, or else the stage.
-    pub fn leave_zoom(self) {
-        let Some(view) = self.store.close_up.get_untracked() else { return };
-        let opener = self.zoom_opener.try_update_value(std::mem::take).unwrap_or_default();
-        let restore = move || {
-            dom::focus("stage");
-            dom::focus(&MapKey::Pod(view.pod.id.clone()).dom_id());
-            dom::focus(&opener);
-        };
-        self.end_zoom();
-        // A picture draws its pods a frame after it has been measured.
-        let next_frame = move || request_animation_frame(restore);
-        self.after_worker(Box::new(move || request_animation_frame(next_frame)));
-    }
+/// Closes the close-up, and focuses what opened it, or else its pod, or else the stage.
+pub fn leave_zoom(page: Page) {
+    let Some(view) = page.store.close_up.get_untracked() else { return };
+    let opener = page.close_up.opener.try_update_value(std::mem::take).unwrap_or_default();
+    let restore = move || {
+        dom::focus("stage");
+        dom::focus(&MapKey::Pod(view.pod.id.clone()).dom_id());
+        dom::focus(&opener);
+    };
+    end_zoom(page);
+    // A picture draws its pods a frame after it has been measured.
+    let next_frame = move || request_animation_frame(restore);
+    page.after_worker(Box::new(move || request_animation_frame(next_frame)));
 }

@@ -257,7 +257,7 @@ fn HostFilter(filter: RwSignal<StreamFilter>) -> impl IntoView {
             on_choose: Callback::new(move |()| filter.update(|f| f.host.clone_from(&host))),
         });
         let group = Group { title: title.to_owned(), items: items.collect() };
-        page.open_menu_below(&event, lang.record().to_string(), vec![group]);
+        page.menu.open_below(&event, lang.record().to_string(), vec![group]);
     };
     view! {
         <button

@@ -25,19 +25,19 @@ pub fn show_map_after_apply(page: Page) {
     const QUIET: Duration = Duration::from_millis(400);
     let output = apply_output(page);
     let hides_map = move || {
-        page.shows_one_panel()
-            && page.panel.get() == LayoutPanel::Editor
+        page.layout.shows_one_panel()
+            && page.layout.panel.get() == LayoutPanel::Editor
             && page.store.lesson.with(|it| it.as_ref().is_none_or(|it| it.step.is_action))
     };
     Effect::new(move || {
         let seen = output.get().filter(|it| !it.has_failed);
         // A reset or a rewind can also make an earlier apply the last output.
-        if seen.is_none() || !page.has_just_applied.get_value() || !untrack(hides_map) {
+        if seen.is_none() || !page.editor.has_just_applied.get_value() || !untrack(hides_map) {
             return;
         }
         let show = move || {
             if output.get() == seen && hides_map() {
-                page.panel.set(LayoutPanel::Stage);
+                page.layout.panel.set(LayoutPanel::Stage);
                 crate::dom::focus_soon("stage");
             }
         };

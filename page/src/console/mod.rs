@@ -13,8 +13,8 @@ use super::page::{LayoutPanel, page};
 #[component]
 pub fn Console() -> impl IntoView {
     let page = page();
-    let chosen = page.console;
-    Effect::new(move || match page.panel.get() {
+    let chosen = page.layout.console;
+    Effect::new(move || match page.layout.panel.get() {
         LayoutPanel::Terminal => chosen.set("terminal"),
         LayoutPanel::Activity => chosen.set("record"),
         _ => {}

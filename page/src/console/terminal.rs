@@ -109,7 +109,7 @@ fn shown_lines(page: Page, shell: Shell) -> Vec<(u64, Line)> {
 /// The commands queued while the engine downloads and the cluster boots.
 #[component]
 fn Queued() -> impl IntoView {
-    let queued = page().queued;
+    let queued = page().engine.queued;
     let line = |line: String| view! { <div class="terminal__queued">{line}</div> };
     move || {
         let lines = queued.get();
@@ -218,7 +218,7 @@ fn name_link(page: Page, name: String, subject: Subject) -> AnyView {
             return;
         }
         // Inspecting may hide the terminal, which must wait for a second click.
-        let delay = if page.shows_one_panel() { DOUBLE_CLICK } else { Duration::ZERO };
+        let delay = if page.layout.shows_one_panel() { DOUBLE_CLICK } else { Duration::ZERO };
         set_timeout(move || _ = no_selection().then(|| inspect.try_run(())), delay);
     };
     let on_key = move |event: KeyboardEvent| {

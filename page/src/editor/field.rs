@@ -5,6 +5,7 @@ use leptos::html;
 use leptos::prelude::*;
 use web_sys::KeyboardEvent;
 
+use super::type_text;
 use crate::page::{Page, page};
 use crate::text::t;
 use orrery_i18n::Lang;
@@ -26,7 +27,7 @@ pub fn Field(vi: Vi, history: FixHistory) -> impl IntoView {
     let area: NodeRef<html::Textarea> = NodeRef::new();
     let rich = StoredValue::new_local(None::<CodeMirror>);
     let has_rich = RwSignal::new(false);
-    let changed = Callback::new(move |text: String| page.type_text(text));
+    let changed = Callback::new(move |text: String| type_text(page, text));
 
     // CodeMirror leaves the bandwidth and the CPU to the engine, unless the user starts to edit.
     let had_focus = RwSignal::new(false);
@@ -44,15 +45,16 @@ pub fn Field(vi: Vi, history: FixHistory) -> impl IntoView {
         rich.with_value(|rich| rich.iter().for_each(|rich| rich.mark_field(line)));
     });
     Effect::new(move || {
-        if let Some(line) = page.scroll_to.get().filter(|_| has_rich.get()) {
-            page.scroll_to.set(None);
+        if let Some(line) = page.editor.scroll_to.get().filter(|_| has_rich.get()) {
+            page.editor.scroll_to.set(None);
             rich.with_value(|rich| rich.iter().for_each(|rich| rich.scroll_to(line)));
         }
     });
 
     let on_paste = reveal_pasted_problem(page);
     let placeholder = move || {
-        let is_empty = page.files.active().is_some_and(|file| file.text.with(String::is_empty));
+        let is_empty =
+            page.editor.files.active().is_some_and(|file| file.text.with(String::is_empty));
         (is_empty && !vi.is_active()).then(|| page.lang.get().editor_placeholder())
     };
     let on_key = move |event: KeyboardEvent| {
@@ -109,7 +111,7 @@ fn reveal_pasted_problem(page: Page) -> impl Fn(&web_sys::Event) {
         let first = review.diagnostics.iter().find(|it| it.severity != Severity::Note);
         let line = first.map(|it| it.from.line);
         // The list of problems takes its room from the text first.
-        request_animation_frame(move || _ = page.scroll_to.try_set(line));
+        request_animation_frame(move || _ = page.editor.scroll_to.try_set(line));
     });
     move |event: &web_sys::Event| {
         has_pasted.set_value(crate::dom::pasted_text(event).contains('\n'))
@@ -119,7 +121,7 @@ fn reveal_pasted_problem(page: Page) -> impl Fn(&web_sys::Event) {
 /// Returns whether the cluster is up, and has played the time that passed while it loaded.
 fn has_cluster_caught_up(page: Page) -> bool {
     let (booting, speed) = page.store.clock.with(|clock| (clock.booting, clock.speed));
-    !booting && page.with_host(|host| host.speed()) <= Some(speed)
+    !booting && page.engine.with_host(|host| host.speed()) <= Some(speed)
 }
 
 /// Loads CodeMirror once it is wanted, after a paint. On failure the text area stays.
@@ -137,9 +139,10 @@ fn mount_rich(
         };
         request_animation_frame(move || {
             codemirror::load(move |module| {
-                let (_, text) = page.active_file().unwrap_or_default();
+                let (_, text) = page.editor.active_file().unwrap_or_default();
                 let lang = page.lang.get_untracked();
-                let suggest = move |text: &str, at| page.with_host(|host| host.suggest(text, at));
+                let suggest =
+                    move |text: &str, at| page.engine.with_host(|host| host.suggest(text, at));
                 let editor =
                     CodeMirror::create(&module, &element, &text, lang, changed, on_apply, suggest);
                 // The text area is about to be hidden, and the user may be typing in it.
@@ -165,7 +168,7 @@ fn sync_area(
     Effect::new(move || {
         let Some(area) = area.get() else { return };
         // Updating a text area with thousands of lines takes milliseconds, even when it is hidden.
-        let file = page.files.active().filter(|_| !has_rich.get());
+        let file = page.editor.files.active().filter(|_| !has_rich.get());
         area.set_value(&file.map(|file| file.text.get()).unwrap_or_default());
         if !had_focus.get_untracked() {
             // A new text puts the caret at its end, so tabbing in would scroll down.
@@ -189,7 +192,7 @@ fn sync_editor(
         });
     });
     Effect::new(move || {
-        let Some(file) = page.files.active() else {
+        let Some(file) = page.editor.files.active() else {
             return;
         };
         let text = file.text.get();
@@ -218,18 +221,18 @@ fn sync_editor(
 
 /// Stores all files outside wasm, for the crash page.
 fn back_up_files(page: Page) {
-    let files = page.files.all();
+    let files = page.editor.files.all();
     let files = files.iter().filter(|(_, text)| !text.trim().is_empty());
     let files: Vec<String> = files.map(|(name, text)| format!("# {name}\n{text}")).collect();
     crate::panic::remember("yaml", &files.join("\n---\n"));
 }
 
-/// Moves the cursor when `Page::reveal` is set.
+/// Moves the cursor when `EditorState::reveal` is set.
 fn reveal_on_request(
     area: NodeRef<html::Textarea>,
     rich: StoredValue<Option<CodeMirror>, LocalStorage>,
 ) {
-    let target = page().reveal;
+    let target = page().editor.reveal;
     Effect::new(move || {
         let Some(at) = target.get() else {
             return;

@@ -26,22 +26,14 @@ pub struct OpenFile {
 }
 
 /// The open files, one of which is active.
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, Default)]
 pub struct Files {
     list: RwSignal<Vec<OpenFile>>,
     active: RwSignal<u64>,
-    next: StoredValue<u64>,
+    last_id: StoredValue<u64>,
 }
 
 impl Files {
-    pub fn new() -> Self {
-        Self {
-            list: RwSignal::new(Vec::new()),
-            active: RwSignal::new(0),
-            next: StoredValue::new(1),
-        }
-    }
-
     /// Opens and activates a file, closing blank files unless it is empty itself. An open file with
     /// the same name and text is reused; if only the name is taken, a number is added to it. A
     /// machine's file must keep its path, so it is replaced instead.
@@ -63,8 +55,8 @@ impl Files {
         }
         let names: Vec<SmolStr> =
             self.list.with_untracked(|list| list.iter().map(|file| file.name.clone()).collect());
-        let id = self.next.get_value();
-        self.next.set_value(id + 1);
+        let id = self.last_id.get_value() + 1;
+        self.last_id.set_value(id);
         let name = if names.contains(&name) { free_name(&name, &names) } else { name };
         let file = OpenFile { id, name, text: ArcRwSignal::new(text) };
         self.list.update(|list| list.push(file));
@@ -130,19 +122,13 @@ impl Files {
             list.iter().map(|file| (file.name.clone(), file.text.get_untracked())).collect()
         })
     }
-
-    /// Returns the name and text of the active file, untracked.
-    pub fn active_text(self) -> Option<(SmolStr, String)> {
-        let file = untrack(|| self.active())?;
-        Some((file.name, file.text.get_untracked()))
-    }
 }
 
 /// The active file's drop-down, the Examples menu, and the way to the application's details.
 #[component]
 pub fn FileBar() -> impl IntoView {
     let page = page();
-    let files = page.files;
+    let files = page.editor.files;
     let others = move || Some(files.list.with(Vec::len).saturating_sub(1)).filter(|it| *it > 0);
     let has_application = (!page.embed).then(|| application().exists);
     view! {
@@ -172,7 +158,7 @@ pub fn FileBar() -> impl IntoView {
 
 /// Returns the open files, and what can be done with files.
 fn menu(page: Page) -> Vec<Group> {
-    let files = page.files;
+    let files = page.editor.files;
     let lang = page.lang.get();
     let switch = |OpenFile { id, name, .. }| Item {
         checked: files.active.get() == id,

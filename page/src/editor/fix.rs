@@ -27,7 +27,7 @@ pub fn dialog(page: Page, open: RwSignal<Option<Fixing>>, history: FixHistory) -
         Fixing::One(problem) => Some(problem),
     };
     let lang = page.lang.get_untracked();
-    let (name, text) = page.active_file()?;
+    let (name, text) = page.editor.active_file()?;
     let choice = problem.as_ref().and_then(|it| Some(it.fixes.first()?.choose(it.from)));
     let request = RwSignal::new(FixRequest { file: FileView { name, text }, choice });
     page.store.fix_preview.set(None);

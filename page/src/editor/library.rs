@@ -23,7 +23,7 @@ pub fn examples(page: Page) -> Vec<Group> {
                 // A lesson script replaces the cluster.
                 true => open_lesson(page, &id),
                 false => {
-                    page.files.open(file.clone(), text.clone());
+                    page.editor.files.open(file.clone(), text.clone());
                     page.show_panel(LayoutPanel::Editor);
                 }
             }),

@@ -12,6 +12,7 @@ mod vi;
 use std::sync::Arc;
 
 use leptos::prelude::*;
+use smol_str::SmolStr;
 
 use super::console::apply_output::{ApplyReport, apply_output};
 use super::derived::memo;
@@ -20,28 +21,59 @@ use super::page::{Page, page};
 use super::stress::{ChangeBar, StepGuide};
 use super::text::t;
 use orrery_ui_model::intent::Intent;
-use orrery_view::editor::is_on_machine;
+use orrery_view::editor::{Caret, FileView, is_on_machine};
 use orrery_view::library::{is_tutorial, script_of};
 use orrery_view::review::{Review, fingerprint};
 
 pub use files::{Files, UNTITLED};
 pub use library::examples;
 
+#[derive(Clone, Copy, Default)]
+pub struct EditorState {
+    pub files: Files,
+    /// A position to jump to.
+    pub reveal: RwSignal<Option<Caret>>,
+    /// A line to scroll to, without taking the focus.
+    pub scroll_to: RwSignal<Option<u32>>,
+    /// The manifest to open when no other file is open.
+    pub first_file: StoredValue<Option<FileView>>,
+    /// Whether Apply was the user's last command or move in a lesson.
+    pub has_just_applied: StoredValue<bool>,
+}
+
+impl EditorState {
+    /// Returns the name and text of the active file, untracked.
+    pub fn active_file(self) -> Option<(SmolStr, String)> {
+        let file = untrack(|| self.files.active())?;
+        Some((file.name, file.text.get_untracked()))
+    }
+}
+
+/// Updates the active file with text typed in the editor.
+fn type_text(page: Page, text: String) {
+    if let Some(file) = untrack(|| page.editor.files.active())
+        && file.text.with_untracked(|old| *old != text)
+    {
+        file.text.set(text);
+        page.workspace.note_edit();
+    }
+}
+
 /// Returns the last review of the active file. A worker may not have seen its latest text yet.
 fn active_review(page: Page) -> Option<Arc<Review>> {
-    let file = page.files.active()?;
+    let file = page.editor.files.active()?;
     page.store.review.get().filter(|it| it.file == file.name)
 }
 
 /// Returns the review of the text that the editor has now.
 fn current_review(page: Page) -> Option<Arc<Review>> {
-    let current = page.files.active()?.text.with(|text| fingerprint(text));
+    let current = page.editor.files.active()?.text.with(|text| fingerprint(text));
     active_review(page).filter(|it| it.fingerprint == current)
 }
 
 /// Returns whether the active file has a text that Apply would send to the API server.
 pub fn has_manifest(page: Page) -> bool {
-    let Some(file) = page.files.active() else { return false };
+    let Some(file) = page.editor.files.active() else { return false };
     let is_awaited =
         page.store.editing.with(|it| it.as_ref().is_some_and(|it| it.name == file.name));
     !is_awaited
@@ -51,7 +83,7 @@ pub fn has_manifest(page: Page) -> bool {
 
 /// Applies or saves the active file, or opens it if it is a lesson.
 pub fn apply(page: Page) {
-    let Some((file, text)) = page.active_file() else { return };
+    let Some((file, text)) = page.editor.active_file() else { return };
     match (script_of(&file, &text), page.workspace.get_untracked()) {
         (Some(script), Some(workspace)) => workspace.open_lesson(script),
         _ => page.run_command(Intent::Apply { file, text }),
@@ -72,7 +104,7 @@ pub fn Editor() -> impl IntoView {
         output.get().filter(|output| is_alone && output.has_failed)
     });
     let offers_tutorial = memo(move || {
-        let file = page.files.active().filter(|_| !page.embed && !vi.is_active());
+        let file = page.editor.files.active().filter(|_| !page.embed && !vi.is_active());
         file.is_some_and(|file| file.text.with(|text| is_tutorial(&file.name, text)))
     });
     view! {

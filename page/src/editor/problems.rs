@@ -84,17 +84,19 @@ pub fn Problems(
 /// Renders Apply, or what stands for it in this kind of file.
 fn file_buttons(page: Page, vi: Vi, is_primary: Memo<bool>) -> impl IntoView {
     let is_lesson = move || {
-        let file = page.files.active();
+        let file = page.editor.files.active();
         file.is_some_and(|file| file.text.with(|it| script_of(&file.name, it).is_some()))
     };
-    let download =
-        move || _ = page.active_file().map(|(name, text)| crate::dom::save_text(&name, &text));
-    let verb = move || match page.files.active().is_some_and(|file| is_on_machine(&file.name)) {
-        _ if vi.is_active() => page.lang.get().vi_save(),
-        true => page.lang.get().save_on_machine(),
-        false if is_lesson() => page.lang.get().try_lesson(),
-        false => page.lang.get().apply(),
+    let download = move || {
+        _ = page.editor.active_file().map(|(name, text)| crate::dom::save_text(&name, &text))
     };
+    let verb =
+        move || match page.editor.files.active().is_some_and(|file| is_on_machine(&file.name)) {
+            _ if vi.is_active() => page.lang.get().vi_save(),
+            true => page.lang.get().save_on_machine(),
+            false if is_lesson() => page.lang.get().try_lesson(),
+            false => page.lang.get().apply(),
+        };
     view! {
         <Show when=is_lesson>
             <Button on_click=move |_| download()>{t(Lang::download)}</Button>
@@ -125,7 +127,7 @@ fn file_buttons(page: Page, vi: Vi, is_primary: Memo<bool>) -> impl IntoView {
 }
 
 fn is_empty(page: Page) -> bool {
-    page.files.active().is_none_or(|file| file.text.with(|text| text.trim().is_empty()))
+    page.editor.files.active().is_none_or(|file| file.text.with(|text| text.trim().is_empty()))
 }
 
 fn is_valid(page: Page) -> bool {
@@ -137,7 +139,7 @@ fn is_valid(page: Page) -> bool {
 
 /// Returns whether the editor shows this file, with this text.
 fn shows(page: Page, file: &FileView) -> bool {
-    let active = page.files.active().filter(|it| it.name == file.name);
+    let active = page.editor.files.active().filter(|it| it.name == file.name);
     active.is_some_and(|it| it.text.with(|text| text.trim_end() == file.text.trim_end()))
 }
 
@@ -154,7 +156,7 @@ fn is_led(page: Page) -> bool {
 /// Returns the verdict on the text that the editor has now.
 fn summary(page: Page, is_valid: bool, has_failed: bool) -> String {
     let lang = page.lang.get();
-    let is_example = || page.first_file.with_value(|it| it.iter().any(|it| shows(page, it)));
+    let is_example = || page.editor.first_file.with_value(|it| it.iter().any(|it| shows(page, it)));
     match current_review(page) {
         _ if is_empty(page) => lang.editor_empty().to_owned(),
         _ if is_valid && is_applied(page) => texts::APPLIED[lang].to_owned(),
@@ -186,7 +188,7 @@ fn problem(
     let fix = move |_| fixing.set(Some(Fixing::One(Box::new(diagnostic.clone()))));
     view! {
         <div class="problems__row">
-            <div class=class on:click=move |_| page.reveal.set(Some(at))>
+            <div class=class on:click=move |_| page.editor.reveal.set(Some(at))>
                 <Icon name=icon/>
                 <span class="unseen">{label}</span>
                 <span class="problems__text">

@@ -2,6 +2,7 @@
 
 use leptos::prelude::*;
 
+use super::type_text;
 use crate::page::Page;
 use orrery_view::editor::Caret;
 use orrery_view::review::FixPreview;
@@ -22,8 +23,10 @@ impl FixHistory {
     /// Applies a fix, unless the file has changed since the fix was computed.
     pub fn apply(self, page: Page, fix: Arc<FixPreview>) {
         let old = &fix.request.file;
-        let is_current =
-            page.active_file().is_some_and(|(name, text)| name == old.name && text == old.text);
+        let is_current = page
+            .editor
+            .active_file()
+            .is_some_and(|(name, text)| name == old.name && text == old.text);
         let Some(text) = fix.text.clone().filter(|_| is_current) else { return };
         replace_text(page, text, fix.line);
         self.0.update(|all| {
@@ -36,7 +39,7 @@ impl FixHistory {
 
     /// Returns the fix that gave the active file its present text, so that undoing loses no typing.
     fn last(self, page: Page) -> Option<usize> {
-        let file = page.files.active()?;
+        let file = page.editor.files.active()?;
         let is_last = |fix: &Arc<FixPreview>| {
             fix.request.file.name == file.name && file.text.with(|it| fix.text.as_ref() == Some(it))
         };
@@ -56,14 +59,14 @@ impl FixHistory {
 }
 
 fn replace_text(page: Page, text: String, line: u32) {
-    page.type_text(text);
+    type_text(page, text);
     // The button disappears. The text can take the focus only once a dialog has gone too.
     request_animation_frame(move || {
         // On a touch screen, the keyboard would cover the problems that remain.
         if crate::dom::media("(pointer: coarse)") {
             crate::dom::focus("problems");
         } else {
-            page.reveal.set(Some(Caret { line, col: 1 }));
+            page.editor.reveal.set(Some(Caret { line, col: 1 }));
         }
     });
 }

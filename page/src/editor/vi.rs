@@ -46,7 +46,7 @@ impl Vi {
                 Some(file) => vi.start(file),
                 None if was_editing == Some(true) => {
                     page.layout.wants_editor.set(false);
-                    page.focus_terminal();
+                    page.layout.focus_terminal();
                 }
                 None => {}
             }
@@ -56,7 +56,7 @@ impl Vi {
     }
 
     fn start(self, file: FileView) {
-        let files = self.page.files;
+        let files = self.page.editor.files;
         let draft = files.all().into_iter().find(|(name, _)| *name == file.name);
         let resumed = self.opened.get_value().filter(|(before, _)| *before == file);
         let had_tab = resumed.as_ref().map_or(draft.is_some(), |(_, had_tab)| *had_tab);
@@ -70,8 +70,8 @@ impl Vi {
 
     /// Returns the draft of `file` if a session that was saved during this edit just opened.
     fn restored(self, file: &FileView) -> Option<String> {
-        let is_fresh = self.page.change_count.get_untracked() == 0;
-        self.page.opened.with_untracked(|opened| {
+        let is_fresh = self.page.workspace.change_count.get_untracked() == 0;
+        self.page.workspace.opened.with_untracked(|opened| {
             let drafts = &opened.as_ref().filter(|_| is_fresh)?.files;
             Some(drafts.iter().find(|draft| draft.name == file.name)?.text.clone())
         })
@@ -79,7 +79,7 @@ impl Vi {
 
     /// Returns whether the active file is the one that a program waits for.
     pub fn is_active(self) -> bool {
-        let active = self.page.files.active().map(|file| file.name);
+        let active = self.page.editor.files.active().map(|file| file.name);
         self.page
             .store
             .editing
@@ -99,7 +99,7 @@ impl Vi {
     fn run(self, command: ViCommand) {
         let page = self.page;
         let (Some((file, text)), Some((original, had_tab))) =
-            (page.active_file(), self.opened.get_value())
+            (page.editor.active_file(), self.opened.get_value())
         else {
             return;
         };
@@ -110,9 +110,9 @@ impl Vi {
         let saves = command == ViCommand::WriteAndQuit;
         // Every command writes the open files, so the tab must not keep discarded changes.
         if !had_tab {
-            page.files.close_named(&file);
+            page.editor.files.close_named(&file);
         } else if !saves {
-            page.files.put(original.name, original.text);
+            page.editor.files.put(original.name, original.text);
         }
         page.run_command(if saves {
             Intent::Apply { file, text }
@@ -139,7 +139,8 @@ impl Vi {
         let key = latin_key(event.key(), &event.code());
         let is_active = untrack(|| self.is_active());
         let is_shortcut = event.ctrl_key() || event.meta_key();
-        let on_machine = || self.page.active_file().is_some_and(|(name, _)| is_on_machine(&name));
+        let on_machine =
+            || self.page.editor.active_file().is_some_and(|(name, _)| is_on_machine(&name));
         if is_shortcut && key == "s" && (is_active || on_machine()) {
             self.apply();
         } else if is_active && !is_shortcut {

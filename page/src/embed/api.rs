@@ -114,7 +114,7 @@ fn handle_request(workspace: Workspace, kind: &str, value: &JsValue) -> Result<J
     match kind {
         "apply" => {
             let text = text(value)?;
-            page.files.put(FILE.into(), text.clone());
+            page.editor.files.put(FILE.into(), text.clone());
             page.send(Intent::Apply { file: FILE.into(), text });
         }
         "seek" => {
@@ -171,7 +171,7 @@ fn exec(page: Page, port: MessagePort, id: f64, value: &JsValue) {
         Err(error) => return post(&port, &[("id", id.into()), ("error", error.into())]),
     };
     let key = id.to_bits();
-    page.open_requests.update_value(|count| *count += 1);
+    page.engine.open_requests.update_value(|count| *count += 1);
     page.send(Intent::Exec(key, line));
     leptos::task::spawn_local(async move {
         let output = loop {
@@ -185,7 +185,7 @@ fn exec(page: Page, port: MessagePort, id: f64, value: &JsValue) {
                 break output;
             }
         };
-        page.open_requests.update_value(|count| *count -= 1);
+        page.engine.open_requests.update_value(|count| *count -= 1);
         let lines = match output {
             Ok(lines) => lines,
             Err(error) => return post(&port, &[("id", id.into()), ("error", error.into())]),

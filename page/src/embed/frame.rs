@@ -20,8 +20,8 @@ use crate::panel::application;
 use crate::player::Player;
 use crate::text::t;
 use crate::timebar::TimeBar;
+use crate::toasts::Toasts;
 use crate::widgets::menu::MenuHost;
-use crate::widgets::toast::Toasts;
 use crate::widgets::tooltip::TooltipHost;
 use crate::workspace::Workspace;
 use orrery_i18n::Lang;
@@ -91,7 +91,7 @@ pub fn frame(workspace: Workspace, listed: Vec<Pane>, header: Option<AnyView>) -
 /// Starts with the first pane. Activity is open if it is listed without the terminal.
 fn show_first(page: Page, listed: &[Pane]) {
     if listed.contains(&Pane::Activity) && !listed.contains(&Pane::Terminal) {
-        page.console.set(Pane::Activity.slug());
+        page.layout.console.set(Pane::Activity.slug());
         page.layout.open_terminal();
     }
     if let Some(first) = listed.iter().find(|pane| **pane != Pane::Time) {

@@ -2,6 +2,7 @@
 
 use leptos::prelude::*;
 
+use crate::close_up::end_zoom;
 use crate::derived::memo;
 use crate::dom;
 use crate::page::{Centre, LayoutPanel, Page};
@@ -62,7 +63,7 @@ pub fn tabs(page: Page, panes: Panes) -> AnyView {
             show(page, pane);
             // A phone's keyboard would cover the output.
             if pane == Pane::Terminal && !dom::media("(pointer: coarse)") {
-                page.focus_terminal();
+                page.layout.focus_terminal();
             }
         };
         view! {
@@ -98,7 +99,7 @@ pub const fn pane_of(centre: Centre) -> Pane {
 
 /// Returns the pane that was last asked for.
 fn wanted(page: Page) -> Pane {
-    match page.panel.get() {
+    match page.layout.panel.get() {
         LayoutPanel::Editor => Pane::Yaml,
         LayoutPanel::Terminal => Pane::Terminal,
         LayoutPanel::Activity => Pane::Activity,
@@ -111,17 +112,17 @@ fn wanted(page: Page) -> Pane {
 pub fn show(page: Page, pane: Pane) {
     let centre = Centre::ALL.into_iter().find(|centre| pane_of(*centre) == pane);
     if let Some(centre) = centre.filter(|centre| *centre != page.centre.get_untracked()) {
-        page.end_zoom();
+        end_zoom(page);
         page.centre.set(centre);
     }
     match pane {
         Pane::Inspector => page.show_details(),
-        Pane::Yaml => page.panel.set(LayoutPanel::Editor),
-        Pane::Terminal => page.panel.set(LayoutPanel::Terminal),
-        Pane::Activity => page.panel.set(LayoutPanel::Activity),
+        Pane::Yaml => page.layout.panel.set(LayoutPanel::Editor),
+        Pane::Terminal => page.layout.panel.set(LayoutPanel::Terminal),
+        Pane::Activity => page.layout.panel.set(LayoutPanel::Activity),
         _ => {
             page.layout.close_details();
-            page.panel.set(LayoutPanel::Stage);
+            page.layout.panel.set(LayoutPanel::Stage);
         }
     }
 }

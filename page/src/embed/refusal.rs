@@ -15,13 +15,13 @@ pub fn open_in_editor(page: Page) {
     Effect::new(move |was_refused: Option<bool>| {
         if is_refused.get() {
             // A document that opens shows its picture first.
-            request_animation_frame(move || page.panel.set(LayoutPanel::Editor));
+            request_animation_frame(move || page.layout.panel.set(LayoutPanel::Editor));
             if !has_workloads(page) {
                 untrack(|| page.send(Intent::Pause));
             }
         } else if was_refused == Some(true) {
             page.layout.wants_editor.set(false);
-            page.panel.set(LayoutPanel::Stage);
+            page.layout.panel.set(LayoutPanel::Stage);
             untrack(|| page.send(Intent::Play));
         }
         is_refused.get()

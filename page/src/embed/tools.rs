@@ -33,9 +33,9 @@ fn menu(page: Page) -> Vec<Group> {
     let mut parts = crate::header::menu::view(page, lang);
     // A tutorial's files belong to its blocks.
     if page.store.tutorial.blocks.with(Vec::is_empty) {
-        parts
-            .items
-            .push(Item::new(texts::EDITOR[lang], move || page.panel.set(LayoutPanel::Editor)));
+        parts.items.push(Item::new(texts::EDITOR[lang], move || {
+            page.layout.panel.set(LayoutPanel::Editor)
+        }));
     }
     parts.items.push(Item::new(texts::DETAILS[lang], move || page.show_details()));
     [vec![parts], crate::timebar::menu_groups(page, MENU_BUTTON)].concat()
@@ -46,7 +46,7 @@ fn menu(page: Page) -> Vec<Group> {
 fn OpenFull(workspace: Workspace) -> impl IntoView {
     let page = workspace.page;
     let href = move || {
-        let is_changed = page.change_count.get_untracked() > 0;
+        let is_changed = page.workspace.change_count.get_untracked() > 0;
         let saved = is_changed.then(|| workspace.saveable_document()).flatten();
         url::full_page_url(page.centre.get_untracked(), saved.map(|saved| saved.hash))
     };

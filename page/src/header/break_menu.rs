@@ -6,6 +6,7 @@ use orrery_i18n::app_faults::APPLICATION;
 use orrery_ui_model::actions::{break_menu, large_break_menu};
 use orrery_ui_model::app_faults;
 
+use crate::actions::menu_groups;
 use crate::page::Page;
 use crate::widgets::menu::{Group, Item};
 
@@ -14,14 +15,14 @@ pub(super) fn groups(page: Page, opener: &'static str) -> Vec<Group> {
     let lang = page.lang.get_untracked();
     let overview = page.store.overview.get_untracked();
     page.store.picture.with_value(|picture| {
-        let kinds = page.menu_groups(app_faults::faults(picture, overview.is_some(), lang));
+        let kinds = menu_groups(page, app_faults::faults(picture, overview.is_some(), lang));
         let items = kinds.into_iter().map(|targets| fold(page, opener, targets)).collect();
         let mut rest = Vec::from_iter(app_faults::repairs(picture, lang));
         rest.extend(match &overview {
             Some(overview) => large_break_menu(picture, overview, lang),
             None => break_menu(picture, lang),
         });
-        let mut groups = page.menu_groups(rest);
+        let mut groups = menu_groups(page, rest);
         groups.insert(0, Group { title: lang.pick(&APPLICATION).to_string(), items });
         groups
     })

@@ -3,6 +3,7 @@
 use leptos::prelude::*;
 
 use super::break_menu;
+use crate::actions::actions_for;
 use crate::page::{Centre, Dialog, LayoutPanel, Page};
 use crate::widgets::menu::{Group, Item};
 use crate::{centre, editor, manual, stress, traffic, workspace};
@@ -18,7 +19,7 @@ pub(super) fn groups(page: Page) -> Vec<Group> {
     let lang = page.lang.get();
     let mut groups = vec![cluster(page, lang)];
     // Learn covers what these act on.
-    if !page.learn.get() {
+    if !page.learn.is_open.get() {
         groups.push(application(page, lang));
         groups.extend(operations(page));
         groups.push(view(page, lang));
@@ -36,7 +37,7 @@ fn dialog(page: Page, label: &str, dialog: Dialog) -> Item {
 /// Returns the actions on the whole cluster, under its version, size and seed.
 fn cluster(page: Page, lang: Lang) -> Group {
     let store = page.store;
-    if page.workspace.with(Option::is_none) {
+    if !page.workspace.is_started() {
         return Group::new("", Vec::new());
     }
     let size = match store.has_only_etcd() {
@@ -45,7 +46,7 @@ fn cluster(page: Page, lang: Lang) -> Group {
     };
     let faults = move || break_menu::groups(page, BUTTON);
     let mut items = vec![dialog(page, lang.new_cluster_menu(), Dialog::NewCluster)];
-    if !page.learn.get() {
+    if !page.learn.is_open.get() {
         items.push(Item::submenu(page, lang.break_something(), BUTTON, faults));
     }
     items.push(dialog(page, lang.share(), Dialog::Share));
@@ -83,7 +84,7 @@ fn operations(page: Page) -> Option<Group> {
     let selected = page.selected.get().filter(|it| it.object().is_some());
     let first = || page.store.workloads().into_iter().find(|it| !it.is_system());
     let subject = selected.or_else(|| first().map(Subject::Object))?;
-    let items = page.actions_for(&subject).into_iter().flat_map(|group| group.items);
+    let items = actions_for(page, &subject).into_iter().flat_map(|group| group.items);
     let items = items.map(|item| Item { detail: String::new(), ..item }).collect();
     Some(Group::new(&subject.label(), items))
 }
@@ -95,14 +96,14 @@ pub fn view(page: Page, lang: Lang) -> Group {
     };
     let mut items = Vec::new();
     if matches!(page.centre.get(), Centre::Cluster | Centre::App) {
-        items.push(switch(page.as_table, texts::AS_TABLE[lang], texts::AS_PICTURE[lang]));
+        items.push(switch(page.layout.as_table, texts::AS_TABLE[lang], texts::AS_PICTURE[lang]));
     }
     if page.centre.get() == Centre::Cluster {
         let state = page.store.wants_system_pods;
         items.push(switch(state, texts::SHOW_SYSTEM_PODS[lang], texts::HIDE_SYSTEM_PODS[lang]));
     }
-    items.push(Item::new(lang.terminal(), move || page.focus_terminal()));
-    items.push(Item::new(lang.record(), move || page.panel.set(LayoutPanel::Activity)));
+    items.push(Item::new(lang.terminal(), move || page.layout.focus_terminal()));
+    items.push(Item::new(lang.record(), move || page.layout.panel.set(LayoutPanel::Activity)));
     Group::new(texts::VIEW[lang], items)
 }
 

@@ -9,6 +9,7 @@ use super::icons::Icon;
 use super::page::{Centre, Dialog, Page, page};
 use super::text::{Message, t};
 use super::widgets::menu::{Group, Item, MenuButton};
+use crate::learn::show_learn;
 use orrery_i18n::{Lang, layout as texts};
 
 /// The views that have a tab, each with its label.
@@ -42,8 +43,8 @@ pub fn Header() -> impl IntoView {
                     type="button"
                     id="learn-button"
                     class="button button--quiet"
-                    aria-current=move || page.learn.get().then_some("page")
-                    on:click=move |_| page.show_learn(true)
+                    aria-current=move || page.learn.is_open.get().then_some("page")
+                    on:click=move |_| show_learn(page, true)
                 >
                     <Icon name="book"/>
                     {t(Lang::view_learn)}
@@ -85,7 +86,7 @@ fn current_view(page: Page) -> (Centre, Message) {
 }
 
 fn is_current(page: Page, centre: Centre) -> bool {
-    current_view(page).0 == centre && !page.learn.get()
+    current_view(page).0 == centre && !page.learn.is_open.get()
 }
 
 #[component]

@@ -3,6 +3,7 @@
 use leptos::prelude::*;
 
 use super::{inspected, is_workload, readiness};
+use crate::actions::open_context_menu;
 use crate::derived::memo;
 use crate::dom;
 use crate::icons::Icon;
@@ -42,7 +43,7 @@ pub fn Header(subject: Memo<Option<Subject>>) -> impl IntoView {
     let role = move || Some(texts::role(&subject.get()?)?[page.lang.get()]);
     let open_actions = move |event: web_sys::MouseEvent| {
         if let Some(subject) = subject.get_untracked() {
-            page.open_context_menu(&event, &subject, &name.get_untracked());
+            open_context_menu(page, &event, &subject, &name.get_untracked());
         }
     };
     view! {
@@ -82,7 +83,7 @@ pub fn close_button(page: Page) -> Option<AnyView> {
     let close = move |_| {
         page.send(Intent::Select(None));
         page.layout.wants_overview.set(false);
-        page.panel.set(LayoutPanel::Stage);
+        page.layout.panel.set(LayoutPanel::Stage);
         dom::focus_soon("stage");
     };
     page.embed.then(|| {

@@ -19,7 +19,7 @@ use leptos::prelude::*;
 use super::derived::memo;
 use super::page::{Page, page};
 use super::text::{Message, label};
-use super::traffic::FailureDetails;
+use super::traffic::{FailureDetails, has_selected_request};
 use super::walkthrough::{Walkthrough, WalkthroughFooter};
 use super::widgets::tabs::{panel_id, tab_id};
 use super::widgets::{Empty, Tab, Tabs};
@@ -83,7 +83,7 @@ pub fn Inspector() -> impl IntoView {
         None => application.only_workload.get().map(Subject::from),
     });
     let content = memo(move || match subject.with(Option::is_some) {
-        _ if page.has_selected_request() => Content::Failure,
+        _ if has_selected_request(page) => Content::Failure,
         true => Content::Subject,
         false if application.exists.get() => Content::Application,
         false => Content::Nothing,

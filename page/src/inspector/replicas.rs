@@ -98,7 +98,7 @@ pub fn Replicas(id: ObjectId) -> impl IntoView {
             Some(typed) => draft.commit(page, &id.get_value(), typed, Duration::ZERO),
             None => {
                 field.set_value(&count.get_untracked().to_string());
-                page.offer(&page.lang.get_untracked().whole_number(0, max), None);
+                page.toasts.offer(&page.lang.get_untracked().whole_number(0, max), None);
             }
         }
     };

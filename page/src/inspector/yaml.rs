@@ -34,7 +34,7 @@ pub fn Yaml(view: Arc<InspectorView>) -> impl IntoView {
                     icon="copy"
                     class="icon-button--framed"
                     label=Signal::derive(move || copy().to_string())
-                    on_click=move |_| page.copy(&text)
+                    on_click=move |_| page.toasts.copy(&text)
                 />
             </div>
             <pre class="yaml__text" tabindex="0">{lines}</pre>

@@ -28,7 +28,7 @@ pub fn follow_selection(page: Page) -> Memo<bool> {
     let awaits_selection = RwSignal::new(false);
     Effect::new(move || {
         close(page);
-        awaits_selection.set(page.opened.with(Option::is_some));
+        awaits_selection.set(page.workspace.opened.with(Option::is_some));
     });
     Effect::new(move || {
         let has_arrived = awaits_selection.get()
@@ -42,15 +42,15 @@ pub fn follow_selection(page: Page) -> Memo<bool> {
         }
     });
     memo(move || {
-        let has_room = !layout.is_phone.get() || page.panel.get() == LayoutPanel::Inspector;
+        let has_room = !layout.is_phone.get() || page.layout.panel.get() == LayoutPanel::Inspector;
         layout.wants_details.get() && has_content.get() && has_room
     })
 }
 
 fn close(page: Page) {
     page.layout.close_details();
-    if page.panel.get_untracked() == LayoutPanel::Inspector {
-        page.panel.set(LayoutPanel::Stage);
+    if page.layout.panel.get_untracked() == LayoutPanel::Inspector {
+        page.layout.panel.set(LayoutPanel::Stage);
     }
 }
 
@@ -64,7 +64,7 @@ fn covered(page: Page) -> String {
     } else if has_raft_panel(page) {
         lang.view_raft().to_owned()
     } else {
-        page.files.active().map(|file| file.name.to_string()).unwrap_or_default()
+        page.editor.files.active().map(|file| file.name.to_string()).unwrap_or_default()
     }
 }
 

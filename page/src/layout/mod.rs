@@ -23,8 +23,8 @@ use super::page::{Centre, LayoutPanel, Page, page};
 use super::panel::application;
 use super::text::t;
 use super::timebar::TimeBar;
+use super::toasts::Toasts;
 use super::widgets::menu::MenuHost;
-use super::widgets::toast::Toasts;
 use super::widgets::tooltip::TooltipHost;
 use left::LeftColumn;
 use orrery_i18n::Lang;
@@ -55,7 +55,7 @@ pub fn Layout() -> impl IntoView {
 /// Opens or uncovers each panel that is asked for.
 pub fn reveal_panel(page: Page) {
     let layout = page.layout;
-    Effect::new(move |before: Option<()>| match page.panel.get() {
+    Effect::new(move |before: Option<()>| match page.layout.panel.get() {
         LayoutPanel::Editor => {
             layout.close_details();
             layout.wants_editor.set(true);
@@ -87,20 +87,20 @@ fn Panels() -> impl IntoView {
         <div
             class="page"
             data-layout=move || if layout.is_phone.get() { "single" } else { "wide" }
-            data-panel=move || page.panel.get().slug()
+            data-panel=move || page.layout.panel.get().slug()
             data-terminal=move || terminal::size(layout).slug()
             data-booting=flag(booting.into())
-            data-preview=flag(page.shows_preview.into())
+            data-preview=flag(page.engine.shows_preview.into())
             data-view=move || page.centre.get().slug()
             data-walkthrough=flag(has_walkthrough.into())
             data-player=flag(has_player.into())
-            data-learn=flag(page.learn.into())
+            data-learn=flag(page.learn.is_open.into())
             data-comparing=flag(is_comparing.into())
             style=move || format!("--left-w:{}px", left::width(layout))
         >
             <Header/>
             <main class="page__panels">
-                <Show when=move || page.learn.get()><Learn/></Show>
+                <Show when=move || page.learn.is_open.get()><Learn/></Show>
                 <LeftColumn has_player=has_player is_covered=shows_details/>
                 <Show when=move || shows_details.get()><DetailsSheet/></Show>
                 {left::divider(layout)}
@@ -121,9 +121,9 @@ fn SkipLink() -> impl IntoView {
     let page = page();
     let go = move |event: web_sys::MouseEvent| {
         event.prevent_default();
-        page.panel.set(LayoutPanel::Stage);
+        page.layout.panel.set(LayoutPanel::Stage);
         dom::focus("stage");
-        if let Some(key) = page.map_focus.get_untracked() {
+        if let Some(key) = page.map.focus.get_untracked() {
             dom::focus(&key.dom_id());
         }
     };

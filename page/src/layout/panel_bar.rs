@@ -20,7 +20,7 @@ const TABS: [(LayoutPanel, &str); 3] = [
 #[component]
 pub fn PanelBar() -> impl IntoView {
     let page = page();
-    let current = move || match page.panel.get() {
+    let current = move || match page.layout.panel.get() {
         LayoutPanel::Inspector => LayoutPanel::Stage,
         LayoutPanel::Activity => LayoutPanel::Terminal,
         panel => panel,
@@ -38,7 +38,7 @@ pub fn PanelBar() -> impl IntoView {
                 id=format!("tab-{}", panel.slug())
                 class="panel-bar__item"
                 aria-current=move || (current() == panel).then_some("true")
-                on:click=move |_| page.panel.set(panel)
+                on:click=move |_| page.layout.panel.set(panel)
             >
                 <Icon name=icon/>
                 {label}
@@ -54,10 +54,10 @@ pub fn FirstApply() -> impl IntoView {
     let page = page();
     let is_offered = memo(move || {
         page.layout.is_phone.get()
-            && page.panel.get() == LayoutPanel::Stage
+            && page.layout.panel.get() == LayoutPanel::Stage
             && page.centre.get() == Centre::Cluster
             && !page.store.shells.has_lines()
-            && page.queued.with(Vec::is_empty)
+            && page.engine.queued.with(Vec::is_empty)
             && !page.store.is_guided()
             && editor::has_manifest(page)
     });

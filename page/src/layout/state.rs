@@ -2,10 +2,13 @@
 
 use leptos::prelude::*;
 
+use crate::console::terminal::INPUT;
 use crate::derived::memo;
 use crate::dom;
+use crate::page::LayoutPanel;
 use crate::storage::TAB;
 use crate::store::set_if_changed;
+use crate::url::UrlParams;
 use orrery_view::layout::{LEFT_WIDTH, TERMINAL_HEIGHT, format_settings, is_phone, parse_settings};
 
 /// The name of the settings in the tab's storage.
@@ -38,6 +41,13 @@ impl TerminalSize {
 /// The state of the layout. It holds only handles, so it is cheap to copy.
 #[derive(Clone, Copy)]
 pub struct LayoutState {
+    is_embed: bool,
+    /// The panel that was last asked for. Setting it brings that panel into view.
+    pub panel: RwSignal<LayoutPanel>,
+    /// The slug of the panel in the terminal's place: the terminal or the activity log.
+    pub console: RwSignal<&'static str>,
+    /// Whether the Cluster and App views are tables instead of pictures.
+    pub as_table: RwSignal<bool>,
     /// The window's width in pixels.
     pub width: Memo<f64>,
     pub(super) height: Memo<f64>,
@@ -59,7 +69,8 @@ pub struct LayoutState {
 
 impl LayoutState {
     /// Creates the state. Unless the page is an embed, it is restored and stored on every change.
-    pub fn new(is_embed: bool) -> Self {
+    pub fn new(params: &UrlParams) -> Self {
+        let is_embed = params.embed;
         let window = RwSignal::new(dom::window_size());
         let resize = window_event_listener_untyped("resize", move |_| {
             window.set(dom::window_size());
@@ -69,6 +80,10 @@ impl LayoutState {
         let [left_width, dragged_height, terminal] = stored.unwrap_or([LEFT_WIDTH as u16, 0, 0]);
         let terminal = TerminalSize::ALL.get(usize::from(terminal)).copied();
         let state = Self {
+            is_embed,
+            panel: RwSignal::new(LayoutPanel::Stage),
+            console: RwSignal::new("terminal"),
+            as_table: RwSignal::new(params.table),
             width: memo(move || window.get().0),
             height: memo(move || window.get().1),
             is_phone: memo(move || !is_embed && is_phone(window.get())),
@@ -111,6 +126,18 @@ impl LayoutState {
             Some(_) => self.open_terminal(),
             None => set_if_changed(self.terminal, TerminalSize::Closed),
         }
+    }
+
+    /// Shows the terminal and focuses its input.
+    pub fn focus_terminal(self) {
+        self.panel.set(LayoutPanel::Terminal);
+        self.console.set("terminal");
+        dom::focus_soon(INPUT);
+    }
+
+    /// Returns whether the terminal or the editor takes the map's place.
+    pub fn shows_one_panel(self) -> bool {
+        self.is_embed || self.is_phone.get_untracked()
     }
 
     /// Uncovers the left column.

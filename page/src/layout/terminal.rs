@@ -30,7 +30,7 @@ fn height_max(layout: LayoutState) -> f64 {
 
 fn height(page: Page) -> f64 {
     let layout = page.layout;
-    let needed = match page.console.get() == LayoutPanel::Activity.slug() {
+    let needed = match page.layout.console.get() == LayoutPanel::Activity.slug() {
         true => WORK_HEIGHT,
         false => layout.needed_height.get(),
     };
@@ -68,12 +68,12 @@ pub fn TerminalRow() -> impl IntoView {
     open_when_needed(page);
     Effect::new(move || {
         if !is_open.get() {
-            page.console.set(LayoutPanel::Terminal.slug());
+            page.layout.console.set(LayoutPanel::Terminal.slug());
         }
     });
     let toggle = move |_| match is_open.get_untracked() {
         true => layout.terminal.set(TerminalSize::Closed),
-        false => page.focus_terminal(),
+        false => page.layout.focus_terminal(),
     };
     let reset = move |()| {
         layout.dragged_height.set(None);
@@ -118,10 +118,10 @@ pub fn TerminalRow() -> impl IntoView {
 fn open_tools(page: Page) -> impl IntoView {
     let size = page.layout.terminal;
     let is_full = move || size.get() == TerminalSize::Full;
-    let shows_activity = move || page.console.get() == LayoutPanel::Activity.slug();
+    let shows_activity = move || page.layout.console.get() == LayoutPanel::Activity.slug();
     let toggle_activity = move |_| match untrack(shows_activity) {
-        true => page.panel.set(LayoutPanel::Terminal),
-        false => page.panel.set(LayoutPanel::Activity),
+        true => page.layout.panel.set(LayoutPanel::Terminal),
+        false => page.layout.panel.set(LayoutPanel::Activity),
     };
     view! {
         <button
@@ -173,7 +173,7 @@ fn listen_for_key(page: Page) {
     let listener = window_event_listener(leptos::ev::keydown, move |event| {
         if event.ctrl_key() && event.code() == "Backquote" {
             event.prevent_default();
-            page.focus_terminal();
+            page.layout.focus_terminal();
         }
     });
     on_cleanup(move || listener.remove());

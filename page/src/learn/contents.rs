@@ -55,7 +55,7 @@ fn diagram(page: Page) -> AnyView {
 
 /// Renders the groups that `is_wanted` selects by their ID, and marks the lesson `next`.
 fn groups(page: Page, next: Option<&str>, is_wanted: &dyn Fn(&str) -> bool) -> Vec<AnyView> {
-    let outcomes = page.course.progress.with(|progress| progress.outcomes.clone());
+    let outcomes = page.learn.progress.with(|progress| progress.outcomes.clone());
     let group = |group: &ExampleGroup| {
         let lessons = group.examples.iter().filter(|entry| entry.file.ends_with(SCRIPT));
         let lang = page.lang.get();

@@ -5,7 +5,7 @@
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 
-use super::entries;
+use super::{LearnState, entries};
 use crate::derived::memo;
 use crate::engine;
 use crate::page::Page;
@@ -19,12 +19,12 @@ fn files_of(name: &str, languages: &[&str]) -> Vec<String> {
     [format!("{name}{SCRIPT}")].into_iter().chain(texts).collect()
 }
 
-impl Page {
+impl LearnState {
     /// Returns the files that opening `document` needs; none unless it names a library's lesson.
     pub fn lesson_files(self, document: &str) -> Vec<String> {
         let is_lesson = |name: &String| {
-            let all = untrack(|| entries(self, ""));
-            all.iter().any(|entry| entry.id == name && entry.file.ends_with(SCRIPT))
+            let is_it = |entry: &ExampleView| entry.id == name && entry.file.ends_with(SCRIPT);
+            self.examples.with_untracked(|all| all.iter().flat_map(|it| &it.examples).any(is_it))
         };
         let language = *self.lang.get_untracked().pick(&LANGUAGES);
         let name = example_name(document).filter(is_lesson);
@@ -33,7 +33,7 @@ impl Page {
 
     /// Returns the script that these files make up; `None` until all have been downloaded.
     pub fn lesson_script(self, files: &[String]) -> Option<String> {
-        self.course.downloaded.try_with_value(|downloaded| {
+        self.downloaded.try_with_value(|downloaded| {
             let read =
                 |file: &str| downloaded.get(file).filter(|_| files.iter().any(|it| it == file));
             let script = files.first().filter(|_| files.iter().all(|it| read(it).is_some()))?;
@@ -52,7 +52,7 @@ impl Page {
 
     /// Downloads those of the files that are missing, side by side.
     pub async fn download_lesson(self, files: &[String]) {
-        let downloaded = self.course.downloaded;
+        let downloaded = self.downloaded;
         let missing =
             files.iter().filter(|file| downloaded.with_value(|it| !it.contains_key(*file)));
         let started: Vec<_> =
@@ -62,28 +62,28 @@ impl Page {
             downloaded.try_update_value(|downloaded| downloaded.insert(file, text));
         }
     }
+}
 
-    /// Translates an open lesson of the library that has only the other language.
-    pub fn follow_language(self) {
-        let only_title = memo(move || {
-            let lesson = self.store.lesson.get().filter(|it| it.total > 0)?;
-            (lesson.title[0] == lesson.title[1]).then(|| lesson.title[0].clone())
+/// Translates an open lesson of the library that has only the other language.
+pub fn follow_language(page: Page) {
+    let only_title = memo(move || {
+        let lesson = page.store.lesson.get().filter(|it| it.total > 0)?;
+        (lesson.title[0] == lesson.title[1]).then(|| lesson.title[0].clone())
+    });
+    Effect::new(move || {
+        let (lang, Some(title)) = (page.lang.get(), only_title.get()) else { return };
+        let is_open = |entry: &ExampleView| {
+            entry.file.ends_with(SCRIPT) && entry.title.iter().any(|it| *it == title)
+        };
+        let open = entries(page, "").into_iter().find(is_open);
+        let Some(entry) = open.filter(|entry| *lang.pick(&entry.title) != title) else {
+            return;
+        };
+        let files = files_of(&entry.id, &LANGUAGES);
+        spawn_local(async move {
+            page.learn.download_lesson(&files).await;
+            let script = page.learn.lesson_script(&files);
+            script.into_iter().for_each(|script| page.send(Intent::Translate(script)));
         });
-        Effect::new(move || {
-            let (lang, Some(title)) = (self.lang.get(), only_title.get()) else { return };
-            let is_open = |entry: &ExampleView| {
-                entry.file.ends_with(SCRIPT) && entry.title.iter().any(|it| *it == title)
-            };
-            let open = entries(self, "").into_iter().find(is_open);
-            let Some(entry) = open.filter(|entry| *lang.pick(&entry.title) != title) else {
-                return;
-            };
-            let files = files_of(&entry.id, &LANGUAGES);
-            spawn_local(async move {
-                self.download_lesson(&files).await;
-                let script = self.lesson_script(&files);
-                script.into_iter().for_each(|script| self.send(Intent::Translate(script)));
-            });
-        });
-    }
+    });
 }

@@ -4,6 +4,7 @@ use leptos::prelude::*;
 
 use super::contents::link;
 use super::entries;
+use super::exam_work::finish_exam;
 use crate::derived::memo;
 use crate::page::Page;
 use crate::player::button;
@@ -16,10 +17,10 @@ use orrery_view::progress::Exam;
 
 pub fn exam(page: Page) -> AnyView {
     let lang = page.lang.get();
-    if let Some(exam) = page.course.exam.running.get() {
+    if let Some(exam) = page.learn.exam.running.get() {
         return running(page, exam);
     }
-    let start = move |text, style| button(text, true, move || page.start_exam(style));
+    let start = move |text, style| button(text, true, move || page.learn.start_exam(style));
     let buttons = (!entries(page, CHALLENGES).is_empty()).then(|| {
         vec![start(lang.exam_start_cka(), Style::Cka), start(lang.exam_start_ckad(), Style::Ckad)]
     });
@@ -48,7 +49,7 @@ fn running(page: Page, exam: Exam) -> AnyView {
         });
         links.collect::<Vec<AnyView>>()
     };
-    let minutes = move || exam.ends.saturating_sub(page.course.now.get()).div_ceil(60_000);
+    let minutes = move || exam.ends.saturating_sub(page.learn.now.get()).div_ceil(60_000);
     let is_asking = RwSignal::new(false);
     let question = move || {
         is_asking.get().then(|| {
@@ -60,7 +61,7 @@ fn running(page: Page, exam: Exam) -> AnyView {
                     <p>{move || texts::finish_warning(minutes(), all - opened()).text(lang)}</p>
                     <div class="dialog__foot">
                         {button(texts::GO_ON[lang], false, move || is_asking.set(false))}
-                        {button(texts::FINISH[lang], true, move || page.finish_exam())}
+                        {button(texts::FINISH[lang], true, move || finish_exam(page))}
                     </div>
                 </Modal>
             }

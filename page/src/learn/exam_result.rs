@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 
 use super::contents::link;
-use super::exam_work::TaskResult;
+use super::exam_work::{TaskResult, grade_exam};
 use super::{entries, open_document};
 use crate::derived::memo;
 use crate::icons::Icon;
@@ -19,27 +19,27 @@ use orrery_view::player::CheckView;
 
 /// Renders the result while the last exam is over.
 pub fn exam_result(page: Page) -> AnyView {
-    let state = page.course.exam;
+    let state = page.learn.exam;
     let ended = memo(move || {
-        let is_over = state.running.with(Option::is_none) && page.workspace.with(Option::is_some);
-        page.course.progress.with(|it| Some(it.exam.as_ref().filter(|_| is_over)?.tasks.len()))
+        let is_over = state.running.with(Option::is_none) && page.workspace.is_started();
+        page.learn.progress.with(|it| Some(it.exam.as_ref().filter(|_| is_over)?.tasks.len()))
     });
     // Time may have run out while the page was closed.
     Effect::new(move || {
-        let exam = page.course.progress.with(|it| it.exam.clone());
+        let exam = page.learn.progress.with(|it| it.exam.clone());
         let tasks = exam.map(|exam| exam.names()).unwrap_or_default();
         let has_attempts =
             tasks.iter().any(|task| page.sessions.entry(&attempt_id(&tasks, task)).is_some());
         let is_graded = state.work.with(|work| work.is_graded);
         let is_due = state.results.with(Option::is_none) && has_attempts && !is_graded;
         if ended.get().is_some() && is_due {
-            untrack(|| page.grade_exam());
+            untrack(|| grade_exam(page));
         }
     });
     let section = move |count: usize| {
         let lang = page.lang.get();
         let body = move || match state.results.get() {
-            None => button(texts::SHOW_RESULT[lang], false, move || page.grade_exam()),
+            None => button(texts::SHOW_RESULT[lang], false, move || grade_exam(page)),
             Some(results) if results.len() < count => view! {
                 <label for="exam-grading">{texts::grading(results.len(), count).text(lang)}</label>
                 <progress id="exam-grading" max=count value=results.len()></progress>
@@ -59,7 +59,7 @@ pub fn exam_result(page: Page) -> AnyView {
 
 fn graded(page: Page, results: &[TaskResult], lang: Lang) -> AnyView {
     let library = entries(page, "");
-    let work = untrack(|| page.course.exam.work.get());
+    let work = untrack(|| page.learn.exam.work.get());
     let entry = |name: &str| library.iter().find(|entry| entry.id == name);
     let domain = |result: &TaskResult| work.style?.domain_of(entry(&result.name)?);
     let credit = |it: &TaskResult| (domain(it), it.grade.as_ref().map_or(0, |grade| grade.percent));
@@ -71,7 +71,7 @@ fn graded(page: Page, results: &[TaskResult], lang: Lang) -> AnyView {
         _ if is_whole => texts::failed(percent, PASS_PERCENT),
         _ => texts::incomplete(percent),
     };
-    let retry = (!is_whole).then(|| button(TRY_AGAIN[lang], false, move || page.grade_exam()));
+    let retry = (!is_whole).then(|| button(TRY_AGAIN[lang], false, move || grade_exam(page)));
     let tasks = results.iter().filter_map(|result| {
         let own = entry(&result.name)?;
         Some(task(page, result, own, domain(result), entry(&own.review)))

@@ -8,11 +8,13 @@ use std::time::Duration;
 use leptos::prelude::*;
 use smol_str::SmolStr;
 
+use super::LearnState;
 use crate::derived::memo;
 use crate::dom;
-use crate::page::{Page, ToastAction};
+use crate::page::Page;
 use crate::storage::{DEVICE, EXAM};
 use crate::teaching::background::Background;
+use crate::toasts::ToastAction;
 use orrery_i18n::exam as texts;
 use orrery_sessions::{Entry, attempt_id};
 use orrery_ui_model::intent::Intent;
@@ -94,134 +96,134 @@ fn stored_work(exam: &Exam) -> Option<ExamWork> {
     ExamWork::parse(&DEVICE.find(EXAM)?).filter(|work| work.tasks == exam.names())
 }
 
-impl Page {
+impl LearnState {
     pub(super) fn start_exam(self, style: Style) {
-        let exam = self.store.examples.with_untracked(|all| style.draw(all, dom::unix_ms()));
-        self.course.exam.results.set(None);
-        self.course.exam.run.update_value(|run| *run += 1);
-        self.course.exam.update_work(&exam, |work| work.style = Some(style));
+        let exam = self.examples.with_untracked(|all| style.draw(all, dom::unix_ms()));
+        self.exam.results.set(None);
+        self.exam.run.update_value(|run| *run += 1);
+        self.exam.update_work(&exam, |work| work.style = Some(style));
         self.update_progress(|progress| progress.exam = Some(exam));
         dom::focus_soon("learn-title");
     }
 
     /// Returns whether a session is an attempt of the exam, and that is running at this instant.
     pub fn is_running_attempt(self, entry: &Entry) -> bool {
-        self.running_exam().is_some() && untrack(|| self.course.exam.counts(entry))
-    }
-
-    /// Returns the entry for a session that has just opened. A link or a file that was made from a
-    /// task of the running exam joins the attempt at that task.
-    pub fn as_exam_attempt(self, entry: Entry) -> Entry {
-        let is_new = entry.lesson.is_empty();
-        let task = self.store.player.get().filter(|it| it.is_exam && it.learner.is_empty());
-        let attempt = task.filter(|_| is_new).and_then(|it| self.course.exam.attempt(&it.id));
-        attempt.unwrap_or(entry)
+        self.running_exam().is_some() && untrack(|| self.exam.counts(entry))
     }
 
     /// Returns the running exam, unless its time is up or another tab has finished it.
     fn running_exam(self) -> Option<Exam> {
         self.update_progress(|_| ());
-        self.course.exam.running.get_untracked()
+        self.exam.running.get_untracked()
     }
+}
 
-    pub(super) fn finish_exam(self) {
-        self.workspace.get_untracked().and_then(|it| it.store());
-        if let Some(exam) = self.running_exam() {
-            let ends = self.course.now.get_untracked();
-            self.update_progress(|progress| progress.exam = Some(Exam { ends, ..exam }));
+/// Returns the entry for a session that has just opened. A link or a file that was made from a
+/// task of the running exam joins the attempt at that task.
+pub fn as_exam_attempt(page: Page, entry: Entry) -> Entry {
+    let is_new = entry.lesson.is_empty();
+    let task = page.store.player.get().filter(|it| it.is_exam && it.learner.is_empty());
+    let attempt = task.filter(|_| is_new).and_then(|it| page.learn.exam.attempt(&it.id));
+    attempt.unwrap_or(entry)
+}
+
+pub(super) fn finish_exam(page: Page) {
+    page.workspace.get_untracked().and_then(|it| it.store());
+    if let Some(exam) = page.learn.running_exam() {
+        let ends = page.learn.now.get_untracked();
+        page.learn.update_progress(|progress| progress.exam = Some(Exam { ends, ..exam }));
+    }
+    grade_exam(page);
+    dom::focus_soon("exam-result");
+}
+
+/// Keeps the player in step with the exam, and announces the end of its time.
+pub(super) fn follow_exam(page: Page) {
+    let state = page.learn.exam;
+    let wanted = memo(move || {
+        let lesson = page.store.player.get().filter(|it| it.total > 0)?;
+        let workspace = page.workspace.get().filter(|it| !it.is_in_transition())?;
+        // A challenge that was begun outside the exam stays practice.
+        let is_task = workspace.entry.with(|it| it.lesson == lesson.id && state.counts(it));
+        Some(is_task).filter(|is_task| *is_task != lesson.is_exam)
+    });
+    Effect::new(move || {
+        if let Some(is_exam) = wanted.get() {
+            untrack(|| page.send(Intent::Player(PlayerAction::SetExam(is_exam))));
         }
-        self.grade_exam();
-        dom::focus_soon("exam-result");
-    }
+    });
+    let tick = move || {
+        if state.running.with_untracked(Option::is_none) {
+            return;
+        }
+        page.learn.now.set(dom::unix_ms());
+        if state.running.with_untracked(Option::is_none) {
+            grade_exam(page);
+            let show = Arc::new(move || page.learn.show_path(Path::ExamPractice));
+            let show: ToastAction = (|lang| texts::SHOW_RESULT[lang], show);
+            page.toasts.offer(texts::TIME_IS_UP[page.lang.get_untracked()], Some(show));
+        }
+    };
+    let timer = set_interval_with_handle(tick, Duration::from_secs(5));
+    on_cleanup(move || timer.into_iter().for_each(|timer| timer.clear()));
+}
 
-    /// Keeps the player in step with the exam, and announces the end of its time.
-    pub(super) fn follow_exam(self) {
-        let state = self.course.exam;
-        let wanted = memo(move || {
-            let lesson = self.store.player.get().filter(|it| it.total > 0)?;
-            let workspace = self.workspace.get().filter(|it| !it.is_in_transition())?;
-            // A challenge that was begun outside the exam stays practice.
-            let is_task = workspace.entry.with(|it| it.lesson == lesson.id && state.counts(it));
-            Some(is_task).filter(|is_task| *is_task != lesson.is_exam)
-        });
-        Effect::new(move || {
-            if let Some(is_exam) = wanted.get() {
-                untrack(|| self.send(Intent::Player(PlayerAction::SetExam(is_exam))));
-            }
-        });
-        let tick = move || {
-            if state.running.with_untracked(Option::is_none) {
+/// Replays the attempts of the exam that has ended, and notes the solved tasks in the progress.
+pub(super) fn grade_exam(page: Page) {
+    let state = page.learn.exam;
+    let is_over = page.learn.running_exam().is_none();
+    let exam = page.learn.progress.with_untracked(|it| it.exam.clone());
+    let Some(exam) = exam.filter(|_| is_over) else { return };
+    // Another tab may have started the exam, and chosen its style.
+    state.update_work(&exam, |_| ());
+    state.results.set(Some(Vec::new()));
+    state.run.update_value(|run| *run += 1);
+    let run = state.run.get_value();
+    let is_current = move || state.run.try_get_value() == Some(run);
+    leptos::task::spawn_local(async move {
+        let mut background = Background::new(is_current);
+        page.sessions.sync().await;
+        for (name, was_solved) in exam.tasks.clone() {
+            let id = attempt_id(&exam.names(), &name);
+            let attempt = page.sessions.read(&id).await.map(|session| session.document);
+            // An attempt that cannot be read gets an error, not "Not opened".
+            let unread = untrack(|| page.sessions.entry(&id)).map(|_| String::new());
+            let attempt = attempt.or(unread);
+            let result = grade_task(page, &mut background, name, attempt, was_solved).await;
+            if !is_current() {
                 return;
             }
-            self.course.now.set(dom::unix_ms());
-            if state.running.with_untracked(Option::is_none) {
-                self.grade_exam();
-                let show = Arc::new(move || self.show_path(Path::ExamPractice));
-                let show: ToastAction = (|lang| texts::SHOW_RESULT[lang], show);
-                self.offer(texts::TIME_IS_UP[self.lang.get_untracked()], Some(show));
+            if result.grade.as_ref().is_ok_and(|it| it.state == TaskState::Solved) {
+                page.learn.update_progress(|progress| note_solved(progress, &result.name));
             }
-        };
-        let timer = set_interval_with_handle(tick, Duration::from_secs(5));
-        on_cleanup(move || timer.into_iter().for_each(|timer| timer.clear()));
-    }
+            state.results.update(|results| results.get_or_insert_default().push(result));
+        }
+        let is_whole =
+            state.results.with_untracked(|it| it.iter().flatten().all(|it| it.grade.is_ok()));
+        state.update_work(&exam, |work| work.is_graded = is_whole);
+    });
+}
 
-    /// Replays the attempts of the exam that has ended, and notes the solved tasks in the progress.
-    pub(super) fn grade_exam(self) {
-        let state = self.course.exam;
-        let is_over = self.running_exam().is_none();
-        let exam = self.course.progress.with_untracked(|it| it.exam.clone());
-        let Some(exam) = exam.filter(|_| is_over) else { return };
-        // Another tab may have started the exam, and chosen its style.
-        state.update_work(&exam, |_| ());
-        state.results.set(Some(Vec::new()));
-        state.run.update_value(|run| *run += 1);
-        let run = state.run.get_value();
-        let is_current = move || state.run.try_get_value() == Some(run);
-        leptos::task::spawn_local(async move {
-            let mut background = Background::new(is_current);
-            self.sessions.sync().await;
-            for (name, was_solved) in exam.tasks.clone() {
-                let id = attempt_id(&exam.names(), &name);
-                let attempt = self.sessions.read(&id).await.map(|session| session.document);
-                // An attempt that cannot be read gets an error, not "Not opened".
-                let unread = untrack(|| self.sessions.entry(&id)).map(|_| String::new());
-                let attempt = attempt.or(unread);
-                let result = self.grade_task(&mut background, name, attempt, was_solved).await;
-                if !is_current() {
-                    return;
-                }
-                if result.grade.as_ref().is_ok_and(|it| it.state == TaskState::Solved) {
-                    self.update_progress(|progress| note_solved(progress, &result.name));
-                }
-                state.results.update(|results| results.get_or_insert_default().push(result));
-            }
-            let is_whole =
-                state.results.with_untracked(|it| it.iter().flatten().all(|it| it.grade.is_ok()));
-            state.update_work(&exam, |work| work.is_graded = is_whole);
-        });
-    }
-
-    async fn grade_task(
-        self,
-        background: &mut Background,
-        name: SmolStr,
-        attempt: Option<String>,
-        was_solved: bool,
-    ) -> TaskResult {
-        let script = self.library_script(&name).await.unwrap_or_default();
-        let task = background.describe(script.clone()).await.ok().and_then(|mut it| it.tasks.pop());
-        let grade = match attempt.clone() {
-            Some(text) => {
-                let row = background.grade(script, HandIn { source: name.to_string(), text }).await;
-                let grade = row.and_then(|row| row.grades?.pop().ok_or(GradeError::NoTasks));
-                grade.or_else(|error| was_solved.then(Grade::solved).ok_or(error))
-            }
-            // An earlier version, or another device, has graded it.
-            None if was_solved => Ok(Grade::solved()),
-            None => Ok(Grade::without_credit(TaskState::NotReached)),
-        };
-        TaskResult { name, task, grade, attempt }
-    }
+async fn grade_task(
+    page: Page,
+    background: &mut Background,
+    name: SmolStr,
+    attempt: Option<String>,
+    was_solved: bool,
+) -> TaskResult {
+    let script = page.learn.library_script(&name).await.unwrap_or_default();
+    let task = background.describe(script.clone()).await.ok().and_then(|mut it| it.tasks.pop());
+    let grade = match attempt.clone() {
+        Some(text) => {
+            let row = background.grade(script, HandIn { source: name.to_string(), text }).await;
+            let grade = row.and_then(|row| row.grades?.pop().ok_or(GradeError::NoTasks));
+            grade.or_else(|error| was_solved.then(Grade::solved).ok_or(error))
+        }
+        // An earlier version, or another device, has graded it.
+        None if was_solved => Ok(Grade::solved()),
+        None => Ok(Grade::without_credit(TaskState::NotReached)),
+    };
+    TaskResult { name, task, grade, attempt }
 }
 
 fn note_solved(progress: &mut Progress, name: &str) {

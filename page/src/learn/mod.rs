@@ -25,75 +25,77 @@ use orrery_view::focus::Focus;
 use orrery_view::player::{Outcome, Phase, PlayerStep, PlayerView, StepTexts};
 use orrery_view::progress::challenge_of_the_day;
 
-pub use progress::Course;
+pub use download::follow_language;
+pub use exam_work::as_exam_attempt;
+pub use progress::{LearnState, follow_player};
 
-impl Page {
-    /// Opens or closes the Learn view. It opens on the path of the open lesson, if there is one.
-    pub fn show_learn(self, is_shown: bool) {
-        if is_shown {
-            // The view offers to continue the open lesson.
-            self.workspace.get_untracked().and_then(|it| it.store());
-            let open = self.store.player.get_untracked().filter(|_| !self.learn.get_untracked());
-            let path = open.and_then(|lesson| untrack(|| self.path_of(&lesson.id)));
-            return self.show_path(path.unwrap_or_else(|| self.course.path.get_untracked()));
-        }
-        url::write(&[("learn", None)], false);
-        self.learn.set(false);
-        dom::focus_soon("stage");
-    }
-
+impl LearnState {
     /// Opens the Learn view on `path`, which adds a history entry.
     fn show_path(self, path: Path) {
         url::write(&[("learn", Some(path.slug()))], true);
-        self.course.now.set(dom::unix_ms());
-        self.course.path.set(path);
-        self.learn.set(true);
+        self.now.set(dom::unix_ms());
+        self.path.set(path);
+        self.is_open.set(true);
         dom::focus_soon("learn-title");
     }
 
     /// Returns the path that has the lesson or challenge `name`.
     pub fn path_of(self, name: &str) -> Option<Path> {
-        self.store.examples.with(|groups| Path::of_lesson(groups, name))
+        self.examples.with(|groups| Path::of_lesson(groups, name))
     }
+}
 
-    /// Shows the title and summary of the course's lesson in `document` while the engine loads.
-    pub fn preview_lesson(self, document: &str) {
-        let name = document.strip_prefix("example=").filter(|name| self.path_of(name).is_some());
-        let Some(entry) = entries(self, "").into_iter().find(|it| Some(it.id.as_str()) == name)
-        else {
-            return;
-        };
-        let step = PlayerStep {
-            phase: Phase::Playing,
-            texts: entry.about.map(|text| StepTexts { text: text.into(), ..StepTexts::default() }),
-            shows: Vec::new(),
-            prediction: None,
-            checks: Vec::new(),
-            has_commands: false,
-            focus: Focus::default(),
-            is_action: false,
-            line_to_edit: None,
-            hints_left: 0,
-            outcome: None,
-            error: None,
-        };
-        let (id, title, headings) = (entry.id, entry.title.map(Into::into), Vec::new());
-        let view = PlayerView {
-            id,
-            title,
-            headings,
-            total: 0,
-            current: 0,
-            step,
-            outcome: None,
-            hides_causes: true,
-            control: None,
-            is_graded: false,
-            is_exam: false,
-            learner: String::new(),
-        };
-        self.store.player.set(Some(view.into()));
+/// Opens or closes the Learn view. It opens on the path of the open lesson, if there is one.
+pub fn show_learn(page: Page, is_shown: bool) {
+    if is_shown {
+        // The view offers to continue the open lesson.
+        page.workspace.get_untracked().and_then(|it| it.store());
+        let open =
+            page.store.player.get_untracked().filter(|_| !page.learn.is_open.get_untracked());
+        let path = open.and_then(|lesson| untrack(|| page.learn.path_of(&lesson.id)));
+        return page.learn.show_path(path.unwrap_or_else(|| page.learn.path.get_untracked()));
     }
+    url::write(&[("learn", None)], false);
+    page.learn.is_open.set(false);
+    dom::focus_soon("stage");
+}
+
+/// Shows the title and summary of the course's lesson in `document` while the engine loads.
+pub fn preview_lesson(page: Page, document: &str) {
+    let name = document.strip_prefix("example=").filter(|name| page.learn.path_of(name).is_some());
+    let Some(entry) = entries(page, "").into_iter().find(|it| Some(it.id.as_str()) == name) else {
+        return;
+    };
+    let step = PlayerStep {
+        phase: Phase::Playing,
+        texts: entry.about.map(|text| StepTexts { text: text.into(), ..StepTexts::default() }),
+        shows: Vec::new(),
+        prediction: None,
+        checks: Vec::new(),
+        has_commands: false,
+        focus: Focus::default(),
+        is_action: false,
+        line_to_edit: None,
+        hints_left: 0,
+        outcome: None,
+        error: None,
+    };
+    let (id, title, headings) = (entry.id, entry.title.map(Into::into), Vec::new());
+    let view = PlayerView {
+        id,
+        title,
+        headings,
+        total: 0,
+        current: 0,
+        step,
+        outcome: None,
+        hides_causes: true,
+        control: None,
+        is_graded: false,
+        is_exam: false,
+        learner: String::new(),
+    };
+    page.store.player.set(Some(view.into()));
 }
 
 /// Returns the entries, without their scripts, of the groups whose ID starts with `prefix`.
@@ -109,27 +111,27 @@ pub fn entries(page: Page, prefix: &str) -> Vec<ExampleView> {
 pub fn open_lesson(page: Page, name: &str) {
     let open = page.store.player.get_untracked();
     if open.is_some_and(|it| it.is_exam && it.id == name) {
-        return page.show_learn(false);
+        return show_learn(page, false);
     }
     open_document(page, format!("example={name}"));
 }
 
 /// Leaves the Learn view for the lesson in a document.
 pub fn open_document(page: Page, document: String) {
-    page.show_learn(false);
+    show_learn(page, false);
     match page.workspace.get_untracked() {
         Some(workspace) => workspace.open_lesson(document),
         // The workspace opens the document in the URL once the engine has loaded.
         None => {
             url::set(&format!("#{document}"), &JsValue::NULL, false);
-            page.preview_lesson(&document);
+            preview_lesson(page, &document);
         }
     }
 }
 
 /// Leaves the Learn view for a stored session.
 pub fn open_stored(page: Page, id: String) {
-    page.show_learn(false);
+    show_learn(page, false);
     match page.workspace.get_untracked() {
         Some(workspace) => workspace.open_stored(id),
         None => url::set(&format!("#{STORED_PREFIX}{id}"), &JsValue::NULL, false),
@@ -149,7 +151,7 @@ pub fn path_texts(lang: Lang, path: Path) -> [&'static str; 2] {
 
 /// Returns the position of the lesson to go on with, and the ID of an unfinished attempt.
 fn next_on(page: Page, lessons: &[ExampleView]) -> Option<(usize, Option<String>)> {
-    let outcomes = page.course.progress.with(|progress| progress.outcomes.clone());
+    let outcomes = page.learn.progress.with(|progress| progress.outcomes.clone());
     let is_open = |entry: &ExampleView| !outcomes.contains_key(&entry.id);
     let resumed = page.sessions.entries.with(|sessions| {
         let mut attempts =
@@ -172,7 +174,7 @@ fn offer(page: Page, title: String, entry: &ExampleView, attempt: Option<String>
         Some(id) => open_stored(page, id),
         None => open_document(page, document.clone()),
     };
-    let is_lesson = page.path_of(&entry.id) != Some(Path::ExamPractice);
+    let is_lesson = page.learn.path_of(&entry.id) != Some(Path::ExamPractice);
     view! {
         <div class="learn__card">
             <p class="learn__eyebrow">{title}</p>
@@ -188,7 +190,7 @@ fn offer(page: Page, title: String, entry: &ExampleView, attempt: Option<String>
 /// Renders what to do next on a path: a lesson, or else the exam and a challenge.
 fn offers(page: Page, path: Path, next: Option<(usize, Option<String>)>) -> AnyView {
     let (lang, all) = (page.lang.get(), entries(page, path.prefix()));
-    let has_exam = page.course.exam.running.with(Option::is_some);
+    let has_exam = page.learn.exam.running.with(Option::is_some);
     if path == Path::ExamPractice {
         let (title, at, attempt) = match next {
             Some((at, attempt @ Some(_))) => (lang.learn_last(), Some(at), attempt),
@@ -216,7 +218,7 @@ fn offers(page: Page, path: Path, next: Option<(usize, Option<String>)>) -> AnyV
 /// Returns how many of a path's lessons are solved, or at first how many it has.
 fn tally(page: Page, path: Path) -> String {
     let (lang, all, progress) =
-        (page.lang.get(), entries(page, path.prefix()), page.course.progress.get());
+        (page.lang.get(), entries(page, path.prefix()), page.learn.progress.get());
     match all.iter().filter(|it| progress.outcomes.get(&it.id) == Some(&Outcome::Solved)).count() {
         _ if all.is_empty() => String::new(),
         0 if path == Path::ExamPractice => lang.challenge_count(all.len()),
@@ -230,7 +232,7 @@ fn other_path(page: Page, path: Path) -> AnyView {
     let [title, about] = path_texts(page.lang.get(), path);
     let open = move |event: web_sys::MouseEvent| {
         event.prevent_default();
-        page.show_path(path);
+        page.learn.show_path(path);
     };
     view! {
         <a class="learn__other" href=format!("?lang={}&learn={}", page.lang.get().tag(), path.slug()) on:click=open>
@@ -246,7 +248,7 @@ fn other_path(page: Page, path: Path) -> AnyView {
 #[component]
 pub fn Learn() -> impl IntoView {
     let page = page();
-    let path = page.course.path;
+    let path = page.learn.path;
     let text = move |at: usize| move || path_texts(page.lang.get(), path.get())[at];
     let next = memo(move || next_on(page, &entries(page, path.get().prefix())));
     let others = move || {
@@ -254,7 +256,7 @@ pub fn Learn() -> impl IntoView {
         others.map(|it| other_path(page, it)).collect_view()
     };
     let files = move || {
-        let save = move || page.course.save_progress();
+        let save = move || page.learn.save_progress();
         let open =
             move || page.workspace.get_untracked().into_iter().for_each(crate::workspace::pick);
         let lang = page.lang.get();

@@ -5,14 +5,16 @@ use std::sync::Arc;
 
 use leptos::prelude::*;
 
-use super::exam_work::ExamState;
+use super::exam_work::{ExamState, follow_exam};
 use crate::derived::memo;
 use crate::dom::{self, get};
 use crate::page::Page;
 use crate::storage::{DEVICE, web};
+use crate::toasts::ToastState;
 use crate::url::UrlParams;
 use orrery_i18n::{Lang, sessions};
 use orrery_view::course::Path;
+use orrery_view::editor::ExampleGroup;
 use orrery_view::glossary::Glossary;
 use orrery_view::progress::Progress;
 
@@ -20,7 +22,9 @@ const PROGRESS: &str = "progress";
 
 /// The course's state. It holds only handles, so it is cheap to copy.
 #[derive(Clone, Copy)]
-pub struct Course {
+pub struct LearnState {
+    /// Whether the Learn view covers the cluster.
+    pub is_open: RwSignal<bool>,
     pub progress: RwSignal<Progress>,
     /// The Unix time in milliseconds, updated every few seconds during an exam.
     pub now: RwSignal<u64>,
@@ -33,15 +37,27 @@ pub struct Course {
     /// The glossary in English and in Korean; empty until it has been downloaded.
     pub glossaries: [RwSignal<Arc<Glossary>>; 2],
     pub exam: ExamState,
+    pub(super) examples: RwSignal<Vec<ExampleGroup>>,
+    pub(super) lang: RwSignal<Lang>,
+    pub(super) toasts: ToastState,
 }
 
-impl Course {
-    pub fn new(params: &UrlParams) -> Self {
+impl LearnState {
+    pub fn new(
+        params: &UrlParams,
+        examples: RwSignal<Vec<ExampleGroup>>,
+        lang: RwSignal<Lang>,
+        toasts: ToastState,
+    ) -> Self {
         let stored =
             DEVICE.find(PROGRESS).filter(|_| !params.embed).and_then(|text| Progress::parse(&text));
         let progress = RwSignal::new(stored.unwrap_or_default());
         let now = RwSignal::new(dom::unix_ms());
         Self {
+            is_open: RwSignal::new(params.learn.is_some()),
+            examples,
+            lang,
+            toasts,
             progress,
             now,
             awaited: RwSignal::new(None),
@@ -62,56 +78,54 @@ impl Course {
     pub fn save_progress(self) {
         dom::save_text("orrery-progress.txt", &self.progress.get_untracked().to_text());
     }
-}
 
-impl Page {
     /// Changes the progress and stores it. A damaged one is first set aside under another key.
     pub fn update_progress(self, change: impl FnOnce(&mut Progress)) {
         let stored = DEVICE.find(PROGRESS);
         let parsed = stored.as_deref().map(Progress::parse);
-        let mut progress = self.course.progress.get_untracked();
+        let mut progress = self.progress.get_untracked();
         // Another tab may have made progress.
         parsed.clone().flatten().into_iter().for_each(|other| progress.merge(other));
-        self.course.now.set(dom::unix_ms());
+        self.now.set(dom::unix_ms());
         let before = progress.clone();
         change(&mut progress);
         let mut is_safe = true;
         if let (Some(damaged), Some(None)) = (stored, parsed) {
             is_safe = DEVICE.put(&format!("{PROGRESS}.damaged.{}", dom::unix_ms()), &damaged);
-            self.offer(self.lang.get_untracked().progress_damaged(), None);
+            self.toasts.offer(self.lang.get_untracked().progress_damaged(), None);
         }
         let is_stored = is_safe && DEVICE.put(PROGRESS, &progress.to_text());
         if !is_stored && progress != before {
             let text = sessions::PROGRESS_FAILED[self.lang.get_untracked()];
-            self.warn(text, (Lang::save_file, Arc::new(move || self.course.save_progress())));
+            self.toasts.warn(text, (Lang::save_file, Arc::new(move || self.save_progress())));
         }
-        self.course.progress.set(progress);
+        self.progress.set(progress);
     }
+}
 
-    /// Records the outcome of each of the library's lessons.
-    pub fn follow_player(self) {
-        let state = memo(move || {
-            // A hand-in is someone else's work, and an exam keeps its own attempts.
-            let view = self.store.player.get().filter(|it| it.learner.is_empty() && !it.is_exam);
-            let view = view.filter(|view| !view.id.is_empty() && view.total > 0)?;
-            Some((view.id.clone(), view.outcome, view.current, view.step.phase))
-        });
-        Effect::new(move || {
-            let Some((name, outcome, ..)) = state.get() else { return };
-            // A link to someone else's attempt is no progress until this learner acts.
-            if self.change_count.get_untracked() == 0 {
-                return;
-            }
-            let Some(outcome) = outcome else { return };
-            self.update_progress(|progress| progress.note(&name, outcome));
-        });
-        // After Clear all in another tab, this one must not store the old progress again.
-        let listener = window_event_listener_untyped("storage", move |event| {
-            if get(&event, "key") == web::key(PROGRESS) && get(&event, "newValue").is_null() {
-                self.course.progress.set(Progress::default());
-            }
-        });
-        on_cleanup(move || listener.remove());
-        self.follow_exam();
-    }
+/// Records the outcome of each of the library's lessons.
+pub fn follow_player(page: Page) {
+    let state = memo(move || {
+        // A hand-in is someone else's work, and an exam keeps its own attempts.
+        let view = page.store.player.get().filter(|it| it.learner.is_empty() && !it.is_exam);
+        let view = view.filter(|view| !view.id.is_empty() && view.total > 0)?;
+        Some((view.id.clone(), view.outcome, view.current, view.step.phase))
+    });
+    Effect::new(move || {
+        let Some((name, outcome, ..)) = state.get() else { return };
+        // A link to someone else's attempt is no progress until this learner acts.
+        if page.workspace.change_count.get_untracked() == 0 {
+            return;
+        }
+        let Some(outcome) = outcome else { return };
+        page.learn.update_progress(|progress| progress.note(&name, outcome));
+    });
+    // After Clear all in another tab, this one must not store the old progress again.
+    let listener = window_event_listener_untyped("storage", move |event| {
+        if get(&event, "key") == web::key(PROGRESS) && get(&event, "newValue").is_null() {
+            page.learn.progress.set(Progress::default());
+        }
+    });
+    on_cleanup(move || listener.remove());
+    follow_exam(page);
 }

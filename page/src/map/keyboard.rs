@@ -60,14 +60,14 @@ pub(super) fn keep_tab_stop(page: Page, scene: Scene) {
         page.store.wants_system_pods.track();
         scene.is_unfolded.track();
         let first = scene.nodes.with(|all| all.first().cloned().map(MapKey::Host));
-        if page.map_focus.get_untracked() == first {
+        if page.map.focus.get_untracked() == first {
             return;
         }
         request_animation_frame(move || {
-            let key = page.map_focus.get_untracked();
+            let key = page.map.focus.get_untracked();
             let is_gone = key.is_none_or(|it| document().get_element_by_id(&it.dom_id()).is_none());
             if is_gone && !scene.is_unfolded.is_disposed() {
-                set_if_changed(page.map_focus, first);
+                set_if_changed(page.map.focus, first);
             }
         });
     });

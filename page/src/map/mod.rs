@@ -31,12 +31,19 @@ use super::text::t;
 use orrery_i18n::Lang;
 use orrery_ui_model::intent::Intent;
 use orrery_view::focus::Focus;
+use orrery_view::geometry::roving::MapKey;
+
+#[derive(Clone, Copy, Default)]
+pub struct MapState {
+    /// The focused item.
+    pub focus: RwSignal<Option<MapKey>>,
+}
 
 #[component]
 pub fn ClusterMap() -> impl IntoView {
     let page = page();
     system_pods::provide(page);
-    let is_drawn = move || !page.store.is_large.get() && !page.as_table.get();
+    let is_drawn = move || !page.store.is_large.get() && !page.layout.as_table.get();
     let asks = memo(move || is_drawn() && page.store.focus.with(Focus::asks_for_cards));
     Effect::new(move |has_asked: Option<bool>| {
         let asks = asks.get();
@@ -50,7 +57,7 @@ pub fn ClusterMap() -> impl IntoView {
         <section class="stage" aria-label=t(Lang::panel_stage)>
             {move || if page.store.is_large.get() {
                 view! { <overview::LargeMap/> }.into_any()
-            } else if page.as_table.get() {
+            } else if page.layout.as_table.get() {
                 view! { <table::PlacementTable/> }.into_any()
             } else {
                 canvas::canvas(page, false)

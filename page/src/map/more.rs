@@ -3,6 +3,7 @@
 use leptos::prelude::*;
 use web_sys::MouseEvent;
 
+use crate::actions::open_context_menu;
 use crate::icons::Icon;
 use crate::page::page;
 use orrery_view::subject::Subject;
@@ -23,7 +24,7 @@ pub fn MoreButton(
         let name = name.clone();
         move || page.lang.get().actions_of(&name)
     };
-    let open = move |event: MouseEvent| page.open_context_menu(&event, &subject, &name);
+    let open = move |event: MouseEvent| open_context_menu(page, &event, &subject, &name);
     view! {
         <button type="button" class=class id=id tabindex="-1" aria-label=label on:click=open>
             <Icon name="more"/>

@@ -7,6 +7,7 @@ use super::part::{Label, disc, words};
 use super::scene::{Scene, changed, is_acting, is_selected, pods_on, tab_stop};
 use super::wire::{line, wire};
 use super::{floor, meters};
+use crate::actions::open_context_menu;
 use crate::derived::memo;
 use crate::dom;
 use crate::page::Page;
@@ -86,7 +87,7 @@ impl Host {
         let Self { page, name, state, pods, .. } = self;
         let key = move || MapKey::Host(name.get_value());
         let subject = move || Subject::node(&name.get_value());
-        let open_menu = move |event| page.open_context_menu(&event, &subject(), &name.get_value());
+        let open_menu = move |event| open_context_menu(page, &event, &subject(), &name.get_value());
         view! {
             <button
                 type="button"
@@ -94,7 +95,7 @@ impl Host {
                 class="map__chassis"
                 tabindex=tab_stop(page, key())
                 data-tip=move || self.label()
-                on:focus=move |_| page.map_focus.set(Some(key()))
+                on:focus=move |_| page.map.focus.set(Some(key()))
                 on:click=move |_| page.select(subject())
                 on:contextmenu=open_menu
             >

@@ -3,6 +3,7 @@
 use leptos::prelude::*;
 
 use super::scene::tab_stop;
+use crate::actions::open_context_menu;
 use crate::derived::memo;
 use crate::dom;
 use crate::page::Page;
@@ -60,12 +61,12 @@ pub(super) fn disc(
         dom::classes("map__part", &modifiers)
     };
     let open = move |_| match untrack(subject) {
-        Subject::Place(Location::Terminal) => page.focus_terminal(),
+        Subject::Place(Location::Terminal) => page.layout.focus_terminal(),
         subject => page.select(subject),
     };
     let open_menu = move |event| {
         let subject = untrack(subject);
-        page.open_context_menu(&event, &subject, &subject.label());
+        open_context_menu(page, &event, &subject, &subject.label());
     };
     let focused = key.clone();
     view! {
@@ -77,7 +78,7 @@ pub(super) fn disc(
             data-part=slug
             data-tip=move || label.with(|it| format!("{}: {}", it.name, it.note))
             aria-label=move || label.with(|it| format!("{} {}", it.name, it.note))
-            on:focus=move |_| page.map_focus.set(Some(focused.clone()))
+            on:focus=move |_| page.map.focus.set(Some(focused.clone()))
             on:click=open
             on:contextmenu=open_menu
         >

@@ -207,6 +207,6 @@ pub fn is_selected(page: Page, subject: Subject) -> Memo<bool> {
 
 /// Returns the roving `tabindex` of a map item: only one item is reachable with Tab.
 pub fn tab_stop(page: Page, key: MapKey) -> impl Fn() -> &'static str + Send + Sync + 'static {
-    let on = memo(move || page.map_focus.with(|focus| focus.as_ref() == Some(&key)));
+    let on = memo(move || page.map.focus.with(|focus| focus.as_ref() == Some(&key)));
     move || if on.get() { "0" } else { "-1" }
 }

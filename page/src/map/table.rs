@@ -6,6 +6,7 @@ use leptos::prelude::*;
 use smol_str::SmolStr;
 use web_sys::MouseEvent;
 
+use crate::actions::open_context_menu;
 use crate::derived::memo;
 use crate::page::{Page, page};
 use crate::text::{StateIcon, t};
@@ -69,7 +70,7 @@ pub fn PlacementTable() -> impl IntoView {
     };
     let menu = move |(key, event): (RowKey, MouseEvent)| {
         if let Some((subject, name)) = subject_of(page, &key) {
-            page.open_context_menu(&event, &subject, &name);
+            open_context_menu(page, &event, &subject, &name);
         }
     };
     let delegate = RowDelegate {

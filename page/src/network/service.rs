@@ -154,7 +154,7 @@ fn run_example(page: Page) {
         all.find(|example| example.id == EXAMPLE).cloned()
     });
     if let Some(example) = example {
-        page.files.open(example.file.clone(), example.text.clone());
+        page.editor.files.open(example.file.clone(), example.text.clone());
         page.send(Intent::Apply { file: example.file, text: example.text });
         page.send(Intent::Play);
     }

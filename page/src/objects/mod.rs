@@ -9,6 +9,7 @@ use super::page::{Page, page};
 use super::text::{StateIcon, t};
 use super::widgets::treegrid::{Cells, RowDelegate};
 use super::widgets::{Empty, TreeGrid};
+use crate::actions::open_context_menu;
 use crate::derived::memo;
 use orrery_i18n::Lang;
 use orrery_view::object::{Leaf, NodeKey, tree_rows};
@@ -43,7 +44,7 @@ pub fn Objects() -> impl IntoView {
     };
     let menu = move |(key, event): (NodeKey, MouseEvent)| {
         if let Some((subject, name)) = subject_of(page, &key) {
-            page.open_context_menu(&event, &subject, &name);
+            open_context_menu(page, &event, &subject, &name);
         }
     };
     let delegate = RowDelegate {

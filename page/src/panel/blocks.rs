@@ -5,8 +5,10 @@
 
 use leptos::prelude::*;
 
+use crate::close_up::zoom;
 use crate::page::{LayoutPanel, Page};
 use crate::text::StateIcon;
+use crate::toasts::offer_play;
 use orrery_ui_model::actions::MenuAction;
 use orrery_ui_model::intent::Intent;
 use orrery_ui_model::panel::{Block, ButtonAction, Cell, Gauge, Headline};
@@ -186,15 +188,16 @@ fn press(page: Page, press: ButtonAction) {
         }
         ButtonAction::Why(id) => crate::inspector::show_why(page, id),
         ButtonAction::SendUsers(workload) => crate::traffic::send_users(page, workload),
-        ButtonAction::Send(Intent::Zoom(Some(pod))) => page.zoom(pod),
+        ButtonAction::Send(Intent::Zoom(Some(pod))) => zoom(page, pod),
         ButtonAction::AskImages(id, images) => page.act(MenuAction::AskImages(id, images)),
         ButtonAction::EditImages { replaced, loaded, command } => {
             edit_images(page, &replaced, loaded);
             self::press(page, ButtonAction::Send(command));
         }
         ButtonAction::Edit(name) => {
-            if let Some((name, text)) = page.files.all().into_iter().find(|it| it.0 == name) {
-                page.files.put(name, text);
+            if let Some((name, text)) = page.editor.files.all().into_iter().find(|it| it.0 == name)
+            {
+                page.editor.files.put(name, text);
             }
             page.layout.wants_overview.set(false);
             page.focus_editor(Caret { line: 1, col: 1 });
@@ -207,30 +210,31 @@ fn press(page: Page, press: ButtonAction) {
         }
         ButtonAction::Send(intent @ (Intent::Run(_) | Intent::Fault(_))) => {
             page.act(MenuAction::Send(intent));
-            page.offer_play();
+            offer_play(page);
         }
         ButtonAction::Send(intent) => page.act(MenuAction::Send(intent)),
         ButtonAction::Open(file, line) => {
-            page.files.put(file.name, file.text);
+            page.editor.files.put(file.name, file.text);
             page.show_panel(LayoutPanel::Editor);
             // By the next frame the editor has the new text.
             request_animation_frame(move || {
-                page.reveal.set(Some(Caret { line: line as u32, col: 1 }))
+                page.editor.reveal.set(Some(Caret { line: line as u32, col: 1 }))
             });
         }
     }
 }
 
 fn edit_images(page: Page, replaced: &[(String, String)], loaded: Vec<String>) {
-    for (name, text) in page.files.all() {
+    for (name, text) in page.editor.files.all() {
         let changed =
             replaced.iter().fold(text.clone(), |it, (old, new)| replace_image(&it, old, new));
         if changed != text {
-            page.files.put(name, changed);
+            page.editor.files.put(name, changed);
         }
     }
     for image in loaded {
-        let drafts = page.files.all().into_iter().map(|(name, text)| FileView { name, text });
+        let drafts =
+            page.editor.files.all().into_iter().map(|(name, text)| FileView { name, text });
         page.send(Intent::SetPullPolicy(image, drafts.collect()));
     }
 }

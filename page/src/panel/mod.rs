@@ -27,7 +27,7 @@ pub fn panel_memo(
     memo(move || {
         let Some(topic) = topic() else { return Panel::default() };
         page.store.clock.track();
-        page.change_count.track();
+        page.workspace.change_count.track();
         let lang = page.lang.get();
         page.query(|host| host.panel(&topic, lang))
     })

@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 
 use super::{PlayerState, act, navigate};
-use crate::learn::{entries, open_lesson};
+use crate::learn::{entries, open_lesson, show_learn};
 use crate::page::Page;
 use crate::walkthrough::PlayButton;
 use orrery_ui_model::intent::Intent;
@@ -66,7 +66,7 @@ pub fn footer(page: Page, state: PlayerState) -> Vec<AnyView> {
             }
             buttons.push(action(lang.player_reset(), false, PlayerAction::Reset));
             buttons.push(match in_exam {
-                true => button(lang.exam_back(), false, move || page.show_learn(true)),
+                true => button(lang.exam_back(), false, move || show_learn(page, true)),
                 false if step.is_action => {
                     next(lang.player_show(), false, PlayerAction::ShowSolution)
                 }
@@ -81,7 +81,7 @@ pub fn footer(page: Page, state: PlayerState) -> Vec<AnyView> {
             buttons.extend((!step.is_action && !in_exam).then(|| checks_met(page, state)));
         }
         Phase::Done if in_exam && step.outcome.is_some() && !step.is_action => {
-            buttons.push(button(lang.exam_back(), true, move || page.show_learn(true)));
+            buttons.push(button(lang.exam_back(), true, move || show_learn(page, true)));
         }
         Phase::Done if current + 1 < total => {
             if step.outcome.is_some() {
@@ -116,7 +116,7 @@ fn back(page: Page, state: PlayerState, current: usize) -> AnyView {
 fn next_lesson(page: Page) -> Option<AnyView> {
     let (lang, open) =
         (page.lang.get(), page.store.lesson.get_untracked().filter(|_| !page.embed)?);
-    let path = page.path_of(&open.id);
+    let path = page.learn.path_of(&open.id);
     let lessons = entries(page, path.map_or("", Path::prefix)).into_iter();
     let lessons = lessons.filter(|entry| entry.file.ends_with(SCRIPT));
     // A narrated lesson is saved as a whole, without its name.
@@ -124,7 +124,7 @@ fn next_lesson(page: Page) -> Option<AnyView> {
         it.id == open.id || open.id.is_empty() && it.title.iter().any(|it| *it == open.title[0])
     };
     let Some(next) = lessons.skip_while(|it| !is_open(it)).nth(1) else {
-        return Some(button(lang.player_more(), true, move || page.show_learn(true)));
+        return Some(button(lang.player_more(), true, move || show_learn(page, true)));
     };
     let is_challenge = path == Some(Path::ExamPractice);
     let text = if is_challenge { lang.player_next_challenge() } else { lang.player_next_lesson() };

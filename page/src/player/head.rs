@@ -6,6 +6,7 @@ use super::{PlayerState, act, part, prose};
 use crate::derived::distinct;
 use crate::icons::Icon;
 use crate::page::Page;
+use crate::teaching::open_grades;
 use crate::text::{Message, label, t};
 use crate::widgets::IconButton;
 use orrery_i18n::{Lang, layout, teaching as texts};
@@ -15,7 +16,7 @@ use orrery_view::player::PlayerAction;
 pub fn head(page: Page, state: PlayerState, title: Memo<Bilingual>) -> impl IntoView {
     // Practice of a challenge that the exam has too does not count, so it has no countdown.
     let id = part(page, |view| if view.is_exam { view.id.clone() } else { Default::default() });
-    let progress = move || match (page.course.exam_minutes(&id.get()), state.position.get()) {
+    let progress = move || match (page.learn.exam_minutes(&id.get()), state.position.get()) {
         (Some(minutes), _) => page.lang.get().minutes_left(minutes),
         (None, (_, 0 | 1)) => String::new(),
         (None, (current, total)) => format!("{} / {total}", current + 1),
@@ -81,8 +82,8 @@ pub fn learner(page: Page) -> impl IntoView {
     move || {
         let lang = page.lang.get();
         let name = Some(name.get()).filter(|name| !name.is_empty())?;
-        let back = page.grades.hand_ins.with(|all| !all.is_empty()).then(|| {
-            super::button(texts::BACK_TO_GRADES[lang], false, move || page.open_grades(Vec::new()))
+        let back = page.teaching.hand_ins.with(|all| !all.is_empty()).then(|| {
+            super::button(texts::BACK_TO_GRADES[lang], false, move || open_grades(page, Vec::new()))
         });
         Some(
             view! { <div class="player__learner"><p>{texts::hand_in_of(&name).text(lang)}</p>{back}</div> },

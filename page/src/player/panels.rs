@@ -39,8 +39,8 @@ pub fn change_phase(page: Page, step: &PlayerStep, before: Phase) {
     } else if before == Phase::Working {
         page.layout.close_details();
         page.layout.wants_editor.set(false);
-        if page.shows_one_panel() && !(step.is_action && has_asked_for_output(page)) {
-            page.panel.set(LayoutPanel::Stage);
+        if page.layout.shows_one_panel() && !(step.is_action && has_asked_for_output(page)) {
+            page.layout.panel.set(LayoutPanel::Stage);
             if spares_terminal(page) {
                 page.layout.fit_terminal(None);
             }
@@ -52,7 +52,7 @@ pub fn change_phase(page: Page, step: &PlayerStep, before: Phase) {
 
 /// Returns whether the terminal is in view with the answer to a command that only reads.
 fn has_asked_for_output(page: Page) -> bool {
-    page.panel.get_untracked() == LayoutPanel::Terminal
+    page.layout.panel.get_untracked() == LayoutPanel::Terminal
         && page.store.lines.with_untracked(|lines| {
             let command = lines.iter().rfind(|it| it.1.kind == LineKind::Prompt);
             command.is_some_and(|it| is_reading(&it.1.text()))
@@ -68,10 +68,10 @@ fn show_workplace(page: Page, step: &PlayerStep) {
     page.layout.wants_editor.set(has_file);
     // A hidden editor cannot scroll.
     let line = step.line_to_edit;
-    request_animation_frame(move || _ = page.scroll_to.try_set(line));
+    request_animation_frame(move || _ = page.editor.scroll_to.try_set(line));
     // An embed's author has chosen the panes of a narrated lesson.
     if !page.embed || page.store.has_player() {
-        page.panel.set(match has_file {
+        page.layout.panel.set(match has_file {
             true if is_working || !step.has_commands => LayoutPanel::Editor,
             false if is_working && !step.is_action => LayoutPanel::Terminal,
             _ => LayoutPanel::Stage,
@@ -84,7 +84,7 @@ pub fn reveal_cited_output(page: Page) {
     let cited = memo(move || {
         let lesson = page.store.lesson.get().filter(|it| it.step.phase == Phase::Done)?;
         // A hidden terminal cannot scroll.
-        let tab = page.shows_one_panel().then(|| page.panel.get());
+        let tab = page.layout.shows_one_panel().then(|| page.layout.panel.get());
         Some((lesson.step.focus.output.clone(), lesson.current, tab))
     });
     Effect::new(move || {

@@ -117,7 +117,7 @@ fn command(page: Option<Page>, code: &str) -> AnyView {
         // Within a choice's label, the click must not also choose.
         event.prevent_default();
         match shows_on_map(page, &command) {
-            true => page.panel.set(LayoutPanel::Stage),
+            true => page.layout.panel.set(LayoutPanel::Stage),
             false => page.show_panel(LayoutPanel::Terminal),
         }
         page.run_command(crate::console::shells::lesson_intent(page, command.clone()));
@@ -140,7 +140,7 @@ fn whole_words(command: &str) -> AnyView {
 fn shows_on_map(page: Page, command: &str) -> bool {
     let lesson = page.store.player.get_untracked();
     lesson.is_some_and(|it| it.step.is_action && it.step.phase == Phase::Working)
-        && page.shows_one_panel()
+        && page.layout.shows_one_panel()
         && !is_reading(command)
 }
 

@@ -34,7 +34,7 @@ pub fn step(page: Page, state: PlayerState) -> AnyView {
     });
     let (current, total) = state.position.get();
     let is_last = is_done && current + 1 == total && total > 1;
-    let show_output = move |_| page.panel.set(LayoutPanel::Terminal);
+    let show_output = move |_| page.layout.panel.set(LayoutPanel::Terminal);
     let recap = (!texts.recap.is_empty()).then(|| {
         view! { <div class="player__recap"><h4>{lang.player_recap()}</h4>{prose(page, &texts.recap, None)}</div> }
     });
@@ -48,7 +48,7 @@ pub fn step(page: Page, state: PlayerState) -> AnyView {
     });
     let skip = (step.phase == Phase::Working && !page.embed).then(|| {
         view! {
-            <button type="button" class="skip" on:click=move |_| page.focus_terminal()>
+            <button type="button" class="skip" on:click=move |_| page.layout.focus_terminal()>
                 {player::SKIP_TO_TERMINAL[lang]}
             </button>
         }

@@ -26,12 +26,12 @@ pub struct Terms {
 pub fn download(page: Page) {
     Effect::new(move || {
         let language = page.lang.get() as usize;
-        let stored = page.course.glossaries[language];
+        let stored = page.learn.glossaries[language];
         if stored.with_untracked(|it| it.terms.is_empty()) {
             let files = [format!("{}.{}.md", glossary::NAME, LANGUAGES[language])];
             leptos::task::spawn_local(async move {
-                page.download_lesson(&files).await;
-                let text = page.course.downloaded.try_with_value(|it| it.get(&files[0]).cloned());
+                page.learn.download_lesson(&files).await;
+                let text = page.learn.downloaded.try_with_value(|it| it.get(&files[0]).cloned());
                 text.flatten().and_then(|text| stored.try_set(Arc::new(Glossary::parse(&text))));
             });
         }
@@ -40,7 +40,7 @@ pub fn download(page: Page) {
 
 impl Terms {
     pub fn new(page: Page) -> Self {
-        let glossary = page.course.glossaries[page.lang.get()].get();
+        let glossary = page.learn.glossaries[page.lang.get()].get();
         Self { glossary, marked: RefCell::default() }
     }
 

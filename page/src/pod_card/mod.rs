@@ -5,7 +5,8 @@ pub mod render;
 use leptos::prelude::*;
 use web_sys::{MouseEvent, PointerEvent};
 
-use crate::close_up::zoom_button;
+use crate::actions::open_context_menu;
+use crate::close_up::{zoom, zoom_button, zoom_by_key};
 use crate::derived::memo;
 use crate::dom;
 use crate::map::more::MoreButton;
@@ -85,7 +86,7 @@ pub fn PodCard(
             .into_any()
     };
     let open_menu = move |event: MouseEvent| {
-        page.open_context_menu(&event, &object().into(), &object().name);
+        open_context_menu(page, &event, &object().into(), &object().name);
     };
     let focused = key.clone();
     let roving = tab_stop(page, key.clone());
@@ -104,11 +105,11 @@ pub fn PodCard(
                 tabindex=move || if is_tab_stop { "0" } else { roving() }
                 aria-pressed=move || selected.get().to_string()
                 data-tip=label
-                on:focus=move |_| page.map_focus.set(Some(focused.clone()))
+                on:focus=move |_| page.map.focus.set(Some(focused.clone()))
                 on:click=move |_| page.select(object().into())
                 on:contextmenu=open_menu
-                on:dblclick=move |_| page.zoom(object())
-                on:keydown=move |event| page.zoom_by_key(&event, object())
+                on:dblclick=move |_| zoom(page, object())
+                on:keydown=move |event| zoom_by_key(page, &event, object())
             >
                 {cube()}
                 {move || if is_tile.get() { card.badge() } else { card.head() }}

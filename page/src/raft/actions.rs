@@ -143,5 +143,5 @@ fn open_disk_menu(page: Page, event: &MouseEvent, name: &SmolStr) {
         }
     };
     let group = Group { title: String::new(), items: MemberAction::DISK.map(item).into() };
-    page.open_menu_below(event, lang.raft_disk().to_string(), vec![group]);
+    page.menu.open_below(event, lang.raft_disk().to_string(), vec![group]);
 }

@@ -2,6 +2,7 @@
 
 use leptos::prelude::*;
 
+use crate::actions::open_context_menu;
 use crate::derived::distinct;
 use crate::icons::Icon;
 use crate::page::{Page, page};
@@ -90,7 +91,7 @@ pub fn Member(
     };
     let menu = move |event: web_sys::MouseEvent| {
         let name = snapshot.with_untracked(|member| member.as_ref().map(|m| m.name.to_string()));
-        page.open_context_menu(&event, &subject(), &name.unwrap_or_default());
+        open_context_menu(page, &event, &subject(), &name.unwrap_or_default());
     };
     view! {
         <button

@@ -85,7 +85,7 @@ pub fn RaftSandbox() -> impl IntoView {
 
 /// Saves a session that the user has changed, since the sandbox and the cluster may have swapped.
 fn save_swap(page: Page) {
-    if page.change_count.get_untracked() > 0 && !untrack(|| page.store.has_lesson()) {
-        page.note_change();
+    if page.workspace.change_count.get_untracked() > 0 && !untrack(|| page.store.has_lesson()) {
+        page.workspace.note_change();
     }
 }

@@ -119,6 +119,6 @@ pub fn open_links_menu(page: Page, event: &MouseEvent, name: &SmolStr) {
         ])
     });
     if let Some(groups) = groups {
-        page.open_menu_below(event, lang.raft_cables().to_string(), groups);
+        page.menu.open_below(event, lang.raft_cables().to_string(), groups);
     }
 }

@@ -12,7 +12,6 @@ use wasm_bindgen::prelude::Closure;
 use crate::dom;
 use crate::embed::pane_of;
 use crate::page::{Centre, LayoutPanel, Page};
-use crate::playback::Playback;
 use crate::store::set_if_changed;
 use crate::workspace::Workspace;
 use orrery_ui_model::embed;
@@ -111,7 +110,8 @@ async fn drawn(page: Page) -> JsValue {
         let frame = Promise::new(&mut |resolve, _| _ = window().request_animation_frame(&resolve));
         dom::await_promise(frame.into()).await;
         let is_seeking = page.store.clock.with_untracked(|clock| clock.seeking_percent.is_some());
-        idle_frames = if is_seeking || page.waits_for_worker() { 0 } else { idle_frames + 1 };
+        idle_frames =
+            if is_seeking || page.engine.waits_for_worker() { 0 } else { idle_frames + 1 };
     }
     JsValue::UNDEFINED
 }
@@ -120,7 +120,7 @@ async fn drawn(page: Page) -> JsValue {
 struct Bookmark {
     clock: ClockView,
     was_playing: bool,
-    playback: Playback,
+    was_paused_by_user: bool,
     selected: Option<Subject>,
     centre: Centre,
     panel: LayoutPanel,
@@ -134,16 +134,16 @@ fn zoomed_pod(page: Page) -> Option<ObjectId> {
 /// Pauses, and returns the function that puts the session back.
 async fn hold(page: Page) -> JsValue {
     let was_playing = page.store.playing.get_untracked();
-    let playback = page.playback.get_value();
+    let was_paused_by_user = page.playback.is_paused.get_value();
     page.send(Intent::Pause);
     drawn(page).await;
     let bookmark = Rc::new(Bookmark {
         clock: page.store.clock.get_untracked(),
         was_playing,
-        playback,
+        was_paused_by_user,
         selected: page.selected.get_untracked(),
         centre: page.centre.get_untracked(),
-        panel: page.panel.get_untracked(),
+        panel: page.layout.panel.get_untracked(),
         close_up: zoomed_pod(page),
     });
     function(Box::new(move |_| promise(Box::pin(restore(page, Rc::clone(&bookmark))))))
@@ -170,7 +170,7 @@ async fn restore(page: Page, bookmark: Rc<Bookmark>) -> JsValue {
         }
     }
     set_if_changed(page.centre, bookmark.centre);
-    set_if_changed(page.panel, bookmark.panel);
+    set_if_changed(page.layout.panel, bookmark.panel);
     if zoomed_pod(page) != bookmark.close_up {
         page.send(Intent::Zoom(bookmark.close_up.clone()));
     }
@@ -178,6 +178,6 @@ async fn restore(page: Page, bookmark: Rc<Bookmark>) -> JsValue {
     if bookmark.was_playing {
         page.send(Intent::Play);
     }
-    page.restore_playback(bookmark.playback);
+    page.playback.set_paused(bookmark.was_paused_by_user);
     JsValue::UNDEFINED
 }

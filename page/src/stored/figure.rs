@@ -4,6 +4,8 @@ use leptos::prelude::*;
 use web_sys::MouseEvent;
 
 use super::{Picture, dom_id};
+use crate::actions::open_context_menu;
+use crate::close_up::zoom;
 use crate::derived::memo;
 use crate::page::{Centre, Page};
 use orrery_view::geometry::Rect;
@@ -58,12 +60,12 @@ pub(super) fn render(page: Page, picture: Picture, key: String, is_button: bool)
     let look_inside = move |_: MouseEvent| {
         let id = figure.with_untracked(|it| it.object().cloned());
         if let Some(id) = id.filter(|id| matches!(id.kind.as_str(), "Pod" | "Service")) {
-            page.zoom(id);
+            zoom(page, id);
         }
     };
     let on_menu = move |event: MouseEvent| {
         if let Some(id) = &object {
-            page.open_context_menu(&event, &id.clone().into(), &id.name);
+            open_context_menu(page, &event, &id.clone().into(), &id.name);
         }
     };
     view! {

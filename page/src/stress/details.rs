@@ -88,8 +88,8 @@ fn subtitle(page: Page, workload: usize, disruptions: &[Disruption]) -> Option<S
 
 /// Scrolls the editor to a line, if it shows that file.
 pub(super) fn reveal(page: Page, file: &str, line: u32) {
-    if page.active_file().is_some_and(|(name, _)| name == file) {
-        page.reveal.set(Some(Caret { line, col: 1 }));
+    if page.editor.active_file().is_some_and(|(name, _)| name == file) {
+        page.editor.reveal.set(Some(Caret { line, col: 1 }));
     }
 }
 

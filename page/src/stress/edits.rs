@@ -29,9 +29,9 @@ pub(super) struct Edit {
 /// Puts texts into the editor, and shows the first of them.
 pub(super) fn write(page: Page, files: &[Source]) {
     for file in files.iter().rev() {
-        page.files.put(file.name.as_str().into(), file.text.clone());
+        page.editor.files.put(file.name.as_str().into(), file.text.clone());
     }
-    page.note_edit();
+    page.workspace.note_edit();
 }
 
 /// Returns the edits that led to the present text of the tested files, the oldest first.

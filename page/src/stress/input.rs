@@ -15,7 +15,7 @@ use orrery_view::stress::Source;
 
 /// Returns the files with the texts that the editor has. A closed file keeps its text.
 pub(super) fn as_edited(page: Page, files: &[Source]) -> Vec<Source> {
-    let edited = |file: &Source| match page.files.named(&file.name) {
+    let edited = |file: &Source| match page.editor.files.named(&file.name) {
         Some(open) => Source::new(&file.name, open.text.get()),
         None => file.clone(),
     };
@@ -24,7 +24,7 @@ pub(super) fn as_edited(page: Page, files: &[Source]) -> Vec<Source> {
 
 /// Adds the other open files that may have an image profile.
 fn with_profiles(page: Page, files: Vec<Source>, old: Option<Vec<Source>>) -> Input {
-    let mut others = page.files.all();
+    let mut others = page.editor.files.all();
     others.retain(|(name, text)| {
         files.iter().all(|it| it.name != name.as_str())
             && text.contains("ImageProfile")
@@ -55,7 +55,7 @@ fn open(page: Page, input: Input) {
 
 /// Tests the file that the editor shows.
 pub fn test_active_file(page: Page) {
-    if let Some((name, text)) = page.active_file() {
+    if let Some((name, text)) = page.editor.active_file() {
         open(page, with_profiles(page, vec![Source::new(name, text)], None));
     }
 }
@@ -83,7 +83,7 @@ pub fn ChangeBar() -> impl IntoView {
     let page = page();
     let applied = memo(move || own_applied(page));
     let is_edited = memo(move || {
-        let Some(file) = page.files.active() else { return false };
+        let Some(file) = page.editor.files.active() else { return false };
         let differs = |old: &Source| file.text.with(|text| text.trim_end() != old.text.trim_end());
         applied.with(|all| all.iter().any(|it| it.name == file.name.as_str() && differs(it)))
     });

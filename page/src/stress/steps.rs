@@ -107,7 +107,7 @@ pub fn StepGuide() -> impl IntoView {
     };
     let is_shown = holds(|plan, page| {
         let files = plan.files();
-        files.iter().all(|it| page.files.named(&it.name).is_some())
+        files.iter().all(|it| page.editor.files.named(&it.name).is_some())
             && as_edited(page, &files) == files
     });
     let has_next = holds(|plan, page| !plan.is_at_last() && plan.unapplied(page).is_empty());

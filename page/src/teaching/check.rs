@@ -13,8 +13,8 @@ use orrery_view::editor::Caret;
 
 pub fn check_dialog(page: Page) -> Option<AnyView> {
     let lang = page.lang.get_untracked();
-    let (active, _) = page.active_file()?;
-    let lessons = lessons_among(&page.files.all());
+    let (active, _) = page.editor.active_file()?;
+    let lessons = lessons_among(&page.editor.files.all());
     let OwnLesson { file, script } = lessons.into_iter().find(|it| it.file == active)?;
     let result: RwSignal<Option<Option<LessonCheck>>> = RwSignal::new(None);
     leptos::task::spawn_local(async move {
@@ -62,13 +62,17 @@ fn findings(page: Page, checked: LessonCheck) -> AnyView {
 
 fn finding(page: Page, file: &str, at: Caret, class: &'static str, message: AnyView) -> AnyView {
     let line = texts::line(at.line).text(page.lang.get_untracked());
-    let active = page.active_file().map(|(name, _)| name);
-    let other =
-        page.files.all().into_iter().find(|it| it.0 == file && Some(&it.0) != active.as_ref());
+    let active = page.editor.active_file().map(|(name, _)| name);
+    let other = page
+        .editor
+        .files
+        .all()
+        .into_iter()
+        .find(|it| it.0 == file && Some(&it.0) != active.as_ref());
     let place = if other.is_some() { format!("{file}: {line}") } else { line };
     let go = move |_| {
         page.dialog.set(None);
-        other.clone().into_iter().for_each(|(name, text)| page.files.put(name, text));
+        other.clone().into_iter().for_each(|(name, text)| page.editor.files.put(name, text));
         request_animation_frame(move || page.focus_editor(at));
     };
     view! {

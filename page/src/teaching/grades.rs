@@ -37,122 +37,120 @@ pub struct Grades {
     opened: StoredValue<String>,
 }
 
-impl Page {
-    /// Opens the table, and adds the lessons and the hand-ins among some files to it.
-    pub fn open_grades(self, mut files: Vec<(SmolStr, String)>) {
-        order::sort_by(&mut files, |one, other| order::natural(&one.0, &other.0));
-        let grades = self.grades;
-        let is_open = self.dialog.with_untracked(|it| *it == Some(Dialog::Grades));
-        if !is_open {
-            self.lessons_at_hand().into_iter().for_each(|lesson| grades.add_lesson(lesson));
-            self.dialog.set(Some(Dialog::Grades));
-        }
-        let mut dropped = lessons_among(&files);
-        let has_hand_ins = files.iter().any(|(name, text)| HandIn::is_in(name, text));
-        // A learner may have returned the lesson's file with changes. It gets a row with an error.
-        let known = grades.own.get_untracked();
-        let is_rival = |it: &OwnLesson| known.iter().any(|own| own.file == it.file && own != it);
-        dropped.retain(|lesson| !has_hand_ins || !is_rival(lesson));
-        let is_lesson = |name: &str| {
-            let is_text = [".en.md", ".ko.md"].iter().any(|it| format!(".{name}").ends_with(it));
-            is_text && !dropped.is_empty() || dropped.iter().any(|it| it.file == name)
+/// Opens the table, and adds the lessons and the hand-ins among some files to it.
+pub fn open_grades(page: Page, mut files: Vec<(SmolStr, String)>) {
+    order::sort_by(&mut files, |one, other| order::natural(&one.0, &other.0));
+    let grades = page.teaching;
+    let is_open = page.dialog.with_untracked(|it| *it == Some(Dialog::Grades));
+    if !is_open {
+        lessons_at_hand(page).into_iter().for_each(|lesson| grades.add_lesson(lesson));
+        page.dialog.set(Some(Dialog::Grades));
+    }
+    let mut dropped = lessons_among(&files);
+    let has_hand_ins = files.iter().any(|(name, text)| HandIn::is_in(name, text));
+    // A learner may have returned the lesson's file with changes. It gets a row with an error.
+    let known = grades.own.get_untracked();
+    let is_rival = |it: &OwnLesson| known.iter().any(|own| own.file == it.file && own != it);
+    dropped.retain(|lesson| !has_hand_ins || !is_rival(lesson));
+    let is_lesson = |name: &str| {
+        let is_text = [".en.md", ".ko.md"].iter().any(|it| format!(".{name}").ends_with(it));
+        is_text && !dropped.is_empty() || dropped.iter().any(|it| it.file == name)
+    };
+    for (name, text) in files.iter().filter(|(name, _)| !is_lesson(name)) {
+        grades.hand_ins.update(|all| all.extend(Submission::all_in(name, text)));
+    }
+    if grades.hand_ins.with_untracked(Vec::len) > HAND_INS_MAX {
+        grades.hand_ins.update(|all| all.truncate(HAND_INS_MAX));
+        grades.is_full.set(true);
+    }
+    if let Some(lesson) = dropped.first().filter(|_| !has_hand_ins) {
+        grades.choose(lesson.file.clone());
+    }
+    dropped.into_iter().for_each(|lesson| grades.add_lesson(lesson));
+    grade(page);
+}
+
+/// Returns the teacher's lessons that the page has open: in the editor, and in the player.
+fn lessons_at_hand(page: Page) -> Vec<OwnLesson> {
+    let player = page.store.player.get_untracked();
+    let is_hand_in = player.as_ref().is_some_and(|it| !it.learner.is_empty());
+    let workspace = page.workspace.get_untracked();
+    let Some(workspace) = workspace.filter(|_| !is_hand_in) else { return Vec::new() };
+    let played = player.filter(|it| it.id.is_empty() && it.is_graded).map(|it| OwnLesson {
+        file: page.lang.get_untracked().pick(&it.title).into(),
+        script: workspace.document_at(OpenAt::Start, None).script,
+    });
+    let mut files = page.editor.files.all();
+    files.retain(|(_, text)| !page.teaching.opened.with_value(|it| it.contains(text.as_str())));
+    lessons_among(&files).into_iter().chain(played).collect()
+}
+
+/// Grades the hand-ins that have no row yet.
+pub(super) fn grade(page: Page) {
+    let grades = page.teaching;
+    grades.run.update_value(|run| *run += 1);
+    let run = grades.run.get_value();
+    let background = Background::new(move || grades.run.try_get_value() == Some(run));
+    leptos::task::spawn_local(async move { _ = fill_table(page, background).await });
+}
+
+async fn fill_table(page: Page, mut background: Background) -> Option<()> {
+    let grades = page.teaching;
+    if grades.chosen.with_untracked(SmolStr::is_empty) {
+        let key = guess_lesson(page, &mut background).await;
+        grades.choose(key.filter(|_| background.is_wanted())?);
+    }
+    let key = grades.chosen.get_untracked();
+    let script = match key.strip_prefix(LIBRARY) {
+        Some(name) => page.learn.library_script(name).await?,
+        None => grades.own.get_untracked().into_iter().find(|it| it.file == key)?.script,
+    };
+    let lesson = background.describe(script.clone()).await;
+    let has_tasks = |it: GradedLesson| Some(it).filter(|it| !it.tasks.is_empty());
+    let lesson = lesson.and_then(|it| has_tasks(it).ok_or(GradeError::NoTasks));
+    background.is_wanted().then(|| grades.lesson.set(Some(lesson.clone())))?;
+    lesson.ok()?;
+    loop {
+        let done = grades.rows.with_untracked(Vec::len);
+        let submission = grades.hand_ins.with_untracked(|all| all.get(done).cloned())?;
+        let graded = match submission.failed_row() {
+            Some(row) => Ok(row),
+            None => background.grade(script.clone(), submission.hand_in).await,
         };
-        for (name, text) in files.iter().filter(|(name, _)| !is_lesson(name)) {
-            grades.hand_ins.update(|all| all.extend(Submission::all_in(name, text)));
-        }
-        if grades.hand_ins.with_untracked(Vec::len) > HAND_INS_MAX {
-            grades.hand_ins.update(|all| all.truncate(HAND_INS_MAX));
-            grades.is_full.set(true);
-        }
-        if let Some(lesson) = dropped.first().filter(|_| !has_hand_ins) {
-            grades.choose(lesson.file.clone());
-        }
-        dropped.into_iter().for_each(|lesson| grades.add_lesson(lesson));
-        self.grade();
-    }
-
-    /// Returns the teacher's lessons that the page has open: in the editor, and in the player.
-    fn lessons_at_hand(self) -> Vec<OwnLesson> {
-        let player = self.store.player.get_untracked();
-        let is_hand_in = player.as_ref().is_some_and(|it| !it.learner.is_empty());
-        let workspace = self.workspace.get_untracked();
-        let Some(workspace) = workspace.filter(|_| !is_hand_in) else { return Vec::new() };
-        let played = player.filter(|it| it.id.is_empty() && it.is_graded).map(|it| OwnLesson {
-            file: self.lang.get_untracked().pick(&it.title).into(),
-            script: workspace.document_at(OpenAt::Start, None).script,
-        });
-        let mut files = self.files.all();
-        files.retain(|(_, text)| !self.grades.opened.with_value(|it| it.contains(text.as_str())));
-        lessons_among(&files).into_iter().chain(played).collect()
-    }
-
-    /// Grades the hand-ins that have no row yet.
-    pub(super) fn grade(self) {
-        let grades = self.grades;
-        grades.run.update_value(|run| *run += 1);
-        let run = grades.run.get_value();
-        let background = Background::new(move || grades.run.try_get_value() == Some(run));
-        leptos::task::spawn_local(async move { _ = self.fill_table(background).await });
-    }
-
-    async fn fill_table(self, mut background: Background) -> Option<()> {
-        let grades = self.grades;
-        if grades.chosen.with_untracked(SmolStr::is_empty) {
-            let key = self.guess_lesson(&mut background).await;
-            grades.choose(key.filter(|_| background.is_wanted())?);
-        }
-        let key = grades.chosen.get_untracked();
-        let script = match key.strip_prefix(LIBRARY) {
-            Some(name) => self.library_script(name).await?,
-            None => grades.own.get_untracked().into_iter().find(|it| it.file == key)?.script,
-        };
-        let lesson = background.describe(script.clone()).await;
-        let has_tasks = |it: GradedLesson| Some(it).filter(|it| !it.tasks.is_empty());
-        let lesson = lesson.and_then(|it| has_tasks(it).ok_or(GradeError::NoTasks));
-        background.is_wanted().then(|| grades.lesson.set(Some(lesson.clone())))?;
-        lesson.ok()?;
-        loop {
-            let done = grades.rows.with_untracked(Vec::len);
-            let submission = grades.hand_ins.with_untracked(|all| all.get(done).cloned())?;
-            let graded = match submission.failed_row() {
-                Some(row) => Ok(row),
-                None => background.grade(script.clone(), submission.hand_in).await,
-            };
-            match Some(graded).filter(|_| background.is_wanted())? {
-                Ok(row) => grades.rows.update(|rows| rows.push(row)),
-                Err(error) => {
-                    grades.lesson.set(Some(Err(error)));
-                    return None;
-                }
+        match Some(graded).filter(|_| background.is_wanted())? {
+            Ok(row) => grades.rows.update(|rows| rows.push(row)),
+            Err(error) => {
+                grades.lesson.set(Some(Err(error)));
+                return None;
             }
         }
     }
+}
 
-    /// Returns the key of the lesson that the first hand-ins are for, if the teacher has it.
-    async fn guess_lesson(self, background: &mut Background) -> Option<SmolStr> {
-        let first = |all: &Vec<Submission>| -> Vec<HandIn> {
-            let readable = all.iter().filter(|it| it.error.is_none());
-            readable.take(IDENTIFIED_MAX).map(|it| it.hand_in.clone()).collect()
-        };
-        for hand_in in self.grades.hand_ins.with_untracked(first) {
-            let Some((name, title)) = background.identify(hand_in.text).await else { continue };
-            if untrack(|| self.path_of(&name)).is_some() {
-                return Some(format!("{LIBRARY}{name}").into());
-            }
-            let has_title = |it: &OwnLesson| it.script.contains(&format!("# {title}"));
-            if let Some(own) = self.grades.own.get_untracked().into_iter().find(has_title) {
-                return Some(own.file);
-            }
+/// Returns the key of the lesson that the first hand-ins are for, if the teacher has it.
+async fn guess_lesson(page: Page, background: &mut Background) -> Option<SmolStr> {
+    let first = |all: &Vec<Submission>| -> Vec<HandIn> {
+        let readable = all.iter().filter(|it| it.error.is_none());
+        readable.take(IDENTIFIED_MAX).map(|it| it.hand_in.clone()).collect()
+    };
+    for hand_in in page.teaching.hand_ins.with_untracked(first) {
+        let Some((name, title)) = background.identify(hand_in.text).await else { continue };
+        if untrack(|| page.learn.path_of(&name)).is_some() {
+            return Some(format!("{LIBRARY}{name}").into());
         }
-        None
+        let has_title = |it: &OwnLesson| it.script.contains(&format!("# {title}"));
+        if let Some(own) = page.teaching.own.get_untracked().into_iter().find(has_title) {
+            return Some(own.file);
+        }
     }
+    None
+}
 
-    /// Replaces the cluster with a learner's attempt.
-    pub(super) fn open_attempt(self, document: String) {
-        self.grades.opened.set_value(document.clone());
-        self.dialog.set(None);
-        crate::learn::open_document(self, document);
-    }
+/// Replaces the cluster with a learner's attempt.
+pub(super) fn open_attempt(page: Page, document: String) {
+    page.teaching.opened.set_value(document.clone());
+    page.dialog.set(None);
+    crate::learn::open_document(page, document);
 }
 
 impl Grades {

@@ -20,7 +20,7 @@ use orrery_view::grading::is_session;
 use orrery_view::library::{script_of, with_translations};
 
 pub use check::check_dialog;
-pub use grades::Grades;
+pub use grades::{Grades, open_grades};
 pub use hand_in::hand_in_dialog;
 pub use scorm::scorm_dialog;
 pub use table::grades_dialog;

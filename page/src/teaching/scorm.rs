@@ -21,7 +21,7 @@ use orrery_view::grading::GradeError;
 
 pub fn scorm_dialog(page: Page) -> AnyView {
     let lang = page.lang.get_untracked();
-    let own = lessons_among(&page.files.all());
+    let own = lessons_among(&page.editor.files.all());
     // The teacher's files, and the names of the library's lessons.
     let chosen = RwSignal::new(own.iter().map(|it| it.file.clone()).collect::<BTreeSet<_>>());
     let status = RwSignal::new(None);

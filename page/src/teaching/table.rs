@@ -2,8 +2,8 @@
 
 use leptos::prelude::*;
 
-use super::grades::LIBRARY;
-use super::modal;
+use super::grades::{LIBRARY, grade, open_attempt};
+use super::{modal, open_grades};
 use crate::dom;
 use crate::page::Page;
 use crate::player::button;
@@ -18,7 +18,7 @@ use orrery_view::grading::{Grade, GradeRow, GradedLesson, HAND_INS_MAX, Submissi
 pub fn grades_dialog(workspace: Workspace) -> AnyView {
     let page = workspace.page;
     let lang = page.lang.get_untracked();
-    let grades = page.grades;
+    let grades = page.teaching;
     let lesson = move || grades.lesson.get()?.ok();
     let done = move || grades.rows.with(Vec::len);
     let all = move || grades.hand_ins.with(Vec::len);
@@ -70,7 +70,7 @@ pub fn grades_dialog(workspace: Workspace) -> AnyView {
 fn inputs(workspace: Workspace, lang: Lang) -> AnyView {
     let links = RwSignal::new(String::new());
     let add = move |_| {
-        workspace.page.open_grades(vec![(texts::PASTED[lang].into(), links.get_untracked())]);
+        open_grades(workspace.page, vec![(texts::PASTED[lang].into(), links.get_untracked())]);
         links.set(String::new());
     };
     let is_blank = Signal::derive(move || links.with(|it| it.trim().is_empty()));
@@ -96,7 +96,7 @@ fn inputs(workspace: Workspace, lang: Lang) -> AnyView {
 
 /// Renders the choice of the lesson that grades.
 fn lessons(page: Page, lang: Lang) -> AnyView {
-    let grades = page.grades;
+    let grades = page.teaching;
     let option = move |key: String, title: String| {
         let own = key.clone();
         let is_chosen = move || grades.chosen.get() == own;
@@ -122,7 +122,7 @@ fn lessons(page: Page, lang: Lang) -> AnyView {
     });
     let choose = move |event: web_sys::Event| {
         grades.choose(event_target_value(&event).into());
-        page.grade();
+        grade(page);
     };
     view! { <select id="grades-lesson" on:change=choose>{groups}</select> }.into_any()
 }
@@ -133,7 +133,7 @@ fn table(page: Page, lesson: &GradedLesson, lang: Lang) -> AnyView {
     head.push(texts::TOTAL[lang].to_owned());
     let columns = head.len() - 1;
     let head = head.into_iter().map(|text| view! { <th scope="col">{text}</th> }).collect_view();
-    let form_columns = page.grades.hand_ins.with(|all| Submission::columns(all));
+    let form_columns = page.teaching.hand_ins.with(|all| Submission::columns(all));
     let form_head = form_columns.iter().map(|column| {
         let text = form_text(column_heading(column, lang));
         view! { <th scope="col">{text}</th> }.into_any()
@@ -159,8 +159,8 @@ fn table(page: Page, lesson: &GradedLesson, lang: Lang) -> AnyView {
         let name = if row.learner.is_empty() { texts::NO_NAME[lang] } else { &row.learner };
         view! { <tr><th scope="row">{name.to_owned()}<small>{row.source.clone()}</small></th>{cells}{form_cells}</tr> }
     };
-    let rows = page.grades.hand_ins.with(|submissions| {
-        page.grades.rows.with(|rows| rows.iter().zip(submissions).map(row).collect_view())
+    let rows = page.teaching.hand_ins.with(|submissions| {
+        page.teaching.rows.with(|rows| rows.iter().zip(submissions).map(row).collect_view())
     });
     view! {
         <div class="teaching__scroll" tabindex="0" role="region" aria-labelledby="dialog-title">
@@ -184,6 +184,6 @@ fn cell(page: Page, grade: &Grade, lang: Lang) -> AnyView {
         TaskState::Unsolved | TaskState::Shown => "teaching__grade",
     };
     let attempt = grade.attempt.clone();
-    let open = move |_| page.open_attempt(attempt.clone());
+    let open = move |_| open_attempt(page, attempt.clone());
     view! { <td><button type="button" class=class on:click=open>{text}</button></td> }.into_any()
 }

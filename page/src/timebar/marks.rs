@@ -5,6 +5,7 @@ use leptos::prelude::*;
 use crate::derived::memo;
 use crate::page::{Centre, page};
 use crate::text::StateIcon;
+use crate::traffic::show_failure;
 use orrery_ui_model::timebar::{Mark, marks};
 use orrery_view::focus::Part;
 use orrery_view::format::count;
@@ -52,7 +53,7 @@ pub fn Failures(scale: Memo<Scale>) -> impl IntoView {
                 type="button"
                 class="scrubber__failure"
                 style=move || left(mark.get().map_or(0.0, |it| it.x))
-                on:click=move |_| page.show_failure(first)
+                on:click=move |_| show_failure(page, first)
             >
                 <StateIcon state=PodDisplayState::Failed/>
                 {move || mark.get().map(|it| count(it.count))}

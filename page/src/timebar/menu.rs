@@ -25,8 +25,8 @@ pub fn menu_groups(page: Page, opener: &'static str) -> Vec<Group> {
         items.push(Item::new(lang.back_to_now(), move || page.send(Intent::Seek(SeekTo::Now))));
     }
     items.push(Item::new(texts::ZOOM_IN[lang], move || zoom_in(page)));
-    if page.window.get() != Window::All {
-        items.push(Item::new(texts::ZOOM_OUT[lang], move || page.window.set(Window::All)));
+    if page.timebar.window.get() != Window::All {
+        items.push(Item::new(texts::ZOOM_OUT[lang], move || page.timebar.window.set(Window::All)));
     }
     vec![Group::new(lang.time_bar(), items)]
 }
@@ -35,7 +35,7 @@ pub fn menu_groups(page: Page, opener: &'static str) -> Vec<Group> {
 fn zoom_in(page: Page) {
     let extent = page.store.lanes.with_untracked(|lanes| lanes.extent());
     let now = page.store.clock.with_untracked(|clock| clock.time);
-    page.window.update(|it| *it = it.zoomed(true, now, extent).zoomed(true, now, extent));
+    page.timebar.window.update(|it| *it = it.zoomed(true, now, extent).zoomed(true, now, extent));
 }
 
 pub(super) fn speeds(page: Page) -> Vec<Group> {

@@ -18,7 +18,15 @@ use crate::derived::{distinct, memo};
 use crate::page::{Page, page};
 use crate::text::t;
 use orrery_i18n::Lang;
-use orrery_view::timebar::MarkerKind;
+use orrery_view::timebar::{MarkerKind, Window};
+
+#[derive(Clone, Copy, Default)]
+pub struct TimeBarState {
+    /// The time range that the scrubber shows.
+    pub window: RwSignal<Window>,
+    /// Whether the user is dragging the scrubber.
+    pub scrubbing: RwSignal<bool>,
+}
 
 #[component]
 pub fn TimeBar() -> impl IntoView {

@@ -49,17 +49,17 @@ pub fn Scrubber(start: ReadSignal<Duration>) -> impl IntoView {
             return;
         }
         drag::begin(node, &event);
-        page.scrubbing.set(true);
+        page.timebar.scrubbing.set(true);
         page.send(Intent::Pause);
         seek(&event);
     };
     let on_move = move |event: PointerEvent| {
         hover.set((event.pointer_type() != "touch").then(|| x_of(&event)));
-        if page.scrubbing.get_untracked() {
+        if page.timebar.scrubbing.get_untracked() {
             seek(&event);
         }
     };
-    let release = move |_: PointerEvent| page.scrubbing.set(false);
+    let release = move |_: PointerEvent| page.timebar.scrubbing.set(false);
     let on_key = move |event: KeyboardEvent| press(page, Area::Timeline, &event, |_| {});
     let clock = page.store.clock;
     let value = move || {
@@ -78,7 +78,7 @@ pub fn Scrubber(start: ReadSignal<Duration>) -> impl IntoView {
         <div class="time-bar__track">
             <div
                 class="scrubber"
-                class:scrubber--dragging=page.scrubbing
+                class:scrubber--dragging=page.timebar.scrubbing
                 node_ref=node
                 role="slider"
                 tabindex="0"
@@ -116,12 +116,15 @@ fn scale(page: Page, node: NodeRef<html::Div>, start: ReadSignal<Duration>) -> M
     Effect::new(move || {
         let now = page.store.clock.with(|clock| clock.time);
         let extent = lanes.with_untracked(|lanes| lanes.extent());
-        set_if_changed(page.window, page.window.get_untracked().following(now, extent));
+        set_if_changed(
+            page.timebar.window,
+            page.timebar.window.get_untracked().following(now, extent),
+        );
     });
     memo(move || {
         let end = lanes.with(|lanes| lanes.end);
         let (_, range) = Window::All.bounds(end.saturating_sub(start.get()).max(RANGE_MIN));
-        let window = match page.window.get() {
+        let window = match page.timebar.window.get() {
             Window::All => Window::Span(start.get(), start.get() + range),
             zoomed => zoomed,
         };

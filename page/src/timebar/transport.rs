@@ -91,7 +91,8 @@ pub fn SpeedButton() -> impl IntoView {
     let page = page();
     let speed = distinct(move || page.store.clock.with(|clock| clock.speed));
     let reached = memo(move || {
-        let reached = page.actual_speed.get().filter(|_| speed.get() > Speed::REAL)?.to_string();
+        let reached =
+            page.engine.actual_speed.get().filter(|_| speed.get() > Speed::REAL)?.to_string();
         (reached != speed.get().to_string()).then(|| page.lang.get().speed_reached(&reached))
     });
     view! {

@@ -2,10 +2,10 @@
 
 use leptos::prelude::*;
 
-use super::FailureSteps;
 use super::diagram::diagram;
 use super::root_cause::{call_basis, root_cause};
 use super::waterfall::waterfall;
+use super::{FailureSteps, selected_failure};
 use crate::derived::memo;
 use crate::dom;
 use crate::inspector::close_button;
@@ -25,7 +25,7 @@ use orrery_view::traffic::failure::{FailureView, Repair, RepairAction};
 #[component]
 pub fn FailureDetails() -> impl IntoView {
     let page = page();
-    let number = memo(move || page.selected_failure().unwrap_or(0));
+    let number = memo(move || selected_failure(page).unwrap_or(0));
     let failure =
         memo(move || page.store.traffic.failure.get().filter(|it| it.number == number.get()));
     let title = move || {
@@ -147,7 +147,7 @@ fn repair_button(page: Page, repair: &Repair, kind: ButtonKind) -> AnyView {
         page.act(MenuAction::Send(intent.clone()));
         page.send(Intent::Play);
         page.send(Intent::Select(None));
-        page.panel.set(LayoutPanel::Stage);
+        page.layout.panel.set(LayoutPanel::Stage);
         dom::focus_soon("stage");
     };
     view! { <Button kind=kind on_click=press>{label}</Button> }.into_any()
@@ -156,7 +156,8 @@ fn repair_button(page: Page, repair: &Repair, kind: ButtonKind) -> AnyView {
 fn replay_button(page: Page, failure: &FailureView, kind: ButtonKind) -> Option<AnyView> {
     let action = page.lang.get().pick(&failure.change.as_ref()?.action).clone();
     let replay = move |_| {
-        let drafts = page.files.all().into_iter().map(|(name, text)| FileView { name, text });
+        let drafts =
+            page.editor.files.all().into_iter().map(|(name, text)| FileView { name, text });
         page.send(Intent::ReplayWithFix(drafts.collect()));
         // The overview shows the result.
         page.selected.set(None);

@@ -36,7 +36,7 @@ pub fn follow(page: Page) {
     // Whether users were on when the view last followed them.
     let followed = RwSignal::new(None::<bool>);
     Effect::new(move || {
-        page.opened.track();
+        page.workspace.opened.track();
         step.track();
         // The player and the address set their view first.
         request_animation_frame(move || _ = followed.try_set(None));
@@ -54,7 +54,10 @@ pub fn follow(page: Page) {
             None => is_on && url::param("view") != "cluster",
         };
         let is_picture = matches!(page.centre.get_untracked(), Centre::App | Centre::Cluster);
-        if follows && is_picture && !page.as_table.get_untracked() && !untrack(|| store.has_trace())
+        if follows
+            && is_picture
+            && !page.layout.as_table.get_untracked()
+            && !untrack(|| store.has_trace())
         {
             set_if_changed(page.centre, if is_on { Centre::App } else { Centre::Cluster });
         }

@@ -24,35 +24,33 @@ use crate::widgets::IconButton;
 use orrery_i18n::Lang;
 use orrery_view::subject::Subject;
 
-impl Page {
-    /// Explains a failure, and leaves the time as it is.
-    pub fn show_failure(self, number: u64) {
-        self.select(Subject::Failure(number));
-    }
+/// Explains a failure, and leaves the time as it is.
+pub fn show_failure(page: Page, number: u64) {
+    page.select(Subject::Failure(number));
+}
 
-    /// Selects the latest degraded request, in place of any earlier one.
-    pub fn show_degraded(self) {
-        self.select(Subject::Degraded);
-    }
+/// Selects the latest degraded request, in place of any earlier one.
+pub fn show_degraded(page: Page) {
+    page.select(Subject::Degraded);
+}
 
-    /// Returns whether a failed or a degraded request is selected.
-    pub fn has_selected_request(self) -> bool {
-        self.selected.with(|it| matches!(it, Some(Subject::Failure(_) | Subject::Degraded)))
-    }
+/// Returns whether a failed or a degraded request is selected.
+pub fn has_selected_request(page: Page) -> bool {
+    page.selected.with(|it| matches!(it, Some(Subject::Failure(_) | Subject::Degraded)))
+}
 
-    /// Returns the number of the selected failure.
-    pub fn selected_failure(self) -> Option<u64> {
-        self.selected.with(|selected| match selected {
-            Some(Subject::Failure(number)) => Some(*number),
-            _ => None,
-        })
-    }
+/// Returns the number of the selected failure.
+pub fn selected_failure(page: Page) -> Option<u64> {
+    page.selected.with(|selected| match selected {
+        Some(Subject::Failure(number)) => Some(*number),
+        _ => None,
+    })
+}
 
-    /// Returns the number of failures on the branch, as far as it has been played.
-    pub fn failures(self) -> u64 {
-        let in_lane = self.store.lanes.with(|lanes| lanes.requests.failed());
-        in_lane.max(self.store.traffic.last_failure.get())
-    }
+/// Returns the number of failures on the branch, as far as it has been played.
+pub fn failures(page: Page) -> u64 {
+    let in_lane = page.store.lanes.with(|lanes| lanes.requests.failed());
+    in_lane.max(page.store.traffic.last_failure.get())
 }
 
 /// The buttons that go to the previous and to the next failure.
@@ -61,11 +59,11 @@ pub fn FailureSteps() -> impl IntoView {
     let page = page();
     let last = page.store.traffic.last_failure;
     let previous =
-        memo(move || page.selected_failure().map_or(last.get(), |it| it.saturating_sub(1)));
-    let next = memo(move || page.selected_failure().unwrap_or(last.get()) + 1);
+        memo(move || selected_failure(page).map_or(last.get(), |it| it.saturating_sub(1)));
+    let next = memo(move || selected_failure(page).unwrap_or(last.get()) + 1);
     let button = move |icon: &'static str, text: Message, to: Memo<u64>| {
         // A disabled button would lose the focus at the end of the list.
-        let exists = memo(move || (1..=page.failures()).contains(&to.get()));
+        let exists = memo(move || (1..=failures(page)).contains(&to.get()));
         view! {
             <IconButton
                 icon=icon
@@ -73,7 +71,7 @@ pub fn FailureSteps() -> impl IntoView {
                 label=label(text)
                 attr:aria-disabled=move || (!exists.get()).then_some("true")
                 on_click=move |_| if exists.get_untracked() {
-                    page.show_failure(to.get_untracked());
+                    show_failure(page, to.get_untracked());
                 }
             />
         }

@@ -2,6 +2,7 @@
 
 use leptos::prelude::*;
 
+use crate::app::show_calls;
 use crate::page::Page;
 use crate::panel::blocks::prose;
 use crate::text::StateIcon;
@@ -49,7 +50,7 @@ pub fn root_cause(page: Page, root: &RootCauseView) -> AnyView {
 pub fn call_basis(page: Page, call: &CallBasis) -> AnyView {
     let lang = page.lang.get();
     let caller = call.caller.clone();
-    let change = move |_| page.show_calls(caller.clone());
+    let change = move |_| show_calls(page, caller.clone());
     view! {
         <p class="failure__note">
             {prose(lang.pick(&call.text).as_str())}" "
@@ -64,12 +65,12 @@ pub fn call_basis(page: Page, call: &CallBasis) -> AnyView {
 
 /// Renders a line as a button that opens it, as long as the editor has its file.
 fn quoted_line(page: Page, line: &SourceLine) -> AnyView {
-    let file = page.files.named(&line.file);
+    let file = page.editor.files.named(&line.file);
     let is_closed = file.is_none();
     let at = Caret { line: line.number, col: 1 };
     let open = move |_| {
         if let Some(file) = &file {
-            page.files.put(file.name.clone(), file.text.get_untracked());
+            page.editor.files.put(file.name.clone(), file.text.get_untracked());
             page.focus_editor(at);
         }
     };

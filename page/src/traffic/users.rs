@@ -3,6 +3,7 @@
 use leptos::prelude::*;
 use web_sys::MouseEvent;
 
+use super::{show_degraded, show_failure};
 use crate::derived::memo;
 use crate::icons::Icon;
 use crate::page::{Centre, Page, page};
@@ -41,6 +42,7 @@ pub fn send_users(page: Page, workload: Option<ObjectId>) {
         targets.retain(|target| target.id == *id || target.workloads.contains(id));
         if targets.is_empty() {
             return page
+                .toasts
                 .offer(&app::cannot_call(&id.slash()).text(page.lang.get_untracked()), None);
         }
     }
@@ -128,7 +130,7 @@ fn Settings() -> impl IntoView {
         if has_choice.get_untracked() {
             groups.extend(target_groups(page, lang));
         }
-        page.open_menu_below(&event, lang.users().to_owned(), groups);
+        page.menu.open_below(&event, lang.users().to_owned(), groups);
     };
     view! {
         <Show
@@ -196,7 +198,7 @@ fn Counters() -> impl IntoView {
                 type="button"
                 class="users__count users__count--degraded"
                 data-tip=t(|lang| texts::SHOW_DEGRADED[lang])
-                on:click=move |_| page.show_degraded()
+                on:click=move |_| show_degraded(page)
             >
                 <Icon name="warning"/>
                 <b>{number(traffic.degraded)}</b>" "<span>{t(|lang| texts::DEGRADED[lang])}</span>
@@ -207,7 +209,7 @@ fn Counters() -> impl IntoView {
             class="users__count users__count--failed"
             disabled=move || traffic.failed.get() == 0
             data-tip=t(Lang::show_last_failure)
-            on:click=move |_| page.show_failure(traffic.last_failure.get_untracked())
+            on:click=move |_| show_failure(page, traffic.last_failure.get_untracked())
         >
             <StateIcon state=PodDisplayState::Failed/>
             <b>{number(traffic.failed)}</b>" "{t(Lang::failed)}

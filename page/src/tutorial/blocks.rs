@@ -53,6 +53,6 @@ pub fn trace(tutorial: Tutorial, index: usize) {
 
 fn open(tutorial: Tutorial, title: &str, groups: Vec<Group>) {
     if let Some(button) = document().get_element_by_id(MENU_BUTTON) {
-        tutorial.page().open_menu(dom::rect(&button), MENU_BUTTON.into(), title.into(), groups);
+        tutorial.page().menu.open(dom::rect(&button), MENU_BUTTON.into(), title.into(), groups);
     }
 }

@@ -75,7 +75,7 @@ impl Tutorial {
         Effect::new(move || {
             progress.track();
             interval.track();
-            if page.change_count.get() > self.count_at_reset.get_value()
+            if page.workspace.change_count.get() > self.count_at_reset.get_value()
                 && !self.is_opening.get()
                 && !is_seeking.get()
                 && page.store.story.with(Option::is_none)

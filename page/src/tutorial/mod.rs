@@ -109,8 +109,8 @@ impl Tutorial {
         Effect::new(move |was_busy: Option<bool>| {
             let page = self.page();
             let is_busy = is_busy.get();
-            let others = page.open_requests.get_value() - u32::from(was_busy == Some(true));
-            page.open_requests.set_value(others + u32::from(is_busy));
+            let others = page.engine.open_requests.get_value() - u32::from(was_busy == Some(true));
+            page.engine.open_requests.set_value(others + u32::from(is_busy));
             page.wake();
             is_busy
         });
@@ -120,12 +120,13 @@ impl Tutorial {
 /// Keeps the editor empty between edits. A typed command saves the editor's files first, and
 /// would overwrite a block's file of the same name.
 fn close_drafts(page: Page) {
-    page.first_file.set_value(None);
+    page.editor.first_file.set_value(None);
     Effect::new(move || {
         let is_draft = |(name, text): &(SmolStr, String)| name != UNTITLED || !text.is_empty();
-        let has_draft = page.files.active().is_some() && page.files.all().iter().any(is_draft);
+        let has_draft =
+            page.editor.files.active().is_some() && page.editor.files.all().iter().any(is_draft);
         if has_draft && page.store.editing.with(Option::is_none) {
-            page.files.clear(false);
+            page.editor.files.clear(false);
         }
     });
 }
@@ -144,9 +145,9 @@ fn keep_prompt_free(page: Page) {
 /// Dismisses the offer to compare branches, which the dock does not show.
 fn dismiss_branch_notices(page: Page) {
     Effect::new(move || {
-        for toast in page.toasts.get() {
+        for toast in page.toasts.shown.get() {
             if matches!(toast.notice, Notice::Branched(_)) {
-                page.dismiss(toast.id);
+                page.toasts.dismiss(toast.id);
             }
         }
     });

@@ -7,6 +7,7 @@ use leptos::prelude::*;
 use wasm_bindgen::{JsCast, JsValue};
 
 use super::{LAYOUTS, Tutorial, blocks};
+use crate::close_up::end_zoom;
 use crate::dom::get;
 use crate::embed::api::{number, text};
 use orrery_ui_model::intent::Intent;
@@ -49,7 +50,7 @@ impl Tutorial {
         if matches!(action, TutorialAction::Page(_) | TutorialAction::Reset) {
             page.store.tutorial.error.set(None);
         }
-        let requests = page.open_requests;
+        let requests = page.engine.open_requests;
         requests.update_value(|count| *count += 1);
         set_timeout(move || requests.update_value(|count| *count -= 1), REPORT_TIMEOUT);
         page.send(Intent::Tutorial(action));
@@ -58,10 +59,10 @@ impl Tutorial {
     /// Starts over, and has the host page forget the session.
     pub(super) fn reset(self) {
         let page = self.page();
-        page.end_zoom();
+        end_zoom(page);
         page.layout.fit_terminal(None);
         self.act(TutorialAction::Reset);
-        self.count_at_reset.set_value(page.change_count.get_untracked());
+        self.count_at_reset.set_value(page.workspace.change_count.get_untracked());
         self.emit("state", "".into());
     }
 }

@@ -61,7 +61,7 @@ impl Item {
             // The first menu closes before the second opens.
             request_animation_frame(move || {
                 if let Some(button) = document().get_element_by_id(opener) {
-                    page.open_menu(dom::rect(&button), opener.into(), label, groups());
+                    page.menu.open(dom::rect(&button), opener.into(), label, groups());
                 }
             });
         })
@@ -93,21 +93,25 @@ pub struct OpenMenu {
     pub opener: String,
 }
 
-impl Page {
+/// The open menu, if any.
+#[derive(Clone, Copy, Default)]
+pub struct MenuState(RwSignal<Option<OpenMenu>>);
+
+impl MenuState {
     /// Opens a menu below the event's current target.
-    pub fn open_menu_below(self, event: &MouseEvent, label: String, groups: Vec<Group>) {
+    pub fn open_below(self, event: &MouseEvent, label: String, groups: Vec<Group>) {
         let target = event.current_target();
         if let Some(element) = target.and_then(|target| target.dyn_into::<Element>().ok()) {
-            self.open_menu(dom::rect(&element), element.id(), label, groups);
+            self.open(dom::rect(&element), element.id(), label, groups);
         }
     }
 
     /// Opens a menu next to `anchor`, unless it has no items. The element `opener` is refocused on
     /// close.
-    pub fn open_menu(self, anchor: Rect, opener: String, label: String, groups: Vec<Group>) {
+    pub fn open(self, anchor: Rect, opener: String, label: String, groups: Vec<Group>) {
         let groups: Vec<Group> = groups.into_iter().filter(|g| !g.items.is_empty()).collect();
         if !groups.is_empty() {
-            self.menu.set(Some(OpenMenu { anchor, groups, label, opener }));
+            self.0.set(Some(OpenMenu { anchor, groups, label, opener }));
         }
     }
 }
@@ -122,10 +126,10 @@ pub fn MenuButton(
     children: Children,
 ) -> impl IntoView {
     let page = page();
-    let is_open = move || page.menu.with(|menu| menu.as_ref().is_some_and(|it| it.opener == id));
+    let is_open = move || page.menu.0.with(|menu| menu.as_ref().is_some_and(|it| it.opener == id));
     let open = move |event: MouseEvent| {
         let label = title(page.lang.get_untracked()).to_owned();
-        page.open_menu_below(&event, label, untrack(|| groups(page)));
+        page.menu.open_below(&event, label, untrack(|| groups(page)));
     };
     view! {
         <button
@@ -145,7 +149,7 @@ pub fn MenuButton(
 #[component]
 pub fn MenuHost() -> impl IntoView {
     let page = page();
-    view! { {move || page.menu.get().map(|menu| view! { <Menu menu=menu/> })} }
+    view! { {move || page.menu.0.get().map(|menu| view! { <Menu menu=menu/> })} }
 }
 
 #[component]
@@ -174,7 +178,7 @@ fn Menu(menu: OpenMenu) -> impl IntoView {
     });
     let close = StoredValue::new(opener);
     let close = move |restore_focus: bool| {
-        page.menu.set(None);
+        page.menu.0.set(None);
         if restore_focus {
             close.with_value(|opener| dom::focus(opener));
         }

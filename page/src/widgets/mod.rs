@@ -11,7 +11,6 @@ pub mod segmented;
 pub mod slider;
 pub mod split;
 pub mod tabs;
-pub mod toast;
 pub mod tooltip;
 pub mod treegrid;
 

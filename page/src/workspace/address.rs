@@ -82,7 +82,7 @@ async fn locate(page: Page, state: &str) -> Option<Session> {
     let hash = url::document().unwrap_or_default();
     let tab_name = hash.strip_prefix(TAB_PREFIX);
     let stored_id = hash.strip_prefix(STORED_PREFIX);
-    let attempt = example_name(&hash).and_then(|name| untrack(|| page.course.exam.attempt(&name)));
+    let attempt = example_name(&hash).and_then(|name| untrack(|| page.learn.exam.attempt(&name)));
     let entry = attempt.or_else(|| Entry::parse(state));
     let has_document = !hash.is_empty() && tab_name.or(stored_id).is_none();
     let mut linked = has_document.then(|| new_session(hash.clone()));
@@ -108,7 +108,7 @@ async fn locate(page: Page, state: &str) -> Option<Session> {
         (_, Some(stored)) => Some(stored),
         (linked, None) => {
             if tab_name.is_some() {
-                page.offer(lang.saved_in_other_tab(), None);
+                page.toasts.offer(lang.saved_in_other_tab(), None);
             } else if stored_id.is_some() {
                 alerts::report_missing(page);
             }
@@ -130,7 +130,7 @@ impl Workspace {
     pub(super) fn open_initial(self, session: Option<Session>) {
         let Some(session) = session else { return tag(&self.entry.get_untracked()) };
         if terminal_input().is_some_and(|input| !input.value().is_empty()) {
-            self.page.note_change();
+            self.page.workspace.note_change();
         }
         self.open_in_place(session, None);
     }
@@ -151,17 +151,17 @@ impl Workspace {
         let page = self.page;
         let params = url::read();
         page.centre.set(params.centre);
-        page.as_table.set(params.table);
-        page.learn.set(params.learn.is_some());
-        params.learn.into_iter().for_each(|path| page.course.path.set(path));
+        page.layout.as_table.set(params.table);
+        page.learn.is_open.set(params.learn.is_some());
+        params.learn.into_iter().for_each(|path| page.learn.path.set(path));
         let state = url::state().as_string().unwrap_or_default();
         let is_same = Entry::parse(&state).is_some_and(|entry| entry.id == self.id());
         let is_anchor = state.is_empty() && url::document().is_none();
         if is_anchor || is_same && !self.opening.get_untracked() {
             // This is another view of the same cluster, whose entry lacks the latest changes.
-            return page.note_change();
+            return page.workspace.note_change();
         }
-        let has_changes = page.change_count.get_untracked() > 0;
+        let has_changes = page.workspace.change_count.get_untracked() > 0;
         let previous = self.leave();
         let is_current = self.begin_request();
         spawn_local(async move {
@@ -188,7 +188,7 @@ impl Workspace {
         url::set(&format!("{path}{query}"), &state.into(), true);
         url::write(&[("scene", None)], false);
         // The new entry's URL has no document yet.
-        self.page.note_change();
+        self.page.workspace.note_change();
     }
 }
 

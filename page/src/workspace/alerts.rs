@@ -7,8 +7,9 @@ use leptos::task::spawn_local;
 
 use super::{Workspace, address, files};
 use crate::derived::memo;
-use crate::page::{Page, ToastAction};
+use crate::page::Page;
 use crate::storage::{Conflict, StorageError, new_session};
+use crate::toasts::ToastAction;
 use orrery_i18n::{Lang, sessions as texts};
 
 /// Says why a stored session was not found.
@@ -17,7 +18,7 @@ pub fn report_missing(page: Page) {
         Some(StorageError::Blocked) => texts::BLOCKED,
         _ => texts::NOT_ON_THIS_DEVICE,
     };
-    page.offer(text[page.lang.get_untracked()], None);
+    page.toasts.offer(text[page.lang.get_untracked()], None);
 }
 
 impl Workspace {
@@ -25,15 +26,15 @@ impl Workspace {
         let page = self.page;
         let warning = memo(move || self.storage_warning());
         Effect::new(move |shown: Option<Option<u64>>| {
-            shown.flatten().into_iter().for_each(|toast| page.dismiss(toast));
+            shown.flatten().into_iter().for_each(|toast| page.toasts.dismiss(toast));
             let (text, _) = warning.get()?;
-            Some(page.warn(text, (Lang::save_file, Arc::new(move || self.save_unsaved()))))
+            Some(page.toasts.warn(text, (Lang::save_file, Arc::new(move || self.save_unsaved()))))
         });
         Effect::new(move || {
             let Some(conflict) = page.sessions.last_conflict.get() else { return };
             let swap = Arc::new(move || self.use_copy(conflict.clone()));
             let swap: ToastAction = (|lang| texts::USE_COPY[lang], swap);
-            page.warn(texts::CONFLICT[page.lang.get_untracked()], swap);
+            page.toasts.warn(texts::CONFLICT[page.lang.get_untracked()], swap);
         });
     }
 
@@ -83,7 +84,7 @@ impl Workspace {
         self.read_stored(own.id, move |session| {
             let notify = move || {
                 if !has_conflict {
-                    page.offer(texts::CAUGHT_UP[page.lang.get_untracked()], None);
+                    page.toasts.offer(texts::CAUGHT_UP[page.lang.get_untracked()], None);
                 }
             };
             self.open_in_place(session, Some(Box::new(notify)));
@@ -93,7 +94,7 @@ impl Workspace {
     /// Goes on with the work that a conflict has set aside.
     fn use_copy(self, conflict: Conflict) {
         let stored = untrack(|| self.page.sessions.entry(&conflict.id));
-        if stored.is_none_or(|it| it.is_exam && !self.page.is_running_attempt(&it)) {
+        if stored.is_none_or(|it| it.is_exam && !self.page.learn.is_running_attempt(&it)) {
             // An attempt does not change after its exam has ended.
             return self.open_stored(conflict.copy_id);
         }

@@ -9,7 +9,7 @@ use leptos::prelude::*;
 use leptos::task::spawn_local;
 use smol_str::SmolStr;
 
-use super::{Workspace, address};
+use super::{Workspace, WorkspaceState, address};
 use crate::derived::distinct;
 use crate::dom;
 use crate::page::Page;
@@ -33,12 +33,12 @@ pub struct Autosave {
 impl Autosave {
     /// Returns the state of the first cluster. The user may have typed before the engine loaded.
     pub fn initial(page: Page) -> Self {
-        let files = page.first_file.get_value().map(|file| (file.name, file.text));
+        let files = page.editor.first_file.get_value().map(|file| (file.name, file.text));
         Self { writer: random(), files: files.into_iter().collect(), timer: None }
     }
 }
 
-impl Page {
+impl WorkspaceState {
     /// Asks for the session to be saved.
     pub fn note_change(self) {
         self.change_count.update(|count| *count += 1);
@@ -52,7 +52,7 @@ impl Page {
 
     /// Changes the editor's files for the engine, as a lesson's step does. That is no edit.
     pub fn follow_files(self, change: impl FnOnce()) {
-        let unedited = self.workspace.get_untracked().filter(|it| !it.has_edited_files());
+        let unedited = self.get_untracked().filter(|it| !it.has_edited_files());
         change();
         unedited.into_iter().for_each(Workspace::remember_files);
     }
@@ -90,8 +90,8 @@ impl Workspace {
             clock.with(|clock| (clock.playing, clock.booting, clock.seeking_percent.is_some()))
         });
         Effect::new(move || {
-            page.change_count.track();
-            page.files.track();
+            page.workspace.change_count.track();
+            page.editor.files.track();
             state.track();
             self.opening.track();
             self.schedule_save();
@@ -101,8 +101,8 @@ impl Workspace {
         Effect::new(move || {
             let shell = page.store.shells.latest();
             shell.lines.track();
-            let is_answered = !shell.busy.get() && page.queued.with(Vec::is_empty);
-            if is_answered && page.unsaved_edit.with_value(Option::is_some) {
+            let is_answered = !shell.busy.get() && page.engine.queued.with(Vec::is_empty);
+            if is_answered && page.workspace.unsaved_edit.with_value(Option::is_some) {
                 untrack(|| match page.sessions.error.get() {
                     // Only the address can keep it.
                     Some(_) => self.save(),
@@ -111,7 +111,7 @@ impl Workspace {
             }
         });
         // The terminal's input is a native element whose text is in no signal.
-        self.listen("input", |workspace| workspace.page.note_change());
+        self.listen("input", |workspace| workspace.page.workspace.note_change());
         self.listen("focusout", Self::flush);
         // The address bar is about to be read.
         self.listen("blur", Self::flush);
@@ -179,7 +179,7 @@ impl Workspace {
     /// Saves the session to the store and returns it, if the user has changed anything.
     pub fn store(self) -> Option<Session> {
         let page = self.page;
-        let is_changed = page.change_count.get_untracked() > 0 || self.has_edited_files();
+        let is_changed = page.workspace.change_count.get_untracked() > 0 || self.has_edited_files();
         if !is_changed || self.is_reviewing_attempt() || page.embed || page.sessions.is_closed() {
             return None;
         }
@@ -196,7 +196,7 @@ impl Workspace {
     fn is_reviewing_attempt(self) -> bool {
         self.entry.with_untracked(|entry| entry.is_exam)
             && self.page.store.clock.with_untracked(|clock| clock.is_rewound())
-            && self.page.unsaved_edit.with_value(Option::is_none)
+            && self.page.workspace.unsaved_edit.with_value(Option::is_none)
             && !self.has_edited_files()
     }
 
@@ -210,10 +210,10 @@ impl Workspace {
         let mut entry = self.entry.get_untracked();
         // An attempt stays as it was when the user left its lesson, or when its exam ended.
         let has_left = !entry.lesson.is_empty() && entry.lesson != lesson;
-        if has_left || entry.is_exam && !page.is_running_attempt(&entry) {
+        if has_left || entry.is_exam && !page.learn.is_running_attempt(&entry) {
             entry = new_session(String::new()).entry;
         }
-        let edit = page.unsaved_edit.try_update_value(Option::take).flatten();
+        let edit = page.workspace.unsaved_edit.try_update_value(Option::take).flatten();
         if edit.is_some() || self.has_edited_files() {
             entry.note_edit(self.autosave.with_value(|autosave| autosave.writer));
             self.remember_files();
@@ -232,7 +232,7 @@ impl Workspace {
 
     /// Returns the editor's files that are not empty.
     fn sorted_files(self) -> Vec<(SmolStr, String)> {
-        let mut files = self.page.files.all();
+        let mut files = self.page.editor.files.all();
         files.retain(|(_, text)| !text.is_empty());
         orrery_view::order::sort_by(&mut files, |(a, _), (b, _)| a.cmp(b));
         files
@@ -269,7 +269,7 @@ impl Workspace {
             let document = self.saveable_document()?.hash;
             Some(Session { entry: self.entry.get_untracked(), document })
         })?;
-        self.page.change_count.set(0);
+        self.page.workspace.change_count.set(0);
         Some(session)
     }
 }

@@ -40,8 +40,8 @@ impl Workspace {
     pub fn document_at(self, start_at: OpenAt, selected: Option<Subject>) -> SavedSession {
         let page = self.page;
         // The active file comes first.
-        let mut drafts = page.files.all();
-        let active = page.active_file();
+        let mut drafts = page.editor.files.all();
+        let active = page.editor.active_file();
         orrery_view::order::sort_by_key(&mut drafts, |draft| active.as_ref() != Some(draft));
         let drafts = drafts.into_iter().map(|(name, text)| FileView { name, text }).collect();
         let extras = document::Workspace {
@@ -50,13 +50,13 @@ impl Workspace {
             selected,
             ..document::Workspace::default()
         };
-        page.with_host(|host| host.save(&extras, start_at))
+        page.engine.with_host(|host| host.save(&extras, start_at))
     }
 
     /// Serializes the open lesson with the learner's name, and without unsaved text.
     pub fn hand_in(self, learner: String) -> SavedSession {
         let extras = document::Workspace { learner, ..document::Workspace::default() };
-        self.page.with_host(|host| host.save(&extras, OpenAt::Current))
+        self.page.engine.with_host(|host| host.save(&extras, OpenAt::Current))
     }
 }
 

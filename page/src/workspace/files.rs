@@ -15,6 +15,7 @@ use wasm_bindgen::prelude::Closure;
 use super::Workspace;
 use crate::dom::{self, await_promise, call, get};
 use crate::page::{Dialog, LayoutPanel, Page};
+use crate::teaching::open_grades;
 use orrery_ui_model::intent::Intent;
 use orrery_view::editor::{Caret, to_text};
 use orrery_view::grading::{HandIn, legacy_encodings};
@@ -164,7 +165,7 @@ async fn open(workspace: Workspace, files: Vec<NamedFile>) {
         // A file that cannot be read gets a row with an error.
         let unread = rejected.into_iter().map(|name| (name, String::new()));
         let files = texts.into_iter().chain(unread).map(|(name, text)| (name.into(), text));
-        return page.open_grades(files.collect());
+        return open_grades(page, files.collect());
     }
     for (_, text) in texts.extract_if(.., |_, text| text.starts_with(progress::HEADER)) {
         open_progress(page, &text);
@@ -189,25 +190,27 @@ async fn open(workspace: Workspace, files: Vec<NamedFile>) {
             let token = name.replace(char::is_whitespace, "-").into();
             // Helm would also render a numbered copy, so a chart replaces its files.
             match charts.iter().any(|dir| name.starts_with(dir)) {
-                true => page.files.put(token, text),
-                false => page.files.open(token, text),
+                true => page.editor.files.put(token, text),
+                false => page.editor.files.open(token, text),
             }
             page.show_panel(LayoutPanel::Editor);
         }
     }
     if !rejected.is_empty() {
-        page.offer(&page.lang.get_untracked().files_rejected(&rejected), None);
+        page.toasts.offer(&page.lang.get_untracked().files_rejected(&rejected), None);
     }
 }
 
 /// Adds the progress in a file to the learner's own.
 fn open_progress(page: Page, text: &str) {
     let (lang, parsed) = (page.lang.get_untracked(), Progress::parse(text));
-    page.offer(
+    page.toasts.offer(
         if parsed.is_some() { lang.progress_opened() } else { lang.progress_unreadable() },
         None,
     );
-    parsed.into_iter().for_each(|other| page.update_progress(|progress| progress.merge(other)));
+    parsed
+        .into_iter()
+        .for_each(|other| page.learn.update_progress(|progress| progress.merge(other)));
 }
 
 fn is_script(name: &str, text: &str) -> bool {

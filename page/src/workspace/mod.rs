@@ -29,16 +29,45 @@ use leptos::prelude::*;
 use super::page::{Centre, Dialog, Page};
 use super::storage::new_session;
 use super::widgets::menu::{Group, Item};
+use crate::teaching::open_grades;
 use autosave::Autosave;
 use open::OnOpened;
 use orrery_i18n::{layout, sessions, teaching};
 use orrery_sessions::{Entry, Session};
+use orrery_view::document::OpenResult;
 
 pub use address::{STORED_PREFIX, initial_session};
 pub use files::{pick, save_script};
 pub use new_cluster::NewClusterDialog;
 pub use recent::recent_dialog;
 pub use resume::Driver;
+
+/// What there is to save. The user can act before the engine has loaded.
+#[derive(Clone, Copy, Default)]
+pub struct WorkspaceState {
+    started: RwSignal<Option<Workspace>>,
+    /// The number of user actions that should be persisted.
+    pub change_count: RwSignal<u64>,
+    /// The last command since the session was saved; empty after an edit that is no command.
+    unsaved_edit: StoredValue<Option<String>>,
+    /// The result of opening a document.
+    pub opened: RwSignal<Option<OpenResult>>,
+}
+
+impl WorkspaceState {
+    /// Returns the workspace; `None` until the engine has loaded.
+    pub fn get(self) -> Option<Workspace> {
+        self.started.get()
+    }
+
+    pub fn get_untracked(self) -> Option<Workspace> {
+        self.started.get_untracked()
+    }
+
+    pub fn is_started(self) -> bool {
+        self.started.with(Option::is_some)
+    }
+}
 
 /// Saves and restores the page's session.
 #[derive(Clone, Copy)]
@@ -79,7 +108,7 @@ pub fn start(page: Page, initial: Option<Session>) {
         embed_name: StoredValue::default(),
         driver: StoredValue::new(Driver::Nobody),
     };
-    page.workspace.set(Some(workspace));
+    page.workspace.started.set(Some(workspace));
     workspace.apply_opened();
     if page.embed {
         workspace.open_embed();
@@ -123,7 +152,7 @@ pub fn menu(workspace: Workspace) -> [Group; 2] {
     let teaching = vec![
         Item::new(lang.make_lesson(), move || files::make_lesson(workspace)),
         Item::new(teaching::SCORM_MENU[lang], move || page.dialog.set(Some(Dialog::Scorm))),
-        Item::new(teaching::GRADE_MENU[lang], move || page.open_grades(Vec::new())),
+        Item::new(teaching::GRADE_MENU[lang], move || open_grades(page, Vec::new())),
     ];
     [Group::new(lang.file_menu(), file), Group::new(layout::TEACHING[lang], teaching)]
 }

@@ -7,9 +7,11 @@ use leptos::task::spawn_local;
 
 use super::document::terminal_input;
 use super::{Workspace, alerts};
-use crate::page::{Centre, LayoutPanel, ToastAction};
+use crate::learn::as_exam_attempt;
+use crate::page::{Centre, LayoutPanel};
 use crate::storage::new_session;
 use crate::text::Message;
+use crate::toasts::{ToastAction, notify};
 use orrery_i18n::Lang;
 use orrery_protocol::host::Notice;
 use orrery_sessions::Session;
@@ -30,7 +32,7 @@ impl Workspace {
     pub fn apply_opened(self) {
         let page = self.page;
         Effect::new(move || {
-            let Some(mut opened) = page.opened.get() else {
+            let Some(mut opened) = page.workspace.opened.get() else {
                 return;
             };
             self.opening.set(false);
@@ -45,17 +47,17 @@ impl Workspace {
                     page.selected.set(None);
                 }
                 // Keep whatever the user typed while the document was loading.
-                let is_typed = page.change_count.get_untracked() > 0;
-                page.files.clear(is_typed && self.has_edited_files());
+                let is_typed = page.workspace.change_count.get_untracked() > 0;
+                page.editor.files.clear(is_typed && self.has_edited_files());
                 if let Some(input) = terminal_input()
                     && (!is_typed || input.value().is_empty())
                 {
                     input.set_value(&opened.terminal_input);
                 }
             }
-            let is_empty = page.active_file().is_none_or(|(_, text)| text.is_empty());
+            let is_empty = page.editor.active_file().is_none_or(|(_, text)| text.is_empty());
             if opened.files.is_empty() && is_empty && !page.store.has_player() {
-                opened.files.extend(page.first_file.get_value());
+                opened.files.extend(page.editor.first_file.get_value());
             }
             // The file that `vi` waits for comes first, as its draft if it has one.
             if let Some(file) = page.store.editing.get_untracked() {
@@ -65,10 +67,10 @@ impl Workspace {
             }
             // Open in reverse, so that the first file ends up active.
             for FileView { name, text } in opened.files.into_iter().rev() {
-                page.files.open(name, text);
+                page.editor.files.open(name, text);
             }
             if let Some(entry) = arriving.filter(|_| opened.is_loaded) {
-                self.adopt(untrack(|| page.as_exam_attempt(entry)));
+                self.adopt(untrack(|| as_exam_attempt(page, entry)));
                 if !page.embed {
                     self.sync();
                 }
@@ -76,15 +78,15 @@ impl Workspace {
             match on_opened {
                 Some(on_opened) if opened.is_loaded => on_opened(),
                 // The open failed, so the current cluster must be saved again.
-                Some(_) => page.note_change(),
+                Some(_) => page.workspace.note_change(),
                 None => {}
             }
             if let Some(error) = opened.error {
                 let text = page.lang.get_untracked().open_error(&error);
                 match error {
                     // Every older link has this notice, so it must not cover the map for long.
-                    OpenError::ReplayDiffers(_) => page.notify(Notice::Text(text.into())),
-                    _ => page.offer(&text, None),
+                    OpenError::ReplayDiffers(_) => notify(page, Notice::Text(text.into())),
+                    _ => page.toasts.offer(&text, None),
                 }
             }
         });
@@ -93,7 +95,7 @@ impl Workspace {
     /// Starts a request for another session. The result tells whether it is still the latest.
     pub(super) fn begin_request(self) -> impl Fn() -> bool {
         self.opening.set(true);
-        self.page.course.awaited.set(None);
+        self.page.learn.awaited.set(None);
         self.requested.update_value(|count| *count += 1);
         let request = self.requested.get_value();
         move || self.requested.try_get_value() == Some(request)
@@ -102,9 +104,9 @@ impl Workspace {
     /// Stops waiting for a download or for the store. The cluster stays.
     pub fn cancel_request(self) {
         self.requested.update_value(|count| *count += 1);
-        self.page.course.awaited.set(None);
+        self.page.learn.awaited.set(None);
         self.opening.set(false);
-        self.page.note_change();
+        self.page.workspace.note_change();
     }
 
     /// Opens a session and calls `on_opened` if that succeeds.
@@ -112,10 +114,9 @@ impl Workspace {
         let page = self.page;
         let is_current = self.begin_request();
         let name = example_name(&session.document).unwrap_or_default();
-        let attempt =
-            untrack(|| page.course.exam.attempt(&name)).filter(|_| !session.entry.is_exam);
-        let files = page.lesson_files(&session.document);
-        let is_downloaded = files.is_empty() || page.lesson_script(&files).is_some();
+        let attempt = untrack(|| page.learn.exam.attempt(&name)).filter(|_| !session.entry.is_exam);
+        let files = page.learn.lesson_files(&session.document);
+        let is_downloaded = files.is_empty() || page.learn.lesson_script(&files).is_some();
         if is_downloaded && attempt.is_none() {
             return self.send_open(session, &files, on_opened);
         }
@@ -129,13 +130,13 @@ impl Workspace {
                 }
             }
             if !is_downloaded {
-                page.course.awaited.set(Some(name));
+                page.learn.awaited.set(Some(name));
                 // The progress is drawn over the map.
-                page.panel.set(LayoutPanel::Stage);
-                page.download_lesson(&files).await;
+                page.layout.panel.set(LayoutPanel::Stage);
+                page.learn.download_lesson(&files).await;
             }
             if is_current() {
-                page.course.awaited.set(None);
+                page.learn.awaited.set(None);
                 self.send_open(session, &files, on_opened);
             }
         });
@@ -146,10 +147,10 @@ impl Workspace {
         // The user may have gone on working during a download.
         self.store();
         self.opening.set(true);
-        let is_exam = session.entry.is_exam && self.page.is_running_attempt(&session.entry);
+        let is_exam = session.entry.is_exam && self.page.learn.is_running_attempt(&session.entry);
         self.arriving.set_value(Some(session.entry));
         self.on_opened.set_value(on_opened);
-        let script = self.page.lesson_script(files).map(|script| format!("\n{script}"));
+        let script = self.page.learn.lesson_script(files).map(|script| format!("\n{script}"));
         self.page.send(Intent::Open(session.document + &script.unwrap_or_default()));
         if is_exam {
             // Sent any later, it would let the first results of the checks show.
@@ -200,7 +201,7 @@ impl Workspace {
         let previous = self.leave();
         let on_opened = move || {
             self.push_history_entry();
-            self.page.note_edit();
+            self.page.workspace.note_edit();
             self.offer_undo(Lang::file_opened, Lang::undo, previous);
         };
         self.open(new_session(script), Some(Box::new(on_opened)));
@@ -220,7 +221,9 @@ impl Workspace {
             // An embed may lack the pane whose bar leads back.
             if document().query_selector(".centre").ok().flatten().is_none() {
                 let back: ToastAction = (Lang::back_to_mine, Arc::new(move || self.leave_run()));
-                self.page.offer(self.page.lang.get_untracked().stress_run_opened(), Some(back));
+                self.page
+                    .toasts
+                    .offer(self.page.lang.get_untracked().stress_run_opened(), Some(back));
             }
         };
         self.open_with_files(new_session(script), Box::new(on_opened));
@@ -244,11 +247,11 @@ impl Workspace {
 
     /// Opens a session in a new history entry, with the editor's files in place of its own.
     fn open_with_files(self, session: Session, then: OnOpened) {
-        let mut files = self.page.files.all();
-        files.extend(self.page.active_file());
+        let mut files = self.page.editor.files.all();
+        files.extend(self.page.editor.active_file());
         let on_opened = move || {
-            self.page.files.clear(false);
-            files.into_iter().for_each(|(name, text)| self.page.files.put(name, text));
+            self.page.editor.files.clear(false);
+            files.into_iter().for_each(|(name, text)| self.page.editor.files.put(name, text));
             self.push_history_entry();
             then();
         };
@@ -292,7 +295,7 @@ impl Workspace {
     /// Replaces the cluster with a new one.
     pub fn new_cluster(self, spec: NewCluster) {
         self.requested.update_value(|count| *count += 1);
-        self.page.course.awaited.set(None);
+        self.page.learn.awaited.set(None);
         let previous = self.leave();
         if usize::from(spec.workers) > CARDS_MAX || spec.machines == Provisioning::Cloud {
             // Such a cluster replaces the present one only when it is up.
@@ -319,7 +322,7 @@ impl Workspace {
         self.arriving.set_value(Some(new_session(String::new()).entry));
         self.on_opened.set_value(Some(Box::new(move || {
             self.push_history_entry();
-            self.page.note_edit();
+            self.page.workspace.note_edit();
             self.offer_undo(Lang::new_cluster_created, Lang::undo, previous);
         })));
     }
@@ -333,6 +336,6 @@ impl Workspace {
             };
             (back, Arc::new(open))
         };
-        self.page.offer(message(self.page.lang.get_untracked()), previous.map(offer_undo));
+        self.page.toasts.offer(message(self.page.lang.get_untracked()), previous.map(offer_undo));
     }
 }

@@ -96,7 +96,7 @@ pub fn LargeMap() -> impl IntoView {
             <toolbar::Toolbar map=map/>
             <tray::Tray map=map/>
             <div class="large__body">
-                {move || match page.as_table.get() {
+                {move || match page.layout.as_table.get() {
                     true => view! { <table::Tables map=map/> }.into_any(),
                     false => view! { <Zones map=map/> }.into_any(),
                 }}

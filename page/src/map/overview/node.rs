@@ -5,6 +5,7 @@ use smol_str::SmolStr;
 use web_sys::KeyboardEvent;
 
 use super::MapState;
+use crate::actions::open_context_menu;
 use crate::derived::memo;
 use crate::dom;
 use crate::icons::Icon;
@@ -37,7 +38,7 @@ pub(super) fn NodeCard(map: MapState, name: SmolStr) -> impl IntoView {
         })
     };
     let subject = move || Subject::node(&name.get_value());
-    let open_menu = move |event| page.open_context_menu(&event, &subject(), &name.get_value());
+    let open_menu = move |event| open_context_menu(page, &event, &subject(), &name.get_value());
     let close = move || {
         let zone = map.zone.get_untracked().unwrap_or_default();
         map.node.set(None);

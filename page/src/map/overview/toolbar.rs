@@ -44,7 +44,7 @@ pub(super) fn Toolbar(map: MapState) -> impl IntoView {
                 type="button"
                 id="group-by-state"
                 class="large__button"
-                hidden=move || page.as_table.get()
+                hidden=move || page.layout.as_table.get()
                 aria-pressed=move || map.is_grouped.get().to_string()
                 on:click=move |_| map.is_grouped.update(|on| *on = !*on)
             >

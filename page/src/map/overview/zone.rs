@@ -6,6 +6,7 @@ use smol_str::SmolStr;
 use web_sys::{Element, KeyboardEvent, MouseEvent};
 
 use super::{MapState, canvas};
+use crate::actions::open_actions_at;
 use crate::derived::memo;
 use crate::dom;
 use crate::keys::{LocalAction, press};
@@ -74,7 +75,7 @@ impl Block {
                 self.map.open_node(cell.name.clone());
                 let id = self.canvas_id();
                 let open =
-                    move || page.open_actions_at(&id, &Subject::node(&cell.name), &cell.name);
+                    move || open_actions_at(page, &id, &Subject::node(&cell.name), &cell.name);
                 request_animation_frame(move || page.after_worker(Box::new(open)));
             }
             (LocalAction::Menu, None) => {}

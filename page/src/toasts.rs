@@ -1,0 +1,180 @@
+//! Toast notifications, announced through a polite live region.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use leptos::prelude::*;
+
+use crate::dom;
+use crate::page::{Centre, Page, page};
+use crate::text::t;
+use crate::widgets::{Button, IconButton};
+use orrery_i18n::Lang;
+use orrery_protocol::host::Notice;
+use orrery_ui_model::intent::Intent;
+
+const TIMEOUT: Duration = Duration::from_secs(6);
+const OFFER_TIMEOUT: Duration = Duration::from_secs(20);
+
+/// A temporary notification.
+#[derive(Clone)]
+pub struct Toast {
+    pub id: u64,
+    pub notice: Notice,
+    /// An optional action button.
+    pub action: Option<ToastAction>,
+    /// Whether it stays until it is dismissed.
+    pub is_warning: bool,
+}
+
+/// A toast's button: its label and its handler.
+///
+/// Not a `Callback`, which would be disposed with the component that created it, such as a dialog.
+pub type ToastAction = (fn(Lang) -> &'static str, Arc<dyn Fn() + Send + Sync>);
+
+#[derive(Clone, Copy)]
+pub struct ToastState {
+    pub shown: RwSignal<Vec<Toast>>,
+    next_id: StoredValue<u64>,
+    lang: RwSignal<Lang>,
+}
+
+impl ToastState {
+    pub fn new(lang: RwSignal<Lang>) -> Self {
+        Self { shown: RwSignal::default(), next_id: StoredValue::default(), lang }
+    }
+
+    /// Shows a longer-lived toast, with an optional action button.
+    pub fn offer(self, text: &str, offer: Option<ToastAction>) {
+        self.show(Notice::Text(text.into()), offer, OFFER_TIMEOUT);
+    }
+
+    /// Shows a toast that stays until it is dismissed, and returns its ID.
+    pub fn warn(self, text: &str, action: ToastAction) -> u64 {
+        self.add(Notice::Text(text.into()), Some(action), true)
+    }
+
+    fn show(self, notice: Notice, action: Option<ToastAction>, timeout: Duration) {
+        let id = self.add(notice, action, false);
+        set_timeout(move || self.dismiss(id), timeout);
+    }
+
+    fn add(self, notice: Notice, action: Option<ToastAction>, is_warning: bool) -> u64 {
+        let id = self.next_id.get_value();
+        self.next_id.set_value(id + 1);
+        self.shown.update(|toasts| {
+            toasts.retain(|toast| toast.notice != notice);
+            let oldest = toasts.iter().position(|toast| !toast.is_warning);
+            if let Some(oldest) = oldest.filter(|_| toasts.len() >= 2) {
+                toasts.remove(oldest);
+            }
+            toasts.push(Toast { id, notice, action, is_warning });
+        });
+        id
+    }
+
+    /// Removes a toast.
+    pub fn dismiss(self, id: u64) {
+        self.shown.update(|toasts| toasts.retain(|toast| toast.id != id));
+    }
+
+    /// Copies `text` to the clipboard, and reports whether the browser allowed it.
+    pub fn copy(self, text: &str) {
+        let copied = dom::copy(text);
+        leptos::task::spawn_local(async move {
+            let message = if copied.await { Lang::copied } else { Lang::copy_denied };
+            self.show(Notice::Text(message(self.lang.get_untracked()).into()), None, TIMEOUT);
+        });
+    }
+}
+
+/// Shows a toast. One with a result stays longer.
+pub fn notify(page: Page, notice: Notice) {
+    let timeout = if matches!(notice, Notice::Replayed(..)) { OFFER_TIMEOUT } else { TIMEOUT };
+    // The notice of a new branch arrives before the clock that is on it.
+    let left = page.store.clock.with_untracked(|clock| clock.branch);
+    let compare: ToastAction =
+        (Lang::compare_branches, Arc::new(move || page.send(Intent::Compare(Some(left)))));
+    let can_compare =
+        matches!(notice, Notice::Branched(_)) && page.centre.get_untracked() == Centre::Cluster;
+    let action = match notice {
+        Notice::AppliedWhilePaused => Some(play_action(page)),
+        _ => can_compare.then_some(compare),
+    };
+    page.toasts.show(notice, action, timeout);
+}
+
+fn play_action(page: Page) -> ToastAction {
+    (Lang::play, Arc::new(move || page.send(Intent::Play)))
+}
+
+/// Says that a remedy cannot take effect while time is paused, if it is.
+pub fn offer_play(page: Page) {
+    let is_stepped = page.centre.get_untracked() == Centre::Raft;
+    if !page.store.playing.get_untracked() && !is_stepped {
+        let notice = Notice::Message(orrery_i18n::shells::PAUSED.map(String::from));
+        page.toasts.show(notice, Some(play_action(page)), TIMEOUT);
+    }
+}
+
+/// The visible toasts.
+#[component]
+pub fn Toasts() -> impl IntoView {
+    let page = page();
+    let dismiss = t(Lang::dismiss);
+    let text = move |notice: &Notice| match notice {
+        Notice::Branched(branch) => {
+            let lang = page.lang.get();
+            let name = page
+                .store
+                .branches
+                .with(|all| Some(crate::centre::branch_name(all.get(branch.0 as usize)?, lang)));
+            lang.branch_started(&name.unwrap_or_default())
+        }
+        Notice::NothingAhead
+            if page.centre.get() == Centre::Raft
+                && page.store.raft.with_untracked(|it| it.folds && it.leader().is_some()) =>
+        {
+            page.lang.get().raft_only_heartbeats().to_string()
+        }
+        Notice::NothingAhead => page.lang.get().nothing_ahead().to_string(),
+        Notice::ContinuedFromSolution => page.lang.get().player_continued().to_string(),
+        Notice::AppliedWhilePaused => {
+            let lang = page.lang.get();
+            format!("{}. {}", lang.applied_paused(), lang.applied_paused_hint())
+        }
+        Notice::Imported(imported) => page.lang.get().imported(*imported),
+        Notice::MemoryIsLow => page.lang.get().memory_is_low().to_string(),
+        Notice::Replayed(before, after) => page.lang.get().replayed(*before, *after),
+
+        Notice::Message(texts) => page.lang.get().pick(texts).clone(),
+        Notice::Text(text) => text.to_string(),
+    };
+    view! {
+        <div class="toasts" role="status" aria-live="polite" aria-label=t(Lang::notices)>
+            <For
+                each=move || page.toasts.shown.get()
+                key=|toast| toast.id
+                children=move |Toast { id, notice, action, is_warning }| view! {
+                    <div class="toasts__toast" class:toasts__toast--warning=is_warning>
+                        <span class="toasts__text">{move || text(&notice)}</span>
+                        {action.map(|(label, handler)| view! {
+                            <Button on_click=move |_| {
+                                page.toasts.dismiss(id);
+                                handler();
+                            }>
+                                {t(label)}
+                            </Button>
+                        })}
+                        <IconButton
+                            icon="close"
+                            class="icon-button--small"
+                            label=Signal::derive(move || dismiss().to_string())
+                            on_click=move |_| page.toasts.dismiss(id)
+                        />
+                    </div>
+                }
+            />
+        </div>
+    }
+}
