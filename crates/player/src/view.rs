@@ -106,6 +106,7 @@ impl Player {
             shows.filter(|show| !is_setting(show)).filter_map(|show| show.split(' ').next());
         let mut focus = Focus::default();
         self.script.beats[..=self.current].iter().for_each(|it| focus.enter_step(&it.show));
+        let cites_output = !focus.output.is_empty();
         if phase == Phase::Predicting {
             // A highlight would point at the answer.
             focus.clear_highlights();
@@ -115,6 +116,7 @@ impl Player {
             texts: [0, 1].map(|language| self.texts(language)),
             shows: shows.filter(|show| !show.contains('/')).map(Into::into).collect(),
             has_commands: self.has_commands(),
+            cites_output,
             focus,
             prediction,
             checks: checks.collect(),

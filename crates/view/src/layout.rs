@@ -34,7 +34,7 @@ pub fn terminal_height(lesson: &PlayerView, is_raft: bool) -> Option<f64> {
     }
     // A question does not reveal whether commands follow it. In Raft they rarely do.
     let is_question = step.phase == Phase::Predicting || step.prediction.is_some();
-    let cited = step.focus.output.len().min(CITATIONS_MAX);
+    let cited = step.focus.output.len().clamp(usize::from(step.cites_output), CITATIONS_MAX);
     let is_needed = step.has_commands || is_task || cited > 0 || is_question && !is_raft;
     // A typed task needs more lines too, unless the lesson has composed its picture.
     let is_typed = is_task && !step.is_action && !step.shows.iter().any(|it| it == "files");

@@ -70,6 +70,7 @@ impl PlayerView {
             texts: owned(&shown.text).map(|text| StepTexts { text, ..StepTexts::default() }),
             shows: steps.clone().take(current + 1).map(|it| it.view.clone()).collect(),
             has_commands: shown.has_commands,
+            cites_output: !shown.focus.output.is_empty(),
             focus: shown.focus.clone(),
             prediction: None,
             checks: Vec::new(),
@@ -106,6 +107,9 @@ pub struct PlayerStep {
     pub shows: Vec<SmolStr>,
     /// Whether the step has something to show in the terminal.
     pub has_commands: bool,
+    /// Whether the step cites output, which `focus` withholds until the learner has predicted.
+    #[doc(hidden)]
+    pub cites_output: bool,
     /// What the picture shows.
     #[doc(hidden)]
     pub focus: Focus,

@@ -73,6 +73,7 @@ pub fn preview_lesson(page: Page, document: &str) {
         prediction: None,
         checks: Vec::new(),
         has_commands: false,
+        cites_output: false,
         focus: Focus::default(),
         is_action: false,
         line_to_edit: None,

@@ -8,6 +8,7 @@ use orrery_i18n::Lang;
 use orrery_ui_model::panel::Topic;
 use orrery_view::clock::SeekTo;
 use orrery_view::document::{OpenAt, Workspace};
+use orrery_view::layout::terminal_height;
 use orrery_view::library::{CHALLENGES, COURSE};
 use orrery_view::player::{Outcome, Phase, PlayerAction, PlayerStep};
 
@@ -343,4 +344,18 @@ fn a_lesson_in_one_language_is_saved_with_its_title_and_gains_the_other() {
         page.send(Intent::Translate(script(".md")));
         assert_eq!(title(&page), titles.each_ref().map(|it| it.as_str()));
     }
+}
+
+#[test]
+fn a_question_keeps_room_for_the_output_that_its_answer_cites() {
+    let height = |page: &Page| terminal_height(page.player.as_ref().unwrap(), false);
+    let mut page = Page::new();
+    page.open(&LESSON.replace("beat Scale\n", "beat Scale\nshow output scaled\n"));
+    page.watch();
+    page.act(PlayerAction::Next);
+    assert!(page.step().focus.output.is_empty());
+    let while_asking = height(&page);
+    page.act(PlayerAction::Predict("1".into()));
+    assert_eq!(page.step().focus.output, ["scaled"]);
+    assert_eq!(height(&page), while_asking);
 }
