@@ -291,6 +291,14 @@ impl Player {
             && !steps.any(|(step, it)| step.is_graded() && it.outcome.is_some())
     }
 
+    /// Returns whether this step or the next is an unsolved task, which a warning in the picture
+    /// would give away.
+    pub fn poses_task(&self) -> bool {
+        let is_open = |at: usize| self.records.get(at).is_none_or(|it| it.outcome.is_none());
+        let mut steps = self.script.beats.iter().enumerate().skip(self.current).take(2);
+        steps.any(|(at, step)| step.is_graded() && is_open(at))
+    }
+
     /// Returns the set-up's command lines that the terminal hides: those before `show terminal`.
     pub fn hidden_lines<'s>(&self, session: &'s Session) -> Vec<&'s IssuedCommand> {
         let first = self.records.first().filter(|_| !self.is_drill());

@@ -191,9 +191,11 @@ impl Presenter {
             flow::way_in(&mut diagram, stream);
         }
         flow::add(&mut diagram, &cache.graph, cluster, hides_causes);
+        let hides_warnings =
+            hides_causes || self.derived.player.as_ref().is_some_and(|it| it.poses_task());
         for card in &mut diagram.view.cards {
             card.color = card.object.as_ref().map(|id| self.pictures.color_of(id));
-            card.chips.retain(|chip| !(hides_causes && chip.kind.is_warning()));
+            card.chips.retain(|chip| !(hides_warnings && chip.kind.is_warning()));
         }
         self.show_app(diagram.view);
     }

@@ -6,6 +6,7 @@ mod grading;
 
 use orrery_i18n::Lang;
 use orrery_ui_model::panel::Topic;
+use orrery_view::app::AppQuery;
 use orrery_view::clock::SeekTo;
 use orrery_view::document::{OpenAt, Workspace};
 use orrery_view::layout::terminal_height;
@@ -358,4 +359,24 @@ fn a_question_keeps_room_for_the_output_that_its_answer_cites() {
     page.act(PlayerAction::Predict("1".into()));
     assert_eq!(page.step().focus.output, ["scaled"]);
     assert_eq!(height(&page), while_asking);
+}
+
+#[test]
+fn no_warning_in_the_picture_gives_a_task_away() {
+    let warns = |page: &mut Page| {
+        page.send(Intent::App(AppQuery { is_open: true, ..AppQuery::default() }));
+        page.work();
+        page.app.view.cards.iter().flat_map(|it| &it.chips).any(|it| it.kind.is_warning())
+    };
+    let start = "beat Start\n$ kubectl create service clusterip shop --tcp=80\n";
+    let mut page = Page::new();
+    page.open(&LESSON.replace("beat Start\n", start));
+    page.watch();
+    assert!(warns(&mut page));
+    for action in [PlayerAction::Next, PlayerAction::Predict("1".into()), PlayerAction::Next] {
+        page.act(action);
+        assert!(!warns(&mut page));
+    }
+    page.act(PlayerAction::ShowSolution);
+    assert!(warns(&mut page));
 }
