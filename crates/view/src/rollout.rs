@@ -2,6 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
+use crate::owners::OWNER_COLOURS;
 use crate::pod::{OwnerSlot, PodId};
 use crate::subject::ObjectId;
 
@@ -41,6 +42,7 @@ impl Rollouts {
 pub const fn color(slot: OwnerSlot, revision: u64) -> OwnerSlot {
     match (revision.saturating_sub(1) % 3, slot) {
         (0, _) => slot,
+        (shade, OWNER_COLOURS..) => slot.saturating_add(shade as u8),
         (1, 1 | 6) | (2, 2 | 4) => 5,
         (1, 2) => 4,
         (1, _) => 6,
@@ -62,7 +64,7 @@ mod tests {
 
     #[test]
     fn a_revision_differs_in_color_from_the_next_two() {
-        for slot in 0..crate::owners::OWNER_COLOURS {
+        for slot in 0..OWNER_COLOURS {
             for revision in 1..5 {
                 assert_ne!(color(slot, revision), color(slot, revision + 1));
                 assert_ne!(color(slot, revision), color(slot, revision + 2));
