@@ -1858,7 +1858,7 @@ Object.assign(globalThis, {
     "leader-crash": {
       title: [
         "Leader crash",
-        "리더 크래시",
+        "리더 장애",
       ],
       about: [
         "Heartbeats stop, a follower times out, and a new term begins.",

@@ -11,7 +11,7 @@ messages! {
     raft_logs_hint = "fill: term; border: dashed in memory, blue on disk, plain applied; thick bar: commit index",
         "색: 임기, 점선: 메모리에만 있음, 파란 테두리: 디스크에 저장됨, 일반 테두리: 적용됨, 굵은 선: 여기까지 커밋됨";
     raft_write = "Write a value", "값 쓰기";
-    raft_crash_leader = "Crash the leader", "리더 크래시";
+    raft_crash_leader = "Crash the leader", "리더 강제 종료";
     raft_split_hint = "Splits the network, with the leader on the smaller side. Five members split 2 against 3.",
         "리더가 소수 쪽에 남도록 네트워크를 나눕니다. 멤버가 5개이면 2 대 3으로 나뉩니다.";
     raft_split_label = "Split the network", "네트워크 분할";
@@ -71,7 +71,7 @@ messages! {
     raft_time_out = "Expire election timer", "선출 타이머 만료";
     raft_pause = "Pause", "일시 중지";
     raft_resume = "Resume", "재개";
-    raft_crash = "Crash", "크래시";
+    raft_crash = "Crash", "강제 종료";
     raft_start = "Start", "시작";
     raft_settings = "Settings", "설정";
     raft_paused = "paused", "일시 중지됨";

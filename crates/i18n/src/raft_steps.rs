@@ -222,7 +222,7 @@ crate::texts! {
         "{member}{이} 압축되어 사라진 항목 대신 {sender}의 스냅샷을 받습니다.";
     crashed(member: &str) =
         "You crashed etcd on {member}",
-        "{member}의 etcd를 강제 종료(크래시)했습니다";
+        "{member}의 etcd를 강제 종료했습니다";
     split(groups: &str) = "You split the network: {groups}", "네트워크를 분할했습니다: {groups}";
     blocked(from: &str, to: &str) =
         "You blocked messages from {from} to {to}",
