@@ -211,7 +211,10 @@ pub mod pod {
     pub use orrery_view::pod::top_states as telling_looks;
 }
 
+mod raft_terms;
+
 pub mod raft {
+    pub use super::raft_terms::{Meaning, MessageField};
     pub use orrery_view::raft::*;
 
     #[deprecated(note = "renamed to `FollowerProgress`")]

@@ -6,11 +6,11 @@ use crate::names::{address_location, instant};
 use crate::{events, flight};
 use orrery_cluster::{Cluster, Payload, PayloadSummary, Record, Summary};
 use orrery_etcd::raft::{Context, Entry, MessageType};
-use orrery_i18n::raft_terms;
+use orrery_i18n::raft_terms as terms;
 use orrery_network::Packet;
 use orrery_sim::{RecordId, Time};
 use orrery_view::inspector::{Field, InspectorView, Value};
-use orrery_view::raft::{MessageField, MessageView};
+use orrery_view::raft::MessageView;
 use orrery_view::subject::{Location, MessageId, Subject};
 
 use super::{InspectContext, causes, empty_view, field, summary, text};
@@ -93,15 +93,14 @@ fn raft_message(
     packet: &Packet<Payload>,
     arrives: Option<Time>,
 ) -> Option<MessageView> {
-    use MessageField as F;
     let Payload::Peer(peer) = &packet.payload else { return None };
     let message = &peer.message;
     let name = |host| cluster.topology().name(host).clone();
     let mut fields = vec![
-        (F::Type, message.kind.to_smolstr()),
-        (F::From, format_smolstr!("{:x} ({})", message.from, name(packet.from.host))),
-        (F::To, format_smolstr!("{:x} ({})", message.to, name(packet.to.host))),
-        (F::Term, message.term.to_smolstr()),
+        ("type", message.kind.to_smolstr(), terms::TYPE),
+        ("from", format_smolstr!("{:x} ({})", message.from, name(packet.from.host)), terms::FROM),
+        ("to", format_smolstr!("{:x} ({})", message.to, name(packet.to.host)), terms::TO),
+        ("term", message.term.to_smolstr(), terms::TERM),
     ];
     let has_log_position = matches!(
         message.kind,
@@ -111,35 +110,32 @@ fn raft_message(
             | MessageType::MsgAppResp
     );
     if has_log_position {
-        fields.push((F::LogTerm, message.log_term.to_smolstr()));
-        fields.push((F::Index, message.index.to_smolstr()));
+        fields.push(("logTerm", message.log_term.to_smolstr(), terms::LOG_TERM));
+        fields.push(("index", message.index.to_smolstr(), terms::INDEX));
     }
     if matches!(message.kind, MessageType::MsgApp | MessageType::MsgProp) {
         let entry = |entry: &Entry<_>| format!("{}/{}", entry.term, entry.index);
         let entries: Vec<String> = message.entries.iter().map(entry).collect();
-        fields.push((F::Entries, format_smolstr!("[{}]", entries.join(" "))));
+        fields.push(("entries", format_smolstr!("[{}]", entries.join(" ")), terms::ENTRIES));
     }
     if matches!(message.kind, MessageType::MsgApp | MessageType::MsgHeartbeat) {
-        fields.push((F::Commit, message.commit.to_smolstr()));
+        fields.push(("commit", message.commit.to_smolstr(), terms::COMMIT));
     }
     if message.kind.promises() {
-        fields.push((F::Reject, message.reject.to_smolstr()));
+        fields.push(("reject", message.reject.to_smolstr(), terms::REJECT));
     }
     if message.reject && message.kind == MessageType::MsgAppResp {
-        fields.push((F::RejectHint, message.reject_hint.to_smolstr()));
+        fields.push(("rejectHint", message.reject_hint.to_smolstr(), terms::REJECT_HINT));
     }
     if message.context != Context::None {
-        fields.push((F::Context, format_smolstr!("{:?}", message.context)));
+        fields.push(("context", format_smolstr!("{:?}", message.context), terms::CONTEXT));
     }
     if let Some(snapshot) = &message.snapshot {
         let (term, index) = (snapshot.last.term, snapshot.last.index);
-        fields.push((F::Snapshot, format_smolstr!("{term}/{index}")));
+        fields.push(("snapshot", format_smolstr!("{term}/{index}"), terms::SNAPSHOT));
     }
     let when = |at: Time| SmolStr::from(orrery_view::format::instant(instant(cluster, at)));
-    fields.push((F::Sent, when(packet.sent)));
-    fields.extend(arrives.map(|at| (F::Arrives, when(at))));
-    let explained =
-        |(field, value): (F, SmolStr)| (field.name(), value, raft_terms::message_field(field));
-    let fields = fields.into_iter().map(explained).collect();
+    fields.push(("sent", when(packet.sent), terms::SENT));
+    fields.extend(arrives.map(|at| ("arrives", when(at), terms::ARRIVES)));
     Some(MessageView { kind: message.kind.to_smolstr(), fields })
 }

@@ -5,10 +5,11 @@ use smol_str::ToSmolStr;
 use crate::events::Records;
 use orrery_cluster::{Cluster, Record};
 use orrery_etcd as etcd;
+use orrery_etcd::raft::MessageType::{MsgPreVote, MsgPreVoteResp};
 use orrery_etcd::raft::log_line::{Election, Replication, Request, Sentence, Store};
-use orrery_i18n::raft_terms;
+use orrery_i18n::{Texts, raft_terms as terms};
 use orrery_sim::RecordId;
-use orrery_view::raft::{Meaning, RaftLogLine};
+use orrery_view::raft::RaftLogLine;
 
 /// Maximum number of lines shown.
 const LINES_MAX: usize = 6;
@@ -47,15 +48,12 @@ fn since(from: RecordId, cluster: &Cluster, records: &Records) -> Vec<RaftLogLin
     let line_view = |(at, line): (u8, &std::sync::Arc<etcd::raft::Line>)| RaftLogLine {
         who: cluster.topology().name(cluster.topology().master(at)).clone(),
         line: line.to_smolstr(),
-        meaning: meaning(&line.sentence).map(|it| match line.to_smolstr().contains("MsgPreVote") {
-            true => raft_terms::pre_vote_meaning(it),
-            false => raft_terms::meaning(it),
-        }),
+        meaning: meaning(&line.sentence),
     };
     lines.take(LINES_MAX).map(line_view).collect()
 }
 
-const fn meaning(sentence: &Sentence) -> Option<Meaning> {
+const fn meaning(sentence: &Sentence) -> Option<Texts> {
     match sentence {
         Sentence::Election(message) => election(message),
         Sentence::Replication(message) => replication(message),
@@ -64,63 +62,70 @@ const fn meaning(sentence: &Sentence) -> Option<Meaning> {
     }
 }
 
-const fn election(message: &Election) -> Option<Meaning> {
+const fn election(message: &Election) -> Option<Texts> {
     Some(match message {
-        Election::BecameFollower { .. } => Meaning::Follows,
-        Election::BecamePreCandidate { .. } => Meaning::AsksFirst,
-        Election::BecameCandidate { .. } => Meaning::Stands,
-        Election::BecameLeader { .. } => Meaning::Leads,
-        Election::Starting { .. } => Meaning::TimerRanOut,
+        Election::BecameFollower { .. } => terms::BECAME_FOLLOWER,
+        Election::BecamePreCandidate { .. } => terms::BECAME_PRE_CANDIDATE,
+        Election::BecameCandidate { .. } => terms::BECAME_CANDIDATE,
+        Election::BecameLeader { .. } => terms::BECAME_LEADER,
+        Election::Starting { .. } => terms::ELECTION_TIMEOUT,
         Election::AlreadyLeader => return None,
-        Election::Unpromotable | Election::PendingConfChanges { .. } => Meaning::MayNotStand,
-        Election::SentRequest { .. } => Meaning::Asked,
-        Election::Received { granted: true, .. } => Meaning::GotVote,
-        Election::Received { .. } => Meaning::WasRefused,
-        Election::Tallied { .. } => Meaning::Counted,
-        Election::Cast(_) => Meaning::GaveVote,
-        Election::Rejected(_) => Meaning::RefusedVote,
-        Election::InLease { .. } => Meaning::KeepsToLeader,
-        Election::HigherTerm { .. } => Meaning::LaterTerm,
-        Election::LowerTerm { .. } => Meaning::EarlierTerm,
-        Election::QuorumInactive => Meaning::NoQuorum,
+        Election::Unpromotable | Election::PendingConfChanges { .. } => terms::CANNOT_CAMPAIGN,
+        Election::SentRequest { kind: MsgPreVote, .. } => terms::PRE_VOTE_REQUESTED,
+        Election::SentRequest { .. } => terms::VOTE_REQUESTED,
+        Election::Received { kind: MsgPreVoteResp, granted: true, .. } => terms::PRE_VOTE_GRANTED,
+        Election::Received { granted: true, .. } => terms::VOTE_GRANTED,
+        Election::Received { kind: MsgPreVoteResp, .. } => terms::PRE_VOTE_REJECTED,
+        Election::Received { .. } => terms::VOTE_REJECTED,
+        Election::Tallied { kind: MsgPreVoteResp, .. } => terms::PRE_VOTE_TALLIED,
+        Election::Tallied { .. } => terms::VOTE_TALLIED,
+        Election::Cast(request) if matches!(request.kind, MsgPreVote) => terms::PRE_VOTE_CAST,
+        Election::Cast(_) => terms::VOTE_CAST,
+        Election::Rejected(_) => terms::REJECTS_VOTE,
+        Election::InLease { .. } => terms::IN_LEASE,
+        Election::HigherTerm { .. } => terms::HIGHER_TERM,
+        Election::LowerTerm { .. } => terms::LOWER_TERM,
+        Election::QuorumInactive => terms::NO_QUORUM,
     })
 }
 
-const fn replication(message: &Replication) -> Option<Meaning> {
+const fn replication(message: &Replication) -> Option<Texts> {
     Some(match message {
-        Replication::AppendRefused { .. } => Meaning::EntriesRefused,
-        Replication::Decreased { .. } => Meaning::GoesBack,
-        Replication::Recovered { .. } => Meaning::InStep,
-        Replication::SentSnapshot { .. } | Replication::Paused { .. } => Meaning::SentSnapshot,
-        Replication::SnapshotReported { .. } => Meaning::SnapshotReported,
-        Replication::Unreachable { .. } => Meaning::Unreachable,
+        Replication::AppendRefused { .. } => terms::ENTRIES_REFUSED,
+        Replication::Decreased { .. } => terms::NEXT_DECREASED,
+        Replication::Recovered { .. } => terms::RECOVERED,
+        Replication::SentSnapshot { .. } | Replication::Paused { .. } => terms::SENT_SNAPSHOT,
+        Replication::SnapshotReported { .. } => terms::SNAPSHOT_REPORTED,
+        Replication::Unreachable { .. } => terms::UNREACHABLE,
         _ => return None,
     })
 }
 
-const fn request(message: &Request) -> Option<Meaning> {
+const fn request(message: &Request) -> Option<Texts> {
     Some(match message {
         Request::NoLeaderForProposal { .. }
         | Request::NoLeaderForRead { .. }
-        | Request::NoLeaderForTransfer { .. } => Meaning::NobodyToAsk,
-        Request::ConfChangeIgnored(_) => Meaning::ChangeIgnored,
-        Request::TransferStarted { .. } | Request::TransferInProgress { .. } => Meaning::HandsOver,
-        Request::TimeoutNowAtOnce { .. } | Request::TimeoutNowCaughtUp { .. } => Meaning::TellsHeir,
-        Request::TimeoutNow { .. } => Meaning::Stands,
-        Request::TransferAborted { .. } => Meaning::HandOverFailed,
+        | Request::NoLeaderForTransfer { .. } => terms::NO_LEADER,
+        Request::ConfChangeIgnored(_) => terms::CHANGE_IGNORED,
+        Request::TransferStarted { .. } | Request::TransferInProgress { .. } => {
+            terms::TRANSFER_STARTED
+        }
+        Request::TimeoutNowAtOnce { .. } | Request::TimeoutNowCaughtUp { .. } => terms::TIMEOUT_NOW,
+        Request::TimeoutNow { .. } => terms::BECAME_CANDIDATE,
+        Request::TransferAborted { .. } => terms::TRANSFER_ABORTED,
         _ => return None,
     })
 }
 
-const fn store(message: &Store) -> Option<Meaning> {
+const fn store(message: &Store) -> Option<Texts> {
     Some(match message {
-        Store::NewRaft { .. } => Meaning::Started,
-        Store::SwitchedConfig { .. } => Meaning::MembersChanged,
-        Store::RejectedAppend { .. } => Meaning::DoesNotFit,
-        Store::FoundConflict { .. } => Meaning::Conflict,
-        Store::ReplacedUnstable { .. } | Store::TruncatedUnstable { .. } => Meaning::Overwrites,
-        Store::Restoring { .. } => Meaning::Restores,
-        Store::Restored { .. } | Store::FastForwarded { .. } => Meaning::Restored,
+        Store::NewRaft { .. } => terms::STARTED,
+        Store::SwitchedConfig { .. } => terms::MEMBERS_CHANGED,
+        Store::RejectedAppend { .. } => terms::REJECTS_APPEND,
+        Store::FoundConflict { .. } => terms::CONFLICT,
+        Store::ReplacedUnstable { .. } | Store::TruncatedUnstable { .. } => terms::OVERWRITES,
+        Store::Restoring { .. } => terms::RESTORES,
+        Store::Restored { .. } | Store::FastForwarded { .. } => terms::RESTORED,
         _ => return None,
     })
 }

@@ -21,8 +21,8 @@ use super::subject::MessageId;
 
 pub use dials::{Cables, StabilityWarning, Timing};
 pub use layout::RingLayout;
-pub use log_line::{Meaning, RaftLogLine};
-pub use message::{MessageField, MessageView};
+pub use log_line::RaftLogLine;
+pub use message::MessageView;
 pub use ring::{RING, member_radius, on_way, seat};
 #[doc(hidden)]
 pub use write::{RaftWrite, WriteOutcome};
