@@ -25,15 +25,7 @@ pub fn Actions(
     let page = page();
     let available = distinct(move || available_actions(page));
     let button = move |(action, label): (RaftAction, String)| {
-        view! {
-            <button
-                type="button"
-                class="button"
-                on:click=move |_| page.send(Intent::Raft(action.clone()))
-            >
-                {label}
-            </button>
-        }
+        view! { <Button on_click=move |_| page.send(Intent::Raft(action.clone()))>{label}</Button> }
     };
     view! {
         <div class="raft__hands" role="group" aria-label=t(Lang::raft_actions)>
@@ -134,13 +126,8 @@ fn open_disk_menu(page: Page, event: &MouseEvent, name: &SmolStr) {
     let item = |action: MemberAction| {
         let harmful = matches!(action, MemberAction::CorruptSnapshot | MemberAction::Wipe);
         let raft_action = RaftAction::Member(name.clone(), action);
-        Item {
-            label: lang.member_action(action).to_string(),
-            detail: String::new(),
-            harmful,
-            checked: false,
-            on_choose: Callback::new(move |()| page.send(Intent::Raft(raft_action.clone()))),
-        }
+        let choose = move || page.send(Intent::Raft(raft_action.clone()));
+        Item { harmful, ..Item::new(lang.member_action(action), choose) }
     };
     let group = Group { title: String::new(), items: MemberAction::DISK.map(item).into() };
     page.menu.open_below(event, lang.raft_disk().to_string(), vec![group]);

@@ -126,17 +126,13 @@ fn Row(
     let name = distinct(move || member(raft, at, |member, _| member.name.to_string()));
     // Most frames change little or nothing here, so classes are rebuilt only on a change, and a
     // cell rerenders only when its own entry changes.
-    let snapshot = distinct(move || {
-        member(raft, at, |member, raft| (member.cells.clone(), member.log, raft.window))
-    });
+    let snapshot =
+        distinct(move || member(raft, at, |member, _| (member.cells.clone(), member.log)));
     let lost = distinct(move || raft.with(|raft| raft.lost_entries()));
     let row = memo(move || {
+        let (cells, log) = snapshot.get().unwrap_or_default();
         let lost = lost.get();
-        snapshot.with(|snapshot| {
-            snapshot
-                .as_ref()
-                .map(|(cells, log, window)| visible_entries(cells, *log, *window, &lost))
-        })
+        cells.iter().map(|cell| (cell.clone(), entry_class(cell, log, &lost))).collect::<Vec<_>>()
     });
     let progress = distinct(move || {
         member(raft, at, |member, _| member.known.map(|progress| (progress.matched, progress.next)))
@@ -152,7 +148,7 @@ fn Row(
     });
     // The commit index keeps its bar if its entry is folded away.
     let is_edge = move || {
-        let committed = snapshot.with(|it| it.as_ref().map(|(_, log, _)| log.committed + 1));
+        let committed = snapshot.with(|it| it.as_ref().map(|(_, log)| log.committed + 1));
         committed == columns.with(|all| all.first().copied())
     };
     view! {
@@ -174,28 +170,15 @@ fn member<T>(
     raft.with(|raft| raft.members.get(at).map(|member| read(member, raft)))
 }
 
-/// The first visible log index, and the entry in each column from there.
-type VisibleEntries = (u64, Vec<Option<Entry>>);
-
 /// A log entry and its CSS class.
 type Entry = (LogCell, String);
 
-fn visible_entries(
-    cells: &[LogCell],
-    log: LogEdges,
-    (first, last): (u64, u64),
-    lost: &[(u64, u64)],
-) -> VisibleEntries {
-    let entry = |index: u64| {
-        let cell = cells.iter().find(|cell| cell.index == index)?;
-        let edge = if log.committed == index { " entry--edge" } else { "" };
-        let status = log.entry_state(index).slug();
-        let struck = if lost.contains(&(cell.term, index)) { " entry--lost" } else { "" };
-        let colour = cell.term % TERM_COLOURS;
-        let class = format!("entry entry--{status} entry--term-{colour}{edge}{struck}");
-        Some((cell.clone(), class))
-    };
-    (first, (first..=last).map(entry).collect())
+fn entry_class(cell: &LogCell, log: LogEdges, lost: &[(u64, u64)]) -> String {
+    let edge = if log.committed == cell.index { " entry--edge" } else { "" };
+    let status = log.entry_state(cell.index).slug();
+    let struck = if lost.contains(&(cell.term, cell.index)) { " entry--lost" } else { "" };
+    let colour = cell.term % TERM_COLOURS;
+    format!("entry entry--{status} entry--term-{colour}{edge}{struck}")
 }
 
 /// One log entry of one member.
@@ -205,15 +188,10 @@ fn Cell(
     at: usize,
     /// The log index.
     index: u64,
-    row: Memo<Option<VisibleEntries>>,
+    row: Memo<Vec<Entry>>,
 ) -> impl IntoView {
     let page = page();
-    let entry = memo(move || {
-        row.with(|row| {
-            let (first, entries) = row.as_ref()?;
-            entries.get(index.checked_sub(*first)? as usize)?.clone()
-        })
-    });
+    let entry = memo(move || row.with(|row| row.iter().find(|it| it.0.index == index).cloned()));
     // An entry's status changes several times as it commits, but its element is created once.
     let exists = memo(move || entry.with(Option::is_some));
     let class = move || entry.with(|entry| entry.as_ref().map(|(_, class)| class.clone()));

@@ -6,6 +6,7 @@ use crate::actions::open_context_menu;
 use crate::derived::distinct;
 use crate::icons::Icon;
 use crate::page::{Page, page};
+use crate::text::Message;
 use orrery_i18n::{Lang, raft_labels as labels};
 use orrery_view::geometry::Point;
 use orrery_view::node::RaftRole;
@@ -15,30 +16,17 @@ use orrery_view::subject::{Location, Part, Subject};
 use super::logs::TERM_COLOURS;
 use super::partitions::Drag;
 
-/// Returns the CSS class that gives a member the shape for its role.
-const fn member_class(member: &RaftMember) -> &'static str {
-    match (member.runs, member.role) {
-        _ if !member.belongs => "member member--stopped",
-        (false, _) => "member member--stopped member--down",
-        _ if member.paused => "member member--paused",
-        _ if member.is_learner => "member member--learner",
-        (_, RaftRole::Leader) => "member member--leader",
-        (_, RaftRole::Follower) => "member",
-        (_, RaftRole::Candidate) => "member member--candidate",
-        (_, RaftRole::PreCandidate) => "member member--pre-candidate",
-    }
-}
-
-fn role_label(member: &RaftMember, lang: Lang) -> &'static str {
-    match (member.runs, member.role) {
-        _ if !member.belongs => lang.raft_removed(),
-        (false, _) => lang.raft_stopped(),
-        _ if member.paused => lang.raft_paused(),
-        (_, RaftRole::Leader) => lang.role_leader(),
-        (_, RaftRole::Follower) if member.is_learner => lang.raft_learner(),
-        (_, RaftRole::Follower) => lang.role_follower(),
-        (_, RaftRole::Candidate) => lang.role_candidate(),
-        (_, RaftRole::PreCandidate) => lang.role_pre_candidate(),
+/// Returns the CSS class that gives a member the shape for its role, and the name of that role.
+fn role(member: &RaftMember) -> (&'static str, Message) {
+    match member.role {
+        _ if !member.belongs => ("member member--stopped", Lang::raft_removed),
+        _ if !member.runs => ("member member--stopped member--down", Lang::raft_stopped),
+        _ if member.paused => ("member member--paused", Lang::raft_paused),
+        _ if member.is_learner => ("member member--learner", Lang::raft_learner),
+        RaftRole::Leader => ("member member--leader", Lang::role_leader),
+        RaftRole::Follower => ("member", Lang::role_follower),
+        RaftRole::Candidate => ("member member--candidate", Lang::role_candidate),
+        RaftRole::PreCandidate => ("member member--pre-candidate", Lang::role_pre_candidate),
     }
 }
 
@@ -60,15 +48,14 @@ pub fn Member(
 ) -> impl IntoView {
     let page = page();
     let raft = page.store.raft;
-    let snapshot = distinct(move || raft.with(|raft| raft.members.get(at).cloned()));
+    let snapshot =
+        distinct(move || raft.with(|raft| raft.members.get(at).cloned().unwrap_or_default()));
     let drag: RwSignal<Option<Drag>> = expect_context();
     let style = move || {
         position_style(layout.with(|layout| layout.seat(at)), drag.get().filter(|it| it.at == at))
     };
-    let subject = move || {
-        let name = snapshot.with_untracked(|member| member.as_ref().map(|m| m.name.clone()));
-        Subject::Place(Location::Part(name.unwrap_or_default(), Part::Etcd))
-    };
+    let name = move || snapshot.with_untracked(|member| member.name.clone());
+    let subject = move || Subject::Place(Location::Part(name(), Part::Etcd));
     let on_release = move |_: web_sys::PointerEvent| {
         if let Some(drag) = drag.get_untracked().filter(|drag| drag.exceeds_click()) {
             layout.with_untracked(|layout| drag.drop(page, layout));
@@ -82,17 +69,15 @@ pub fn Member(
             page.select(subject());
         }
     };
-    let class = move || snapshot.with(|member| member.as_ref().map(member_class));
+    let class = move || snapshot.with(|member| role(member).0);
     let selected = move || page.selected.get().is_some_and(|selected| selected == subject());
     // The member at which the last step ended: a message's receiver, or a timer's owner.
     let acts = move || {
         let last = page.store.step.with(|step| step.parts.last().cloned());
         last.is_some_and(|location| Subject::Place(location) == subject())
     };
-    let menu = move |event: web_sys::MouseEvent| {
-        let name = snapshot.with_untracked(|member| member.as_ref().map(|m| m.name.to_string()));
-        open_context_menu(page, &event, &subject(), &name.unwrap_or_default());
-    };
+    let menu =
+        move |event: web_sys::MouseEvent| open_context_menu(page, &event, &subject(), &name());
     view! {
         <button
             type="button"
@@ -127,35 +112,26 @@ pub fn Member(
 fn MemberLabel(
     /// The member's index.
     at: usize,
-    state: ReadSignal<Option<RaftMember>>,
+    state: ReadSignal<RaftMember>,
 ) -> impl IntoView {
     let page = page();
-    let with = move |read: fn(&RaftMember, Lang) -> String| {
-        move || {
-            let lang = page.lang.get();
-            state
-                .with(|member| member.as_ref().map(|member| read(member, lang)).unwrap_or_default())
-        }
-    };
     let status = distinct(move || tag(page, at));
     let side = distinct(move || page.store.raft.with(|raft| raft.sides().get(at).copied()));
     let side = move || side.get().map(|side| side_label(side, page.lang.get()));
-    let term = move || state.with(|member| member.as_ref().map_or(0, |member| member.term));
+    let term = move || state.with(|member| member.term);
     let colour = move || format!("member__term entry--term-{}", term() % TERM_COLOURS);
     view! {
-            <Show when=move || state.with(|m| m.as_ref().is_some_and(leads))>
-                <span class="member__crown"><Icon name="crown"/></span>
-            </Show>
-            <Show when=move || state.with(|m| m.as_ref().is_some_and(|m| !m.runs && m.belongs))>
+        <Show when=move || state.with(leads)>
+            <span class="member__crown"><Icon name="crown"/></span>
+        </Show>
+        <Show when=move || state.with(|it| !it.runs && it.belongs)>
             <span class="member__cross"><Icon name="close"/></span>
         </Show>
-        <strong class="member__name">{with(|member, _| member.name.to_string())}</strong>
-            <span class="member__role">{with(|member, lang| role_label(member, lang).to_string())}</span>
-            <span class=colour>
-                {with(|member, lang| format!("{} {}", lang.term(), member.term))}
-            </span>
-            {side}
-            <span class="member__tag">{move || status.get()}</span>
+        <strong class="member__name">{move || state.with(|it| it.name.to_string())}</strong>
+        <span class="member__role">{move || (state.with(role).1)(page.lang.get())}</span>
+        <span class=colour>{move || format!("{} {}", page.lang.get().term(), term())}</span>
+        {side}
+        <span class="member__tag">{move || status.get()}</span>
     }
 }
 
@@ -165,8 +141,7 @@ fn side_label(side: Side, lang: Lang) -> AnyView {
         Side::Minority => labels::MINORITY,
         Side::NoMajority => labels::NO_MAJORITY,
     };
-    view! { <span class="member__side" data-side=side.slug()>{*lang.pick(&texts)}</span> }
-        .into_any()
+    view! { <span class="member__side" data-side=side.slug()>{texts[lang]}</span> }.into_any()
 }
 
 /// Returns whether a member is a running leader.

@@ -79,11 +79,8 @@ impl Drag {
 pub fn open_links_menu(page: Page, event: &MouseEvent, name: &SmolStr) {
     let lang = page.lang.get_untracked();
     let item = move |label: String, action: RaftAction, checked: bool| Item {
-        label,
-        detail: String::new(),
-        harmful: false,
         checked,
-        on_choose: Callback::new(move |()| page.send(Intent::Raft(action.clone()))),
+        ..Item::new(&label, move || page.send(Intent::Raft(action.clone())))
     };
     let groups = page.store.raft.with_untracked(|raft| {
         let at = raft.members.iter().position(|member| member.name == *name)?;
@@ -111,11 +108,8 @@ pub fn open_links_menu(page: Page, event: &MouseEvent, name: &SmolStr) {
             }
         });
         Some(vec![
-            Group {
-                title: lang.raft_groups().to_string(),
-                items: with.chain([apart, isolate]).collect(),
-            },
-            Group { title: lang.raft_one_way().to_string(), items: one_way.collect() },
+            Group::new(lang.raft_groups(), with.chain([apart, isolate]).collect()),
+            Group::new(lang.raft_one_way(), one_way.collect()),
         ])
     });
     if let Some(groups) = groups {

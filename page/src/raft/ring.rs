@@ -91,20 +91,17 @@ fn links_svg(raft: &RaftView, layout: &RingLayout) -> String {
     let pairs = (0..count).flat_map(|a| (a + 1..count).map(move |b| (a, b)));
     let line = |(a, b): (usize, usize)| {
         let (from, to) = (layout.seat(a), layout.seat(b));
-        let class = match (raft.is_cut(a, b), raft.is_cut(b, a)) {
-            (true, true) => "way way--cut",
-            (true, false) | (false, true) => "way way--half",
-            _ if leads(&raft.members[a]) || leads(&raft.members[b]) => "way way--led",
-            _ => "way",
-        };
         // For a one-way cut, the half at the blocked sender is drawn as cut.
         let middle = Point { x: (from.x + to.x) / 2.0, y: (from.y + to.y) / 2.0 };
-        let half = match (raft.is_cut(a, b), raft.is_cut(b, a)) {
-            (true, false) => stroke("way way--cut", from, middle),
-            (false, true) => stroke("way way--cut", to, middle),
-            _ => String::new(),
-        };
-        stroke(class, from, to) + &half
+        let half =
+            |sender| stroke("way way--half", from, to) + &stroke("way way--cut", sender, middle);
+        let is_led = leads(&raft.members[a]) || leads(&raft.members[b]);
+        match (raft.is_cut(a, b), raft.is_cut(b, a)) {
+            (true, true) => stroke("way way--cut", from, to),
+            (true, false) => half(from),
+            (false, true) => half(to),
+            (false, false) => stroke(if is_led { "way way--led" } else { "way" }, from, to),
+        }
     };
     let to_member = |at| stroke("way way--client", layout.seat(CLIENT), layout.seat(at));
     hulls(raft, layout)
