@@ -15,6 +15,8 @@ struct Experiment {
     icon: &'static str,
     label: Message,
     hint: Texts,
+    /// Whether playback starts. A split waits, so that the user can write to the old leader.
+    plays: bool,
     /// Returns what to send, if the experiment is possible now.
     intent: fn(&RaftView) -> Option<Intent>,
 }
@@ -24,12 +26,14 @@ const EXPERIMENTS: [Experiment; 4] = [
         icon: "plus",
         label: Lang::raft_write,
         hint: labels::WRITE_HINT,
+        plays: false,
         intent: |_| Some(Intent::Raft(RaftAction::Write)),
     },
     Experiment {
         icon: "break",
         label: Lang::raft_crash_leader,
         hint: labels::CRASH_HINT,
+        plays: true,
         intent: |raft| {
             Some(Intent::Raft(RaftAction::Member(raft.leader()?.name.clone(), MemberAction::Crash)))
         },
@@ -38,6 +42,7 @@ const EXPERIMENTS: [Experiment; 4] = [
         icon: "cut",
         label: Lang::raft_split_label,
         hint: labels::SPLIT_HINT,
+        plays: false,
         intent: |raft| {
             let groups = Some(raft.split()).filter(|[minority, _]| !minority.is_empty())?;
             Some(Intent::Raft(RaftAction::Groups(groups.into())))
@@ -47,6 +52,7 @@ const EXPERIMENTS: [Experiment; 4] = [
         icon: "check",
         label: |lang| labels::REPAIR[lang],
         hint: labels::REPAIR_HINT,
+        plays: true,
         intent: |_| Some(Intent::Fault(Fault::HealAll)),
     },
 ];
@@ -54,15 +60,23 @@ const EXPERIMENTS: [Experiment; 4] = [
 #[component]
 pub fn Experiments() -> impl IntoView {
     let page = page();
-    let button = move |Experiment { icon, label, hint, intent }: Experiment| {
+    let button = move |Experiment { icon, label, hint, plays, intent }: Experiment| {
         let intent = distinct(move || page.store.raft.with(|raft| intent(raft)));
+        let run = move |_| {
+            let Some(intent) = intent.get_untracked() else { return };
+            // Play comes first, so that the command's caption is shown for a whole step.
+            if plays && !untrack(|| page.store.has_lesson()) {
+                page.send(Intent::Play);
+            }
+            page.send(intent);
+        };
         // `disabled` would take the focus away, and the keys with it.
         view! {
             <button
                 type="button"
                 class="button"
                 aria-disabled=move || intent.with(Option::is_none).then_some("true")
-                on:click=move |_| intent.get_untracked().into_iter().for_each(|it| page.send(it))
+                on:click=run
             >
                 <Icon name=icon/>
                 <span>{t(label)}</span>" "
