@@ -120,11 +120,6 @@ pub enum GradeError {
 }
 
 impl HandIn {
-    /// Returns the hand-ins of [`Submission::all_in`]. That of a row without a link is empty.
-    pub fn all_in(source: &str, text: &str) -> Vec<Self> {
-        Submission::all_in(source, text).into_iter().map(|it| it.hand_in).collect()
-    }
-
     /// Returns whether a file that was dropped on the page holds hand-ins, rather than something to
     /// open: a session with a learner's name, or a list of links.
     pub fn is_in(name: &str, text: &str) -> bool {
@@ -203,13 +198,14 @@ mod tests {
         let link = format!("s1.{}", "a-_9".repeat(8));
         let sheet =
             format!("time,link\r\n9:00,\"https://a/#{link}\"\r\n9:01,[{link}b]({link}b)\r\n");
-        let found = HandIn::all_in("a.csv", &sheet);
-        let found: Vec<_> = found.iter().map(|it| (&*it.source, it.text.len())).collect();
+        let found = Submission::all_in("a.csv", &sheet);
+        let found: Vec<_> =
+            found.iter().map(|it| (&*it.hand_in.source, it.hand_in.text.len())).collect();
         assert_eq!(found, [("a.csv:2", 35), ("a.csv:3", 36)]);
         assert!(HandIn::is_in("a.csv", &sheet) && !HandIn::is_in("a.md", &sheet));
 
         let session = format!("# Orrery 0.9.0\ntyping {link}\n");
-        assert_eq!(HandIn::all_in("a", &session)[0].text, session);
+        assert_eq!(Submission::all_in("a", &session)[0].hand_in.text, session);
         assert!(!HandIn::is_in("a.orrery", &session));
         assert!(HandIn::is_in("a.orrery", &format!("{session}{NAME_LINE}name=a\n")));
     }

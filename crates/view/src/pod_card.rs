@@ -38,12 +38,6 @@ pub struct PodTraffic {
 }
 
 impl CardSize {
-    /// Returns the largest size that fits a box.
-    pub fn for_room(width: f64, height: f64, needs: Needs) -> Self {
-        let fits = |size: &Self| width >= size.min_width() && height >= size.height(needs);
-        [Self::Full, Self::Summary, Self::Name].into_iter().find(fits).unwrap_or(Self::Tile)
-    }
-
     /// Returns the least width.
     pub const fn min_width(self) -> f64 {
         match self {
@@ -89,22 +83,5 @@ impl CardSize {
             Self::Summary => "summary",
             Self::Full => "full",
         }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_card_takes_the_largest_size_that_holds_its_containers() {
-        let size = |width, height, containers| {
-            CardSize::for_room(width, height, Needs { containers, has_traffic: false })
-        };
-        assert_eq!(size(175.0, 190.0, 1), CardSize::Full);
-        assert_eq!(size(175.0, 190.0, 2), CardSize::Summary);
-        assert_eq!(size(175.0, 190.0, 9), CardSize::Name);
-        assert_eq!(size(100.0, 400.0, 1), CardSize::Name);
-        assert_eq!(size(300.0, 30.0, 1), CardSize::Tile);
     }
 }

@@ -236,7 +236,6 @@ pub enum ProbeAnswer {
 pub struct ProbeDetail {
     pub kind: ProbeKind,
     pub action: Action,
-    pub initial_delay: Duration,
     pub period: Duration,
     pub timeout: Duration,
     pub failure_threshold: u32,

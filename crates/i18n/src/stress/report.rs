@@ -245,7 +245,6 @@ crate::texts! {
     drawn(seed: u32, startup: &str, request: &str, lag: &str) =
         "Seed {seed}: the app starts in {startup}, a request takes {request}, and the data plane learns after {lag}, plus up to 1 s in kube-proxy.",
         "시드 {seed}: 기동 {startup}, 요청 처리 {request}, 데이터 플레인 반영 지연 {lag}(kube-proxy에서 최대 1초 추가)";
-    CHANGE = "Change", "변경안";
     WATCH = "Watch", "재현";
     row_changes(disruption: &str, before: &str, after: usize) =
         "{disruption}: from {before} to {after}.",

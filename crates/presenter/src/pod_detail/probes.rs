@@ -39,7 +39,6 @@ fn declared(kind: ProbeKind, spec: &Value, container: &Container) -> Option<Prob
     Some(ProbeDetail {
         kind,
         action: action(spec, container)?,
-        initial_delay: seconds(number("initialDelaySeconds")),
         period: seconds(number("periodSeconds")),
         timeout: seconds(number("timeoutSeconds")),
         failure_threshold: number("failureThreshold").try_into().unwrap_or(0),

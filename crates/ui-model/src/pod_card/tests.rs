@@ -24,7 +24,6 @@ fn readiness(failures: u32) -> ProbeDetail {
     ProbeDetail {
         kind: ProbeKind::Readiness,
         action: Action::Http { path: "/ready".into(), port: "8080".into() },
-        initial_delay: secs(0),
         period: secs(5),
         timeout: secs(1),
         failure_threshold: 3,

@@ -1,7 +1,5 @@
 //! Name truncation. The end of a name is kept, because it distinguishes pods.
 
-use crate::pod::PodView;
-
 /// The width of a monospace character at the smallest font size, in pixels.
 pub const LETTER_PX: f64 = 6.7;
 
@@ -34,31 +32,6 @@ pub fn short_name(name: &str, max: usize) -> String {
         return format!("…-{tail}");
     }
     keep_end(name, max)
-}
-
-/// Truncates a pod's name to `max` characters. The start of its workload's name is kept if there is
-/// room beside the suffix. System pods share a color, so they keep the workload's name instead.
-pub fn pod_name(pod: &PodView, max: usize) -> String {
-    let owner = pod.owner.id.name.as_str();
-    let suffix = pod.name.strip_prefix(owner).and_then(|rest| rest.rsplit_once('-'));
-    let Some((_, suffix)) = suffix.filter(|_| pod.name.len() > max) else {
-        return short_name(&pod.name, max);
-    };
-    match max.saturating_sub(suffix.len() + 1) {
-        room if room > owner.len() => format!("{owner}-…{suffix}"),
-        _ if pod.is_system() && owner.len() <= max => owner.to_string(),
-        _ if pod.is_system() => keep_start(owner.trim_start_matches("kube-"), max),
-        room @ 3.. => format!("{owner:.room$}…{suffix}"),
-        _ => short_name(&pod.name, max),
-    }
-}
-
-/// Truncates `name` to its first word if that fits, otherwise to `max` characters.
-fn keep_start(name: &str, max: usize) -> String {
-    match name.split('-').next() {
-        Some(word) if word.len() <= max => word.to_string(),
-        _ => format!("{name:.0$}…", max.saturating_sub(1)),
-    }
 }
 
 /// Truncates `name` to an ellipsis and its last `max - 1` characters.
@@ -97,16 +70,6 @@ mod tests {
         check("order-tracking-6d4b8f7c9-2xk7p", 6, "…2xk7p");
         check("averyverylongname", 8, "…ongname");
         check("파드-하나-둘셋", 7, "…-둘셋");
-    }
-
-    #[test]
-    fn pods_keep_their_workload_if_there_is_room() {
-        let (_, mut pod) = crate::sample::teaching().pods.pop_first().expect("there are pods");
-        assert_eq!(pod_name(&pod, 22), "order-tracking-…2xk7p");
-        assert_eq!(pod_name(&pod, 11), "order…2xk7p");
-        assert_eq!(pod_name(&pod, 8), "…-2xk7p");
-        pod.namespace = "kube-system".into();
-        assert_eq!([pod_name(&pod, 14), pod_name(&pod, 6)], ["order-tracking", "order"]);
     }
 
     #[test]

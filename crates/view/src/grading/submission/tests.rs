@@ -89,7 +89,8 @@ fn a_stray_quote_swallows_no_row() {
 #[test]
 fn a_row_names_its_first_line_and_each_of_its_links_is_graded() {
     let text = "Name,Link\r\n\"A\r\nB\",LINK LINKb\r\n\r\nC,\r\n".replace("LINK", &address());
-    let sources: Vec<_> = HandIn::all_in("a.csv", &text).into_iter().map(|it| it.source).collect();
+    let sources: Vec<_> =
+        Submission::all_in("a.csv", &text).into_iter().map(|it| it.hand_in.source).collect();
     assert_eq!(sources, ["a.csv:2", "a.csv:2", "a.csv:5"]);
 }
 
@@ -143,11 +144,11 @@ fn a_session_loses_only_the_blanks_that_were_added() {
     let session = "# Orrery 0.9.0\ndraft a <<EOF\nown \n\nEOF\nprogress hand-in name=a\n";
     for end in ["\n", "\r\n", "  \n", "\t\r\n"] {
         let text = format!("\u{feff}\n{session}").replace('\n', end);
-        assert_eq!(HandIn::all_in("a", &text)[0].text, session);
+        assert_eq!(Submission::all_in("a", &text)[0].hand_in.text, session);
         assert!(HandIn::is_in("a", &text));
     }
     let uneven = session.replace("EOF\n", "EOF \n");
-    assert_eq!(HandIn::all_in("a", &uneven)[0].text, session.replace("own ", "own"));
+    assert_eq!(Submission::all_in("a", &uneven)[0].hand_in.text, session.replace("own ", "own"));
 }
 
 #[test]
