@@ -151,9 +151,12 @@ mod tests {
     fn applying_a_diff_gives_the_new_picture() {
         let empty = Picture::default();
         let full = sample::teaching();
-        let mut crowded = sample::crowded();
-        crowded.cuts.push(Cut::between("z", "a"));
-        for (old, new) in [(&empty, &full), (&full, &crowded), (&crowded, &full), (&full, &empty)] {
+        let mut broken = full.clone();
+        broken.masters.values_mut().for_each(|master| master.etcd = None);
+        broken.workers.values_mut().for_each(|worker| worker.cordoned = true);
+        broken.pods.pop_first();
+        broken.cuts.push(Cut::between("z", "a"));
+        for (old, new) in [(&empty, &full), (&full, &broken), (&broken, &full), (&full, &empty)] {
             let mut picture = old.clone();
             for change in diff(old, new) {
                 picture.apply(change);
