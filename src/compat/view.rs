@@ -198,18 +198,8 @@ pub mod manuscript {
     pub use super::editor::*;
 }
 
-pub mod pod {
-    pub use orrery_view::pod::*;
-
-    #[deprecated(note = "renamed to `PodDisplayState`")]
-    pub use orrery_view::pod::PodDisplayState as PodLook;
-
-    #[deprecated(note = "renamed to `count_states`")]
-    pub use orrery_view::pod::count_states as count_looks;
-
-    #[deprecated(note = "renamed to `top_states`")]
-    pub use orrery_view::pod::top_states as telling_looks;
-}
+pub mod object;
+pub mod pod;
 
 mod raft_terms;
 

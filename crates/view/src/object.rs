@@ -1,13 +1,10 @@
-//! The Objects view: API objects as a tree by owner reference.
-//!
-//! Deployments, ReplicaSets, Services and the like run on no host, so they are not on the stage.
-//! Their pods are the leaves of the tree.
+//! The Objects view: API objects as a tree by owner reference, with pods as its leaves.
 
 use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
 
 use super::order;
-use super::pod::{OwnerSlot, PodDisplayState, PodId};
+use super::pod::{OwnerSlot, PodId};
 use super::subject::ObjectId;
 use super::treegrid::Row;
 use crate::Bilingual;
@@ -183,34 +180,6 @@ fn add_level(
         if open == Some(true) && level < LEVELS_MAX {
             add_level(children, level + 1, leaves, closed, rows);
         }
-    }
-}
-
-/// A workload in the map's legend.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub struct LegendEntry {
-    pub id: ObjectId,
-    /// The workload's color.
-    pub slot: OwnerSlot,
-    /// The ready and desired pod counts.
-    pub ready: (u32, u32),
-}
-
-impl LegendEntry {
-    /// Returns the entry for `object`, or `None` unless it is a top-level workload.
-    pub fn of(object: &ObjectView) -> Option<Self> {
-        Some(Self { id: object.id.clone(), slot: object.slot?, ready: object.ready? })
-    }
-
-    /// Returns `Ready` if all desired pods are ready, otherwise `Waiting`.
-    pub const fn display_state(&self) -> PodDisplayState {
-        if self.ready.0 >= self.ready.1 { PodDisplayState::Ready } else { PodDisplayState::Waiting }
-    }
-
-    #[doc(hidden)]
-    #[deprecated(note = "renamed to `display_state`")]
-    pub const fn look(&self) -> PodDisplayState {
-        self.display_state()
     }
 }
 

@@ -6,7 +6,6 @@
 use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
 
-use super::order;
 use super::subject::{ObjectId, Subject, is_system_namespace};
 
 /// A pod's UID, which distinguishes successive pods of the same name.
@@ -172,50 +171,6 @@ impl PodView {
     }
 }
 
-/// Counts pods by display state, in the order of [`PodDisplayState::ALL`], omitting zeros.
-pub fn count_states<'a>(pods: impl Iterator<Item = &'a PodView>) -> Vec<(PodDisplayState, usize)> {
-    let mut counts = [0usize; PodDisplayState::ALL.len()];
-    for pod in pods {
-        counts[pod.look as usize] += 1;
-    }
-    PodDisplayState::ALL.into_iter().zip(counts).filter(|&(_, count)| count > 0).collect()
-}
-
-/// Returns at most `max` of the counts: ready pods first, then the worst states.
-pub fn top_states(
-    counts: &[(PodDisplayState, usize)],
-    max: usize,
-) -> Vec<(PodDisplayState, usize)> {
-    const WORST_FIRST: [PodDisplayState; 7] = [
-        PodDisplayState::Ready,
-        PodDisplayState::Failed,
-        PodDisplayState::Unknown,
-        PodDisplayState::NotReady,
-        PodDisplayState::Waiting,
-        PodDisplayState::Terminating,
-        PodDisplayState::Succeeded,
-    ];
-    let of = |state: PodDisplayState| counts.iter().find(|(other, _)| *other == state).copied();
-    WORST_FIRST.into_iter().filter_map(of).take(max).collect()
-}
-
-/// Returns the three most frequent scheduling messages, each with its count if it repeats.
-pub fn reasons(messages: impl Iterator<Item = SmolStr>) -> Vec<String> {
-    let mut counts: Vec<(SmolStr, usize)> = Vec::new();
-    for message in messages.filter(|message| !message.is_empty()) {
-        match counts.iter_mut().find(|(other, _)| *other == message) {
-            Some((_, count)) => *count += 1,
-            None => counts.push((message, 1)),
-        }
-    }
-    order::sort_by_key(&mut counts, |(_, count)| usize::MAX - count);
-    let line = |(message, count): &(SmolStr, usize)| match count {
-        1 => message.to_string(),
-        count => format!("{message} (×{count})"),
-    };
-    counts.iter().take(3).map(line).collect()
-}
-
 /// Shortens the scheduler's message to its reasons, for a place that may cut it. Taints come last,
 /// because the masters' are in every message.
 pub fn cause_first(message: &str) -> String {
@@ -258,29 +213,5 @@ mod tests {
         check("Completed", false, PodDisplayState::Succeeded);
         check("Terminating", true, PodDisplayState::Terminating);
         check("Unknown", true, PodDisplayState::Unknown);
-    }
-
-    #[test]
-    fn discriminants_match_the_order_of_all() {
-        for (index, state) in PodDisplayState::ALL.into_iter().enumerate() {
-            assert_eq!(state as usize, index);
-        }
-    }
-
-    #[test]
-    fn top_states_are_ready_then_the_worst() {
-        let counts = [
-            (PodDisplayState::Ready, 4),
-            (PodDisplayState::Waiting, 1),
-            (PodDisplayState::Failed, 2),
-        ];
-        let top = top_states(&counts, 2);
-        assert_eq!(top, [(PodDisplayState::Ready, 4), (PodDisplayState::Failed, 2)]);
-    }
-
-    #[test]
-    fn the_most_frequent_reason_comes_first() {
-        let messages = ["a", "b", "b", "", "c", "d"].into_iter().map(SmolStr::from);
-        assert_eq!(reasons(messages), ["b (×2)", "a", "c"]);
     }
 }

@@ -1,21 +1,10 @@
 //! Name truncation. The end of a name is kept, because it distinguishes pods.
 
-/// The width of a monospace character at the smallest font size, in pixels.
-pub const LETTER_PX: f64 = 6.7;
-
-/// The width of a monospace character in a card's header, in pixels.
-pub const HEAD_LETTER_PX: f64 = 7.9;
-
 /// Truncates a host name to `px` pixels, at `letter_px` per character. Keeps both ends if they fit,
 /// otherwise the end.
 pub fn host_name(name: &str, px: f64, letter_px: f64) -> String {
     let max = (px / letter_px).floor().max(2.0) as usize;
     if max < 14 { short_name(name, max) } else { keep_ends(name, max) }
-}
-
-/// Returns the number of characters that fit in `px` pixels.
-pub fn letters(px: f64) -> usize {
-    (px / LETTER_PX).floor().max(0.0) as usize
 }
 
 /// Truncates `name` to `max` characters by dropping the front: `…-2xk7p` for
@@ -75,8 +64,8 @@ mod tests {
     #[test]
     fn hosts_keep_both_ends() {
         assert_eq!(keep_ends("node-1", 10), "node-1");
-        assert_eq!(host_name("pool-a1b2-node-01", 60.0, LETTER_PX), "…-01");
-        assert_eq!(host_name("pool-a1b2-node-01", 200.0, LETTER_PX), "pool-a1b2-node-01");
+        assert_eq!(host_name("pool-a1b2-node-01", 60.0, 6.7), "…-01");
+        assert_eq!(host_name("pool-a1b2-node-01", 200.0, 6.7), "pool-a1b2-node-01");
         let long = "gke-pool-default-e2-standard-17";
         assert_eq!(keep_ends(long, 11), "gke-p…rd-17");
         assert_eq!(keep_ends(long, 11).chars().count(), 11);
