@@ -6,7 +6,7 @@ use orrery_api::Object;
 use orrery_sim::{SharedSort, VecMap};
 use orrery_view::object::ObjectView;
 use orrery_view::owners::SYSTEM_COLOUR;
-use orrery_view::pod::{OwnerSlot, PodDisplayState, PodView, cause_first};
+use orrery_view::pod::{OwnerSlot, PodDisplayState, PodView, first_reason};
 use orrery_view::rollout;
 use orrery_view::stored::{
     CHILDREN_MAX, CommandEffects, Contents, Detail, Effect, OBJECTS_MAX, Query, StoredObject,
@@ -242,9 +242,7 @@ fn short_reason(message: &str) -> SmolStr {
     if message.contains("unbound immediate PersistentVolumeClaims") {
         return "unbound PVC".into();
     }
-    let reasons = cause_first(message);
-    let first = reasons.split(", ").next().and_then(|it| it.split(" (").next()).unwrap_or_default();
-    first.trim_start_matches(|it: char| it.is_ascii_digit()).trim_start().into()
+    first_reason(message).into()
 }
 
 /// Returns the first trouble among an owner's children, with the number of pods that have its kind.

@@ -12,7 +12,7 @@ use smol_str::SmolStr;
 
 use super::node::NodeCondition;
 use super::order;
-use super::pod::OwnerSlot;
+use super::pod::{OwnerSlot, reasons_in};
 use super::subject::ObjectId;
 
 /// Maximum number of workers that the map draws as cards.
@@ -238,8 +238,7 @@ impl Overview {
 
 /// Returns the reason in a scheduler's message that excluded the most nodes, without its count.
 pub fn main_reason(message: &str) -> &str {
-    let Some((_, reasons)) = message.split_once(" are available: ") else { return message };
-    let reasons = reasons.split(". ").next().unwrap_or_default().trim_end_matches('.');
+    let Some(reasons) = reasons_in(message) else { return message };
     let counted = reasons.split(", ").filter_map(|reason| {
         let (count, text) = reason.split_once(' ')?;
         Some((count.parse::<u32>().ok()?, text))
