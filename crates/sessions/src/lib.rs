@@ -7,6 +7,7 @@ mod entry;
 mod version;
 
 pub use entry::Entry;
+pub use orrery_view::review::fingerprint as hash;
 pub use version::Version;
 
 /// A session's document, with its entry in the store.
@@ -77,12 +78,6 @@ impl Entry {
 pub fn attempt_id(tasks: &[impl AsRef<str>], task: &str) -> String {
     let names: Vec<&str> = tasks.iter().map(AsRef::as_ref).collect();
     format!("exam-{:x}-{task}", hash(&names.join(" ")))
-}
-
-/// Returns the FNV-1a hash of a text. Stored IDs contain it, so it must never change.
-pub fn hash(text: &str) -> u64 {
-    let add = |hash: u64, byte: u8| (hash ^ u64::from(byte)).wrapping_mul(0x100_0000_01b3);
-    text.bytes().fold(0xcbf2_9ce4_8422_2325, add)
 }
 
 #[cfg(test)]

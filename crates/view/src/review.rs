@@ -46,7 +46,7 @@ impl Review {
     }
 }
 
-/// Returns the FNV-1a hash of a text.
+/// Returns the FNV-1a hash of a text. Stored sessions contain it, so it must never change.
 pub fn fingerprint(text: &str) -> u64 {
     let mix = |hash: u64, byte: u8| (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3);
     text.bytes().fold(0xcbf2_9ce4_8422_2325, mix)
@@ -100,4 +100,12 @@ pub struct FixPreview {
     pub omitted: usize,
     /// The first line that changes.
     pub line: u32,
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn the_fingerprint_is_fnv_1a() {
+        assert_eq!(super::fingerprint("foobar"), 0x8594_4171_f739_67e8);
+    }
 }

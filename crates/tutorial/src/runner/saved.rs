@@ -2,6 +2,7 @@
 
 use orrery_cluster::{Session, Time};
 use orrery_scenario::{escape_token, unescape};
+use orrery_view::review::fingerprint;
 use orrery_view::tutorial::TutorialPage;
 
 use super::Runner;
@@ -21,12 +22,10 @@ const OUTCOMES: [(&str, Outcome); 7] = [
 /// Returns each block's key: the FNV-1a hash of the page's ID and its text, plus the number of
 /// equal blocks before it. Saved sessions hold these keys, so the hash must never change.
 pub(super) fn keys(page: &TutorialPage) -> Vec<u64> {
-    let mix = |hash: u64, byte: u8| (hash ^ u64::from(byte)).wrapping_mul(0x100_0000_01b3);
     let mut hashes = Vec::new();
     let mut keys = Vec::new();
     for block in &page.blocks {
-        let bytes = page.id.bytes().chain([0]).chain(block.text.trim().bytes());
-        let hash = bytes.fold(0xcbf2_9ce4_8422_2325, mix);
+        let hash = fingerprint(&[page.id.as_str(), block.text.trim()].join("\0"));
         keys.push(hash.wrapping_add(hashes.iter().filter(|it| **it == hash).count() as u64));
         hashes.push(hash);
     }
