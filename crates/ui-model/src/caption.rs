@@ -83,8 +83,3 @@ pub fn emphasized(text: &str) -> Sentence {
     };
     text.split('`').enumerate().map(span).collect()
 }
-
-/// Estimates the width of a text in Latin letters. A Hangul syllable is as wide as two.
-pub fn columns(text: &str) -> usize {
-    text.chars().map(|it| if it.len_utf8() < 3 { 1 } else { 2 }).sum()
-}

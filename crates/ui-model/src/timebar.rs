@@ -1,10 +1,9 @@
 //! The time bar's marks: where they stand, and which of them have room for a label.
 
 use orrery_i18n::{Lang, shorten};
+use orrery_view::format::columns;
 use orrery_view::story::ActivityEvent;
 use orrery_view::timebar::{LanesView, Marker, MarkerKind, Scale};
-
-use crate::caption::columns;
 
 /// The distance below which markers share a mark.
 const GAP_PX: f64 = 10.0;

@@ -1,4 +1,4 @@
-//! Formatting of times and numbers, the same in every language.
+//! Formatting of times and numbers, and the width of a text: the same in every language.
 
 use std::time::Duration;
 
@@ -62,6 +62,11 @@ pub fn parse_grouped(text: &str) -> Option<u32> {
     let groups = || text.trim().split(|c: char| c == ',' || c.is_whitespace());
     let is_grouped = groups().skip(1).all(|group| group.len() == 3);
     groups().collect::<String>().parse().ok().filter(|_| is_grouped)
+}
+
+/// Estimates the width of a text in Latin letters. A Hangul syllable is as wide as two.
+pub fn columns(text: &str) -> usize {
+    text.chars().map(|it| if it.len_utf8() < 3 { 1 } else { 2 }).sum()
 }
 
 #[cfg(test)]

@@ -1,5 +1,6 @@
 //! Words what the last command did at the API server: as a sentence, and as the label of a wire.
 
+use orrery_view::format::columns;
 use orrery_view::stored::{CommandEffects, Effect, Gate, Query, Refusal};
 use orrery_view::subject::ObjectId;
 
@@ -168,9 +169,7 @@ pub fn pill(command: &CommandEffects, lang: Lang) -> String {
     let has = |effect: Effect| !command.with(&[effect]).is_empty();
     let plus = if command.is_partial { "+" } else { "" };
     let count = |effects: &[Effect]| format!("{}{plus}", command.with(effects).len());
-    let fits = |text: &str| {
-        text.chars().map(|it| if it.is_ascii() { 1 } else { 2 }).sum::<usize>() <= PILL_COLUMNS_MAX
-    };
+    let fits = |text: &str| columns(text) <= PILL_COLUMNS_MAX;
     let message = match (&command.refusal, &command.query) {
         (Some(refusal), _) => return reason(refusal, lang),
         _ if has(Effect::Created) && !has(Effect::Deleted) => count_stored(&count(&WRITES)),
