@@ -8,8 +8,9 @@ use smol_str::{SmolStr, format_smolstr};
 use crate::intent::Intent;
 use crate::operations;
 use orrery_i18n::Lang;
+use orrery_view::compare::{SubjectState, part_state};
 use orrery_view::document::NewCluster;
-use orrery_view::node::{ComponentState, NodeComponents, Power, WorkerView};
+use orrery_view::node::{ComponentState, MasterView, NodeComponents, Power, WorkerView};
 use orrery_view::object::ObjectView;
 use orrery_view::overview::{Overview, Zone};
 use orrery_view::picture::{Cut, Picture};
@@ -47,6 +48,14 @@ pub struct MenuGroup {
     pub hands: Vec<MenuItem>,
 }
 
+impl MenuGroup {
+    /// Returns a group, unless it would be empty.
+    pub(crate) fn new(title: &str, items: impl IntoIterator<Item = MenuItem>) -> Option<Self> {
+        let hands = Vec::from_iter(items);
+        (!hands.is_empty()).then(|| Self { title: title.to_owned(), hands })
+    }
+}
+
 impl MenuItem {
     pub(crate) fn run(label: impl Into<String>, command: String) -> Self {
         Self {
@@ -74,44 +83,35 @@ pub fn scale_command(id: &ObjectId, replicas: u32) -> String {
 
 /// Returns the action menu of `subject`; empty if `picture` does not contain it.
 pub fn actions_for(picture: &Picture, subject: &Subject, lang: Lang) -> Vec<MenuGroup> {
-    let groups = match subject {
+    match subject {
         Subject::Object(id) if id.kind == "Pod" => {
-            let pods = picture.pods.values();
-            let mut found = pods.filter(|pod| pod.name == id.name && pod.namespace == id.namespace);
-            found.next().map(|pod| {
-                let owner = picture.objects.get(&pod.owner.id).into_iter();
-                let hands = owner.flat_map(|owner| operations::of_workload(owner, lang)).collect();
-                vec![pod_actions(pod, lang), MenuGroup { title: pod.owner.id.slash(), hands }]
-            })
+            let mut pods = picture.pods.values();
+            let pod = pods.find(|pod| pod.name == id.name && pod.namespace == id.namespace);
+            pod.map(|pod| pod_actions(picture, pod, lang)).unwrap_or_default()
         }
-        Subject::Object(id) if id.kind == "Node" => Some(node_actions(picture, &id.name, lang)),
-        Subject::Place(Location::Part(host, Part::Host)) => Some(node_actions(picture, host, lang)),
+        Subject::Object(id) if id.kind == "Node" => node_actions(picture, &id.name, lang),
+        Subject::Place(Location::Part(host, Part::Host)) => node_actions(picture, host, lang),
         Subject::Object(id) => {
-            (picture.objects.get(id)).map(|view| vec![object_actions(view, lang)])
+            Vec::from_iter(picture.objects.get(id).and_then(|it| object_actions(it, lang)))
         }
-        Subject::Place(location @ Location::Part(host, part)) => {
-            let process = process_action(picture, location, host, *part, lang);
-            let process_group =
-                MenuGroup { title: String::new(), hands: process.into_iter().collect() };
-            Some(std::iter::once(process_group).chain(host_actions(picture, host, lang)).collect())
+        Subject::Place(Location::Part(host, part)) => {
+            let process = MenuGroup::new("", process_action(picture, host, *part, lang));
+            let [power, links] = host_actions(picture, host, lang);
+            menu([process, power, links])
         }
-        Subject::Place(_)
-        | Subject::Message(_)
-        | Subject::Command(_)
-        | Subject::Request(_)
-        | Subject::Failure(_)
-        | Subject::Degraded
-        | Subject::Script => None,
-    };
-    let groups = groups.unwrap_or_default();
-    groups.into_iter().filter(|group| !group.hands.is_empty()).collect()
+        _ => Vec::new(),
+    }
+}
+
+fn menu<const N: usize>(groups: [Option<MenuGroup>; N]) -> Vec<MenuGroup> {
+    groups.into_iter().flatten().collect()
 }
 
 /// Returns the faults of machines in the "Break something" menu. Those of `app_faults` come first.
 pub fn break_menu(picture: &Picture, lang: Lang) -> Vec<MenuGroup> {
     let workers = picture.workers.values().take(6);
-    let hands = workers.map(|worker| power_item(&worker.name, worker.power, false, lang)).collect();
-    let nodes = MenuGroup { title: lang.menu_nodes().to_string(), hands };
+    let items = workers.map(|worker| power_item(&worker.name, worker.power, false, lang));
+    let nodes = MenuGroup::new(lang.menu_nodes(), items);
     fault_groups(nodes, picture, !picture.workers.is_empty(), is_broken(picture), lang)
 }
 
@@ -125,7 +125,7 @@ pub(crate) fn power_item(name: &SmolStr, power: Power, is_leader: bool, lang: La
 
 /// Returns `first`, then the groups that every "Break something" menu has.
 fn fault_groups(
-    first: MenuGroup,
+    first: Option<MenuGroup>,
     picture: &Picture,
     has_drills: bool,
     can_heal: bool,
@@ -135,45 +135,30 @@ fn fault_groups(
         act: MenuAction::Send(Intent::Drill("any".into())),
         ..MenuItem::run(lang.drill_start(), String::new())
     });
-    let masters = picture.masters.values();
-    let groups = [
+    let power = |it: &MasterView| power_item(&it.name, it.power, it.leads(), lang);
+    menu([
         first,
-        MenuGroup {
-            title: lang.menu_masters().to_string(),
-            hands: masters.map(|it| power_item(&it.name, it.power, it.leads(), lang)).collect(),
-        },
-        MenuGroup { title: lang.menu_links().to_string(), hands: master_links(picture, lang) },
-        MenuGroup { title: lang.drill_menu().to_string(), hands: drill.into_iter().collect() },
-        MenuGroup {
-            title: String::new(),
-            hands: can_heal.then(|| heal_all(lang)).into_iter().collect(),
-        },
-    ];
-    groups.into_iter().filter(|group| !group.hands.is_empty()).collect()
+        MenuGroup::new(lang.menu_masters(), picture.masters.values().map(power)),
+        MenuGroup::new(lang.menu_links(), master_links(picture, lang)),
+        MenuGroup::new(lang.drill_menu(), drill),
+        MenuGroup::new("", can_heal.then(|| heal_all(lang))),
+    ])
 }
 
 /// Returns the "Break something" menu of a large cluster, which can also lose a zone.
 pub fn large_break_menu(picture: &Picture, overview: &Overview, lang: Lang) -> Vec<MenuGroup> {
     let power = |zone: &Zone| {
         let target = format_smolstr!("zone/{}", zone.name);
-        match zone.cells.iter().all(|cell| cell.is_off) {
-            true => MenuItem::fault(
-                lang.action_start(&zone.name),
-                String::new(),
-                Fault::StartHost(target),
-            ),
-            false => MenuItem::fault(
-                lang.action_stop(&zone.name),
-                String::new(),
-                Fault::StopHost(target),
-            )
-            .harmful(),
-        }
+        let item = match zone.cells.iter().all(|cell| cell.is_off) {
+            true => MenuItem { label: lang.action_start(&zone.name), ..start(&target, lang) },
+            false => stop(lang.action_stop(&zone.name), &target),
+        };
+        MenuItem { command: String::new(), ..item }
     };
     let zones = overview.zones.iter().filter(|zone| !zone.name.is_empty());
-    let hands = zones.take(NewCluster::ZONES_MAX.into()).map(power).collect();
+    let items = zones.take(NewCluster::ZONES_MAX.into()).map(power);
     // A node is stopped from its card, and a drill needs a full kubelet.
-    let zones = MenuGroup { title: lang.menu_zones().into(), hands };
+    let zones = MenuGroup::new(lang.menu_zones(), items);
     let is_off = overview.zones.iter().flat_map(|zone| &zone.cells).any(|cell| cell.is_off);
     fault_groups(zones, picture, !overview.has_stand_ins, is_broken(picture) || is_off, lang)
 }
@@ -194,33 +179,29 @@ fn heal_all(lang: Lang) -> MenuItem {
     MenuItem::fault(lang.action_heal_all().to_string(), hint, Fault::HealAll)
 }
 
-fn pod_actions(pod: &PodView, lang: Lang) -> MenuGroup {
-    let id = pod.object();
-    let command = format!("kubectl delete pod {}{}", pod.name, id.namespace_flag());
-    MenuGroup {
-        title: String::new(),
-        hands: vec![MenuItem::run(lang.action_delete_pod(), command).harmful()],
-    }
+fn pod_actions(picture: &Picture, pod: &PodView, lang: Lang) -> Vec<MenuGroup> {
+    let command = format!("kubectl delete pod {}{}", pod.name, pod.object().namespace_flag());
+    let delete = MenuItem::run(lang.action_delete_pod(), command).harmful();
+    let owner = picture.objects.get(&pod.owner.id).into_iter();
+    let of_owner = owner.flat_map(|owner| operations::of_workload(owner, lang));
+    menu([MenuGroup::new("", [delete]), MenuGroup::new(&pod.owner.id.slash(), of_owner)])
 }
 
-fn object_actions(object: &ObjectView, lang: Lang) -> MenuGroup {
+fn object_actions(object: &ObjectView, lang: Lang) -> Option<MenuGroup> {
     let id = &object.id;
     let mut items = operations::of_workload(object, lang);
     let command = format!("kubectl delete {id}{}", id.namespace_flag());
     items.push(MenuItem::run(lang.action_delete(), command).harmful());
-    MenuGroup { title: String::new(), hands: items }
+    MenuGroup::new("", items)
 }
 
 /// Returns the actions of a host, and of a worker's components, which a small map does not show.
 fn node_actions(picture: &Picture, name: &SmolStr, lang: Lang) -> Vec<MenuGroup> {
-    let mut groups = host_actions(picture, name, lang);
-    let action = |part| worker_action(picture.workers.get(name)?, part, lang);
-    let hands = Part::WORKER.into_iter().filter_map(action).collect();
-    groups.insert(groups.len().min(1), MenuGroup { title: lang.menu_components().into(), hands });
-    let hands =
-        picture.workers.get(name).map(|it| operations::of_node(it, lang)).unwrap_or_default();
-    groups.insert(0, MenuGroup { title: String::new(), hands });
-    groups
+    let worker = picture.workers.get(name);
+    let scheduling = worker.and_then(|it| MenuGroup::new("", operations::of_node(it, lang)));
+    let parts = Part::WORKER.into_iter().filter_map(|part| worker_action(worker?, part, lang));
+    let [power, links] = host_actions(picture, name, lang);
+    menu([scheduling, power, MenuGroup::new(lang.menu_components(), parts), links])
 }
 
 fn worker_action(worker: &WorkerView, part: Part, lang: Lang) -> Option<MenuItem> {
@@ -253,11 +234,12 @@ pub fn component_action(
     Some(MenuItem { harmful: !starts, ..MenuItem::fault(label, command, fault) })
 }
 
-fn host_actions(picture: &Picture, name: &SmolStr, lang: Lang) -> Vec<MenuGroup> {
+/// Returns the actions on a host's power, and those on its links.
+fn host_actions(picture: &Picture, name: &SmolStr, lang: Lang) -> [Option<MenuGroup>; 2] {
     let worker = picture.workers.get(name).map(|worker| worker.power);
     let master = picture.masters.get(name).map(|master| master.power);
     let Some(power) = worker.or(master) else {
-        return Vec::new();
+        return [None, None];
     };
     let items = match power {
         Power::Off => vec![start(name, lang)],
@@ -285,16 +267,12 @@ fn host_actions(picture: &Picture, name: &SmolStr, lang: Lang) -> Vec<MenuGroup>
         Fault::Isolate(name.clone()),
     );
     let links = links.chain(std::iter::once(isolate.harmful()));
-    vec![
-        MenuGroup { title: String::new(), hands: items },
-        MenuGroup { title: lang.menu_links().to_string(), hands: links.collect() },
-    ]
+    [MenuGroup::new("", items), MenuGroup::new(lang.menu_links(), links)]
 }
 
 /// Returns the item that stops a component, or starts it if it is down.
 pub(crate) fn process_action(
     picture: &Picture,
-    location: &Location,
     host: &SmolStr,
     part: Part,
     lang: Lang,
@@ -303,22 +281,19 @@ pub(crate) fn process_action(
         return worker_action(worker, part, lang).filter(|_| Part::WORKER.contains(&part));
     }
     let master = picture.masters.get(host).filter(|master| master.power == Power::On)?;
-    let is_running = match part {
-        Part::Etcd => master.etcd.is_some(),
-        Part::Apiserver => master.apiserver.is_some(),
-        Part::Scheduler => master.scheduler.is_some(),
-        Part::Controllers => master.controllers.is_some(),
-        Part::Kubelet | Part::Runtime | Part::Proxy | Part::Host => return None,
-    };
-    let (name, program) = (location.label(), part.program());
+    if !Part::MASTER.contains(&part) {
+        return None;
+    }
+    let location = Location::part(host, part);
+    let name = location.label();
+    let program = part.program();
     let manifest = format!("{program}.yaml /etc/kubernetes");
-    Some(if is_running {
+    Some(if part_state(master, part) != SubjectState::Down {
         let command = format!("ssh {host} sudo mv /etc/kubernetes/manifests/{manifest}/");
-        MenuItem::fault(lang.action_stop(&name), command, Fault::StopPart(location.clone()))
-            .harmful()
+        MenuItem::fault(lang.action_stop(&name), command, Fault::StopPart(location)).harmful()
     } else {
         let command = format!("ssh {host} sudo mv /etc/kubernetes/{manifest}/manifests/");
-        MenuItem::fault(lang.action_start(&name), command, Fault::StartPart(location.clone()))
+        MenuItem::fault(lang.action_start(&name), command, Fault::StartPart(location))
     })
 }
 

@@ -8,7 +8,7 @@ use smol_str::format_smolstr;
 use crate::actions::{MenuGroup, MenuItem};
 use crate::operations::{drain_command, set_image_command};
 use orrery_i18n::app_faults::{CRASH_CODE, CRASH_KEY};
-use orrery_i18n::{Lang, Message, Texts, app_faults as texts};
+use orrery_i18n::{Lang, Message, app_faults as texts};
 use orrery_view::object::ObjectView;
 use orrery_view::picture::Picture;
 use orrery_view::pod::{PodDisplayState, PodView};
@@ -62,10 +62,10 @@ pub fn faults(picture: &Picture, is_large: bool, lang: Lang) -> Vec<MenuGroup> {
         }
     }
     let groups = [
-        group(texts::DELETE_POD, deletions, lang),
-        group(texts::CRASH, crashes, lang),
-        group(texts::BAD_IMAGE, images, lang),
-        group(texts::DRAIN, drains, lang),
+        MenuGroup::new(texts::DELETE_POD[lang], deletions),
+        MenuGroup::new(texts::CRASH[lang], crashes),
+        MenuGroup::new(texts::BAD_IMAGE[lang], images),
+        MenuGroup::new(texts::DRAIN[lang], drains),
     ];
     groups.into_iter().flatten().collect()
 }
@@ -90,7 +90,7 @@ pub fn repairs(picture: &Picture, lang: Lang) -> Option<MenuGroup> {
     for node in picture.workers.values().filter(|node| node.cordoned).take(TARGETS_MAX) {
         add(texts::uncordon(&node.name), format!("kubectl uncordon {}", node.name));
     }
-    group(texts::REPAIR, items, lang)
+    MenuGroup::new(texts::REPAIR[lang], items)
 }
 
 /// Returns the command that takes a bad image back, if the workload has one.
@@ -106,10 +106,6 @@ fn restore_command(picture: &Picture, workload: &ObjectView) -> Option<String> {
         return Some(format!("{command} && {}", delete_command(id, &stuck)));
     }
     Some(command)
-}
-
-fn group(title: Texts, hands: Vec<MenuItem>, lang: Lang) -> Option<MenuGroup> {
-    (!hands.is_empty()).then(|| MenuGroup { title: lang.pick(&title).to_string(), hands })
 }
 
 /// Returns the user's workloads that replace a lost pod.

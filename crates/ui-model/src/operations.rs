@@ -17,8 +17,8 @@ pub fn of(picture: &Picture, subject: &Subject, lang: Lang) -> Vec<MenuItem> {
             picture.objects.get(id).map(|it| of_workload(it, lang)).unwrap_or_default()
         }
         Subject::Place(Location::Part(host, Part::Host)) => of_host(picture, host, lang),
-        Subject::Place(location @ Location::Part(host, part)) => {
-            Vec::from_iter(process_action(picture, location, host, *part, lang))
+        Subject::Place(Location::Part(host, part)) => {
+            Vec::from_iter(process_action(picture, host, *part, lang))
         }
         _ => Vec::new(),
     }
