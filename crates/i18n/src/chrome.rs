@@ -1,6 +1,6 @@
 //! Messages for the page's frame: header, panels, widgets, and empty and error states.
 
-use super::{messages, phrases};
+use super::{counted, messages, phrases};
 use orrery_view::document::Imported;
 
 messages! {
@@ -132,25 +132,21 @@ messages! {
 phrases! {
     /// The cluster's size and seed, in the page header.
     cluster_summary(masters: usize, workers: usize, seed: u64) =
-        format!(
-            "{masters} {}, {workers} {}, seed {seed}",
-            if masters == 1 { "master" } else { "masters" },
-            if workers == 1 { "worker" } else { "workers" }
-        ),
+        format!("{}, {}, seed {seed}", counted(masters as u64, "master"), counted(workers as u64, "worker")),
         format!("마스터 {masters}대, 워커 {workers}대, 시드 {seed}");
     /// The toast after an import from a real cluster.
     imported(it: Imported) =
         format!(
             "Imported {} and {}. Skipped: {} that controllers will recreate, {} built-in.{}{}",
-            super::counted(it.objects as u64, "object"),
-            super::counted(it.nodes as u64, "node"),
+            counted(it.objects as u64, "object"),
+            counted(it.nodes as u64, "node"),
             it.owned,
             it.other,
             match it.unknown {
                 0 => String::new(),
                 count => format!(
                     " Left out for lack of a CRD: {}.",
-                    super::counted(count as u64, "custom resource")
+                    counted(count as u64, "custom resource")
                 ),
             },
             if it.has_stand_ins { " So many nodes run no containers and no probes." } else { "" }

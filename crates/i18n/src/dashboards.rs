@@ -1,7 +1,6 @@
 //! Messages for the generic panels: machines, drills, tables, usage, logs and the cloud.
 
-use super::josa::Josa;
-use super::{Lang, counted, messages, phrases};
+use super::{Lang, Message, counted, messages, phrases};
 
 /// A kind of machine problem. Mirrors `orrery_machines::diagnosis::ProblemKind`.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -218,78 +217,87 @@ phrases! {
 #[doc(hidden)]
 impl Lang {
     /// Returns the title and explanation of a problem with `program` on `host`.
-    // long: one match arm per kind of problem, in two languages.
     pub fn problem(
         self,
         problem: ProblemKind,
         program: &str,
         host: &str,
     ) -> (String, &'static str) {
-        let (en, ko): ([&str; 2], [&str; 2]) = match problem {
-            ProblemKind::NotJoined => (
+        let [title, text] = match problem {
+            ProblemKind::NotJoined => [
+                ["{host} has not joined a cluster", "{host}: 아직 클러스터에 속하지 않았습니다"],
                 [
-                    "$H has not joined a cluster",
                     "Run kubeadm init on the master, then kubeadm join.",
-                ],
-                [
-                    "$H: 아직 클러스터에 속하지 않았습니다",
                     "마스터에서 kubeadm init을, 워커에서 kubeadm join을 실행하세요.",
                 ],
-            ),
-            ProblemKind::Stopped => (
-                ["$P on $H is stopped", "systemd does not restart a manually stopped unit."],
+            ],
+            ProblemKind::Stopped => [
+                ["{program} on {host} is stopped", "{host}의 {program}{이} 중지되었습니다"],
                 [
-                    "$H의 $S 중지되었습니다",
+                    "systemd does not restart a manually stopped unit.",
                     "직접 중지한 서비스는 systemd가 다시 시작하지 않습니다.",
                 ],
-            ),
-            ProblemKind::StartupFailure => (
-                ["$P on $H fails to start", "It exits with this error:"],
-                ["$H의 $S 시작되지 않습니다", "시작할 때마다 다음 오류로 종료됩니다."],
-            ),
-            ProblemKind::InvalidManifest => (
-                ["The kubelet on $H cannot read the $P manifest", "The error is:"],
-                ["$H의 kubelet이 $P 매니페스트를 읽지 못합니다", "오류는 다음과 같습니다."],
-            ),
-            ProblemKind::NoManifest => (
-                ["$P on $H has no manifest", "A static pod runs only while this file exists:"],
-                ["$H에 $P 매니페스트가 없습니다", "스태틱 파드는 이 파일이 있어야 실행됩니다."],
-            ),
-            ProblemKind::WrongServer => (
-                ["$P on $H cannot reach the API server", "Nothing is listening at:"],
-                ["$H의 $S API 서버에 연결하지 못합니다", "이 주소에는 API 서버가 없습니다."],
-            ),
-            ProblemKind::ExpiredCertificate => (
-                ["The $P certificate on $H has expired", "Run kubeadm certs renew apiserver."],
-                ["$H의 $P 인증서가 만료되었습니다", "kubeadm certs renew apiserver로 갱신하세요."],
-            ),
-            ProblemKind::NoNetwork => (
-                ["$H has no pod network", "The runtime needs a valid CNI configuration:"],
-                ["$H에 파드 네트워크가 없습니다", "런타임에 올바른 CNI 설정이 필요합니다."],
-            ),
-            ProblemKind::DiskPressure => (
+            ],
+            ProblemKind::StartupFailure => [
+                ["{program} on {host} fails to start", "{host}의 {program}{이} 시작되지 않습니다"],
+                ["It exits with this error:", "시작할 때마다 다음 오류로 종료됩니다."],
+            ],
+            ProblemKind::InvalidManifest => [
                 [
-                    "The disk on $H is nearly full",
-                    "DiskPressure clears five minutes after space is freed.",
+                    "The kubelet on {host} cannot read the {program} manifest",
+                    "{host}의 kubelet이 {program} 매니페스트를 읽지 못합니다",
+                ],
+                ["The error is:", "오류는 다음과 같습니다."],
+            ],
+            ProblemKind::NoManifest => [
+                ["{program} on {host} has no manifest", "{host}에 {program} 매니페스트가 없습니다"],
+                [
+                    "A static pod runs only while this file exists:",
+                    "스태틱 파드는 이 파일이 있어야 실행됩니다.",
+                ],
+            ],
+            ProblemKind::WrongServer => [
+                [
+                    "{program} on {host} cannot reach the API server",
+                    "{host}의 {program}{이} API 서버에 연결하지 못합니다",
+                ],
+                ["Nothing is listening at:", "이 주소에는 API 서버가 없습니다."],
+            ],
+            ProblemKind::ExpiredCertificate => [
+                [
+                    "The {program} certificate on {host} has expired",
+                    "{host}의 {program} 인증서가 만료되었습니다",
                 ],
                 [
-                    "$H의 디스크가 거의 찼습니다",
+                    "Run kubeadm certs renew apiserver.",
+                    "kubeadm certs renew apiserver로 갱신하세요.",
+                ],
+            ],
+            ProblemKind::NoNetwork => [
+                ["{host} has no pod network", "{host}에 파드 네트워크가 없습니다"],
+                [
+                    "The runtime needs a valid CNI configuration:",
+                    "런타임에 올바른 CNI 설정이 필요합니다.",
+                ],
+            ],
+            ProblemKind::DiskPressure => [
+                ["The disk on {host} is nearly full", "{host}의 디스크가 거의 찼습니다"],
+                [
+                    "DiskPressure clears five minutes after space is freed.",
                     "공간을 확보하면 5분 뒤 DiskPressure가 해제됩니다.",
                 ],
-            ),
-            ProblemKind::IgnoredFlag => (
+            ],
+            ProblemKind::IgnoredFlag => [
                 [
-                    "$P on $H has a flag that is not simulated",
-                    "It is accepted but has no effect here:",
+                    "{program} on {host} has a flag that is not simulated",
+                    "{host}의 {program}에 시뮬레이션되지 않는 플래그가 있습니다",
                 ],
                 [
-                    "$H의 $P에 시뮬레이션되지 않는 플래그가 있습니다",
+                    "It is accepted but has no effect here:",
                     "오류는 아니지만 여기서는 효과가 없습니다.",
                 ],
-            ),
+            ],
         };
-        let [title, text] = *self.pick(&[en, ko]);
-        let title = title.replace("$H", host).replace("$P", program);
-        (title.replace("$S", &Josa::Subject.join(program)), text)
+        (Message::new(&title, "program host ", &[&program, &host]).text(self), text[self])
     }
 }

@@ -40,29 +40,21 @@ crate::texts! {
     SOLUTION = "A solution", "예시 풀이";
     OPEN_ATTEMPT = "Open your attempt", "내 풀이 열기";
     REVIEW = "Lesson to take again", "다시 볼 레슨";
-
-    STORAGE = "Storage", "스토리지";
-    TROUBLESHOOTING = "Troubleshooting", "트러블슈팅";
-    WORKLOADS = "Workloads and scheduling", "워크로드와 스케줄링";
-    ARCHITECTURE = "Architecture, installation and configuration", "아키텍처, 설치, 구성";
-    NETWORKING = "Services and networking", "서비스와 네트워킹";
-    DESIGN = "Design and build", "설계와 빌드";
-    DEPLOYMENT = "Deployment", "배포";
-    OBSERVABILITY = "Observability and maintenance", "관측과 유지 보수";
-    ENVIRONMENT = "Environment, configuration and security", "환경, 설정, 보안";
 }
 
 /// Returns a domain's name.
 pub const fn domain(domain: Domain) -> Texts {
     match domain {
-        Domain::Storage => STORAGE,
-        Domain::Troubleshooting => TROUBLESHOOTING,
-        Domain::Workloads => WORKLOADS,
-        Domain::Architecture => ARCHITECTURE,
-        Domain::Networking => NETWORKING,
-        Domain::Design => DESIGN,
-        Domain::Deployment => DEPLOYMENT,
-        Domain::Observability => OBSERVABILITY,
-        Domain::Environment => ENVIRONMENT,
+        Domain::Storage => ["Storage", "스토리지"],
+        Domain::Troubleshooting => ["Troubleshooting", "트러블슈팅"],
+        Domain::Workloads => ["Workloads and scheduling", "워크로드와 스케줄링"],
+        Domain::Architecture => {
+            ["Architecture, installation and configuration", "아키텍처, 설치, 구성"]
+        }
+        Domain::Networking => ["Services and networking", "서비스와 네트워킹"],
+        Domain::Design => ["Design and build", "설계와 빌드"],
+        Domain::Deployment => ["Deployment", "배포"],
+        Domain::Observability => ["Observability and maintenance", "관측과 유지 보수"],
+        Domain::Environment => ["Environment, configuration and security", "환경, 설정, 보안"],
     }
 }

@@ -25,7 +25,7 @@ mod deprecated;
 pub mod diagnosis;
 #[doc(hidden)]
 pub mod dock;
-mod document;
+pub mod document;
 pub mod editor;
 pub mod embed;
 pub mod exam;

@@ -58,11 +58,7 @@ phrases! {
 }
 
 fn count(number: usize, noun: &str) -> String {
-    match number {
-        0 => format!("no {noun}s"),
-        1 => format!("1 {noun}"),
-        _ => format!("{number} {noun}s"),
-    }
+    if number == 0 { format!("no {noun}s") } else { super::counted(number as u64, noun) }
 }
 
 fn korean_count(number: usize) -> String {

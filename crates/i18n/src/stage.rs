@@ -3,7 +3,7 @@
 use orrery_view::node::{ComponentState, Power, RaftRole};
 
 use super::josa::Josa;
-use super::{Lang, messages, phrases};
+use super::{Lang, counted, messages, phrases};
 
 messages! {
     cluster_map = "cluster map", "클러스터 맵";
@@ -73,22 +73,20 @@ phrases! {
         format!("파드 {name}, {status}, 소유자 {owner}");
     /// The accessible name of a worker.
     worker_name(name: &str, status: &str, pods: usize) =
-        format!("Node {name}, {status}, {pods} {}", if pods == 1 { "pod" } else { "pods" }),
+        format!("Node {name}, {status}, {}", counted(pods as u64, "pod")),
         format!("노드 {name}, {status}, 파드 {pods}개");
     /// The accessible name of a master.
     master_name(name: &str, power: &str) =
         format!("Master {name}, {power}"),
         format!("마스터 {name}, {power}");
-    pods_count(pods: usize) =
-        format!("{pods} {}", if pods == 1 { "pod" } else { "pods" }),
-        format!("파드 {pods}개");
+    pods_count(pods: usize) = counted(pods as u64, "pod"), format!("파드 {pods}개");
     /// The number of pods that are not shown.
     pods_more(more: usize) = format!("+{more}"), format!("+{more}");
     /// A node's requests against its allocatable amount.
     requested(pair: &str) = format!("{pair} requested"), format!("요청량 {pair}");
     map_title(masters: usize, workers: usize, pods: usize) =
         [(masters, "master"), (workers, "worker"), (pods, "pod")]
-            .map(|(count, noun)| super::counted(count as u64, noun))
+            .map(|(count, noun)| counted(count as u64, noun))
             .join(", "),
         format!("마스터 {masters}대, 워커 {workers}대, 파드 {pods}개");
     action_stop(host: &str) = format!("Stop {host}"), format!("{host} 중지");
