@@ -37,8 +37,8 @@ messages! {
     new_cluster_stand_ins = "Above 500 workers, the scheduler and the controllers may send 1,000 \
         requests a second.", "워커가 500대를 넘으면 스케줄러와 컨트롤러가 초당 1,000건까지 요청을 보냅니다.";
     picture_is_sampled = "This cluster is too large to show in full here: only the pods of a few \
-        nodes appear. Search in the Placement view, or use kubectl.",
-        "클러스터가 커서 여기에는 일부 노드의 파드만 표시합니다. 배치 화면의 검색이나 kubectl을 사용하세요.";
+        nodes appear. Search in the Cluster view, or use kubectl.",
+        "클러스터가 커서 여기에는 일부 노드의 파드만 표시합니다. 클러스터 화면의 검색이나 kubectl을 사용하세요.";
     building_cluster = "Starting the cluster", "클러스터 시작 중";
     previous_rows = "Previous", "이전";
     next_rows = "Next", "다음";
