@@ -34,6 +34,7 @@ pub mod hints;
 pub mod inspector;
 pub mod josa;
 pub mod layout;
+pub mod machine;
 mod manifests;
 pub mod manual;
 #[doc(hidden)]
@@ -73,7 +74,7 @@ mod workspace;
 use message::{check_arguments, texts};
 use serde::{Deserialize, Serialize};
 
-pub use dashboards::ProblemKind;
+pub use machine::ProblemKind;
 pub use message::{Message, shorten};
 pub use orrery_view::interned::Texts;
 
