@@ -4,7 +4,7 @@ use smol_str::SmolStr;
 
 use orrery_api::{Object, Resource, Value};
 use orrery_cluster::Cluster;
-use orrery_i18n::Lang;
+use orrery_i18n::{Bilingual, Lang, in_each};
 
 use super::resource_of;
 use super::texts::{self, Fault};
@@ -33,7 +33,7 @@ pub struct Uncreated {
     pub workload: ObjectRef,
     pub count: u32,
     /// The cause, in English and Korean.
-    pub reason: [SmolStr; 2],
+    pub reason: Bilingual<SmolStr>,
 }
 
 /// Returns the pods that the apiserver refuses to an object that has a `FailedCreate` Event.
@@ -41,7 +41,7 @@ pub fn uncreated(cluster: &Cluster, kind: &str, namespace: &str, name: &str) -> 
     let ctx = Context { cluster, session: None, lang: Lang::En, is_brief: true };
     let owner = ctx.get(resource_of(kind)?, namespace, name)?;
     let (count, message) = refusal(ctx, owner)?;
-    let reason = [Lang::En, Lang::Ko].map(|lang| {
+    let reason = in_each(|lang| {
         SmolStr::from(classify(Context { lang, ..ctx }, owner, &message).cause.replace('`', ""))
     });
     Some(Uncreated { workload: ObjectRef::of(ctx.top_owner(owner)), count, reason })

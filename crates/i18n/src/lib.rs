@@ -76,6 +76,7 @@ use serde::{Deserialize, Serialize};
 
 pub use machine::ProblemKind;
 pub use message::{Message, shorten};
+pub use orrery_view::Bilingual;
 pub use orrery_view::interned::Texts;
 
 /// A language of the page.
@@ -124,9 +125,20 @@ impl Lang {
     }
 
     /// Returns this language's entry of an English and Korean pair.
-    pub const fn pick<T>(self, texts: &[T; 2]) -> &T {
+    pub const fn pick<T>(self, texts: &Bilingual<T>) -> &T {
         &texts[self as usize]
     }
+}
+
+/// Returns a value for each language.
+pub fn in_each<T>(value: impl FnMut(Lang) -> T) -> Bilingual<T> {
+    [Lang::En, Lang::Ko].map(value)
+}
+
+/// Returns a message in both languages, with every argument in full.
+pub fn in_both(message: impl Into<Message>) -> Bilingual {
+    let message = message.into();
+    in_each(|lang| message.text(lang))
 }
 
 impl<T> std::ops::Index<Lang> for [T] {

@@ -1,6 +1,6 @@
 //! Words a task's checks, for the player and for grades: their names, and what each one found.
 
-use orrery_i18n::{Lang, Message, Texts, player as texts};
+use orrery_i18n::{Message, Texts, in_each, player as texts};
 use orrery_scenario::{Check, CheckResult, Condition, LessonStep, Reading};
 use orrery_view::player::CheckView;
 
@@ -24,7 +24,7 @@ pub(crate) fn check_view(check: &Check, result: &CheckResult) -> CheckView {
     // A status omits its replica counts while they are zero.
     let is_count = check.source.contains(" status.") && check.source.contains("Replicas ");
     let fixed = |texts: Texts| texts.map(str::to_owned);
-    let worded = |message: Message| [Lang::En, Lang::Ko].map(|lang| message.text(lang));
+    let worded = |message: Message| in_each(|lang| message.text(lang));
     let verbatim = |text: &str| [text.to_owned(), text.to_owned()];
     let value = match (&result.reading, result.holds) {
         _ if result.is_brief => fixed(texts::DOES_NOT_LAST),

@@ -5,7 +5,7 @@
 use super::{Origin, Player};
 use orrery_cluster::Session;
 use orrery_diagnosis::machine::drill_fault;
-use orrery_i18n::Lang;
+use orrery_i18n::in_each;
 use orrery_scenario::Script;
 use orrery_view::Bilingual;
 
@@ -27,7 +27,7 @@ impl Player {
     pub(super) fn describe_fault(&self, session: &Session) -> Bilingual {
         let mut copy = session.clone();
         self.records[0].start.seek(&mut copy);
-        [Lang::En, Lang::Ko].map(|lang| {
+        in_each(|lang| {
             drill_fault(copy.cluster(), lang).map_or_else(String::new, |fault| {
                 let message = fault.message.lines().map(|line| format!("\n    {line}"));
                 format!("\n{}\n{}{}", fault.title, fault.text, message.collect::<String>())

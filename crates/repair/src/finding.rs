@@ -1,6 +1,6 @@
 //! Findings and their fixes, as the editor shows them.
 
-use orrery_i18n::{Lang, Message};
+use orrery_i18n::{Bilingual, Lang, Message};
 use orrery_manifest::{Severity, Span};
 
 use crate::edit::Edit;
@@ -12,7 +12,7 @@ pub struct Finding {
     /// `Error` if applying fails, `Warning` if it does not do what is meant, `Hint` for a note.
     pub severity: Severity,
     /// A plain sentence in English and Korean, with names in backticks.
-    pub sentence: [String; 2],
+    pub sentence: Bilingual,
     /// Kubernetes' own words; empty if it has none.
     pub original: String,
     /// Alternatives, of which the person chooses one.
@@ -22,7 +22,7 @@ pub struct Finding {
 /// A change of the text that resolves a finding.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Fix {
-    pub label: [String; 2],
+    pub label: Bilingual,
     /// Whether this is the one sensible reading, and loses nothing that the user wrote.
     pub is_certain: bool,
     /// The values to ask for.
@@ -43,10 +43,10 @@ pub struct Field {
 pub struct FixedText {
     pub text: String,
     /// Each problem with the label of its fix, in the order in which they were fixed.
-    pub labels: Vec<[String; 2]>,
+    pub labels: Vec<Bilingual>,
 }
 
-fn in_both(message: &Message) -> [String; 2] {
+fn brief(message: &Message) -> Bilingual {
     [message.brief(Lang::En), message.brief(Lang::Ko)]
 }
 
@@ -55,7 +55,7 @@ impl Finding {
         Self {
             span,
             severity: Severity::Error,
-            sentence: in_both(&sentence),
+            sentence: brief(&sentence),
             original: String::new(),
             fixes: Vec::new(),
         }
@@ -87,7 +87,7 @@ impl Finding {
 
 impl Fix {
     pub(crate) fn new(label: Message, edit: Edit) -> Self {
-        Self { label: in_both(&label), is_certain: true, fields: Vec::new(), edit }
+        Self { label: brief(&label), is_certain: true, fields: Vec::new(), edit }
     }
 
     pub(crate) fn certain_if(self, condition: bool) -> Self {

@@ -4,23 +4,11 @@ use std::fmt;
 
 use orrery_i18n::{Lang, Message};
 
-/// A sentence in English and in Korean.
-pub(crate) type Words = [String; 2];
-
-/// Returns a message in both languages, in full.
-pub(crate) fn both(message: impl Into<Message>) -> Words {
-    let message = message.into();
-    in_each(|lang| message.text(lang))
-}
+pub(crate) use orrery_i18n::{Bilingual as Words, in_both as both, in_each};
 
 /// Returns a message in one language, in full.
 pub(crate) fn say(lang: Lang, message: impl Into<Message>) -> String {
     message.into().text(lang)
-}
-
-/// Words something once for each language.
-pub(crate) fn in_each(word: impl Fn(Lang) -> String) -> Words {
-    [Lang::En, Lang::Ko].map(word)
 }
 
 /// Adds an item to a list that does not have it yet.

@@ -49,7 +49,7 @@ pub struct GradedLesson {
 pub struct GradedTask {
     pub heading: Bilingual,
     /// The name of each check.
-    pub goals: [Vec<String>; 2],
+    pub goals: Bilingual<Vec<String>>,
     /// The lesson's own solution, as lines of its script.
     pub solution: String,
     pub why: Bilingual,

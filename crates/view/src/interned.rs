@@ -10,7 +10,7 @@ use serde::{Deserialize, Deserializer};
 use smol_str::SmolStr;
 
 /// A text in English and Korean.
-pub type Texts = [&'static str; 2];
+pub type Texts = crate::Bilingual<&'static str>;
 
 /// A constant label. The alias keeps serde's derive from borrowing the field from its input.
 pub type Label = &'static str;

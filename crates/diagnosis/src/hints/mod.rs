@@ -7,7 +7,7 @@ mod nodes;
 use orrery_api::types::Pod;
 use orrery_api::{Object, Resource, Value, volumes};
 use orrery_cluster::Cluster;
-use orrery_i18n::{Lang, Message, hints as texts};
+use orrery_i18n::{Bilingual, Lang, Message, hints as texts};
 use orrery_terminal::{Detour, DetourKind, Hint, Line, Run, ShellView, Stream};
 
 use crate::{Context, claim, is_drill_unsolved, needs};
@@ -20,8 +20,8 @@ const HINTS_MAX: usize = 3;
 /// A hint with a remedy. Its texts are indexed by `Lang`.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct RunHint {
-    pub text: [String; 2],
-    pub label: [String; 2],
+    pub text: Bilingual,
+    pub label: Bilingual,
     /// The remedy's command line. It needs none of the page's files.
     pub line: String,
     /// Whether it is about an add-on that an object needs, as the application's problems are too.

@@ -5,7 +5,7 @@ use orrery_api::{Object, Resource, Str, Value};
 use orrery_cluster::CallError;
 use orrery_cluster::steady::{Cause, Symptom};
 use orrery_i18n::diagnosis::request as texts;
-use orrery_i18n::{Lang, Message, Texts};
+use orrery_i18n::{Bilingual, Lang, Message, Texts, in_each};
 use orrery_images::Protocol;
 use orrery_images::behavior::{Behavior, Origin};
 
@@ -17,16 +17,16 @@ use crate::advice;
 /// The texts on a failure, each in English and Korean.
 #[derive(Clone, Debug)]
 pub struct Explanation {
-    pub symptom: [String; 2],
+    pub symptom: Bilingual,
     /// The sentence that leads from the caller to the root cause; `None` if `cause` is enough.
-    pub headline: Option<[String; 2]>,
+    pub headline: Option<Bilingual>,
     pub root: RootCause,
     /// What the failed hop met; `None` if the failure's own error says it all.
-    pub cause: Option<[String; 2]>,
-    pub assumption: [String; 2],
+    pub cause: Option<Bilingual>,
+    pub assumption: Bilingual,
     /// The workload or the pod whose annotations change the assumption.
     pub assumed_of: Option<Object>,
-    pub fix: [String; 2],
+    pub fix: Bilingual,
     /// The change to a manifest that makes the fix, and the label of its button.
     pub change: Option<(Change, Texts)>,
 }
@@ -63,7 +63,7 @@ pub fn explain(findings: &Findings) -> Explanation {
         headline: headline(findings, &root).map(|it| it.brief_in_both().map(String::from)),
         cause: cause(findings, Lang::En).zip(cause(findings, Lang::Ko)).map(Into::into),
         assumed_of: root.workload.clone().filter(|_| assumption.is_some()),
-        assumption: assumption.unwrap_or_else(|| [Lang::En, Lang::Ko].map(of_client)),
+        assumption: assumption.unwrap_or_else(|| in_each(of_client)),
         root,
         fix,
         change,
@@ -154,7 +154,7 @@ fn server(findings: &Findings) -> Option<(&Pod, &Container)> {
 }
 
 /// Returns what is assumed of the application, if the failure depends on that.
-fn assumption(findings: &Findings) -> Option<[String; 2]> {
+fn assumption(findings: &Findings) -> Option<Bilingual> {
     let (keys, default): (&[&str], _) = match findings.failure.cause {
         Cause::StaleRule => (&["on-sigterm"], Some(texts::ASSUMES_EXIT)),
         Cause::InFlightAtExit => {
@@ -188,7 +188,7 @@ fn assumption(findings: &Findings) -> Option<[String; 2]> {
         None if behavior.is_assumed() => default?.into(),
         None => default.map(|_| texts::assumes_image(&container.image))?,
     };
-    Some([Lang::En, Lang::Ko].map(|lang| message.brief(lang)))
+    Some(in_each(|lang| message.brief(lang)))
 }
 
 /// Returns the fix, and the change that makes it if one does.

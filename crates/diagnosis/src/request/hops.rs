@@ -4,14 +4,14 @@ use orrery_api::Object;
 use orrery_app::{SourceKind, top_owner};
 use orrery_cluster::Cluster;
 use orrery_cluster::steady::{Plan, Span, Symptom, Way};
-use orrery_i18n::Message;
 use orrery_i18n::diagnosis::request as texts;
+use orrery_i18n::{Bilingual, Message};
 use orrery_sim::HostId;
 
 use super::Findings;
 
 /// Returns what the sender of a hop saw, in English and Korean.
-pub fn result_of(symptom: Option<Symptom>) -> [String; 2] {
+pub fn result_of(symptom: Option<Symptom>) -> Bilingual {
     let texts = match symptom {
         None => texts::ANSWERED,
         Some(Symptom::Refused) => texts::REFUSED,

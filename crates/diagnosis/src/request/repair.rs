@@ -3,7 +3,7 @@
 use orrery_api::{Object, Resource, Value};
 use orrery_app::Template;
 use orrery_i18n::diagnosis::request as texts;
-use orrery_i18n::{Lang, Message, app_faults};
+use orrery_i18n::{Bilingual, Lang, Message, app_faults, in_each};
 use orrery_images::Protocol;
 use orrery_images::behavior::Behavior;
 
@@ -14,10 +14,10 @@ use crate::{Remedy, shell};
 
 /// Returns the remedies, each with its label in English and Korean. A workload that is scaled to 0
 /// gets `replicas` again.
-pub fn repairs(findings: &Findings, root: &RootCause, replicas: i64) -> Vec<([String; 2], Remedy)> {
+pub fn repairs(findings: &Findings, root: &RootCause, replicas: i64) -> Vec<(Bilingual, Remedy)> {
     let mut all = Vec::new();
     if let Some((label, line)) = command(findings, root, replicas) {
-        all.push(([Lang::En, Lang::Ko].map(|lang| label.brief(lang)), Remedy::Run(line)));
+        all.push((in_each(|lang| label.brief(lang)), Remedy::Run(line)));
     }
     if let Some([english, korean]) = &root.diagnosis {
         for ((label, remedy), (translated, _)) in english.remedies.iter().zip(&korean.remedies) {

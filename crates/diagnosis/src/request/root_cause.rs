@@ -7,7 +7,7 @@ use orrery_app::{Location, ObjectRef, Template, top_owner, workloads_behind};
 use orrery_cluster::steady::Cause;
 use orrery_cluster::{CallError, Cluster};
 use orrery_i18n::diagnosis::request::exits_by_annotation;
-use orrery_i18n::{Lang, Message};
+use orrery_i18n::{Bilingual, Lang, Message, in_each};
 use orrery_images::overrides;
 
 use super::Findings;
@@ -29,7 +29,7 @@ pub(super) enum Outage {
 #[derive(Clone, Debug)]
 pub struct RootCause {
     /// The fault in English and Korean; `None` if the called workload has none.
-    pub diagnosis: Option<[Diagnosis; 2]>,
+    pub diagnosis: Option<Bilingual<Diagnosis>>,
     /// The fields behind the fault, most specific first.
     pub fields: Vec<Location>,
     /// The workload that was called, which may be a bare pod.
@@ -73,8 +73,7 @@ impl RootCause {
         let scaled_down = behind.first().map(|it| it.workload);
         let scaled_down = scaled_down
             .filter(|_| has_lost_pod && behind.iter().all(|it| it.replicas() == Some(0)));
-        let [english, korean] =
-            [Lang::En, Lang::Ko].map(|lang| diagnose(findings, scaled_down, lang));
+        let [english, korean] = in_each(|lang| diagnose(findings, scaled_down, lang));
         let origin = english.as_ref().and_then(|it| it.origin.as_ref());
         let origin = origin.and_then(|it| ctx.get(it.resource, it.key.namespace(), it.key.name()));
         let faulty_pod = origin.filter(|it| it.resource() == Resource::PODS);

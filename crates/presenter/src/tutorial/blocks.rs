@@ -3,10 +3,10 @@
 use orrery_cluster::Session;
 use orrery_diagnosis::{assumed_probes, hints};
 use orrery_i18n::blocks as texts;
+use orrery_i18n::in_both;
 use orrery_protocol::host::Change;
 use orrery_sim::{Duration, Time};
 use orrery_terminal::{Hint, Run, Terminal};
-use orrery_tutorial::runner::in_both;
 use orrery_view::Bilingual;
 use orrery_view::tutorial::{BlockState, BlockView, TutorialChange};
 

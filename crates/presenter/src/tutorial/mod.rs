@@ -5,9 +5,10 @@ mod pods;
 
 use orrery_cluster::{Command, Config, Session};
 use orrery_i18n::blocks as texts;
+use orrery_i18n::in_both;
 use orrery_protocol::host::{Change, Slice};
 use orrery_sim::Duration;
-use orrery_tutorial::runner::{Runner, Setup, SetupError, in_both, setup_of};
+use orrery_tutorial::runner::{Runner, Setup, SetupError, setup_of};
 use orrery_ui_model::intent::Intent;
 use orrery_view::Bilingual;
 use orrery_view::tutorial::{TutorialAction, TutorialChange, TutorialPage};

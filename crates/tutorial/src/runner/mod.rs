@@ -37,7 +37,6 @@ use turns::{Job, Question};
 pub use checker::{BlockReport, Checker, CommandReport};
 pub use entry::{CODE_QUERY, OUTPUT_MAX, Outcome};
 pub use setup::{Setup, SetupError, setup_of};
-pub use views::in_both;
 
 /// The blocks of the page shown, and what those of all pages have done.
 #[derive(Default)]

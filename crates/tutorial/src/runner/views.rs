@@ -1,7 +1,7 @@
 //! Describes each block as of the moment shown.
 
 use orrery_cluster::Session;
-use orrery_i18n::{Lang, Message, blocks as texts, shorten};
+use orrery_i18n::{Message, blocks as texts, in_both, shorten};
 use orrery_view::Bilingual;
 use orrery_view::tutorial::{BlockState, BlockView};
 
@@ -14,12 +14,6 @@ use crate::{Marks, Plan, placeholder};
 const SUMMARY_MAX: usize = 80;
 /// Maximum number of characters that a note quotes of the lines that did not run.
 const QUOTE_MAX: usize = 300;
-
-/// Returns a message in English and Korean.
-pub fn in_both(message: impl Into<Message>) -> Bilingual {
-    let message = message.into();
-    [Lang::En, Lang::Ko].map(|lang| message.text(lang))
-}
 
 fn command_summary(command: &str) -> String {
     let line = command.lines().next().unwrap_or_default();
