@@ -100,7 +100,7 @@ crates/cluster/src/session/loading.rs LOADED_COMMANDS_MAX count
     Commands in a script or link, counting shared ones once per branch | The next branch fails
 crates/scenario/src/link/mod.rs TEXT_MAX bytes
     Script opened in the page, or decoded from a link | It does not open
-crates/presenter/src/open.rs STEPS_MAX count
+crates/presenter/src/document/open.rs STEPS_MAX count
     Directives of a script opened in the page | It does not open
 page/src/workspace/address.rs HASH_MAX characters
     Session in the address bar | The address only names the stored session; **Share** has a link
@@ -408,7 +408,7 @@ crates/presenter/src/pod_detail/milestones.rs MILESTONES_MAX count
     Milestones of a pod's close-up | Only the latest are shown
 crates/presenter/src/editor/server.rs PODS_MAX count
     Pods among which the editor checks a selector | It gives no warning
-crates/presenter/src/editor.rs DIAGNOSTICS_MAX count
+crates/presenter/src/editor/mod.rs DIAGNOSTICS_MAX count
     Errors and warnings in the editor | The rest are not shown";
 
 /// Evaluates integers with `*` and `<<`, round floats such as `5e6`, and `Duration::from_secs`.

@@ -15,8 +15,7 @@ use orrery_view::compare::Comparison;
 use super::names::instant;
 use super::picture::PictureTracker;
 use super::work::Work;
-use crate::context::Context;
-use crate::presenter::UPDATE_CYCLE;
+use crate::context::{Context, UPDATE_CYCLE};
 
 /// Maximum number of events handled per slice.
 const SLICE: u64 = 64;
@@ -82,14 +81,13 @@ impl Comparer {
     /// playing.
     pub(super) fn emit(&mut self, cx: Context<'_>, out: &mut Vec<Change>) {
         let frame = cx.frame;
-        let is_full_update = cx.needs_full_update || cx.work != Work::Play;
         let session = cx.session;
         let now = Some(session.cluster().now());
         let is_caught_up = |it: &&mut Box<BranchComparison>| !it.is_behind && it.target == now;
         let Some(comparing) = self.open.as_mut().filter(is_caught_up) else { return };
         let displayed = (session.active(), session.cluster().moment(), session.done().len());
         let is_due = comparing.last_emitted.is_none_or(|(previous, at)| {
-            previous != displayed && (is_full_update || frame >= at + UPDATE_CYCLE)
+            previous != displayed && (cx.is_full_update() || frame >= at + UPDATE_CYCLE)
         });
         if is_due {
             comparing.last_emitted = Some((displayed, frame));

@@ -7,13 +7,15 @@ use std::collections::VecDeque;
 
 use smol_str::SmolStr;
 
-use orrery_cluster::{Cluster, Session};
+use orrery_cluster::{Cluster, Command, Session};
 use orrery_diagnosis::hints::{self, RunHint};
 use orrery_i18n::Lang;
 use orrery_protocol::host::Change;
-use orrery_terminal::{self as terminal, Run, RunStart, RunState, ShellView, Stream, Terminal};
+use orrery_terminal::{
+    self as terminal, Run, RunStart, RunState, ShellAction, ShellView, Stream, Terminal,
+};
 use orrery_ui_model::console::{Completion, ConsoleChange, LINES_MAX, Line, LineKind, Piece};
-use orrery_ui_model::shells::{FIRST_SHELL, SHELL_COUNT, ShellList, ShellTab};
+use orrery_ui_model::shells::{FIRST_SHELL, SHELL_COUNT, ShellInput, ShellList, ShellTab};
 use orrery_view::editor::FileView;
 use orrery_view::subject::Subject;
 
@@ -380,4 +382,25 @@ fn line_view(line: &terminal::Line, command: &dyn Fn() -> Option<u32>) -> Line {
     }
     push(&text[at..], None);
     Line { kind, pieces }
+}
+
+/// Returns the command that sends input to a shell, unless it goes there already.
+pub(crate) fn selection(cluster: &Cluster, number: u8) -> Option<Command> {
+    let terminal = cluster.terminal();
+    let is_needed = terminal.selected().number() != number || terminal.seeks_free_shell();
+    is_needed.then_some(Command::Shell(ShellAction::Select(number)))
+}
+
+/// Returns the commands for what the user does in a shell, whichever is selected.
+pub(crate) fn shell_commands(number: u8, input: &ShellInput) -> Vec<Command> {
+    let select = Command::Shell(ShellAction::Select(number));
+    match input {
+        ShellInput::Open => vec![select],
+        ShellInput::Close => vec![Command::Shell(ShellAction::Close(number))],
+        ShellInput::Type(line) | ShellInput::Send(line) => {
+            vec![select, Command::Type { line: line.clone() }]
+        }
+        ShellInput::Interrupt => vec![select, Command::Interrupt],
+        ShellInput::Complete(_) => Vec::new(),
+    }
 }

@@ -11,7 +11,6 @@ use orrery_view::walkthrough::{LessonText, Step, StepContent};
 
 use super::document::parse_subject;
 use super::names::instant;
-use super::presenter::Presenter;
 
 /// The title and steps of a lesson.
 #[derive(Clone, Debug)]
@@ -20,22 +19,12 @@ pub(crate) struct Lesson {
     steps: Vec<LessonStep>,
 }
 
-impl Presenter {
-    /// Gives the open lesson the texts of `script`, if it has one of its languages.
-    pub(super) fn translate_lesson(&mut self, script: &str) {
-        let (both, _) = Script::parse(script);
-        self.derived.player.iter_mut().for_each(|player| player.add_translation(&both));
-        if let Some(Lesson { titles, steps }) = &mut self.derived.inspector.lesson
-            && scenario::add_translation(titles, steps, &both)
-        {
-            // Selecting anew rebuilds the lesson's view.
-            let selected = self.derived.inspector.selected().cloned();
-            self.derived.inspector.select(selected);
-        }
-    }
-}
-
 impl Lesson {
+    /// Takes the texts of `both`, if it has one of their languages. Returns whether it did.
+    pub(crate) fn add_translation(&mut self, both: &Script) -> bool {
+        scenario::add_translation(&mut self.titles, &mut self.steps, both)
+    }
+
     /// Returns the lesson of a replayed script; `None` if the script has no lesson steps.
     pub(crate) fn of(script: &Script, runner: &ScriptRunner) -> Option<Self> {
         let ends = runner.ends(script).into_iter();

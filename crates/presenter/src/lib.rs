@@ -1,27 +1,8 @@
 //! The presenter: runs a simulation session and converts it into the page's view models.
 //!
-//! [`Presenter`] implements the engine's side of the `Host` trait:
-//!
-//! - Input: intents become commands (`execute`, `faults`) and seeks (`work`).
-//! - Cluster state: `picture` builds it from `pods`, `nodes` and `objects`; `throttle` paces it.
-//! - Large clusters: `node_loads` counts their pods, `overview` builds their map, and `memory`
-//!   pauses before they outgrow the tab.
-//! - History: page events (`events`, `wake_reasons`), timeline lanes (`history`), rows
-//!   (`activity`).
-//! - Views: `inspect` (details of the selection), `network` (requests between pods), `console`
-//!   (terminal output) and `editor` (manifest diagnostics and completion).
-//! - `pod_detail` shows the inside of pods, on their cards and in the close-up.
-//! - `stored` lists what etcd holds, and what the last command did to it.
-//! - `app` draws the application, with the traffic on its calls.
-//! - `traffic` shows steady traffic and its failures, and `rollouts` the revisions of pods.
-//! - The Raft view and its sandbox: `raft`.
-//! - In-flight messages: `flights`.
-//! - Saving and loading a session: `document` and `open`; `handover` leaves a large one to a
-//!   worker.
-//! - Step-by-step playback: `walkthrough`, with the steps of a lesson in `lesson` and those of a
-//!   command in `story`; `player` connects the lesson player.
-//! - `tutorial` connects the runner of a page's code blocks.
-//! - `derived` holds the state that is replaced with the session.
+//! [`Presenter`] implements the engine's side of the `Host` trait, and `presenter` has all of its
+//! code. A feature keeps its own state. It reads a `context`, or borrows the `playhead` to move
+//! through time, and its module has the name that the view and the page give it.
 //!
 //! [`Server`] exposes the presenter to the page's module, and [`replay`] compares builds of the
 //! engine.
@@ -36,19 +17,13 @@ mod command_events;
 mod compare;
 mod console;
 mod context;
-mod derived;
 mod document;
 mod downloads;
 mod editor;
-mod emit;
 mod events;
-mod execute;
 mod faults;
-mod files;
 mod flight;
-mod handover;
 mod hints;
-mod import;
 mod inspector;
 mod lesson;
 mod memory;
@@ -57,11 +32,11 @@ mod network;
 mod node_loads;
 mod nodes;
 mod objects;
-mod open;
 mod overview;
 mod panel;
 mod picture;
 mod player;
+mod playhead;
 mod pod_detail;
 mod pods;
 mod presenter;

@@ -49,9 +49,9 @@ impl LargeMap {
     }
 
     /// Returns whether this frame updates the picture. A large one is updated less often.
-    pub(super) fn is_picture_due(cx: Context<'_>, speed: Speed) -> bool {
+    pub(super) fn is_picture_due(cx: Context<'_>) -> bool {
         let Some(loads) = cx.pictures.loads() else { return true };
-        let is_costly = loads.nodes.len() >= MANY_HOSTS && speed > Speed::REAL;
+        let is_costly = loads.nodes.len() >= MANY_HOSTS && cx.speed > Speed::REAL;
         let frames = if is_costly { 2 * UPDATE_FRAMES } else { UPDATE_FRAMES };
         cx.is_urgent() || cx.frame % frames == 2
     }

@@ -48,10 +48,15 @@ impl Presses {
         self.open.push(Press { command, exec: None, offers_play: false, is_delay_reported: false });
     }
 
-    /// Asks for a reminder that time is paused, if the latest press succeeds.
-    pub(crate) fn offer_play(&mut self) {
+    /// Asks for a reminder that time is paused, if the latest press succeeds. An empty map shows
+    /// its own hint.
+    pub(crate) fn offer_play(&mut self, cx: Context<'_>) {
+        let picture = cx.pictures.current();
+        let mut pods = picture.pods.values().filter(|pod| !pod.is_system());
+        let has_pods = cx.pictures.loads().is_some()
+            || pods.any(|pod| pod.node.as_ref().is_none_or(|it| picture.workers.contains_key(it)));
         if let Some(press) = self.open.last_mut() {
-            press.offers_play = true;
+            press.offers_play |= has_pods && cx.work != Work::Play;
         }
     }
 

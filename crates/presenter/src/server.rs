@@ -88,7 +88,7 @@ impl Server {
             }
             Request::Percentile(mut samples, percent) => encode(&percentile(&mut samples, percent)),
             Request::UseWorker(uses_worker) => {
-                self.host().uses_worker = uses_worker;
+                self.host().documents.uses_worker = uses_worker;
                 encode(&())
             }
             Request::Handover => encode(&self.host().handover()),

@@ -6,15 +6,17 @@ use orrery_cluster::{
     Cluster, Command, Component, Limit, Payload, Record, Session, Stepped, Timer, WriteState, port,
 };
 use orrery_etcd as etcd;
-use orrery_protocol::host::{Change, Notice, Slice};
 use orrery_sim::{Duration, RecordId};
 use orrery_timeline as timeline;
-use orrery_view::clock::StepSize;
+use orrery_ui_model::intent::Intent;
+use orrery_view::clock::{SeekTo, Speed, StepSize};
+use orrery_view::flight::StepView;
 
-use super::presenter::Presenter;
+use super::context::Context;
 use super::raft::messages::is_peer;
-use super::work::{Work, timeline_step_size};
-use super::{flight, raft};
+use super::raft::steps::RaftStep;
+use super::work::Work;
+use super::{flight, raft, steps};
 
 /// The numbers of events that a step back searches, in turn, for the previous stop.
 const SEARCHED_BACK: [u64; 4] = [32, 512, 8192, 65_536];
@@ -140,7 +142,7 @@ impl Skip {
     }
 
     /// Seeks to the last position before the current one at which a step stops.
-    fn go_back(self, session: &mut Session) {
+    pub(crate) fn go_back(self, session: &mut Session) {
         let Some(last) = session.cluster().moment().position.checked_sub(1) else { return };
         let mut searched = last;
         for events in SEARCHED_BACK {
@@ -206,75 +208,66 @@ fn has_sent(cluster: &Cluster, from: RecordId) -> bool {
         .any(|(_, _, packet)| matches!(packet.payload, Payload::Peer(_)) && packet.cause >= from)
 }
 
-impl Presenter {
-    /// Starts a step of `step_size`.
-    pub(super) fn step(&mut self, step_size: StepSize, back: bool) {
-        self.derived.folds_repeats = self.skipped_events(step_size) == Some(Skip::Repeats);
-        if step_size == StepSize::Walkthrough {
-            return self.step_walkthrough(back);
+/// The step that is displayed or being sought.
+#[derive(Default)]
+pub(crate) struct Stepping {
+    /// A copy of the session that runs a step speculatively, until the step finds its event.
+    pub speculative: Option<Box<Session>>,
+    /// The first record of the displayed step; `None` if no step is displayed.
+    pub from: Option<RecordId>,
+    /// Whether the user went to this very event, so that the caption describes even a routine one.
+    pub is_at_event: bool,
+    /// Whether the last move was a step that folds repeated heartbeats.
+    pub folds_repeats: bool,
+}
+
+impl Stepping {
+    /// Notes whether an intent goes to one event, or merely lets time pass.
+    pub(crate) fn follow(&mut self, intent: &Intent) {
+        let moves = matches!(intent, Intent::Play | Intent::Seek(_) | Intent::SkipAhead(_));
+        self.folds_repeats &= !moves && !intent.is_command();
+        match intent {
+            Intent::Step { .. } | Intent::Seek(SeekTo::Position(_)) => self.is_at_event = true,
+            Intent::Play | Intent::Seek(_) | Intent::SkipAhead(_) => self.is_at_event = false,
+            _ => self.is_at_event &= !intent.is_command(),
         }
-        if back {
-            return self.step_back(step_size);
-        }
-        let skip = self.skipped_events(step_size);
-        self.derived.step_from = Some(self.session.cluster().next_record());
-        self.work = Work::step(step_size, skip, self.session.cluster());
-        // Another message always follows, but another write, action or event in etcd may not.
-        self.derived.speculative =
-            (skip != Some(Skip::Timers)).then(|| Box::new(self.session.clone()));
-        // Most steps are short, so the first slice runs immediately.
-        self.run_slice(Duration::ZERO);
     }
 
-    fn step_back(&mut self, step_size: StepSize) {
-        (self.work, self.derived.step_from) = (Work::Idle, None);
-        self.session.settle();
-        if let Some(skip) = self.skipped_events(step_size) {
-            return skip.go_back(&mut self.session);
+    /// Returns the caption and the highlights of the last step.
+    pub(crate) fn view(&self, cx: Context<'_>, size: StepSize, is_in_raft: bool) -> StepView {
+        let mut step = self.last_step(cx, size, is_in_raft);
+        if !is_in_raft || cx.work == Work::Boot {
+            return step;
         }
-        let size = timeline_step_size(step_size);
-        let last = self.session.cluster().moment().position.saturating_sub(1);
-        match self.session.timeline().previous_step(size, last) {
-            // The Raft view stops after the event, which the caption then describes.
-            Some(position) if self.sandbox.open => {
-                self.session.seek_position(position);
-                self.derived.step_from = Some(self.session.cluster().next_record());
-                self.session.seek_position(position + 1);
+        // Explaining an event replays it, which takes a large cluster too long.
+        let explained = match cx.work {
+            Work::Idle if step.deed.is_some() && cx.pictures.loads().is_some() => None,
+            Work::Idle if step != StepView::default() => {
+                raft::steps::explain_last(cx.session, self.folds_repeats)
             }
-            _ => _ = self.session.step_back(size),
-        }
-    }
-
-    /// Runs one slice of work. A step that may find nothing runs on `speculative`.
-    pub(super) fn run_slice(&mut self, budget: Duration) -> Slice {
-        let Some(mut speculative) = self.derived.speculative.take().filter(|_| self.work.is_step())
-        else {
-            return self.work.run_slice(&mut self.session, budget);
+            _ => Some(raft::steps::leadership(cx.session.cluster())),
         };
-        let slice = self.work.run_slice(&mut speculative, budget);
-        match self.work {
-            work if work.is_step() => self.derived.speculative = Some(speculative),
-            Work::Missed => {
-                self.work = Work::Idle;
-                self.derived.step_from = None;
-                self.out.push(Change::Notice(Notice::NothingAhead));
-            }
-            _ => self.session = *speculative,
-        }
-        slice
+        step.deed = explained.map(RaftStep::into_event).or(step.deed);
+        step
     }
 
-    /// Returns the events that a step of `step_size` passes over.
-    fn skipped_events(&self, step_size: StepSize) -> Option<Skip> {
-        if step_size == StepSize::Phase {
-            return Some(Skip::Messages);
+    fn last_step(&self, cx: Context<'_>, size: StepSize, is_in_raft: bool) -> StepView {
+        let session = cx.session;
+        let records = session.timeline();
+        match (self.from, cx.work) {
+            (Some(from), _) => steps::step(from, size, records, session.cluster()),
+            (None, Work::Play) if cx.speed <= Speed::REAL => {
+                steps::latest(records, session.cluster())
+            }
+            (None, Work::Play | Work::Boot) => StepView::default(),
+            // The last boot event is not a step that the user took.
+            (None, Work::Idle) if session.is_at_head() && session.commands().is_empty() => {
+                StepView::default()
+            }
+            (None, _) if !self.is_at_event && !is_in_raft => {
+                steps::latest(records, session.cluster())
+            }
+            (None, _) => steps::last(records, session.cluster()),
         }
-        (step_size == StepSize::Message).then_some(match &self.sandbox {
-            sandbox if !sandbox.open => Skip::Timers,
-            sandbox if sandbox.skips_heartbeats => Skip::Heartbeats,
-            // A lesson hides the setting, so it shows everything.
-            sandbox if sandbox.shows_repeats || self.has_lesson() => Skip::OutsideRaft,
-            _ => Skip::Repeats,
-        })
     }
 }

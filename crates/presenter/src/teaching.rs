@@ -6,7 +6,7 @@ use orrery_protocol::teaching::{Description, Graded, LessonCheck, Request};
 use orrery_scenario::{Script, check_lesson, text_warnings};
 use orrery_view::grading::{GradeError, HandIn};
 
-use crate::open::script_error;
+use crate::document::open::script_error;
 
 /// Responds to a teacher's requests.
 #[derive(Default)]

@@ -9,13 +9,10 @@ use orrery_manifest::edit::{self, value_at};
 use orrery_protocol::host::{Change, Notice};
 use orrery_sim::Duration;
 use orrery_view::app::{CallChoice, CallNeed};
-use orrery_view::editor::FileView;
 
-use super::id_of;
-use crate::presenter::Presenter;
+use super::{AppState, id_of};
 use crate::source_line::path_of_manifest;
 use crate::traffic::Edit;
-use crate::work::Work;
 
 pub(super) const ANNOTATION: &str = "orrery.sim/calls";
 
@@ -91,42 +88,31 @@ fn patch_command(workload: &Object, path: &[Step], annotation: &str) -> String {
 
 /// Returns whether a command has set calls after a workload's creation. A replay would run it
 /// again, and so undo the choice.
-fn is_set_later(commands: &[IssuedCommand], workload: &Object) -> bool {
+pub(crate) fn is_set_later(commands: &[IssuedCommand], workload: &Object) -> bool {
     let Some(created) = workload.meta().creation_timestamp else { return false };
     let mut later =
         commands.iter().filter(|it| it.at.time > created.time() + Duration::from_secs(1));
     later.any(|it| matches!(&*it.command, Command::Type { line } if line.contains(ANNOTATION)))
 }
 
-impl Presenter {
-    /// Replays the branch with a choice, which `drafts` get too. Where a replay cannot work, as in
-    /// a lesson, it patches the workload instead.
-    pub(crate) fn set_call(&mut self, choice: &CallChoice, drafts: Vec<FileView>) {
-        let mut workloads = self.derived.app.graph.workloads.iter();
-        let Some(found) = workloads.find(|it| id_of(&it.id) == choice.caller) else { return };
-        let workload = found.object.clone();
-        let Some(template) = Template::of(&workload) else { return };
+impl AppState {
+    /// Returns the change to the caller that a choice asks for, if it is new and valid.
+    pub(crate) fn edit_for(&self, choice: CallChoice, out: &mut Vec<Change>) -> Option<Edit> {
+        let found = self.cache.graph.workloads.iter().find(|it| id_of(&it.id) == choice.caller)?;
+        let template = Template::of(&found.object)?;
         let key = annotation_key(found, &choice.address);
         let present = template.meta.annotation(&key).unwrap_or_default();
-        let annotation = match with_choice(present, choice) {
-            Ok(annotation) if annotation == present => return,
-            Ok(annotation) => annotation,
-            Err(error) => return self.out.push(Change::Notice(Notice::Text(error.into()))),
-        };
+        let annotation = with_choice(present, &choice)
+            .map_err(|error| out.push(Change::Notice(Notice::Text(error.into()))));
+        let annotation = annotation.ok().filter(|it| it != present)?;
         let mut path = template.location("metadata.annotations").path.0;
         path.push(Step::Key(key.as_str().into()));
-        let edit = Edit {
-            workload: &workload,
-            manifest: &|text| edit_manifest(text, &workload, &path, choice),
+        let workload = found.object.clone();
+        Some(Edit {
+            workload: workload.clone(),
             command: patch_command(&workload, &path, &annotation),
-        };
-        self.edit_drafts(&edit, drafts);
-        let can_replay = self.derived.player.is_none()
-            && !self.derived.inspector.is_in_lesson()
-            && !is_set_later(self.session.commands(), &workload);
-        if !(can_replay && self.start_replay(&edit, self.work == Work::Play)) {
-            self.run_line(edit.command);
-        }
+            manifest: Box::new(move |text| edit_manifest(text, &workload, &path, &choice)),
+        })
     }
 }
 

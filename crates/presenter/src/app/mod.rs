@@ -7,7 +7,7 @@
 
 mod calls;
 mod chips;
-mod choice;
+pub(crate) mod choice;
 mod diagram;
 mod flow;
 mod services;
@@ -17,16 +17,16 @@ use std::sync::Arc;
 
 use orrery_api::{Collection, Resource, Str};
 use orrery_app::{Graph, ObjectRef, Objects};
+use orrery_cluster::steady::Stream;
 use orrery_cluster::{BranchId, CallError, Cluster};
 use orrery_protocol::host::Change;
 use orrery_sim::{Time, VecMap};
 use orrery_view::app::{AppQuery, AppView, Words};
 use orrery_view::subject::{ObjectId, is_system_namespace};
 
+use crate::context::{Context, UPDATE_CYCLE, UpdateSlot};
 use crate::names::object_id;
 use crate::picture::PictureTracker;
-use crate::presenter::{Presenter, UPDATE_CYCLE, UpdateSlot};
-use crate::traffic::drawn_stream;
 use crate::work::Work;
 use calls::Quotes;
 use diagram::Diagram;
@@ -41,13 +41,12 @@ const SLOW_CYCLE: u64 = 5 * UPDATE_CYCLE;
 pub(crate) struct AppState {
     pub query: AppQuery,
     shown: Arc<AppView>,
+    cache: AppCache,
 }
 
 /// What the view keeps of a session between updates.
 #[derive(Default)]
-pub(crate) struct AppCache {
-    /// Whether the page has the plots of a later second than the diagram.
-    pub has_old_rates: bool,
+struct AppCache {
     branch: BranchId,
     /// The number of commands that had run at the last update.
     commands: usize,
@@ -144,41 +143,49 @@ impl AppCache {
     }
 }
 
-impl Presenter {
-    pub(super) fn set_app_query(&mut self, query: AppQuery) {
+impl AppState {
+    pub(crate) fn set_query(&mut self, query: AppQuery, out: &mut Vec<Change>) {
         if !query.is_open {
-            self.derived.app = AppCache::default();
-            self.show_app(AppView::default());
+            self.reset();
+            self.show(AppView::default(), out);
         }
-        self.app.query = query;
+        self.query = query;
     }
 
-    /// Emits the App view if it is open, due and changed.
-    pub(super) fn emit_app(&mut self) {
-        // A seek or a replay passes through times at which the application did not exist.
-        let is_passing =
-            self.derived.replay.is_some() || matches!(self.work, Work::Seek(_) | Work::Failure(_));
-        let is_urgent = self.needs_full_update || self.work == Work::Idle;
-        let is_due = |cycle: u64| is_urgent || self.frame % cycle == UpdateSlot::App as u64;
-        let has_old_rates = std::mem::take(&mut self.derived.app.has_old_rates);
-        if !self.app.query.is_open || is_passing || !(has_old_rates || is_due(UPDATE_CYCLE)) {
+    pub(crate) fn reset(&mut self) {
+        self.cache = AppCache::default();
+    }
+
+    /// Emits the App view if it is open, due and changed. `has_old_rates` means that the page has
+    /// the plots of a later second.
+    pub(crate) fn emit(
+        &mut self,
+        cx: Context<'_>,
+        stream: Option<&Stream>,
+        has_old_rates: bool,
+        out: &mut Vec<Change>,
+    ) {
+        let Context { session, pictures, hides_causes, .. } = cx;
+        // A seek passes through times at which the application did not exist.
+        let is_passing = matches!(cx.work, Work::Seek(_) | Work::Failure(_));
+        let is_due = |cycle: u64| cx.is_urgent() || cx.frame % cycle == UpdateSlot::App as u64;
+        if !self.query.is_open || is_passing || !(has_old_rates || is_due(UPDATE_CYCLE)) {
             return;
         }
         let is_thorough = is_due(SLOW_CYCLE);
-        let hides_causes = self.hides_causes();
-        let cluster = self.session.cluster();
-        let cache = &mut self.derived.app;
+        let cluster = session.cluster();
+        let cache = &mut self.cache;
         // On another branch, a collection can have the same version and other contents.
-        if cache.branch != self.session.active() {
-            *cache = AppCache { branch: self.session.active(), ..AppCache::default() };
+        if cache.branch != session.active() {
+            *cache = AppCache { branch: session.active(), ..AppCache::default() };
         }
-        if cache.commands != self.session.done().len() {
-            cache.commands = self.session.done().len();
+        if cache.commands != session.done().len() {
+            cache.commands = session.done().len();
             cache.quotes = Quotes::default();
             cache.tested = None;
         }
-        if is_thorough || self.pictures.loads().is_none() || cache.inputs.is_empty() {
-            cache.update_graph(cluster, &self.pictures, hides_causes);
+        if is_thorough || pictures.loads().is_none() || cache.inputs.is_empty() {
+            cache.update_graph(cluster, pictures, hides_causes);
         }
         if hides_causes {
             cache.blocked = VecMap::default();
@@ -186,24 +193,23 @@ impl Presenter {
             cache.test_calls(cluster);
         }
         let mut diagram = cache.diagram.clone();
-        calls::add(&mut diagram, cache, &self.session, self.app.query.calls_of.as_ref());
-        if let Some(stream) = drawn_stream(cluster, self.derived.player.as_deref()) {
+        calls::add(&mut diagram, cache, session, self.query.calls_of.as_ref());
+        if let Some(stream) = stream {
             flow::way_in(&mut diagram, stream);
         }
         flow::add(&mut diagram, &cache.graph, cluster, hides_causes);
-        let hides_warnings =
-            hides_causes || self.derived.player.as_ref().is_some_and(|it| it.poses_task());
+        let hides_warnings = hides_causes || cx.poses_task;
         for card in &mut diagram.view.cards {
-            card.color = card.object.as_ref().map(|id| self.pictures.color_of(id));
+            card.color = card.object.as_ref().map(|id| pictures.color_of(id));
             card.chips.retain(|chip| !(hides_warnings && chip.kind.is_warning()));
         }
-        self.show_app(diagram.view);
+        self.show(diagram.view, out);
     }
 
-    fn show_app(&mut self, view: AppView) {
-        if view != *self.app.shown {
-            self.app.shown = view.into();
-            self.out.push(Change::App(self.app.shown.clone()));
+    fn show(&mut self, view: AppView, out: &mut Vec<Change>) {
+        if view != *self.shown {
+            self.shown = view.into();
+            out.push(Change::App(self.shown.clone()));
         }
     }
 }

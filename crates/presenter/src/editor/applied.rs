@@ -82,7 +82,7 @@ fn file_uses(line: &str) -> Vec<FileUse<'_>> {
     uses
 }
 
-fn last_written(commands: &[IssuedCommand], file: &str) -> Option<FileView> {
+pub(super) fn last_written(commands: &[IssuedCommand], file: &str) -> Option<FileView> {
     commands.iter().rev().find_map(|issued| match &*issued.command {
         Command::Write { name, text } if name == file => {
             Some(FileView { name: file.into(), text: text.clone() })

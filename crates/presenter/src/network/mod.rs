@@ -23,6 +23,7 @@ use orrery_view::node::NodeCondition;
 use orrery_view::picture::Picture;
 use orrery_view::subject::ObjectId;
 
+use super::context::Context;
 use super::inspector::{HIDDEN_REASON, Inspector};
 use super::names::id_from_store_key;
 use calls::{Call, Calls};
@@ -53,13 +54,9 @@ impl NetworkState {
     }
 
     /// Returns the current view, with the path of the selected request.
-    pub(crate) fn update(
-        &mut self,
-        session: &Session,
-        picture: &Picture,
-        inspector: &mut Inspector,
-        hides_causes: bool,
-    ) -> NetworkView {
+    pub(crate) fn update(&mut self, cx: Context<'_>, inspector: &mut Inspector) -> NetworkView {
+        let session = cx.session;
+        let picture = cx.pictures.current();
         let cluster = session.cluster();
         let versions = services::input_versions(cluster);
         // While no apiserver is running, the last known Services stay.
@@ -81,7 +78,7 @@ impl NetworkState {
             idle_clients: &self.idle_clients,
         };
         let mut view = builder.view(self.rules_of.as_ref());
-        if hides_causes {
+        if cx.hides_causes {
             hide_reasons(&mut view);
             if let Some(service) = &mut view.service {
                 service.selector = "…".into();

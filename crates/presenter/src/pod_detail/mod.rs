@@ -25,8 +25,7 @@ use orrery_view::timebar::LanesView;
 
 use self::close_up::Zoom;
 use self::source::{Source, stored_pod};
-use crate::context::Context;
-use crate::presenter::UPDATE_CYCLE;
+use crate::context::{Context, UPDATE_CYCLE};
 
 /// The most pods with details, which is more than a screen has room for.
 const DETAILS_MAX: usize = 120;

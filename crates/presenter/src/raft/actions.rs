@@ -5,20 +5,8 @@ use smol_str::SmolStr;
 use orrery_cluster::{self as cluster, Cluster, Command, Component, Session, Tuning};
 use orrery_view::raft::{Cables, MemberAction, MessageAction, RaftAction, Timing};
 
-use crate::presenter::Presenter;
 use crate::raft::steps::{is_last_line_a_write, is_write};
 use crate::raft::{is_cut, leader, name_of};
-
-impl Presenter {
-    pub(crate) fn act_in_sandbox(&mut self, action: &RaftAction) {
-        for command in commands(action, &self.session) {
-            match command {
-                Command::Type { line } => self.run_line(line),
-                command => self.execute(command),
-            }
-        }
-    }
-}
 
 /// Returns the commands that write the next number. An earlier write that still waits for its
 /// response is interrupted, because the terminal would queue this one behind it.
@@ -35,14 +23,14 @@ fn write(session: &Session) -> Vec<Command> {
     let shell = cluster.terminal().latest();
     let mut commands = Vec::new();
     if shell.is_busy() && is_last_line_a_write(cluster) {
-        commands.extend(crate::execute::selection(cluster, shell.number()));
+        commands.extend(crate::console::selection(cluster, shell.number()));
         commands.push(Command::Interrupt);
     }
     commands.push(Command::Type { line });
     commands
 }
 
-fn commands(action: &RaftAction, session: &Session) -> Vec<Command> {
+pub(crate) fn commands(action: &RaftAction, session: &Session) -> Vec<Command> {
     let cluster = session.cluster();
     match action {
         RaftAction::Write => write(session),

@@ -3,12 +3,12 @@
 //! The view is costly, so it is computed only while open. When the members have changed, an update
 //! checks Raft's safety invariants against running members and the stored state of stopped ones.
 
-mod actions;
+pub(crate) mod actions;
 mod etcd_log;
 pub(crate) mod log;
 pub(crate) mod messages;
-mod playback;
-mod sandbox;
+pub(crate) mod playback;
+pub(crate) mod sandbox;
 pub(crate) mod steps;
 mod writes;
 
@@ -24,17 +24,19 @@ use orrery_etcd::{Disk, Member, Proposal};
 use orrery_network::Action;
 use orrery_sim::{Duration, HostId, VecMap, VecSet};
 use orrery_timeline::Moment;
-use orrery_view::clock::Speed;
+use orrery_view::clock::StepSize;
 use orrery_view::raft::{
     CLIENT, Cables, FollowerProgress, LogCell, LogEdges, RaftMember, RaftMessage, RaftView,
     SafetyInvariant, SandboxMembers, Timing,
 };
 
+use crate::context::Context;
 use crate::nodes;
+use crate::stepping::Skip;
+use crate::work::Work;
 use etcd_log::EtcdLogTail;
 use log::{cell, startup_end};
 use messages::{RaftAnimations, client_member, client_messages, last_arrival};
-use playback::StepPlayback;
 
 /// Number of log entries shown.
 const WINDOW: u64 = 12;
@@ -47,24 +49,36 @@ const STARTUP: Duration = Duration::from_secs(4);
 /// ones) and the applied index.
 type CellsKey = ((u64, u64), EntryId, u64);
 
-/// Sandbox state kept between updates.
-#[derive(Default)]
-pub(crate) struct RaftSandbox {
-    /// True while the Raft view is open.
-    pub open: bool,
+/// The page's settings of the Raft view.
+#[derive(Clone, Copy, Default)]
+pub(crate) struct RaftSettings {
+    pub is_open: bool,
     /// True if stepping by message skips heartbeats.
     pub skips_heartbeats: bool,
     /// True if stepping by message stops at heartbeats that only repeat until a timeout.
     pub shows_repeats: bool,
-    /// True if the view showed standalone members when it was closed, and so returns to them.
-    pub resumes: bool,
-    /// True if the view showed the user's cluster when it was closed.
-    pub prefers_cluster: bool,
-    /// True if the user's cluster played when it was stashed, and so plays on afterwards.
-    pub cluster_played: bool,
     /// True if Play advances by captioned steps.
     pub plays_by_steps: bool,
-    pub playback: StepPlayback,
+}
+
+impl RaftSettings {
+    /// Returns the events that a step of `step_size` passes over.
+    pub(crate) fn skipped_events(self, step_size: StepSize, has_lesson: bool) -> Option<Skip> {
+        match step_size {
+            StepSize::Phase => Some(Skip::Messages),
+            StepSize::Message if !self.is_open => Some(Skip::Timers),
+            StepSize::Message if self.skips_heartbeats => Some(Skip::Heartbeats),
+            // A lesson hides the setting, so it shows everything.
+            StepSize::Message if self.shows_repeats || has_lesson => Some(Skip::OutsideRaft),
+            StepSize::Message => Some(Skip::Repeats),
+            _ => None,
+        }
+    }
+}
+
+/// What the view keeps of a session between updates.
+#[derive(Default)]
+pub(crate) struct RaftState {
     /// Member states observed since the last rewind, restore or branch switch.
     history: History,
     last_moment: Moment,
@@ -80,9 +94,11 @@ pub(crate) struct RaftSandbox {
     violated: VecSet<SafetyInvariant>,
 }
 
-impl RaftSandbox {
-    /// Returns the current view. `running` is the playback speed, or `None` while paused.
-    pub(crate) fn update(&mut self, session: &Session, running: Option<Speed>) -> RaftView {
+impl RaftState {
+    /// Returns the current view.
+    pub(crate) fn update(&mut self, cx: Context<'_>, settings: RaftSettings) -> RaftView {
+        let session = cx.session;
+        let running = (cx.work == Work::Play).then_some(cx.speed);
         let cluster = session.cluster();
         self.check(session);
         let views = cluster.raft_views();
@@ -124,26 +140,12 @@ impl RaftSandbox {
                 _ => SandboxMembers::Cluster,
             },
             timing: timing(cluster),
-            folds: self.skips_heartbeats,
+            folds: settings.skips_heartbeats,
             lamps: SafetyInvariant::ALL.map(|lamp| (lamp, !self.violated.contains(&lamp))).to_vec(),
             writes: writes::list(cluster),
-            shows_repeats: self.shows_repeats,
+            shows_repeats: settings.shows_repeats,
             said: self.etcd_log.update(cluster, session.timeline()),
         }
-    }
-
-    /// Resets the state for a new session, keeping the view settings.
-    pub(crate) fn reset(&mut self) {
-        *self = Self {
-            open: self.open,
-            skips_heartbeats: self.skips_heartbeats,
-            shows_repeats: self.shows_repeats,
-            resumes: self.resumes,
-            prefers_cluster: self.prefers_cluster,
-            cluster_played: self.cluster_played,
-            plays_by_steps: self.plays_by_steps,
-            ..Self::default()
-        };
     }
 
     /// Checks the safety invariants. A rewind, restore or branch switch discards earlier
@@ -155,10 +157,7 @@ impl RaftSandbox {
         let count = session.done().iter().filter(restored).count();
         let branch = session.active();
         if now < self.last_moment || (count, branch) != (self.restores, self.branch) {
-            // A command in the past starts a branch, on which playback goes on.
-            let playback = std::mem::take(&mut self.playback);
-            self.reset();
-            self.playback = playback;
+            *self = Self::default();
         }
         (self.last_moment, self.restores, self.branch) = (now, count, branch);
         // A bootstrapping member treats its initial entries as committed before any member has

@@ -271,7 +271,7 @@ fn the_whole_course_plays_to_its_end() {
                 Phase::Done if player.current + 1 == player.total => break,
                 Phase::Playing | Phase::Done => PlayerAction::Next,
             }));
-            page.host.finish_playback();
+            page.host.player().finish_playback();
             page.drain();
         }
         assert_eq!(page.player.as_ref().unwrap().outcome, Some(Outcome::Shown), "{}", entry.id);

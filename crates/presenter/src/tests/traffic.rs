@@ -214,7 +214,7 @@ fn a_replay_shows_before_and_after_and_leads_to_the_next_cause() {
     page.show_failure(page.latest(Cause::NotListeningYet));
     let (before, after) = page.replay(Vec::new());
     assert!(0 < after && after < before, "{before}, {after}");
-    let branches = crate::branches::all(&page.host.session, &page.host.derived.replays);
+    let branches = crate::branches::all(&page.host.session, &page.host.derived.replays.results);
     assert_eq!(branches.last().unwrap().change[0], "web + readinessProbe");
 
     let blocks = page.application().blocks;

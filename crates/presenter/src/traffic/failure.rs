@@ -14,15 +14,21 @@ use orrery_view::subject::Subject;
 use orrery_view::traffic::failure::{Diagram, DiagramLane, FailureView, ManifestChange, Party};
 
 use super::hops;
+use crate::context::Context;
 use crate::inspector::HIDDEN_REASON;
 use crate::inspector::trace::error_texts;
 use crate::names::object_id;
-use crate::presenter::Presenter;
 
 /// The least time that a diagram shows before and after its events, in milliseconds.
 const MARGIN_MIN: i32 = 100;
 
-pub(crate) struct SelectedFailure {
+#[derive(Default)]
+pub(crate) struct FailureState {
+    pub(super) selected: Option<Box<SelectedFailure>>,
+}
+
+#[derive(Default)]
+pub(super) struct SelectedFailure {
     branch: BranchId,
     /// `None` for a degraded request.
     number: Option<u64>,
@@ -50,59 +56,49 @@ impl SelectedFailure {
     }
 }
 
-impl Presenter {
-    /// Examines the selected failure for one slice. Returns whether work is left.
-    pub(crate) fn examine_failure(&mut self) -> bool {
-        let number = match self.derived.inspector.selected() {
+impl FailureState {
+    /// Forgets the failure, and returns the change that removes it from the page.
+    pub(crate) fn clear(&mut self) -> Option<Change> {
+        self.selected.take().map(|_| Change::Failure(None))
+    }
+
+    /// Examines the selected failure for one slice. Returns whether work is left, or `None` if the
+    /// branch lacks that failure.
+    pub(crate) fn examine(
+        &mut self,
+        cx: Context<'_>,
+        subject: Option<&Subject>,
+        out: &mut Vec<Change>,
+    ) -> Option<bool> {
+        let number = match subject {
             Some(Subject::Failure(number)) => Some(*number),
             Some(Subject::Degraded) => None,
             _ => {
-                self.out.extend(self.derived.failure.take().map(|_| Change::Failure(None)));
-                return false;
+                out.extend(self.clear());
+                return Some(false);
             }
         };
-        let branch = self.session.active();
-        if self.derived.failure.as_ref().is_none_or(|it| (it.branch, it.number) != (branch, number))
-        {
-            let examination = match number {
-                Some(number) => Some(Examination::start(&self.session, number)),
-                None => Examination::start_degraded(&self.session),
-            };
-            if examination.is_none() {
-                self.select(None);
-                return true;
-            }
-            self.derived.failure = Some(
-                SelectedFailure {
-                    branch,
-                    number,
-                    examination,
-                    fix: None,
-                    cause: None,
-                    result: None,
-                    offers_repairs: None,
-                }
-                .into(),
-            );
+        let branch = cx.session.active();
+        if self.selected.as_ref().is_none_or(|it| (it.branch, it.number) != (branch, number)) {
+            let examination = Some(match number {
+                Some(number) => Examination::start(cx.session, number),
+                None => Examination::start_degraded(cx.session)?,
+            });
+            let started = SelectedFailure { branch, number, examination, ..Default::default() };
+            self.selected = Some(Box::new(started));
         }
-        let hides_causes = self.hides_causes();
-        let Some(selected) = &mut self.derived.failure else { return false };
-        let Some(ended) = selected.examination.take_if(Examination::go_on) else {
-            self.out.extend(selected.update(self.session.cluster()));
-            return selected.examination.is_some();
-        };
-        match ended.finish() {
-            Some(findings) => {
-                selected.cause = Some(findings.failure.cause);
-                let (view, fix, root) =
-                    view(&self.session, number.unwrap_or(0), &findings, hides_causes);
-                selected.fix = fix;
-                selected.result = Some((view, root));
-                self.out.extend(selected.update(self.session.cluster()));
-            }
-            None => self.select(None),
+        let selected = self.selected.as_mut()?;
+        let is_working = selected.examination.is_some();
+        if let Some(ended) = selected.examination.take_if(Examination::go_on) {
+            let findings = ended.finish()?;
+            let (view, fix, root) =
+                view(cx.session, number.unwrap_or(0), &findings, cx.hides_causes);
+            selected.cause = Some(findings.failure.cause);
+            selected.fix = fix;
+            selected.result = Some((view, root));
         }
-        true
+        out.extend(selected.update(cx.session.cluster()));
+        Some(is_working)
     }
 }
 

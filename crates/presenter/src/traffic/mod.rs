@@ -24,13 +24,13 @@ use orrery_view::clock::Speed;
 use orrery_view::rollout::Rollouts;
 use orrery_view::traffic::{RequestsView, TrafficView};
 
-pub(crate) use failure::SelectedFailure;
+pub(crate) use failure::FailureState;
 pub(crate) use fronts::likeliest_front;
 pub(crate) use picture::lane;
-pub(crate) use replay::{Edit, Replay, ReplayResult};
+pub(crate) use replay::{Edit, ReplayResult, Replays};
 pub(crate) use targets::lacks_http;
 
-use super::presenter::Presenter;
+use super::context::Context;
 use super::rollouts;
 use super::work::Work;
 
@@ -83,55 +83,56 @@ impl TrafficState {
         (self.target_inputs, self.rollout_inputs) = Default::default();
         self.fronts = fronts::Fronts::default();
     }
-}
 
-impl Presenter {
-    /// Emits what has changed of traffic and rollouts.
-    pub(super) fn emit_traffic(&mut self) {
-        let is_due = self.is_full_update() || self.frame % UPDATE_FRAMES == 2;
-        let (cluster, state) = (self.session.cluster(), &mut self.traffic);
-        let pictures = Some(&self.pictures).filter(|it| it.loads().is_none());
-        let stream = drawn_stream(cluster, self.derived.player.as_deref());
+    /// Emits what has changed of traffic and rollouts. Returns whether App's rates must follow,
+    /// which are of the same second as the plots.
+    pub(crate) fn emit(
+        &mut self,
+        cx: Context<'_>,
+        stream: Option<&Stream>,
+        out: &mut Vec<Change>,
+    ) -> bool {
+        let is_due = cx.is_full_update() || cx.frame % UPDATE_FRAMES == 2;
+        let cluster = cx.session.cluster();
+        let pictures = Some(cx.pictures).filter(|it| it.loads().is_none());
+        let mut is_next_second = false;
         // A deleted backend must reach the page together with the removal of its pod.
         let has_changed = (is_due || stream.is_some())
-            && have_changed(&mut state.rollout_inputs, cluster, &rollouts::INPUTS);
+            && have_changed(&mut self.rollout_inputs, cluster, &rollouts::INPUTS);
         if has_changed {
             let view = pictures.map(|it| rollouts::view(cluster, it.current())).unwrap_or_default();
-            if view != *state.rollouts {
-                state.rollouts = view.into();
-                self.out.push(Change::Rollouts(state.rollouts.clone()));
+            if view != *self.rollouts {
+                self.rollouts = view.into();
+                out.push(Change::Rollouts(self.rollouts.clone()));
             }
         }
         if is_due || has_changed {
             let others = targets::other_versions(cluster);
-            let is_stale = have_changed(&mut state.target_inputs, cluster, &targets::INPUTS)
-                | (others.is_some()
-                    && std::mem::replace(&mut state.other_inputs, others) != others);
+            let is_stale = have_changed(&mut self.target_inputs, cluster, &targets::INPUTS)
+                | (others.is_some() && std::mem::replace(&mut self.other_inputs, others) != others);
             let targets = match is_stale {
-                true => targets::all(cluster, &mut state.fronts),
-                false => state.traffic.targets.clone(),
+                true => targets::all(cluster, &mut self.fronts),
+                false => self.traffic.targets.clone(),
             };
             let stream = stream.map(|stream| picture::stream(cluster, stream, pictures));
-            // App's rates are of the same second as the plots, so they change together.
             let samples = stream.as_ref().map(|it| &it.samples);
-            let is_next_second = samples != state.traffic.stream.as_ref().map(|it| &it.samples);
-            self.derived.app.has_old_rates |= is_next_second && self.speed <= Speed::REAL;
+            is_next_second = samples != self.traffic.stream.as_ref().map(|it| &it.samples);
             let view = TrafficView { targets, stream };
-            if view != *state.traffic {
-                state.traffic = view.into();
-                self.out.push(Change::Traffic(state.traffic.clone()));
+            if view != *self.traffic {
+                self.traffic = view.into();
+                out.push(Change::Traffic(self.traffic.clone()));
             }
         }
-        let has_dots =
-            pictures.is_some() && (self.work != Work::Play || self.speed <= DOTS_SPEED_MAX);
+        let has_dots = pictures.is_some() && (cx.work != Work::Play || cx.speed <= DOTS_SPEED_MAX);
         let mut requests = picture::requests(cluster, stream, has_dots);
         // The totals change together with the pods' counts.
         if !is_due && !has_changed {
-            requests = RequestsView { dots: requests.dots, ..state.requests };
+            requests = RequestsView { dots: requests.dots, ..self.requests };
         }
-        if requests != state.requests {
-            state.requests.clone_from(&requests);
-            self.out.push(Change::Requests(requests));
+        if requests != self.requests {
+            self.requests.clone_from(&requests);
+            out.push(Change::Requests(requests));
         }
+        is_next_second && cx.speed <= Speed::REAL
     }
 }

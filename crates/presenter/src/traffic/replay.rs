@@ -15,11 +15,20 @@ use orrery_terminal::ShellAction;
 use orrery_view::Bilingual;
 use orrery_view::editor::FileView;
 
-use crate::presenter::Presenter;
+use super::FailureState;
+use crate::context::Refresh;
+use crate::playhead::Playhead;
 use crate::work::Work;
 
 /// The most events that one slice handles.
 const SLICE: u64 = 128;
+
+#[derive(Default)]
+pub(crate) struct Replays {
+    pub running: Option<Box<Replay>>,
+    /// The replays with a fix that have ended, one for each of their branches.
+    pub results: Vec<ReplayResult>,
+}
 
 pub(crate) struct Replay {
     commands: VecDeque<IssuedCommand>,
@@ -72,12 +81,22 @@ impl ReplayResult {
 }
 
 /// A change to a workload.
-pub(crate) struct Edit<'a> {
-    pub workload: &'a Object,
-    /// Returns a manifest with the change, if it defines the workload.
-    pub manifest: &'a dyn Fn(&str) -> Option<String>,
+pub(crate) struct Edit {
+    pub workload: Object,
+    pub manifest: Box<EditManifest>,
     /// The command line that makes the change to a workload without a manifest.
     pub command: String,
+}
+
+/// Returns a manifest with the change, if it defines the workload.
+type EditManifest = dyn Fn(&str) -> Option<String>;
+
+impl Edit {
+    pub(crate) fn edit_drafts(&self, drafts: Vec<FileView>, out: &mut Vec<Change>) {
+        for FileView { name, text } in drafts {
+            out.extend((self.manifest)(&text).map(|text| Change::Edited(FileView { name, text })));
+        }
+    }
 }
 
 fn failed(session: &Session) -> u64 {
@@ -89,7 +108,7 @@ fn line_of(issued: &IssuedCommand) -> Option<&str> {
 }
 
 /// Returns the index of the first command that the fix changes, and the commands from there on.
-fn with_fix(commands: &[IssuedCommand], fix: &Edit<'_>) -> Option<(usize, Vec<IssuedCommand>)> {
+fn with_fix(commands: &[IssuedCommand], fix: &Edit) -> Option<(usize, Vec<IssuedCommand>)> {
     // Creation times are whole seconds.
     let created = fix.workload.meta().creation_timestamp?.time() + Duration::from_secs(1);
     let before = &commands[..commands.partition_point(|it| it.at.time <= created)];
@@ -193,72 +212,64 @@ impl Replay {
     }
 }
 
-impl Presenter {
-    /// Starts replaying the branch with the fix of the selected failure, which `drafts` get too.
-    pub(crate) fn replay_with_fix(&mut self, drafts: Vec<FileView>) {
-        let Some(fix) = self.derived.failure.as_ref().and_then(|it| it.fix.clone()) else { return };
-        let manifest = &|text: &str| fix.edit(text);
-        let edit = Edit { workload: &fix.workload, manifest, command: fix.command() };
-        let cause = self.derived.failure.as_ref().and_then(|it| it.cause);
-        if self.start_replay(&edit, false)
-            && let Some(replay) = &mut self.derived.replay
-        {
-            let workload = fix.workload.name().to_owned();
-            replay.fix = Some(AppliedFix { name: fix.name(), workload, cause });
-            self.edit_drafts(&edit, drafts);
-        }
-    }
-
-    pub(crate) fn edit_drafts(&mut self, edit: &Edit<'_>, drafts: Vec<FileView>) {
-        for FileView { name, text } in drafts {
-            let edited = (edit.manifest)(&text);
-            self.out.extend(edited.map(|text| Change::Edited(FileView { name, text })));
-        }
+impl Replays {
+    /// Starts replaying the branch with the fix of the selected failure, and returns that fix.
+    pub(crate) fn start_with_fix(
+        &mut self,
+        failure: &FailureState,
+        playhead: Playhead<'_>,
+    ) -> Option<Edit> {
+        let selected = failure.selected.as_ref()?;
+        let fix = selected.fix.clone()?;
+        let workload = fix.workload.name().to_owned();
+        let applied = AppliedFix { name: fix.name(), workload, cause: selected.cause };
+        let edit = Edit {
+            workload: fix.workload.clone(),
+            command: fix.command(),
+            manifest: Box::new(move |text| fix.edit(text)),
+        };
+        self.start(&edit, Some(applied), playhead).then_some(edit)
     }
 
     /// Starts replaying the branch with a change. Returns false if no command made the workload.
-    pub(crate) fn start_replay(&mut self, edit: &Edit<'_>, resumes: bool) -> bool {
-        let Some((first, commands)) = with_fix(self.session.commands(), edit) else { return false };
-        let (mut old, start) = (self.session.clone(), commands[0].at);
-        let (branch, until) = (old.active(), old.head().time);
+    pub(crate) fn start(
+        &mut self,
+        edit: &Edit,
+        fix: Option<AppliedFix>,
+        playhead: Playhead<'_>,
+    ) -> bool {
+        let Playhead { session, work, .. } = playhead;
+        let Some((first, commands)) = with_fix(session.commands(), edit) else { return false };
+        let start = commands[0].at;
+        let mut old = session.clone();
         old.seek_head();
-        let undone = old.branches()[branch].issued_by(start).saturating_sub(first);
-        self.session.seek_exact(branch, start, undone);
-        let (commands, names) = (commands.into(), Vec::new());
-        self.derived.replay = Some(
-            Replay {
-                commands,
-                from: start.time,
-                until,
-                old,
-                names,
-                resumes,
-                fix: None,
-                remaining: None,
-            }
-            .into(),
-        );
-        self.work = Work::Idle;
-        self.select(None);
+        let undone = old.branches()[old.active()].issued_by(start).saturating_sub(first);
+        session.seek_exact(old.active(), start, undone);
+        self.running = Some(Box::new(Replay {
+            commands: commands.into(),
+            from: start.time,
+            until: old.head().time,
+            old,
+            names: Vec::new(),
+            resumes: fix.is_none() && *work == Work::Play,
+            fix,
+            remaining: None,
+        }));
+        *work = Work::Idle;
         true
     }
 
-    /// Replays for one slice. Returns whether a replay was under way.
-    pub(crate) fn continue_replay(&mut self) -> bool {
-        let Some(replay) = &mut self.derived.replay else { return false };
-        if replay.go_on(&mut self.session) {
-            self.out
-                .push(Change::Notice(Notice::Replayed(failed(&replay.old), failed(&self.session))));
-            if replay.resumes {
-                self.work = Work::Play;
-            }
-            self.needs_full_update = true;
-            let result = self.derived.replay.take().and_then(|it| it.result(&self.session));
-            self.derived.replays.extend(result);
-            // The page gets the branches again, with the name of the fix.
-            self.derived.branches = 0;
+    /// Replays for one slice. Returns whether the replay has ended.
+    pub(crate) fn run(&mut self, playhead: Playhead<'_>) -> bool {
+        let Playhead { session, work, refresh, out, .. } = playhead;
+        refresh.request(Refresh::Due);
+        let Some(replay) = self.running.take_if(|it| it.go_on(session)) else { return false };
+        out.push(Change::Notice(Notice::Replayed(failed(&replay.old), failed(session))));
+        if replay.resumes {
+            *work = Work::Play;
         }
-        self.dirty = true;
+        refresh.request(Refresh::All);
+        self.results.extend(replay.result(session));
         true
     }
 }

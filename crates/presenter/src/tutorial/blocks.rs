@@ -10,10 +10,12 @@ use orrery_terminal::{Hint, Run, Terminal};
 use orrery_view::Bilingual;
 use orrery_view::tutorial::{BlockState, BlockView, TutorialChange};
 
+use super::Tutorial;
 use crate::activity;
+use crate::context::Context;
 use crate::hints::korean_hint;
 use crate::inspector::InspectContext;
-use crate::presenter::Presenter;
+use crate::timebar::History;
 
 /// The simulated time between updates while no block starts or ends.
 const INTERVAL: Duration = Duration::from_millis(250);
@@ -72,32 +74,28 @@ fn traceable(run: &Run, session: &Session) -> Option<(u32, String)> {
     Some((number, line.to_owned()))
 }
 
-impl Presenter {
-    pub(crate) fn emit_blocks(&mut self) {
-        let is_full_update = self.is_full_update();
-        let Some(tutorial) = &mut self.derived.tutorial else { return };
-        let session = &self.session;
+impl Tutorial {
+    pub(crate) fn emit(&mut self, cx: Context<'_>, history: &History, out: &mut Vec<Change>) {
+        let session = cx.session;
         let cluster = session.cluster();
-        let is_valid = tutorial.shown.valid_until.is_some_and(|until| cluster.now() < until);
-        // A trace only visits the past, so the blocks keep their output.
-        if session.is_seeking() || self.derived.story.is_some() || is_valid && !is_full_update {
+        let is_valid = self.shown.valid_until.is_some_and(|until| cluster.now() < until);
+        if session.is_seeking() || is_valid && !cx.is_full_update() {
             return;
         }
-        let mut views = tutorial.runner.views(session);
+        let mut views = self.runner.views(session);
         // The playground opens a tutorial's session without its page.
         if views.is_empty() {
             return;
         }
-        let history = &self.derived.history;
-        tutorial.pods.update(InspectContext { session, pictures: &self.pictures, history });
-        if tutorial.wants_other_setup() {
+        self.pods.update(InspectContext { session, pictures: cx.pictures, history });
+        if self.wants_other_setup() {
             views[0].notes.push(in_both(texts::OTHER_SETUP));
         }
         let printed = printed_hints(cluster.terminal());
         let mut remedies = Vec::new();
         for view in views.iter_mut().filter(|view| view.time.is_some()) {
-            let runs = tutorial.runner.runs_of(view.block, session);
-            view.pods = tutorial.pods.made_by(&runs, session);
+            let runs = self.runner.runs_of(view.block, session);
+            view.pods = self.pods.made_by(&runs, session);
             view.commands = runs.iter().filter_map(|run| traceable(run, session)).collect();
             if view.state == BlockState::Asking {
                 continue;
@@ -119,10 +117,10 @@ impl Presenter {
             }
         }
         for (at, view) in views.iter().enumerate() {
-            if tutorial.shown.views.get(at) != Some(view) {
-                self.out.push(Change::Tutorial(TutorialChange::Block(view.clone().into())));
+            if self.shown.views.get(at) != Some(view) {
+                out.push(Change::Tutorial(TutorialChange::Block(view.clone().into())));
             }
         }
-        tutorial.shown = Shown { views, remedies, valid_until: Some(cluster.now() + INTERVAL) };
+        self.shown = Shown { views, remedies, valid_until: Some(cluster.now() + INTERVAL) };
     }
 }

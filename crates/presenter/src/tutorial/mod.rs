@@ -13,7 +13,9 @@ use orrery_ui_model::intent::Intent;
 use orrery_view::Bilingual;
 use orrery_view::tutorial::{TutorialAction, TutorialChange, TutorialPage};
 
-use super::presenter::Presenter;
+use super::context::Refresh;
+use super::downloads::Consent;
+use super::playhead::{Playhead, moves};
 use super::work::Work;
 
 /// Maximum number of events per slice while time passes fast.
@@ -36,7 +38,7 @@ pub(crate) struct Tutorial {
     /// The set-up that the page shown asks for; may be empty.
     page_setup: String,
     /// The commands that arrived during the set-up.
-    deferred: Vec<Intent>,
+    pub deferred: Vec<Intent>,
     shown: blocks::Shown,
     pods: pods::Creations,
 }
@@ -54,183 +56,176 @@ impl Tutorial {
     fn wants_other_setup(&self) -> bool {
         !self.page_setup.is_empty() && self.page_setup != self.runner.setup()
     }
-}
 
-impl Presenter {
-    pub(super) fn is_setting_up(&self) -> bool {
-        self.derived.tutorial.as_ref().is_some_and(|it| matches!(it.setup, SetupState::Running(_)))
+    pub(crate) fn is_setting_up(&self) -> bool {
+        matches!(self.setup, SetupState::Running(_))
     }
 
-    pub(super) fn restore_tutorial(&mut self, progress: &[String]) {
-        let runner = Runner::restore(progress, &self.session);
-        self.derived.tutorial =
-            runner.map(|runner| Tutorial { runner, ..Tutorial::default() }.into());
+    pub(crate) fn restore(progress: &[String], session: &Session) -> Option<Box<Self>> {
+        Some(Box::new(Self { runner: Runner::restore(progress, session)?, ..Self::default() }))
     }
 
-    /// Cancels the waiting blocks if an intent `moves` in time. Returns the intent, unless it must
-    /// wait for the set-up.
-    pub(super) fn interrupt_tutorial(&mut self, intent: Intent, moves: bool) -> Option<Intent> {
-        let Some(tutorial) = &mut self.derived.tutorial else { return Some(intent) };
-        if moves {
-            tutorial.runner.cancel();
+    /// Cancels the waiting blocks if an intent moves in time. Returns whether the intent is kept
+    /// for the end of the set-up.
+    pub(crate) fn intercept(&mut self, intent: &Intent) -> bool {
+        if moves(intent) {
+            self.runner.cancel();
         }
-        let waits = matches!(tutorial.setup, SetupState::Running(_)) && intent.is_command();
-        if waits && tutorial.deferred.len() < DEFERRED_MAX {
-            tutorial.deferred.push(intent);
-            return None;
-        }
-        Some(intent)
+        let waits =
+            self.is_setting_up() && intent.is_command() && self.deferred.len() < DEFERRED_MAX;
+        self.deferred.extend(waits.then(|| intent.clone()));
+        waits
     }
 
-    pub(super) fn act_in_tutorial(&mut self, action: TutorialAction) {
-        let mut tutorial = self.derived.tutorial.take().unwrap_or_default();
-        self.session.settle();
-        let issued = self.session.done().len();
+    /// Performs the reader's action. Returns the session to switch to, if the tutorial starts over.
+    pub(crate) fn act(
+        &mut self,
+        action: TutorialAction,
+        mut playhead: Playhead<'_>,
+        consent: &mut Consent,
+    ) -> Option<Session> {
+        playhead.session.settle();
         match action {
-            TutorialAction::Page(page) => self.show_page(&mut tutorial, page),
+            TutorialAction::Page(page) => return self.show_page(page, playhead),
             TutorialAction::Reset => {
-                self.clear_blocks(&mut tutorial);
-                self.start_setup(&mut tutorial);
+                self.clear_blocks(playhead.out);
+                return self.start_setup(playhead);
             }
             TutorialAction::Rewind(block) => {
-                if tutorial.runner.rewind(block, &mut self.session) {
-                    self.leave_step();
-                    self.start_seek();
+                if self.runner.rewind(block, playhead.session) {
+                    playhead.follow_seek();
                 }
             }
-            TutorialAction::Stop(block) => tutorial.runner.stop(block, &mut self.session),
+            TutorialAction::Stop(block) => self.runner.stop(block, playhead.session),
             TutorialAction::Run { block, text } => {
-                tutorial.runner.run(block, text, &mut self.session);
-                self.play_blocks(&mut tutorial);
+                self.runner.run(block, text, playhead.session);
+                self.play_blocks(playhead);
             }
             TutorialAction::Choose { block, choice } => {
-                if !tutorial.runner.answer(block, choice, &self.session)
-                    && let Some(line) = tutorial.shown.remedy(block, choice)
+                if !self.runner.answer(block, choice, playhead.session)
+                    && let Some(line) = self.shown.remedy(block, choice)
                 {
-                    tutorial.runner.run_hint(block, line, &mut self.session);
+                    self.runner.run_hint(block, line, playhead.session);
                 }
-                self.play_blocks(&mut tutorial);
+                self.play_blocks(playhead);
             }
             TutorialAction::Input { block, line } => {
-                tutorial.runner.input(block, line, &mut self.session);
-                self.allow_downloads(issued);
-                self.play_blocks(&mut tutorial);
+                let issued = playhead.session.done().len();
+                self.runner.input(block, line, playhead.session);
+                allow_downloads(playhead.session, issued, consent);
+                self.play_blocks(playhead);
             }
         }
-        self.derived.tutorial = Some(tutorial);
+        None
     }
 
-    fn show_page(&mut self, tutorial: &mut Tutorial, page: TutorialPage) {
-        tutorial.page_setup = setup_of(&page);
-        tutorial.runner.show(page);
-        self.clear_blocks(tutorial);
-        if matches!(tutorial.setup, SetupState::Failed(_)) {
-            tutorial.runner.start_over("");
-            self.start_setup(tutorial);
-        } else if tutorial.wants_other_setup() && !tutorial.runner.has_run() {
-            self.start_setup(tutorial);
+    fn show_page(&mut self, page: TutorialPage, playhead: Playhead<'_>) -> Option<Session> {
+        self.page_setup = setup_of(&page);
+        self.runner.show(page);
+        self.clear_blocks(playhead.out);
+        if matches!(self.setup, SetupState::Failed(_)) {
+            self.runner.start_over("");
+        } else if !self.wants_other_setup() || self.runner.has_run() {
+            return None;
         }
+        self.start_setup(playhead)
     }
 
-    fn clear_blocks(&mut self, tutorial: &mut Tutorial) {
-        tutorial.shown = blocks::Shown::default();
-        self.out.push(Change::Tutorial(TutorialChange::Cleared));
+    fn clear_blocks(&mut self, out: &mut Vec<Change>) {
+        self.shown = blocks::Shown::default();
+        out.push(Change::Tutorial(TutorialChange::Cleared));
     }
 
-    /// Lets time play for the blocks that the reader has started.
-    fn play_blocks(&mut self, tutorial: &mut Tutorial) {
-        tutorial.runner.wake();
-        if let SetupState::Failed(error) = &tutorial.setup {
-            tutorial.runner.cancel();
-            tutorial.shown = blocks::Shown::default();
-            self.out.push(Change::Tutorial(TutorialChange::Error(error.clone())));
-        } else if tutorial.runner.has_work() && self.work != Work::Boot {
-            self.derived.step_from = None;
-            self.derived.is_at_event = false;
-            self.work = Work::Play;
+    /// Lets time play for the blocks that the reader has started, or reports a failed set-up.
+    pub(crate) fn play_blocks(&mut self, mut playhead: Playhead<'_>) {
+        self.runner.wake();
+        if let SetupState::Failed(error) = &self.setup {
+            self.runner.cancel();
+            self.shown = blocks::Shown::default();
+            playhead.out.push(Change::Tutorial(TutorialChange::Error(error.clone())));
+        } else if self.runner.has_work() && *playhead.work != Work::Boot {
+            playhead.stepping.is_at_event = false;
+            playhead.begin(Work::Play);
         }
     }
 
     /// Starts over with the page's set-up, or else with that of its course.
-    fn start_setup(&mut self, tutorial: &mut Tutorial) {
-        let is_own = !tutorial.page_setup.is_empty();
-        let script = if is_own { &tutorial.page_setup } else { tutorial.runner.setup() }.to_owned();
-        tutorial.runner.start_over(&script);
-        let config = Config::clone(self.session.cluster().config());
+    fn start_setup(&mut self, playhead: Playhead<'_>) -> Option<Session> {
+        let is_own = !self.page_setup.is_empty();
+        let script = if is_own { &self.page_setup } else { self.runner.setup() }.to_owned();
+        self.runner.start_over(&script);
+        let config = Config::clone(playhead.session.cluster().config());
+        let is_used = !playhead.session.commands().is_empty();
         match Setup::new(&script, config.seed) {
-            Ok(setup) => tutorial.setup = SetupState::Running(Box::new(setup)),
-            Err(error) => self.fail_setup(tutorial, &error),
+            Ok(setup) => self.setup = SetupState::Running(Box::new(setup)),
+            Err(error) => {
+                self.fail_setup(&error);
+                self.play_blocks(playhead);
+            }
         }
         // A session that is saved meanwhile must not bring the old cluster back.
-        if !self.session.commands().is_empty() {
-            self.switch_session(Session::new(config));
-        }
+        is_used.then(|| Session::new(config))
     }
 
-    fn fail_setup(&mut self, tutorial: &mut Tutorial, error: &SetupError) {
-        tutorial.setup = SetupState::Failed(in_both(texts::bad_setup(error.line, &error.message)));
-        self.play_blocks(tutorial);
+    fn fail_setup(&mut self, error: &SetupError) {
+        self.setup = SetupState::Failed(in_both(texts::bad_setup(error.line, &error.message)));
     }
 
-    /// Runs one slice of the set-up, and returns whether one was under way.
-    pub(super) fn continue_setup(&mut self) -> bool {
-        let state = self.derived.tutorial.as_mut().map(|it| &mut it.setup);
-        let Some(SetupState::Running(setup)) = state else { return false };
-        let result = setup.go_on();
-        let Some(mut tutorial) = self.derived.tutorial.take_if(|_| result != Ok(false)) else {
-            return true;
-        };
-        if let Err(error) = result {
-            self.fail_setup(&mut tutorial, &error);
-        } else if let SetupState::Running(setup) = std::mem::take(&mut tutorial.setup) {
-            self.switch_session(setup.into_session());
-            self.out.push(Change::Seed(self.session.cluster().config().seed));
-            tutorial.pods = pods::Creations::default();
-            self.play_blocks(&mut tutorial);
+    /// Runs one slice of a running set-up. Returns its session once it has succeeded.
+    pub(crate) fn continue_setup(&mut self) -> Option<Session> {
+        let SetupState::Running(mut setup) = std::mem::take(&mut self.setup) else { return None };
+        match setup.go_on() {
+            Ok(false) => self.setup = SetupState::Running(setup),
+            Ok(true) => {
+                self.pods = pods::Creations::default();
+                return Some(setup.into_session());
+            }
+            Err(error) => self.fail_setup(&error),
         }
-        self.derived.deferred.append(&mut tutorial.deferred);
-        self.derived.tutorial = Some(tutorial);
-        self.dirty = true;
-        true
+        None
     }
 
     /// Gives the runner its turn, and runs a slice if the runner decides how time passes.
-    pub(super) fn run_tutorial(&mut self, budget: Duration) -> Option<Slice> {
-        let tutorial = self.derived.tutorial.as_mut().filter(|it| it.is_ready())?;
-        let had_work = tutorial.runner.has_work();
-        if had_work && self.work == Work::Boot {
-            if !self.work.run_slice(&mut self.session, budget).busy {
-                self.work = Work::Play;
+    pub(crate) fn run(
+        &mut self,
+        budget: Duration,
+        mut playhead: Playhead<'_>,
+        consent: &mut Consent,
+    ) -> Option<Slice> {
+        let had_work = self.runner.has_work();
+        if self.is_ready() && had_work && *playhead.work == Work::Boot {
+            if !playhead.run_slice(budget).busy {
+                *playhead.work = Work::Play;
             }
             return Some(Slice { busy: true, ..Slice::default() });
         }
-        if self.work != Work::Play || self.session.is_seeking() {
+        let session = &mut *playhead.session;
+        if !self.is_ready() || *playhead.work != Work::Play || session.is_seeking() {
             return None;
         }
-        let issued = self.session.done().len();
-        if tutorial.runner.advance(&mut self.session) && had_work {
-            tutorial.shown.invalidate();
-            self.dirty = true;
+        let issued = session.done().len();
+        if self.runner.advance(session) && had_work {
+            self.shown.invalidate();
+            playhead.refresh.request(Refresh::Due);
         }
-        let next_turn = tutorial.runner.next_turn(&self.session);
-        let is_hurrying = tutorial.runner.is_hurrying();
-        self.allow_downloads(issued);
-        if is_hurrying {
-            self.session.play(next_turn, SLICE);
+        let next_turn = self.runner.next_turn(session);
+        allow_downloads(session, issued, consent);
+        if self.runner.is_hurrying() {
+            session.play(next_turn, SLICE);
             return Some(Slice { busy: true, simulated: budget, ..Slice::default() });
         }
-        let until_turn = next_turn.since(self.session.cluster().now());
-        had_work.then(|| self.run_slice(budget.min(until_turn)))
+        let until_turn = next_turn.since(session.cluster().now());
+        had_work.then(|| playhead.run_slice(budget.min(until_turn)))
     }
+}
 
-    /// Lets the lines after the first `issued` commands ask for downloads, as typed lines may.
-    fn allow_downloads(&mut self, issued: usize) {
-        for given in self.session.done().iter().skip(issued) {
-            if let Command::Type { line } = &*given.command {
-                // A shell on a machine receives a command line by line.
-                for part in line.lines().chain([line.as_str()]) {
-                    self.derived.consent.allow(part);
-                }
+/// Lets the lines after the first `issued` commands ask for downloads, as typed lines may.
+fn allow_downloads(session: &Session, issued: usize, consent: &mut Consent) {
+    for given in session.done().iter().skip(issued) {
+        if let Command::Type { line } = &*given.command {
+            // A shell on a machine receives a command line by line.
+            for part in line.lines().chain([line.as_str()]) {
+                consent.allow(part);
             }
         }
     }

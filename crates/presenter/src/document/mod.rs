@@ -1,5 +1,9 @@
 //! Saves a session as a script and link, and lists the files that the session writes.
 
+mod import;
+pub(crate) mod new_cluster;
+pub(crate) mod open;
+
 use smol_str::SmolStr;
 
 use orrery_api::Resource;
@@ -16,45 +20,35 @@ use orrery_view::editor::FileView;
 use orrery_view::editor::is_on_machine;
 use orrery_view::subject::Subject;
 
-use super::faults;
-use super::presenter::Presenter;
+use crate::faults;
 use orrery_diagnosis::applied::apply_line;
 use orrery_sim::VecSet;
 
-impl Presenter {
-    /// Returns the engine's part of a saved session.
-    pub(super) fn snapshot(&self) -> Snapshot {
-        let (session, files) = (&self.session, files(&self.session));
-        let own_commands = session.branches().iter().flat_map(|branch| branch.own_commands());
-        let written = session.commands().iter().filter_map(written_file);
-        let others = written.filter(|version| files.iter().all(|file| parts(file) != *version));
-        let file = |(name, text): (&str, &str)| FileView { name: name.into(), text: text.into() };
-        let mut lesson = scenario::Workspace::default();
-        self.derived.inspector.lesson.iter().for_each(|it| it.write(&mut lesson));
-        self.derived.player.iter().for_each(|player| player.write(session, &mut lesson));
-        lesson.progress.extend(self.derived.tutorial.iter().flat_map(|it| it.save(session)));
-        let header =
-            self.derived.header.get_or_init(|| scenario::write_header(session.cluster().config()));
-        let origin = self.derived.player.as_ref().and_then(|player| player.origin());
-        let narrated = self.derived.inspector.is_in_lesson().then_some(&self.derived.example);
-        Snapshot {
-            lesson_name: origin.map(|it| &it.id).or(narrated).cloned().unwrap_or_default(),
-            lesson_source: origin.map(|it| it.source.clone()).unwrap_or_default(),
-            log: header.clone() + &scenario::write_log(session),
-            positions: [OpenPosition::Here, OpenPosition::Start]
-                .map(|position| scenario::write_position(session, position)),
-            lesson: scenario::write_lesson(session, &lesson),
-            stashed: self.stashed_script(),
-            other_versions: others.map(file).collect(),
-            files,
-            editing: session.cluster().terminal().editing().cloned(),
-            commands: own_commands
-                .filter(|issued| written_file(issued).is_none())
-                .filter(|issued| !matches!(*issued.command, Command::Shell { .. }))
-                .count(),
-            pending: self.derived.deferred.clone(),
-        }
+/// Returns what a saved session has of the session itself, below the lines of `header`.
+pub(crate) fn snapshot(session: &Session, header: &str) -> Snapshot {
+    let files = files(session);
+    let own_commands = session.branches().iter().flat_map(|branch| branch.own_commands());
+    let written = session.commands().iter().filter_map(written_file);
+    let others = written.filter(|version| files.iter().all(|file| parts(file) != *version));
+    let file = |(name, text): (&str, &str)| FileView { name: name.into(), text: text.into() };
+    Snapshot {
+        log: header.to_owned() + &scenario::write_log(session),
+        positions: [OpenPosition::Here, OpenPosition::Start]
+            .map(|position| scenario::write_position(session, position)),
+        other_versions: others.map(file).collect(),
+        files,
+        editing: session.cluster().terminal().editing().cloned(),
+        commands: own_commands
+            .filter(|issued| written_file(issued).is_none())
+            .filter(|issued| !matches!(*issued.command, Command::Shell { .. }))
+            .count(),
+        ..Snapshot::default()
     }
+}
+
+/// Returns the script of a session, without the user's workspace.
+pub(crate) fn script(session: &Session) -> String {
+    scenario::write(session, &scenario::Workspace::default(), OpenPosition::Here)
 }
 
 /// Serializes a session with the user's workspace.
@@ -124,7 +118,7 @@ fn pending_commands(snapshot: &Snapshot) -> Vec<Command> {
     for intent in &snapshot.pending {
         match intent {
             Intent::Shell(number, input) => {
-                commands.extend(super::execute::shell_commands(*number, input))
+                commands.extend(crate::console::shell_commands(*number, input))
             }
             Intent::Run(line) => commands.extend(pressed(Command::Type { line: line.clone() })),
             Intent::Type(line) | Intent::Exec(_, line) => {

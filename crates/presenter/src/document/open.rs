@@ -1,4 +1,4 @@
-//! Loads a document (script, link, manifest or example): parses it, replays it and swaps it in.
+//! Loads a document (script, link, manifest or example): parses it and replays it.
 //!
 //! All work runs in slices, so no document can freeze the page.
 //!
@@ -7,26 +7,22 @@
 
 use smol_str::SmolStr;
 
-use orrery_cluster::{Cluster, Command, Config, Session, Style};
-use orrery_protocol::host::{Change, Notice, Slice};
+use orrery_cluster::{Command, Config, Session};
+use orrery_protocol::host::Change;
+use orrery_protocol::worker::Handover;
 use orrery_scenario::{
     self as scenario, Action, Reader, Script, ScriptError, ScriptRunner, Verdict, link, unescape,
 };
 use orrery_sim::{Duration, VecSet};
 use orrery_ui_model::intent::Intent;
-use orrery_view::document::Imported;
-use orrery_view::document::{OpenError, OpenResult, ScriptDiagnostic};
+use orrery_view::document::{Imported, OpenError, OpenResult, ScriptDiagnostic};
 use orrery_view::editor::{Caret, FileView};
 use orrery_view::library::{Library, SCRIPT, example_name};
-use orrery_view::player::PlayerAction;
-use orrery_view::subject::Subject;
 
-use super::document;
-use super::lesson::Lesson;
-use super::picture::is_large;
-use super::presenter::Presenter;
-use super::timebar::History;
-use super::work::{Work, is_up};
+use crate::document;
+use crate::lesson::Lesson;
+use crate::picture::is_large;
+use crate::timebar::History;
 use orrery_player::{Origin, Player};
 
 /// Maximum number of events handled per slice.
@@ -39,20 +35,16 @@ const STEPS_MAX: usize = 200_000;
 const ERRORS_MAX: usize = 20;
 
 /// A document being loaded.
+#[derive(Default)]
 pub(crate) struct DocumentLoader {
     stage: LoadStage,
     /// The script text, returned to the user if it has errors.
     text: String,
     /// True if the end of the link is missing.
     is_truncated: bool,
-    /// True if the result is to be stashed until the user leaves the Raft sandbox.
-    pub stash_result: bool,
-    /// True if the document is the stashed one, which changes places with the displayed session.
-    pub is_stashed: bool,
+    pub purpose: Purpose,
     /// The ready pods during the replay, which the records do not give.
     history: History,
-    /// The summary to show after importing a real cluster; playback then starts.
-    pub imported: Option<Imported>,
     /// True if the replay differs from that of the version that saved the document.
     differs: bool,
     /// The first goal of a lesson that failed, with its line.
@@ -60,24 +52,49 @@ pub(crate) struct DocumentLoader {
     /// The name of the library's entry that is being loaded; may be empty.
     name: SmolStr,
     /// The whole script of a lesson for the player. Only its set-up is replayed.
-    lesson: Option<Box<Script>>,
-    /// Whether the lesson is a task of an exam, if the page has said so during loading.
-    pub is_exam: Option<bool>,
+    pub lesson: Option<Box<Script>>,
     /// The intent that makes another engine load the same document, until it is handed over.
     pub intent: Option<Intent>,
 }
 
-enum LoadStage {
-    Parsing(Box<Reader>),
-    Replaying { runner: Box<ScriptRunner>, script: Box<Script>, length: Duration, next: usize },
+/// What becomes of a document once it is loaded.
+#[derive(Default)]
+pub(crate) struct Purpose {
+    /// True if the result is to be stashed until the user leaves the Raft sandbox.
+    pub stash_result: bool,
+    /// True if the document is the stashed one, which changes places with the displayed session.
+    pub is_stashed: bool,
+    /// The summary to show after importing a real cluster; playback then starts.
+    pub imported: Option<Imported>,
+    /// Whether the lesson is a task of an exam, if the page has said so during loading.
+    pub is_exam: Option<bool>,
 }
 
-/// The user's cluster or the Raft sandbox, kept while the other one is displayed.
-pub(crate) enum StashedCluster {
-    /// The live session and its lanes.
-    Session(Box<Session>, History),
-    /// A saved script, loaded when the user returns to the cluster.
-    Document(String),
+/// A document that has been replayed to its saved position.
+pub(crate) struct Document {
+    pub session: Session,
+    pub history: History,
+    pub name: SmolStr,
+    pub lesson: Option<Lesson>,
+    pub player: Option<Player>,
+    pub is_saved_session: bool,
+    pub workspace: scenario::Workspace,
+    pub opened: OpenResult,
+    pub missed_goal: Option<String>,
+    pub purpose: Purpose,
+}
+
+#[derive(Default)]
+enum LoadStage {
+    #[default]
+    Empty,
+    Parsing(Box<Reader>),
+    Replaying {
+        runner: Box<ScriptRunner>,
+        script: Box<Script>,
+        length: Duration,
+        next: usize,
+    },
 }
 
 /// The result of one slice of loading.
@@ -126,22 +143,7 @@ impl DocumentLoader {
             return Err(OpenError::TooLong);
         }
         let stage = LoadStage::Parsing(Box::new(Reader::new(&text)));
-        let (name, lesson, imported) = (SmolStr::default(), None, None);
-        Ok(Self {
-            stage,
-            text,
-            is_truncated,
-            stash_result: false,
-            is_stashed: false,
-            history: History::default(),
-            imported,
-            differs: false,
-            missed_goal: None,
-            name,
-            lesson,
-            is_exam: None,
-            intent: None,
-        })
+        Ok(Self { stage, text, is_truncated, ..Self::default() })
     }
 
     /// Returns the progress, in percent.
@@ -156,12 +158,14 @@ impl DocumentLoader {
     pub(crate) fn suits_worker(&self) -> bool {
         let LoadStage::Replaying { runner, .. } = &self.stage else { return false };
         // A worker would open a stashed cluster alone, without the drafts and the sandbox.
-        !self.stash_result && !self.is_stashed && is_large(runner.session().cluster())
+        let is_displayed = !self.purpose.stash_result && !self.purpose.is_stashed;
+        is_displayed && is_large(runner.session().cluster())
     }
 
     /// Runs one slice.
     fn run_slice(&mut self) -> LoadStatus {
         match &mut self.stage {
+            LoadStage::Empty => LoadStatus::Done,
             LoadStage::Parsing(reader) => {
                 let more = reader.read(STEPS_PER_SLICE);
                 let (steps, errors) = reader.count();
@@ -217,8 +221,7 @@ impl DocumentLoader {
 
     /// Finishes parsing, then powers on the script's cluster or reports the errors.
     fn start_replay(&mut self) -> LoadStatus {
-        let placeholder = LoadStage::Parsing(Box::new(Reader::new("")));
-        let LoadStage::Parsing(reader) = std::mem::replace(&mut self.stage, placeholder) else {
+        let LoadStage::Parsing(reader) = std::mem::take(&mut self.stage) else {
             return LoadStatus::InProgress;
         };
         let (mut script, errors) = reader.end();
@@ -248,80 +251,23 @@ impl DocumentLoader {
             error: Some(error),
         })
     }
-}
 
-impl Presenter {
-    /// Starts loading a document.
-    pub(super) fn open(&mut self, text: &str) {
-        let seed = self.session.cluster().config().seed;
-        match DocumentLoader::new(text, seed, &self.library) {
-            Ok(loader) => {
-                let intent = Some(Intent::Open(text.to_owned()));
-                self.loader = Some(Box::new(DocumentLoader { intent, ..loader }));
-            }
-            Err(error) => {
-                // The page no longer expects an earlier document.
-                self.loader = None;
-                self.out.push(Change::Opened(error.into()));
-            }
-        }
-    }
-
-    /// Cancels loading. Returns whether a document was being loaded.
-    pub(super) fn cancel_load(&mut self) -> bool {
-        let was_loading = self.loader.take().is_some();
-        if was_loading {
-            self.out.push(Change::Opened(OpenError::Interrupted.into()));
-        }
-        was_loading
-    }
-
-    /// Emits the progress of loading if it has changed.
-    pub(super) fn emit_loading(&mut self) {
-        let percent = self.loader.as_ref().map(|loader| loader.percent());
-        if std::mem::replace(&mut self.loading, percent) != percent {
-            self.out.push(Change::Loading(percent));
-        }
-    }
-
-    /// Runs one slice of loading.
-    pub(super) fn run_load_slice(&mut self, mut loader: Box<DocumentLoader>) -> Slice {
-        let waits = self.uses_worker && loader.suits_worker();
-        let status = if waits { LoadStatus::InProgress } else { loader.run_slice() };
-        // Only the progress changes until loading ends.
-        self.dirty |= !matches!(status, LoadStatus::InProgress);
-        // The learner reads the lesson's text meanwhile, so long frames delay nothing.
-        let is_loading = loader.lesson.is_some();
-        match status {
-            LoadStatus::InProgress => self.loader = Some(loader),
-            LoadStatus::Done => self.finish_load(*loader),
-            LoadStatus::Failed(opened) => self.out.push(Change::Opened(opened)),
-        }
-        Slice { busy: true, is_loading, ..Slice::default() }
-    }
-
-    /// Displays or stashes the session of a loaded document.
-    fn finish_load(&mut self, loader: DocumentLoader) {
-        let LoadStage::Replaying { mut runner, mut script, .. } = loader.stage else { return };
+    /// Returns the document, once it has been replayed.
+    fn finish(self, library: &Library) -> Option<Document> {
+        let LoadStage::Replaying { mut runner, mut script, .. } = self.stage else { return None };
         for text in [&mut script.desk.selected, &mut script.desk.typing] {
             *text = runner.rebind(text);
         }
         let version = script.title.strip_prefix("Orrery ").unwrap_or(&script.title).into();
-        let notice = match loader.differs || script.other_version().is_some() {
+        let notice = match self.differs || script.other_version().is_some() {
             _ if runner.redraws_drill() => Some(OpenError::DrillMayDiffer(version)),
             differs => differs.then_some(OpenError::ReplayDiffers(version)),
         };
         let lesson = Lesson::of(&script, &runner);
         let session = runner.into_session();
-        if loader.is_stashed {
-            // The editor keeps its files, so the page is not told of a new document.
-            self.stashed = Some(StashedCluster::Session(Box::new(session), loader.history));
-            return self.swap_with_stashed();
-        }
-        let seed = session.cluster().config().seed;
-        let is_challenge = self.library.is_challenge(&loader.name);
-        let origin = Origin { id: loader.name.clone(), is_challenge, source: loader.text };
-        let player = loader.lesson.map(|lesson| Player::new(origin, *lesson));
+        let is_challenge = library.is_challenge(&self.name);
+        let origin = Origin { id: self.name.clone(), is_challenge, source: self.text };
+        let player = self.lesson.map(|lesson| Player::new(origin, *lesson));
         let shown_file = player.as_ref().and_then(|it| it.shown_files().pop());
         let player = player.or_else(|| Player::restore(&script.desk, &session));
         let mut files = document::files(&session);
@@ -337,102 +283,79 @@ impl Presenter {
         if let Some(at) = shown_file.and_then(|name| files.iter().position(|it| it.name == name)) {
             files.swap(0, at);
         }
-        if loader.stash_result && !is_standalone_etcd(session.cluster()) {
-            self.stashed = Some(StashedCluster::Session(Box::new(session), loader.history));
-        } else {
-            self.switch_session(session);
-            self.derived.history = loader.history;
-            self.derived.example = loader.name;
-            self.restore_tutorial(&script.desk.progress);
-            let is_saved_session =
-                script.steps.iter().any(|it| matches!(it.action, Action::Stand { .. }));
-            self.start_lesson(
-                lesson,
-                document::parse_subject(&script.desk.selected),
-                is_saved_session,
-            );
-            match player {
-                Some(player) => self.start_player(player),
-                None if is_saved_session || self.derived.inspector.lesson.is_some() => {}
-                None => self.follow_drill(),
-            }
-            if let Some(is_exam) = loader.is_exam {
-                self.act_in_player(PlayerAction::SetExam(is_exam));
-            }
-        }
-        if !script.desk.aside.is_empty() {
-            self.stashed = Some(StashedCluster::Document(script.desk.aside));
-            self.sandbox.resumes = true;
-            // Outside the Raft view, the sandbox must not stand in for the cluster.
-            if self.is_in_sandbox() && !self.sandbox.open && !self.has_lesson() {
-                self.swap_with_stashed();
-            }
-        }
-        self.out.push(Change::Seed(seed));
-        self.out.push(Change::Opened(OpenResult {
-            is_loaded: true,
-            files,
-            terminal_input: script.desk.typing,
-            error: notice,
-        }));
-        self.out.extend(loader.missed_goal.map(|it| Change::Notice(Notice::Text(it.into()))));
-        if let Some(imported) = loader.imported {
-            self.out.push(Change::Notice(Notice::Imported(imported)));
-            self.work = Work::Play;
-        }
-    }
-
-    /// Installs the script's lesson. A handwritten lesson starts at its first step; a saved session
-    /// restores its selection.
-    fn start_lesson(
-        &mut self,
-        lesson: Option<Lesson>,
-        selected: Option<Subject>,
-        is_saved_session: bool,
-    ) {
-        let from_start = lesson.is_some() && !is_saved_session;
-        self.derived.inspector.lesson = lesson;
-        self.select(if from_start { Some(Subject::Script) } else { selected });
-        if from_start {
-            let first = self.derived.inspector.lesson.as_ref().and_then(Lesson::start);
-            first.into_iter().for_each(|first| self.seek(first));
-        }
-    }
-
-    /// Switches to `session`, stashing the user's cluster if the new one is standalone etcd.
-    pub(super) fn switch_session(&mut self, session: Session) {
-        if !is_standalone_etcd(session.cluster()) {
-            self.stashed = None;
-        } else if !self.is_in_sandbox() {
-            self.stashed = Some(self.take_displayed());
-        }
-        self.session = session;
-        self.work = self.initial_work();
-        self.reset_views();
-    }
-
-    /// Returns the initial state for a session just swapped in, which may still need to boot.
-    pub(super) fn initial_work(&self) -> Work {
-        let is_new = self.session.commands().is_empty() && self.session.is_at_head();
-        if is_new && !is_up(self.session.cluster()) { Work::Boot } else { Work::Idle }
-    }
-
-    /// Returns the script of the stashed cluster, or an empty string.
-    pub(super) fn stashed_script(&self) -> String {
-        match &self.stashed {
-            Some(StashedCluster::Session(session, _)) => scenario::write(
-                session,
-                &scenario::Workspace::default(),
-                scenario::OpenPosition::Here,
-            ),
-            Some(StashedCluster::Document(document)) => document.clone(),
-            None => String::new(),
-        }
+        let terminal_input = std::mem::take(&mut script.desk.typing);
+        Some(Document {
+            session,
+            history: self.history,
+            name: self.name,
+            lesson,
+            player,
+            is_saved_session: script
+                .steps
+                .iter()
+                .any(|it| matches!(it.action, Action::Stand { .. })),
+            workspace: script.desk,
+            opened: OpenResult { is_loaded: true, files, terminal_input, error: notice },
+            missed_goal: self.missed_goal,
+            purpose: self.purpose,
+        })
     }
 }
 
-fn is_standalone_etcd(cluster: &Cluster) -> bool {
-    cluster.config().style == Style::Etcd
+/// The documents that can be named, and the one that is being loaded.
+#[derive(Default)]
+pub(crate) struct Documents {
+    pub library: Library,
+    pub loader: Option<Box<DocumentLoader>>,
+    /// Whether large clusters are left to an engine in a worker.
+    pub uses_worker: bool,
+    /// The progress of loading that the page has.
+    pub percent: Option<u8>,
+}
+
+impl Documents {
+    /// Starts loading a document, in place of any earlier one.
+    pub(crate) fn open(&mut self, text: String, seed: u64, out: &mut Vec<Change>) {
+        self.loader = None;
+        match DocumentLoader::new(&text, seed, &self.library) {
+            Ok(loader) => self.loader.insert(Box::new(loader)).intent = Some(Intent::Open(text)),
+            Err(error) => out.push(Change::Opened(error.into())),
+        }
+    }
+
+    /// Cancels loading. Returns whether a document was being loaded.
+    pub(crate) fn cancel(&mut self, out: &mut Vec<Change>) -> bool {
+        out.extend(self.loader.as_ref().map(|_| Change::Opened(OpenError::Interrupted.into())));
+        self.loader.take().is_some()
+    }
+
+    /// Returns the progress of loading if it has changed.
+    pub(crate) fn update(&mut self) -> Option<Change> {
+        let percent = self.loader.as_ref().map(|loader| loader.percent());
+        (std::mem::replace(&mut self.percent, percent) != percent)
+            .then_some(Change::Loading(percent))
+    }
+
+    /// Returns whether loading waits for a worker, and the first time also what that must open
+    /// after the `intents` that set it up.
+    pub(crate) fn handover(&mut self, seed: u64, mut intents: Vec<Intent>) -> Handover {
+        let loader = self.loader.as_mut().filter(|it| self.uses_worker && it.suits_worker());
+        let Some(loader) = loader else { return Handover::None };
+        let Some(open) = loader.intent.take() else { return Handover::Waiting };
+        intents.push(open);
+        Handover::Start { seed, intents }
+    }
+
+    /// Runs one slice of loading, and returns the document at its end.
+    pub(crate) fn run(&mut self, out: &mut Vec<Change>) -> Option<Document> {
+        let mut loader = self.loader.take_if(|it| !(self.uses_worker && it.suits_worker()))?;
+        match loader.run_slice() {
+            LoadStatus::InProgress => self.loader = Some(loader),
+            LoadStatus::Done => return loader.finish(&self.library),
+            LoadStatus::Failed(opened) => out.push(Change::Opened(opened)),
+        }
+        None
+    }
 }
 
 /// Returns a script that applies a manifest to a teaching cluster.
@@ -488,6 +411,7 @@ pub(crate) fn script_error(problem: ScriptError) -> ScriptDiagnostic {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::Presenter;
     use crate::library_tests::library;
     use orrery_protocol::host::Host;
     use orrery_protocol::relay::Relay;

@@ -2,6 +2,7 @@
 
 mod applied;
 mod dry_run;
+pub(crate) mod files;
 mod preview;
 mod review;
 mod server;

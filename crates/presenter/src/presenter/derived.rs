@@ -1,0 +1,71 @@
+//! The presenter's state that belongs to one session.
+
+use std::sync::OnceLock;
+
+use smol_str::SmolStr;
+
+use orrery_player::Player;
+use orrery_protocol::host::Change;
+use orrery_ui_model::intent::Intent;
+use orrery_view::tutorial::TutorialChange;
+
+use crate::compare::Comparer;
+use crate::downloads::Consent;
+use crate::editor::{AppliedFiles, Reviewer};
+use crate::inspector::Inspector;
+use crate::raft::RaftState;
+use crate::raft::playback::StepPlayback;
+use crate::stepping::Stepping;
+use crate::stored::StoredState;
+use crate::story::{FirstApply, Story};
+use crate::timebar::History;
+use crate::traffic::{FailureState, Replays};
+use crate::tutorial::Tutorial;
+use crate::walkthrough::WalkthroughState;
+
+/// What means nothing in another session. A new session gets a new value, so a field that is added
+/// here cannot outlive its session.
+#[derive(Default)]
+pub(crate) struct Derived {
+    /// The first lines of the session's script, which are slow to write for thousands of nodes.
+    pub header: OnceLock<String>,
+    pub history: History,
+    pub consent: Consent,
+    pub reviewer: Reviewer,
+    pub applied: AppliedFiles,
+    pub stored: StoredState,
+    pub inspector: Inspector,
+    pub stepping: Stepping,
+    /// The number of branches that the page has.
+    pub branches: usize,
+    pub walkthrough: WalkthroughState,
+    pub story: Option<Story>,
+    pub first_apply: FirstApply,
+    /// The name of the library's entry that the session was opened from; may be empty.
+    pub example: SmolStr,
+    /// The lesson with predictions or tasks that is being taken.
+    pub player: Option<Box<Player>>,
+    pub tutorial: Option<Box<Tutorial>>,
+    pub compare: Comparer,
+    /// The intents that wait for the end of the lesson's step.
+    pub deferred: Vec<Intent>,
+    pub failure: FailureState,
+    pub replays: Replays,
+    pub raft: RaftState,
+    pub raft_playback: StepPlayback,
+}
+
+impl Derived {
+    /// Returns the changes that remove this state's views from the page.
+    pub(crate) fn removals(mut self) -> impl Iterator<Item = Change> {
+        let removals = [
+            Some(Change::Inspector(None)),
+            self.story.map(|_| Change::Story(None)),
+            self.compare.open.map(|_| Change::Comparison(None)),
+            self.failure.clear(),
+            self.tutorial.map(|_| Change::Tutorial(TutorialChange::Cleared)),
+            self.player.map(|_| Change::Player(None)),
+        ];
+        removals.into_iter().flatten().chain(self.stored.removals())
+    }
+}

@@ -1,0 +1,321 @@
+//! One frame: which feature gets each slice of work, and which views are then updated.
+
+use orrery_protocol::host::{Change, Notice, Slice};
+use orrery_sim::Duration;
+use orrery_view::clock::{BranchId, ClockView, StepSize};
+use orrery_view::flight::StepView;
+use orrery_view::picture::PictureChange;
+
+use super::Presenter;
+use crate::console::Hints;
+use crate::context::{Refresh, UPDATE_CYCLE, UpdateSlot, context};
+use crate::document::parse_subject;
+use crate::names::instant;
+use crate::overview::LargeMap;
+use crate::playhead::playhead;
+use crate::raft::playback::Due;
+use crate::traffic::drawn_stream;
+use crate::walkthrough::{step_flights, step_highlights};
+use crate::work::Work;
+use crate::{branches, flight};
+
+/// Number of frames between updates of message positions, on frames that no `UpdateSlot` uses. The
+/// page animates messages in between.
+const FLIGHT_UPDATE_FRAMES: u64 = 3;
+
+impl Presenter {
+    pub(super) fn run_slice(&mut self, budget: Duration) -> Slice {
+        if self.memory.has_grown() {
+            self.documents.cancel(&mut self.out);
+            self.work = Work::Idle;
+            self.refresh.request(Refresh::Due);
+            self.out.push(Change::Notice(Notice::MemoryIsLow));
+        }
+        if let Some(slice) = self.prepare() {
+            return slice;
+        }
+        if self.wanted_download().is_some() {
+            return Slice { simulated: budget, ..Slice::default() };
+        }
+        let before = (self.work, self.session.cluster().moment());
+        let tutorial = self.derived.tutorial.as_mut();
+        let slice = tutorial
+            .and_then(|it| it.run(budget, playhead!(self), &mut self.derived.consent))
+            .or_else(|| self.player().run_playback(budget))
+            .or_else(|| self.walkthrough().advance_autoplay(budget))
+            .or_else(|| self.play_raft_steps(budget))
+            .unwrap_or_else(|| playhead!(self).run_slice(budget));
+        let seeks = self.send_deferred()
+            | self.walkthrough().stop_at_awaited_step()
+            | self.derived.compare.catch_up(context!(self))
+            | self.examine_failure()
+            | self.player().evaluate_task();
+        let worked = before != (self.work, self.session.cluster().moment());
+        if worked {
+            self.refresh.request(if before.0 == self.work { Refresh::Due } else { Refresh::All });
+        }
+        // A slice's results are read in the next frame and emitted over several more.
+        let reads = worked || self.activity.is_behind(&self.session) || self.console.is_behind();
+        Slice { busy: slice.busy || seeks, is_catching_up: reads, ..slice }
+    }
+
+    /// Runs a slice of the work that time waits for, if there is any.
+    fn prepare(&mut self) -> Option<Slice> {
+        let busy = Slice { busy: true, ..Slice::default() };
+        if let Some(loader) = &self.documents.loader {
+            // The learner reads the lesson's text meanwhile, so long frames delay nothing.
+            let is_loading = loader.lesson.is_some();
+            let document = self.documents.run(&mut self.out);
+            // Only the progress changes until loading ends.
+            if !self.is_loading() {
+                self.refresh.request(Refresh::Due);
+            }
+            document.into_iter().for_each(|document| self.finish_load(document));
+            return Some(Slice { is_loading, ..busy });
+        }
+        if self.derived.replays.running.is_some() {
+            if self.derived.replays.run(playhead!(self)) {
+                // The page gets the branches again, with the name of the fix.
+                self.derived.branches = 0;
+            }
+            return Some(busy);
+        }
+        if let Some(tutorial) = self.derived.tutorial.take_if(|it| it.is_setting_up()) {
+            self.continue_setup(tutorial);
+            return Some(busy);
+        }
+        self.walkthrough().continue_outline().then_some(Slice { is_loading: true, ..busy })
+    }
+
+    /// Plays by steps instead of in real time where that applies. A lesson with tasks, a tutorial
+    /// and a walkthrough keep their own pace.
+    pub(super) fn choose_raft_pace(&mut self) {
+        let applies = self.raft.is_open
+            && self.raft.plays_by_steps
+            && self.step_size != StepSize::Walkthrough
+            && self.derived.player.is_none()
+            && self.derived.tutorial.is_none();
+        self.derived.raft_playback.take_over(applies, &mut self.work);
+    }
+
+    /// Plays by steps for `budget`; `None` if that is off, or other work is under way.
+    fn play_raft_steps(&mut self, budget: Duration) -> Option<Slice> {
+        self.choose_raft_pace();
+        if self.work != Work::Idle {
+            return None;
+        }
+        let position = self.session.cluster().moment().position;
+        let (due, simulated) = self.derived.raft_playback.advance(budget, position)?;
+        match due {
+            Due::Wait => {}
+            Due::Step => self.step(self.step_size, false),
+            Due::End => self.refresh.request(Refresh::Due),
+        }
+        Some(Slice { simulated, busy: self.work.is_step(), ..Slice::default() })
+    }
+
+    fn examine_failure(&mut self) -> bool {
+        let selected = self.derived.inspector.selected();
+        let is_working = self.derived.failure.examine(context!(self), selected, &mut self.out);
+        if is_working.is_none() {
+            self.select(None);
+        }
+        is_working != Some(false)
+    }
+
+    /// Returns the view changes since the last frame.
+    pub(super) fn end_frame(&mut self) -> Vec<Change> {
+        self.frame += 1;
+        let dirty = self.refresh != Refresh::None;
+        if dirty {
+            self.emit_changes();
+        } else if self.is_loading() {
+            self.out.push(Change::Clock(self.clock()));
+        }
+        if dirty || self.console.is_behind() {
+            let hints = match self.derived.player {
+                Some(_) => Hints::None,
+                None if self.panels.lists_needs => Hints::Unlisted,
+                None => Hints::All,
+            };
+            let console = self.console.update(&self.session, hints);
+            self.out.extend(console.into_iter().map(Change::Console));
+        }
+        let cx = context!(self);
+        let has_story = self.derived.story.is_some();
+        // A story only visits the past, so the blocks keep their output.
+        if let Some(tutorial) = self.derived.tutorial.as_mut().filter(|_| dirty && !has_story) {
+            tutorial.emit(cx, &self.derived.history, &mut self.out);
+        }
+        self.presses.report(cx, has_story, self.raft.is_open, &mut self.out);
+        let read = self.activity.is_behind(&self.session);
+        if read {
+            self.activity.update(&self.session);
+        }
+        if (dirty || read) && self.is_due(UpdateSlot::Activity) {
+            self.out.push(Change::Stream(self.activity.window(&self.session)));
+        }
+        let player = self.derived.player.as_mut().and_then(|player| player.take_view());
+        self.out.extend(player.map(|view| Change::Player(Some(view.into()))));
+        self.derived.compare.emit(cx, &mut self.out);
+        let download = self.wanted_download();
+        if download != self.download {
+            self.download.clone_from(&download);
+            self.out.push(Change::Download(download));
+        }
+        self.out.extend(self.documents.update());
+        self.refresh = Refresh::None;
+        std::mem::take(&mut self.out)
+    }
+
+    fn emit_changes(&mut self) {
+        let step = self.walkthrough().current_step();
+        let playing = self.work == Work::Play;
+        self.emit_picture();
+        let cx = context!(self);
+        self.pod_details.emit(cx, &mut self.out);
+        if self.is_due(UpdateSlot::Stored) && self.work != Work::Boot {
+            self.derived.stored.hide_causes(self.hides_causes());
+            self.derived.stored.update(&self.session, &self.pictures, &self.console, &mut self.out);
+        }
+        let cluster = self.session.cluster();
+        if cx.is_full_update() || self.frame % FLIGHT_UPDATE_FRAMES == 1 {
+            let flights = if self.pictures.loads().is_some() {
+                // The large map draws no messages.
+                Vec::new()
+            } else if playing {
+                flight::while_playing(cluster, self.session.timeline(), self.speed)
+            } else {
+                flight::while_paused(cluster)
+            };
+            let flights = match &step {
+                Some(step) => step_flights(&self.session, step, flights),
+                None => flights,
+            };
+            self.out.push(Change::Flights(flights));
+        }
+        // In the Raft view, a step's sentence stays until the next step is found.
+        if self.is_due(UpdateSlot::Step) && !(self.raft.is_open && self.work.is_step()) {
+            // The Raft view describes single events even between the steps of a lesson.
+            let by_events = self.raft.is_open && self.step_size != StepSize::Walkthrough;
+            let update = step.as_ref().filter(|_| !by_events).map(step_highlights);
+            self.out.push(Change::Step(update.unwrap_or_else(|| self.step_view())));
+        }
+        if self.is_due(UpdateSlot::Clock) {
+            self.out.push(Change::Clock(self.clock()));
+        }
+        self.out.extend(self.console.update_editing(&self.session));
+        self.derived.history.update(&self.session);
+        if self.is_due(UpdateSlot::Lanes) {
+            let lanes = self.derived.history.view(&self.session);
+            self.out.push(Change::Lanes(self.pod_details.mark(lanes)));
+        }
+        if self.derived.branches != self.session.branches().len() {
+            self.derived.branches = self.session.branches().len();
+            self.out.push(Change::Branches(branches::all(
+                &self.session,
+                &self.derived.replays.results,
+            )));
+        }
+        // A replay passes through times at which the application did not exist.
+        let is_replaying = self.derived.replays.running.is_some();
+        if let Some(file) = self.edited.as_ref().filter(|_| !is_replaying) {
+            self.derived.reviewer.recheck(cx, file, &mut self.out);
+        }
+        self.out.extend(self.derived.applied.update(&self.session));
+        if self.raft.is_open {
+            self.out.push(Change::Raft(self.derived.raft.update(cx, self.raft).into()));
+        }
+        if self.network.open && self.is_due(UpdateSlot::Network) {
+            let view = self.network.update(cx, &mut self.derived.inspector);
+            self.out.push(Change::Network(view.into()));
+        }
+        let stream = drawn_stream(cluster, self.derived.player.as_deref());
+        let has_old_rates = self.traffic.emit(cx, stream, &mut self.out);
+        if !is_replaying {
+            self.app.emit(cx, stream, has_old_rates, &mut self.out);
+        }
+        self.inspect();
+    }
+
+    fn emit_picture(&mut self) {
+        if LargeMap::is_picture_due(context!(self)) {
+            // Even a sample includes the open node and the selected object.
+            let selected = self.derived.inspector.selected().and_then(|it| it.object());
+            self.pictures.focus(self.large_map.query.node.clone(), selected.cloned());
+            self.throttle.add(self.pictures.update(self.session.cluster()));
+            self.large_map.emit(context!(self), selected, &mut self.out);
+            if self.session.is_at_head() {
+                self.derived.history.sample_ready_pods(&self.session, &self.pictures);
+            }
+        }
+        let update = match context!(self).is_full_update() {
+            true => self.throttle.take_all(),
+            false => self.throttle.take_batch(),
+        };
+        let is_status = |it: &PictureChange| match it {
+            PictureChange::Object(_) | PictureChange::Worker(_) => true,
+            // No workload reports the status of a bare pod.
+            PictureChange::Pod(pod) => pod.controller.is_none(),
+            _ => false,
+        };
+        let is_stale = self.refresh == Refresh::All || update.iter().any(is_status);
+        if self.pictures.loads().is_none() && is_stale {
+            self.panels.forget_diagnoses();
+        }
+        self.out.extend(update.into_iter().map(Change::Picture));
+    }
+
+    pub(super) fn inspect(&mut self) {
+        self.derived.inspector.is_in_challenge = self.hides_causes();
+        let view =
+            self.derived.inspector.update(&self.session, &self.pictures, &self.derived.history);
+        self.out.extend(view.map(Change::Inspector));
+        if self.is_due(UpdateSlot::Clock) {
+            let summary =
+                self.derived.inspector.update_summary(self.session.cluster(), &self.pictures);
+            self.out.extend(summary.map(Change::Summary));
+        }
+    }
+
+    /// Returns the caption and the highlights outside a walkthrough.
+    fn step_view(&self) -> StepView {
+        let stepping = &self.derived.stepping;
+        match &self.derived.player {
+            Some(player)
+                if stepping.from.is_none() && self.work == Work::Idle && !self.raft.is_open =>
+            {
+                player.highlights(parse_subject)
+            }
+            _ => stepping.view(context!(self), self.step_size, self.raft.is_open),
+        }
+    }
+
+    pub(crate) fn clock(&self) -> ClockView {
+        let cluster = self.session.cluster();
+        let (here, head) = (cluster.moment(), self.session.head());
+        ClockView {
+            position: here.position,
+            position_end: head.position,
+            step: self.derived.walkthrough.chosen,
+            time: instant(cluster, here.time),
+            time_end: instant(cluster, head.time),
+            playing: self.is_running(),
+            speed: self.speed,
+            grain: self.step_size,
+            branch: BranchId(self.session.active() as u32),
+            seeking_percent: match (&self.documents.loader, &self.derived.replays.running) {
+                (Some(loader), _) => Some(loader.percent()),
+                (_, Some(replay)) => Some(replay.percent(here.time)),
+                _ => self.work.percent(&self.session),
+            },
+            booting: self.work == Work::Boot
+                || self.derived.tutorial.as_ref().is_some_and(|it| it.is_setting_up()),
+        }
+    }
+
+    /// Returns whether this frame updates the view of `slot`.
+    fn is_due(&self, slot: UpdateSlot) -> bool {
+        context!(self).is_full_update() || self.frame % UPDATE_CYCLE == slot as u64
+    }
+}

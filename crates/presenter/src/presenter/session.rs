@@ -1,0 +1,268 @@
+//! Replaces the session: with a document, a new cluster, the Raft sandbox, a tutorial's set-up, or
+//! that of an engine in a worker.
+
+use orrery_cluster::Session;
+use orrery_protocol::host::{Change, Notice};
+use orrery_protocol::worker::Handover;
+use orrery_ui_model::intent::Intent;
+use orrery_view::document::{NewCluster, OpenError};
+use orrery_view::picture::PictureChange;
+use orrery_view::player::PlayerAction;
+use orrery_view::raft::SandboxMembers;
+use orrery_view::subject::Subject;
+use orrery_view::tutorial::TutorialAction;
+
+use super::Presenter;
+use crate::context::Refresh;
+use crate::document::open::Document;
+use crate::document::{new_cluster, parse_subject};
+use crate::lesson::Lesson;
+use crate::playhead::playhead;
+use crate::raft::sandbox::{self, StashedCluster, is_sandbox};
+use crate::tutorial::Tutorial;
+use crate::work::{Work, is_up};
+
+impl Presenter {
+    /// Displays a session, which boots if it is new, and discards what belonged to the last one.
+    fn display(&mut self, session: Session) {
+        let is_new = session.commands().is_empty() && session.is_at_head();
+        self.work = if is_new && !is_up(session.cluster()) { Work::Boot } else { Work::Idle };
+        self.session = session;
+        self.out.extend(std::mem::take(&mut self.derived).removals());
+        // These outlive a session, because they hold the page's settings or what it shows.
+        self.pictures.switch_session();
+        self.out.extend(self.pod_details.reset());
+        self.activity.reset();
+        self.console.reset();
+        self.out.extend(self.presses.abandon());
+        self.app.reset();
+        self.traffic.reset();
+        self.select(None);
+        self.refresh = Refresh::All;
+    }
+
+    fn stash(&mut self) {
+        self.sandbox.stash(&self.session, &mut self.derived.history, self.work == Work::Play);
+    }
+
+    /// Switches to `session`, stashing the user's cluster if the new one is standalone etcd.
+    fn switch_session(&mut self, session: Session) {
+        if !is_sandbox(&session) {
+            self.sandbox.stashed = None;
+        } else if !is_sandbox(&self.session) {
+            self.stash();
+        }
+        self.display(session);
+    }
+
+    /// Displays the stashed session and stashes the displayed one. A document is loaded first.
+    fn swap_with_stashed(&mut self) {
+        if let Some(StashedCluster::Document(document)) = &self.sandbox.stashed {
+            if !self.is_loading() {
+                self.open(document.clone());
+                self.documents.loader.iter_mut().for_each(|it| it.purpose.is_stashed = true);
+            }
+        } else if let Some(StashedCluster::Session(session, history)) = self.sandbox.stashed.take()
+        {
+            self.stash();
+            self.display(*session);
+            self.derived.history = history;
+            if !is_sandbox(&self.session) {
+                self.out.push(Change::Seed(self.seed()));
+            }
+        }
+    }
+
+    pub(super) fn open(&mut self, text: String) {
+        self.documents.open(text, self.seed(), &mut self.out);
+    }
+
+    /// Displays or stashes the session of a loaded document.
+    pub(super) fn finish_load(&mut self, document: Document) {
+        let Document { session, history, workspace, purpose, is_saved_session, .. } = document;
+        let seed = session.cluster().config().seed;
+        if purpose.is_stashed || purpose.stash_result && !is_sandbox(&session) {
+            self.sandbox.stashed = Some(StashedCluster::Session(Box::new(session), history));
+        } else {
+            self.switch_session(session);
+            self.derived.history = history;
+            self.derived.example = document.name;
+            self.derived.tutorial = Tutorial::restore(&workspace.progress, &self.session);
+            // A handwritten lesson starts at its first step, and a saved session where it was.
+            let start =
+                document.lesson.as_ref().and_then(Lesson::start).filter(|_| !is_saved_session);
+            self.derived.inspector.lesson = document.lesson;
+            if let Some(start) = start {
+                self.select(Some(Subject::Script));
+                self.walkthrough().seek(start);
+            } else {
+                self.select(parse_subject(&workspace.selected));
+            }
+            match document.player {
+                Some(player) => self.player().start(player),
+                None if is_saved_session || self.derived.inspector.lesson.is_some() => {}
+                None => self.player().follow_drill(),
+            }
+            if let Some(is_exam) = purpose.is_exam {
+                self.player().act(PlayerAction::SetExam(is_exam));
+            }
+        }
+        if purpose.is_stashed {
+            // The editor keeps its files, so the page is not told of a new document.
+            return self.swap_with_stashed();
+        }
+        if !workspace.aside.is_empty() {
+            self.sandbox.restore(workspace.aside);
+            // Outside the Raft view, the sandbox must not stand in for the cluster.
+            if is_sandbox(&self.session) && !self.raft.is_open && !self.has_lesson() {
+                self.swap_with_stashed();
+            }
+        }
+        self.out.extend([Change::Seed(seed), Change::Opened(document.opened)]);
+        self.out.extend(document.missed_goal.map(|it| Change::Notice(Notice::Text(it.into()))));
+        if let Some(imported) = purpose.imported {
+            self.out.push(Change::Notice(Notice::Imported(imported)));
+            self.work = Work::Play;
+        }
+    }
+
+    pub(super) fn new_cluster(&mut self, options: &NewCluster) {
+        let seed = options.seed.unwrap_or(self.seed());
+        let config = match new_cluster::config(options, seed) {
+            Ok(config) => config,
+            Err(why) => {
+                return self.out.push(Change::Opened(OpenError::InvalidCluster(why).into()));
+            }
+        };
+        if let Some(script) = new_cluster::script(options, config.clone()) {
+            return self.open(script);
+        }
+        self.out.push(Change::Seed(seed));
+        self.documents.loader = None;
+        self.switch_session(Session::new(config));
+        // Even machines without Kubernetes boot.
+        self.work = Work::Boot;
+    }
+
+    /// Handles the Raft view opening or closing.
+    pub(super) fn set_raft_open(&mut self, is_open: bool) {
+        self.raft.is_open = is_open;
+        let was_swapping = self.documents.loader.take_if(|it| it.purpose.is_stashed).is_some();
+        // A lesson keeps its cluster across views.
+        if self.has_lesson() {
+            return;
+        }
+        if !is_open {
+            let plays_on = self.sandbox.close(&self.session, was_swapping);
+            self.set_members(SandboxMembers::Cluster);
+            if plays_on && self.work == Work::Idle && !self.is_loading() {
+                self.work = Work::Play;
+            }
+        } else if !self.is_loading() && self.sandbox.resumes(&self.session) {
+            self.swap_with_stashed();
+        }
+    }
+
+    pub(super) fn prefer_sandbox(&mut self) {
+        if !self.has_lesson() && !self.is_loading() && self.sandbox.is_wanted(&self.session) {
+            self.set_members(SandboxMembers::Alone(3));
+        }
+    }
+
+    /// Switches to the user's cluster or to standalone members. A sandbox of that size continues.
+    pub(super) fn set_members(&mut self, selection: SandboxMembers) {
+        self.documents.loader.take_if(|it| it.purpose.is_stashed);
+        match selection {
+            SandboxMembers::Cluster if !is_sandbox(&self.session) => {}
+            SandboxMembers::Cluster if self.sandbox.stashed.is_some() => self.swap_with_stashed(),
+            SandboxMembers::Cluster => {
+                // The user opened a standalone etcd document and has no cluster yet.
+                self.stash();
+                let sandbox = self.sandbox.stashed.take();
+                self.new_cluster(&NewCluster::default());
+                self.sandbox.stashed = sandbox;
+            }
+            SandboxMembers::Alone(members) => {
+                let members = members.clamp(1, SandboxMembers::MEMBERS_MAX);
+                let displayed = sandbox::members(self.session.cluster().config());
+                if let Some(loader) = &mut self.documents.loader {
+                    loader.purpose.stash_result = true;
+                } else if self.sandbox.stashed_members(&self.session) == Some(members) {
+                    return self.swap_with_stashed();
+                } else if displayed == Some(members) && !self.has_lesson() {
+                    return;
+                }
+                self.switch_session(sandbox::new_session(members));
+            }
+        }
+    }
+
+    pub(super) fn act_in_tutorial(&mut self, action: TutorialAction) {
+        if let TutorialAction::Rewind(_) = action {
+            self.derived.walkthrough.chosen = None;
+        }
+        // A tutorial outlives the sessions that it starts.
+        let mut tutorial = self.derived.tutorial.take().unwrap_or_default();
+        if let Some(session) = tutorial.act(action, playhead!(self), &mut self.derived.consent) {
+            self.switch_session(session);
+        }
+        self.derived.tutorial = Some(tutorial);
+    }
+
+    /// Runs one slice of a tutorial's set-up.
+    pub(super) fn continue_setup(&mut self, mut tutorial: Box<Tutorial>) {
+        if let Some(session) = tutorial.continue_setup() {
+            self.switch_session(session);
+            self.out.push(Change::Seed(self.seed()));
+        }
+        if !tutorial.is_setting_up() {
+            tutorial.play_blocks(playhead!(self));
+            self.derived.deferred.append(&mut tutorial.deferred);
+            self.refresh.request(Refresh::Due);
+        }
+        self.derived.tutorial = Some(tutorial);
+    }
+
+    pub(crate) fn handover(&mut self) -> Handover {
+        let settings = vec![Intent::SetSpeed(self.speed), Intent::SetGrain(self.step_size)];
+        self.documents.handover(self.seed(), settings)
+    }
+
+    /// Returns the changes that remove this engine's cluster from the page, and the intents that
+    /// give another engine its view settings.
+    pub(crate) fn stop(mut self) -> (Vec<Change>, Vec<Intent>) {
+        let picture = self.pictures.current();
+        // Queued removals are no longer in the picture.
+        let mut removals = self.throttle.take_all();
+        removals.extend(picture.pods.keys().cloned().map(PictureChange::PodGone));
+        removals.extend(picture.objects.keys().cloned().map(PictureChange::ObjectGone));
+        removals.extend(picture.workers.keys().cloned().map(PictureChange::WorkerGone));
+        removals.extend(picture.masters.keys().cloned().map(PictureChange::MasterGone));
+        removals.push(PictureChange::Balancer(Default::default()));
+        removals.push(PictureChange::Cuts(Vec::new()));
+        let mut changes: Vec<Change> = self.derived.removals().collect();
+        changes.extend([Change::Download(None), Change::Overview(None)]);
+        changes.extend(self.pod_details.reset());
+        changes.extend([Change::Traffic(Default::default()), Change::Rollouts(Default::default())]);
+        changes.push(Change::Requests(Default::default()));
+        changes.extend(removals.into_iter().map(Change::Picture));
+        changes.extend(self.console.removals().into_iter().map(Change::Console));
+        changes.extend(self.presses.abandon());
+        let mut settings = vec![
+            Intent::Stream(self.activity.query),
+            Intent::Network(self.network.open),
+            Intent::App(self.app.query),
+            Intent::Rules(self.network.rules_of),
+            Intent::Service(self.network.chosen),
+            Intent::Fold(self.raft.skips_heartbeats),
+            Intent::ShowRepeats(self.raft.shows_repeats),
+            Intent::PlayBySteps(self.raft.plays_by_steps),
+            Intent::Overview(self.large_map.query),
+        ];
+        settings.extend(self.raft.is_open.then_some(Intent::Bench(true)));
+        settings.extend(self.edited.map(|it| Intent::Check { file: it.name, text: it.text }));
+        settings.extend(self.pod_details.is_wanted.then_some(Intent::PodDetails(true)));
+        settings.extend(self.pod_details.wants_env.then_some(Intent::PodEnv(true)));
+        (changes, settings)
+    }
+}
