@@ -358,6 +358,15 @@ impl Documents {
     }
 }
 
+/// Returns the session of a script, unless replaying it would block the page for seconds.
+pub(crate) fn replay_briefly(script: &str) -> Option<Session> {
+    const SLICES_MAX: usize = 1000;
+    let loader = Some(Box::new(DocumentLoader::script(script.to_owned(), false).ok()?));
+    // A large cluster waits for a worker, and so is not replayed.
+    let mut documents = Documents { loader, uses_worker: true, ..Documents::default() };
+    Some((0..SLICES_MAX).find_map(|_| documents.run(&mut Vec::new()))?.session)
+}
+
 /// Returns a script that applies a manifest to a teaching cluster.
 fn apply_script(name: &str, manifest: &str, seed: u64) -> String {
     scenario::cluster(&Config::teaching(seed)) + &scenario::applied(name, manifest)

@@ -9,7 +9,6 @@ mod execute;
 mod frame;
 mod session;
 
-use orrery_cluster::portable::Export;
 use orrery_cluster::{Config, Session};
 use orrery_i18n::Lang;
 use orrery_protocol::host::{Change, Host, Slice};
@@ -241,7 +240,7 @@ impl Host for Presenter {
     }
 
     fn export(&self) -> String {
-        Export::of(&self.session).script()
+        self.sandbox.export(&self.session)
     }
 
     fn save(&self, workspace: &Workspace, link_position: OpenAt) -> SavedSession {

@@ -4,6 +4,7 @@
 //!
 //! Invariant: changing the view loses neither of them.
 
+use orrery_cluster::portable::Export;
 use orrery_cluster::{Config, Session, Style};
 use orrery_scenario::Script;
 use orrery_view::raft::SandboxMembers;
@@ -14,6 +15,8 @@ use crate::timebar::History;
 
 /// The seed of standalone etcd clusters, chosen so that the first election succeeds immediately.
 const SEED: u64 = 1;
+/// The export of a saved cluster that cannot be replayed at once.
+const NOT_LOADED: &str = "# Your cluster is not loaded. Leave the Raft view, and export again.\n";
 
 /// The user's cluster or the Raft sandbox, kept while the other one is displayed.
 pub(crate) enum StashedCluster {
@@ -56,6 +59,18 @@ impl Sandbox {
             Some(StashedCluster::Session(session, _)) => document::script(session),
             Some(StashedCluster::Document(document)) => document.clone(),
             None => String::new(),
+        }
+    }
+
+    /// Returns the script that recreates the user's cluster, also while that is stashed.
+    pub(crate) fn export(&self, displayed: &Session) -> String {
+        let export = |session: &Session| Export::of(session).script();
+        match self.stashed.as_ref().filter(|_| is_sandbox(displayed)) {
+            Some(StashedCluster::Session(session, _)) => export(session),
+            Some(StashedCluster::Document(text)) => {
+                document::open::replay_briefly(text).as_ref().map_or(NOT_LOADED.into(), export)
+            }
+            None => export(displayed),
         }
     }
 

@@ -195,3 +195,17 @@ fn a_session_saved_in_the_sandbox_opens_on_its_cluster_in_other_views() {
     act(&mut page, Intent::Bench(true));
     assert_eq!(page.raft.writes.len(), 1);
 }
+
+#[test]
+fn export_gives_the_cluster_behind_the_sandbox_also_after_a_reload() {
+    let mut page = Page::new();
+    page.apply("deployment");
+    let script = page.host.export();
+    act(&mut page, Intent::PreferSandbox);
+    act(&mut page, Intent::Bench(true));
+    assert_eq!(page.host.export(), script);
+    let link = page.host.save(&Workspace::default(), OpenAt::Resume).hash;
+    act(&mut page, Intent::Open(link));
+    assert_eq!(page.raft.troupe, SandboxMembers::Alone(3));
+    assert_eq!(page.host.export(), script);
+}
