@@ -16,6 +16,8 @@ pub(crate) struct StepPlayback {
     remaining: Option<Duration>,
     /// The position from which the present step began.
     from: Option<u64>,
+    /// How long the present caption stays when playback starts.
+    delay: Duration,
 }
 
 /// What playback asks for next.
@@ -39,8 +41,9 @@ impl StepPlayback {
             | Intent::Beat { .. }
             | Intent::Seek(_)
             | Intent::Branch(_) => *self = Self::default(),
-            _ if intent.is_command() && self.is_playing() => {
-                *self = Self { remaining: Some(STEP_DURATION), from: None };
+            _ if intent.is_command() => {
+                let remaining = self.remaining.and(Some(STEP_DURATION));
+                *self = Self { remaining, from: None, delay: STEP_DURATION };
             }
             _ => {}
         }
@@ -50,7 +53,7 @@ impl StepPlayback {
     pub(crate) fn take_over(&mut self, applies: bool, work: &mut Work) {
         if applies && *work == Work::Play {
             *work = Work::Idle;
-            self.remaining.get_or_insert(Duration::ZERO);
+            self.remaining.get_or_insert(self.delay);
         } else if !applies && self.is_playing() && matches!(work, Work::Idle | Work::Play) {
             *work = Work::Play;
             *self = Self::default();
@@ -68,7 +71,7 @@ impl StepPlayback {
             self.remaining = Some(remaining - budget);
             return Some((Due::Wait, budget));
         }
-        *self = Self { remaining: Some(STEP_DURATION), from: Some(position) };
+        *self = Self { remaining: Some(STEP_DURATION), from: Some(position), ..Self::default() };
         Some((Due::Step, remaining))
     }
 }
