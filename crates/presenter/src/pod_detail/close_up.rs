@@ -3,9 +3,9 @@
 use std::sync::Arc;
 
 use orrery_api::types::Pod;
-use orrery_api::{Resource, Typed};
+use orrery_api::{Key, Resource, Typed};
 use orrery_apiserver::key_of;
-use orrery_cluster::Session;
+use orrery_cluster::{Record, Session};
 use orrery_i18n::pod_state as texts;
 use orrery_sim::Time;
 use orrery_view::node::NodeCondition;
@@ -22,9 +22,11 @@ use crate::{nodes, pods};
 
 /// The most pods that are read to find a successor.
 const CANDIDATES_MAX: usize = 200;
+/// The number of the latest writes that are searched for a deleted pod.
+const WRITES_MAX: usize = 2000;
 
 pub(super) struct Zoom {
-    target: ObjectId,
+    pub target: ObjectId,
     pub sent: Option<Arc<CloseUp>>,
     pub milestones: Milestones,
     known: Option<KnownPod>,
@@ -40,6 +42,22 @@ struct KnownPod {
 impl Zoom {
     pub(super) fn new(target: ObjectId) -> Self {
         Self { target, sent: None, milestones: Milestones::default(), known: None }
+    }
+
+    /// Returns the close-up of a pod that was deleted lately, as it was before its last write.
+    pub(super) fn of_deleted(target: ObjectId, session: &Session) -> Option<Self> {
+        let key = key_of(Resource::PODS, &Key::new(&target.namespace, &target.name));
+        let writes = session.timeline().writes_before(session.cluster().next_record());
+        let mut records =
+            writes.take(WRITES_MAX).filter_map(|it| session.timeline().get(it.record));
+        let last = records.find(
+            |it| matches!(&it.payload, Record::Etcd(_, write) if write.key() == Some(&key)),
+        )?;
+        let mut earlier = session.clone();
+        earlier.seek_position(last.position);
+        let mut zoom = Self::new(target);
+        zoom.known = Some(zoom.find(earlier.cluster().store()?.keys())?);
+        Some(zoom)
     }
 
     /// Returns the close-up; `None` until the pod has been found.

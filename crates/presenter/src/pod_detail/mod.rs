@@ -66,6 +66,21 @@ impl PodDetails {
         }
     }
 
+    /// Moves the close-up of a deleted pod on to the pod that a lesson's step names, if that has
+    /// come and gone too. The page never sees such a pod when the step is skipped.
+    pub(super) fn follow_step(&mut self, cx: Context<'_>, named: &str) {
+        let (namespace, name) = named.split_once('/').unwrap_or(("default", named));
+        let named = ObjectId::pod(namespace, name);
+        let Some(store) = cx.session.cluster().store().filter(|_| !name.is_empty()) else { return };
+        let is_gone = |pod: &ObjectId| stored_pod(store.keys(), pod).is_none();
+        if self.zoom.as_ref().is_some_and(|it| it.target != named && is_gone(&it.target))
+            && is_gone(&named)
+            && let Some(zoom) = Zoom::of_deleted(named, cx.session)
+        {
+            self.zoom = Some(zoom);
+        }
+    }
+
     /// Emits the details and the close-up that have changed.
     pub(super) fn emit(&mut self, cx: Context<'_>, out: &mut Vec<Change>) {
         let updates_all = cx.is_urgent();

@@ -126,6 +126,10 @@ impl Presenter {
     /// Returns the view changes since the last frame.
     pub(super) fn end_frame(&mut self) -> Vec<Change> {
         self.frame += 1;
+        let player = self.derived.player.as_mut().and_then(|player| player.take_view());
+        if let Some(view) = &player {
+            self.pod_details.follow_step(context!(self), &view.step.focus.zoom);
+        }
         let dirty = self.refresh != Refresh::None;
         if dirty {
             self.emit_changes();
@@ -155,7 +159,6 @@ impl Presenter {
         if (dirty || read) && self.is_due(UpdateSlot::Activity) {
             self.out.push(Change::Stream(self.activity.window(&self.session)));
         }
-        let player = self.derived.player.as_mut().and_then(|player| player.take_view());
         self.out.extend(player.map(|view| Change::Player(Some(view.into()))));
         self.derived.compare.emit(cx, &mut self.out);
         let download = self.wanted_download();

@@ -80,7 +80,7 @@ impl Page {
         self.send(Intent::Zoom(Some(ObjectId::pod("default", name))));
     }
 
-    fn close_up(&self) -> Arc<CloseUp> {
+    pub(super) fn close_up(&self) -> Arc<CloseUp> {
         self.pod_details.close_up.clone().expect("a pod is zoomed")
     }
 

@@ -155,3 +155,24 @@ fn only_a_real_value_is_a_headline() {
         assert_eq!(page.step().texts[1].headlines, [headline]);
     }
 }
+
+#[test]
+fn a_skipped_step_shows_its_pod_that_has_come_and_gone() {
+    let mut page = Page::new();
+    page.open("example=pod-stop");
+    while page.player.as_ref().unwrap().current < 5 {
+        page.zoom_to(&page.step().focus.zoom.clone());
+        page.act(match page.step().phase {
+            Phase::Predicting => PlayerAction::Predict(String::new()),
+            Phase::Working => PlayerAction::ShowSolution,
+            Phase::Playing | Phase::Done => PlayerAction::Next,
+        });
+    }
+    page.send(Intent::Player(PlayerAction::Predict(String::new())));
+    page.send(Intent::Player(PlayerAction::Next));
+    while page.host.run(Duration::ZERO).busy {}
+    page.drain();
+    let shown = page.close_up();
+    assert!(shown.is_gone && shown.pod.name == page.step().focus.zoom, "{:?}", shown.pod);
+    assert!(page.main_container().stop.unwrap().was_killed);
+}
