@@ -63,11 +63,7 @@ mod work;
 #[cfg(test)]
 mod library_tests;
 #[cfg(test)]
-mod relay_tests;
-#[cfg(test)]
 mod tests;
-#[cfg(test)]
-mod worker_tests;
 
 pub use presenter::Presenter;
 pub use replay::replay;

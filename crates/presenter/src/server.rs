@@ -151,7 +151,3 @@ pub fn preview() -> Vec<PictureChange> {
     };
     host.changes().into_iter().filter_map(picture).collect()
 }
-
-#[cfg(test)]
-#[path = "server_tests.rs"]
-mod tests;

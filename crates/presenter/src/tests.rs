@@ -5,21 +5,28 @@ mod app_faults;
 mod application;
 mod applied;
 mod diagnosis;
+mod document;
+mod downloads;
 mod editing;
 mod first_visit;
 mod focus;
 mod hints;
 mod large;
 mod network;
+mod page;
 mod pastes;
 mod player;
 mod pod_env;
 mod pod_truth;
 mod posters;
 mod profiles;
+mod raft;
 mod raft_sandbox;
 mod raft_writes;
+mod relay;
+mod router;
 mod sentences;
+mod server;
 mod shells;
 mod stored;
 mod stored_truth;
@@ -33,174 +40,35 @@ mod verdict;
 mod walkthrough;
 mod workers;
 
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use self::page::Page;
 use super::Presenter;
+use crate::library_tests::library;
 use orrery_cluster::Config;
 use orrery_i18n::Lang;
 use orrery_protocol::host::{Change, Host, Notice};
-use orrery_sim::Duration;
+use orrery_protocol::relay::Relay;
+use orrery_sim::{Duration, Rng};
 use orrery_ui_model::console::ConsoleChange;
 use orrery_ui_model::intent::Intent;
-use orrery_ui_model::panel::{Block, Headline, Topic};
-use orrery_view::clock::SeekTo;
-use orrery_view::clock::{BranchId, ClockView, Speed, StepSize};
+use orrery_ui_model::panel::{Block, ButtonAction, Headline, Topic};
+use orrery_view::clock::{BranchId, ClockView, SeekTo, Speed, StepSize};
 use orrery_view::compare::{Comparison, SubjectState};
+use orrery_view::document::{NewCluster, OpenAt, OpenError, OpenResult, SavedSession, Workspace};
+use orrery_view::editor::FileView;
 use orrery_view::flight::{Flight, StepView};
 use orrery_view::inspector::InspectorView;
 use orrery_view::network::NetworkView;
 use orrery_view::picture::{Picture, diff};
+use orrery_view::player::PlayerAction;
 use orrery_view::pod::PodDisplayState;
+use orrery_view::raft::{MemberAction, RaftAction, RaftMember, RaftView, SandboxMembers};
 use orrery_view::story::{ActivityEvent, Explanation, Fault, plain};
 use orrery_view::stream::{StreamQuery, StreamWindow};
 use orrery_view::subject::{Location, ObjectId, Part, Subject};
 use orrery_view::walkthrough::Step;
-
-/// A fake page that stores the changes it receives.
-struct Page {
-    host: Presenter,
-    picture: Picture,
-    clock: ClockView,
-    inspector: Option<InspectorView>,
-    comparison: Option<Comparison>,
-    network: NetworkView,
-    raft: std::sync::Arc<orrery_view::raft::RaftView>,
-    stream: StreamWindow,
-    output: Vec<String>,
-    in_container: bool,
-    flights: Vec<Flight>,
-    step: StepView,
-    player: Option<std::sync::Arc<orrery_view::player::PlayerView>>,
-    overview: Option<std::sync::Arc<orrery_view::overview::Overview>>,
-    /// Number of "simulation is paused" notices received.
-    paused_notices: usize,
-    editor: editing::Shown,
-    app: app::Shown,
-    pod_details: pod_truth::Shown,
-    traffic: traffic::Shown,
-}
-
-impl Page {
-    fn new() -> Self {
-        Self::of(Config::teaching(7))
-    }
-
-    fn of(config: Config) -> Self {
-        let mut page = Self {
-            host: Presenter::with_library(config, crate::library_tests::library()),
-            picture: Picture::default(),
-            clock: ClockView::default(),
-            inspector: None,
-            comparison: None,
-            network: NetworkView::default(),
-            raft: Default::default(),
-            stream: StreamWindow::default(),
-            output: Vec::new(),
-            in_container: false,
-            flights: Vec::new(),
-            step: StepView::default(),
-            player: None,
-            overview: None,
-            paused_notices: 0,
-            editor: editing::Shown::default(),
-            app: app::Shown::default(),
-            pod_details: pod_truth::Shown::default(),
-            traffic: traffic::Shown::default(),
-        };
-        page.work();
-        page
-    }
-
-    fn send(&mut self, intent: Intent) {
-        self.host.send(intent);
-        self.drain();
-    }
-
-    /// Runs the host until idle.
-    fn work(&mut self) {
-        while self.host.run(Duration::ZERO).has_more_work() {
-            self.drain();
-        }
-        self.drain();
-    }
-
-    fn play(&mut self, seconds: u64) {
-        self.send(Intent::Play);
-        let mut budget = Duration::from_secs(seconds);
-        while !budget.is_zero() {
-            budget = budget.saturating_sub(self.host.run(budget).simulated);
-            self.drain();
-        }
-        self.send(Intent::Pause);
-    }
-
-    fn drain(&mut self) {
-        for change in self.host.changes() {
-            self.app.note(&change);
-            self.pod_details.note(&change);
-            match change {
-                Change::Picture(change) => self.picture.apply(change),
-                Change::Clock(clock) => self.clock = clock,
-                Change::Comparison(compared) => {
-                    self.comparison = compared.map(|compared| (*compared).clone());
-                }
-                Change::Inspector(view) => self.inspector = view.map(|view| (*view).clone()),
-                Change::Network(view) => self.network = (*view).clone(),
-                Change::Raft(raft) => self.raft = raft,
-                Change::Stream(window) => self.stream = window,
-                Change::Flights(flights) => self.flights = flights,
-                Change::Player(player) => self.player = player,
-                Change::Overview(overview) => self.overview = overview,
-                Change::Applied(files) => self.editor.applied = files,
-                Change::Edited(file) => self.editor.edited.push(file.text),
-                Change::Review(review) => self.editor.review = Some(review),
-                Change::FixPreview(preview) => self.editor.preview = Some(preview),
-                Change::Step(step) => self.step = step,
-                Change::Notice(Notice::AppliedWhilePaused) => self.paused_notices += 1,
-                Change::Console(ConsoleChange::Lines(lines)) => {
-                    self.output.extend(lines.iter().map(orrery_ui_model::console::Line::text));
-                }
-                Change::Console(ConsoleChange::InContainer(prompt)) => {
-                    self.in_container = prompt.is_some();
-                }
-                other => self.traffic.apply(other),
-            }
-        }
-    }
-
-    fn apply(&mut self, name: &str) {
-        let text = std::fs::read_to_string(format!("../../examples/{name}.yaml")).unwrap();
-        self.send(Intent::Apply { file: format!("{name}.yaml").into(), text });
-        self.work();
-    }
-
-    fn run(&mut self, line: &str) {
-        self.send(Intent::Run(line.into()));
-        self.work();
-    }
-
-    /// Returns the caption in English.
-    fn caption(&self) -> String {
-        self.step.deed.as_ref().map(|it| plain(&Lang::En.event(it))).unwrap_or_default()
-    }
-
-    /// Steps by message, and returns the caption.
-    fn next_step(&mut self) -> String {
-        self.send(Intent::Step { grain: StepSize::Message, back: false });
-        self.work();
-        self.caption()
-    }
-
-    fn headline(&mut self, topic: &Topic) -> Option<Headline> {
-        match self.host.panel(topic, Lang::En).blocks.into_iter().next()? {
-            Block::Headline(head) => Some(head),
-            _ => None,
-        }
-    }
-
-    fn ready(&self, owner: &str) -> usize {
-        let pods = self.picture.pods.values();
-        pods.filter(|pod| pod.owner.id.name == owner && pod.look == PodDisplayState::Ready).count()
-    }
-}
 
 #[test]
 fn applied_deployment_schedules_its_pods() {
@@ -294,27 +162,22 @@ fn pending_pod_reports_the_insufficient_resource() {
 fn typed_line_runs_until_its_shell_opens() {
     let mut page = Page::new();
     let line = "kubectl run box -it --rm --restart=Never --image=busybox -- sh";
-    page.send(Intent::Run(line.into()));
-    page.work();
+    page.run(line);
     assert!(page.in_container, "{:?}", page.clock);
-    page.send(Intent::Type("echo in $PWD".into()));
-    page.work();
+    page.perform(Intent::Type("echo in $PWD".into()));
     assert!(page.output.iter().any(|line| line == "in /"), "{:?}", page.output);
 
     // An interrupt stops the command but not the shell.
     for intent in [Intent::Type("sleep 10000".into()), Intent::Interrupt] {
-        page.send(intent);
-        page.work();
+        page.perform(intent);
     }
-    page.send(Intent::Type("echo still".into()));
-    page.work();
+    page.perform(Intent::Type("echo still".into()));
     assert!(
         page.in_container && page.output.iter().any(|line| line == "still"),
         "{:?}",
         page.output
     );
-    page.send(Intent::Type("exit".into()));
-    page.work();
+    page.perform(Intent::Type("exit".into()));
     let gone = "pod \"box\" deleted from default namespace";
     assert!(!page.in_container && page.output.iter().any(|line| line == gone), "{:?}", page.output);
 }
@@ -343,19 +206,16 @@ fn seeking_back_restores_the_picture() {
         StepSize::ALL.into_iter().filter(|step_size| *step_size != StepSize::Walkthrough)
     {
         let before = (page.picture.clone(), page.clock.position);
-        page.send(Intent::Step { grain: step_size, back: false });
-        page.work();
+        page.perform(Intent::Step { grain: step_size, back: false });
         // No new term starts, so that step must not move or extend the timeline.
         let stays = step_size == StepSize::Term;
         assert_eq!(page.clock.position == before.1, stays, "{step_size:?}");
         assert!(!page.clock.is_rewound());
         let target = SeekTo::Position(before.1);
-        page.send(Intent::Seek(target));
-        page.work();
+        page.seek(target);
         assert_eq!(page.clock.position, before.1);
         assert_eq!(diff(&page.picture, &before.0), []);
-        page.send(Intent::Seek(SeekTo::Now));
-        page.work();
+        page.seek(SeekTo::Now);
         assert!(!page.clock.is_rewound());
     }
 }
@@ -377,11 +237,9 @@ fn delivered_and_in_flight_messages_can_be_inspected() {
     let delivered = page.flights[0].clone();
     page.send(Intent::Select(Some(Subject::Message(delivered.id))));
     page.send(Intent::Pause);
-    page.send(Intent::Step { grain: StepSize::Message, back: false });
-    page.work();
+    page.perform(Intent::Step { grain: StepSize::Message, back: false });
     while page.flights.is_empty() {
-        page.send(Intent::Step { grain: StepSize::Message, back: false });
-        page.work();
+        page.perform(Intent::Step { grain: StepSize::Message, back: false });
     }
     let in_flight = page.flights.iter().find(|flight| !flight.lost).unwrap().clone();
     let view = page.inspector.clone().unwrap();
@@ -403,8 +261,7 @@ fn commit_step_stops_at_the_first_entry_of_a_new_leader() {
     page.send(Intent::Fault(Fault::StopHost(leader)));
     let mut step = |step_size| {
         page.send(Intent::SetGrain(step_size));
-        page.send(Intent::Step { grain: step_size, back: false });
-        page.work();
+        page.perform(Intent::Step { grain: step_size, back: false });
         page.step.deed.clone().unwrap()
     };
     let elected = std::iter::from_fn(|| Some(step(StepSize::Term)));
@@ -424,12 +281,10 @@ fn a_change_in_the_past_starts_a_branch() {
     let mut page = Page::new();
     page.apply("deployment");
     page.play(5);
-    page.send(Intent::Seek(SeekTo::Start));
-    page.work();
+    page.seek(SeekTo::Start);
     assert_eq!(page.clock.position, 0);
     assert_eq!(page.ready("storefront"), 0);
-    page.send(Intent::Fault(Fault::StopHost("node-1".into())));
-    page.work();
+    page.perform(Intent::Fault(Fault::StopHost("node-1".into())));
     assert_eq!(page.clock.branch.0, 1);
 }
 
@@ -456,14 +311,12 @@ fn pods_move_away_from_a_node_that_is_off() {
 #[test]
 fn activity_log_reads_and_filters_all_records() {
     let mut page = Page::new();
-    page.send(Intent::Stream(StreamQuery { count: 20, ..StreamQuery::default() }));
-    page.work();
+    page.perform(Intent::Stream(StreamQuery { count: 20, ..StreamQuery::default() }));
     assert_eq!(page.stream.rows.len(), 20);
     assert_eq!(page.stream.current, page.stream.total.checked_sub(1));
     let mut query = StreamQuery { count: 20, ..StreamQuery::default() };
     query.filter.text = "became leader in term".into();
-    page.send(Intent::Stream(query));
-    page.work();
+    page.perform(Intent::Stream(query));
     assert!((1..10).contains(&page.stream.total), "{}", page.stream.total);
 }
 
@@ -499,12 +352,10 @@ fn compared_branch_follows_the_displayed_time() {
     page.apply("deployment");
     page.play(10);
     let (diverged, end) = (page.clock.time - Duration::from_secs(4), page.clock.time);
-    page.send(Intent::Seek(SeekTo::Time(diverged)));
-    page.work();
+    page.seek(SeekTo::Time(diverged));
     page.send(Intent::Fault(Fault::StopHost("node-2".into())));
     page.play(8);
-    page.send(Intent::Compare(Some(BranchId(0))));
-    page.work();
+    page.perform(Intent::Compare(Some(BranchId(0))));
     let compared = page.comparison.clone().expect("a comparison");
     assert_eq!((compared.branches, compared.diverged_at), ([BranchId(1), BranchId(0)], diverged));
     assert!(compared.at > end, "the old branch runs past its head");
@@ -512,15 +363,13 @@ fn compared_branch_follows_the_displayed_time() {
     let row = compared.rows.iter().find(|row| row.subject == node).expect("the node differs");
     assert_eq!(row.states, [Some(SubjectState::Off), Some(SubjectState::Status("Ready".into()))]);
     // Before the divergence the branches are identical.
-    page.send(Intent::Seek(SeekTo::Time(diverged - Duration::from_millis(1))));
-    page.work();
+    page.seek(SeekTo::Time(diverged - Duration::from_millis(1)));
     let compared = page.comparison.clone().expect("a comparison");
     assert!(compared.rows.is_empty(), "{:?}", compared.rows);
     let [here, there] = compared.pictures.expect("both are shown");
     assert_eq!(here, there);
     // Switching to the compared branch keeps the comparison.
-    page.send(Intent::Branch(BranchId(0)));
-    page.work();
+    page.perform(Intent::Branch(BranchId(0)));
     let branches = page.comparison.as_ref().map(|compared| compared.branches);
     assert_eq!(branches, Some([BranchId(0), BranchId(1)]));
     page.send(Intent::CreateCluster(Default::default()));

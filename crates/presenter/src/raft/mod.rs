@@ -450,6 +450,3 @@ fn worst_link_quality(cluster: &Cluster) -> Cables {
     }
     worst
 }
-
-#[cfg(test)]
-mod tests;

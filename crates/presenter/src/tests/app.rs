@@ -1,33 +1,17 @@
 //! Tests of the App view. The expectations are model-labelled.
 
-use std::sync::Arc;
-
-use super::Page;
-use orrery_protocol::host::Change;
-use orrery_ui_model::intent::Intent;
+use super::*;
 use orrery_view::app::plan::{Form, Plan};
 use orrery_view::app::{AppQuery, AppView, CallChoice, CallNeed, CardKind, CardView, EdgeView};
-use orrery_view::clock::SeekTo;
-use orrery_view::editor::FileView;
 use orrery_view::focus::Focus;
-use orrery_view::story::Fault;
 
 /// What the page has received about the application.
 #[derive(Default)]
 pub(super) struct Shown {
     pub(super) view: Arc<AppView>,
-    pub(super) edited: String,
 }
 
 impl Shown {
-    pub(super) fn note(&mut self, change: &Change) {
-        match change {
-            Change::App(view) => self.view = view.clone(),
-            Change::Edited(file) => self.edited.clone_from(&file.text),
-            _ => {}
-        }
-    }
-
     fn card(&self, name: &str) -> &CardView {
         self.view.cards.iter().find(|it| it.name == name).expect(name)
     }
@@ -53,7 +37,8 @@ impl Shown {
 const DATABASE_DOWN: &str =
     "$ traffic start api\nwait 2s\n$ kubectl scale deployment db --replicas=0\nwait 8s";
 
-fn tier(name: &str, port: u16, env: &str) -> String {
+/// Returns a Deployment and its Service.
+pub(super) fn tier(name: &str, port: u16, env: &str) -> String {
     format!(
         "---
 apiVersion: apps/v1
@@ -86,14 +71,10 @@ fn shop() -> String {
 
 /// Opens the view and the calls of `api` in a session that applies a manifest and runs a script.
 fn open(manifest: &str, script: &str) -> Page {
-    let mut page = Page::new();
-    page.send(Intent::Open(format!(
+    let mut page = Page::after_script(format!(
         "# app\ncluster teaching\nfile app.yaml <<EOF\n{manifest}EOF\n\
          $ kubectl apply -f app.yaml\nwait 30s\n{script}\n"
-    )));
-    page.work();
-    page.send(Intent::Seek(SeekTo::Now));
-    page.work();
+    ));
     assert_eq!(page.app.view.cards, [], "a closed view is not built");
     let calls_of = Some("Deployment/default/api".into());
     page.send(Intent::App(AppQuery { is_open: true, calls_of }));
@@ -101,8 +82,7 @@ fn open(manifest: &str, script: &str) -> Page {
 }
 
 fn run(page: &mut Page, line: &str, seconds: u64) {
-    page.send(Intent::Run(line.into()));
-    page.work();
+    page.run(line);
     page.play(seconds);
 }
 
@@ -112,8 +92,7 @@ fn choose(page: &mut Page, address: &str, need: CallNeed) {
     let intent = Intent::SetCall(choice, vec![FileView { name: "app.yaml".into(), text: shop() }]);
     // The second half of a double click does no harm.
     page.send(intent.clone());
-    page.send(intent);
-    page.work();
+    page.perform(intent);
 }
 
 #[test]
@@ -154,7 +133,8 @@ fn a_choice_is_written_to_the_file_and_replayed() {
     assert_eq!(call.quote.as_ref().unwrap().number, 15);
 
     choose(&mut page, "db:5432", CallNeed::Optional);
-    assert!(page.app.edited.contains("orrery.sim/calls: db:5432 optional"), "{}", page.app.edited);
+    let edited = page.editor.edited.last().unwrap();
+    assert!(edited.contains("orrery.sim/calls: db:5432 optional"), "{edited}");
     assert_eq!(page.clock.time, time);
     assert_eq!(page.host.session.cluster().steady_traffic().history.failed, 0);
     assert!(page.app.view.caption[0].starts_with("Requests are answered, but"));

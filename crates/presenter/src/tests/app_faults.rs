@@ -11,8 +11,7 @@ fn shop() -> Page {
     page.run("kubectl create namespace shop");
     let text = std::fs::read_to_string("../../examples/three-tier.yaml").unwrap();
     let text = text.replace("\nmetadata:\n", "\nmetadata:\n  namespace: shop\n");
-    page.send(Intent::Apply { file: "shop.yaml".into(), text });
-    page.work();
+    page.perform(Intent::Apply { file: "shop.yaml".into(), text });
     page.play(60);
     page
 }

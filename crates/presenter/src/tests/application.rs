@@ -1,10 +1,6 @@
 //! Tests of what Details shows with nothing selected: state, problems and next steps.
 
-use std::collections::BTreeSet;
-
-use orrery_sim::Rng;
-use orrery_ui_model::panel::{ButtonAction, Panel, RolloutBounds};
-use orrery_view::editor::FileView;
+use orrery_ui_model::panel::{Panel, RolloutBounds};
 use orrery_view::node::Power;
 
 use super::*;
@@ -23,15 +19,9 @@ fn titles(page: &mut Page) -> Vec<String> {
     page.problems().into_iter().map(|it| it.title).collect()
 }
 
-fn press(page: &mut Page, action: ButtonAction) {
-    let ButtonAction::Send(intent) = action else { panic!("{action:?}") };
-    page.send(intent);
-    page.work();
-}
-
 fn remedy_worst(page: &mut Page) {
     let (_, action) = page.problems().remove(0).buttons.remove(0);
-    press(page, action);
+    page.press(&action);
     page.play(60);
 }
 
@@ -42,35 +32,10 @@ fn suggestion(page: &mut Page, wanted: &str) -> Option<ButtonAction> {
     })
 }
 
-fn apply(page: &mut Page, text: &str) {
-    page.send(Intent::Apply { file: "app.yaml".into(), text: text.into() });
-    page.work();
-}
-
 /// Returns a Deployment with further fields of its pods, and its Service.
 fn tier(name: &str, image: &str, field: &str) -> String {
-    format!(
-        "---
-apiVersion: apps/v1
-kind: Deployment
-metadata: {{name: {name}}}
-spec:
-  selector: {{matchLabels: {{app: {name}}}}}
-  template:
-    metadata: {{labels: {{app: {name}}}}}
-    spec:
-      {field}
-      containers:
-      - name: app
-        image: {image}
-        ports: [{{containerPort: 80}}]
----
-apiVersion: v1
-kind: Service
-metadata: {{name: {name}}}
-spec: {{selector: {{app: {name}}}, ports: [{{port: 80}}]}}
-"
-    )
+    let text = app::tier(name, 80, "").replace(&format!("acme/{name}:1"), image);
+    text.replace("containers:", &format!("{field}\n      containers:"))
 }
 
 #[test]
@@ -83,11 +48,10 @@ fn a_typed_application_replaces_the_welcome_and_each_suggestion_works() {
     assert_eq!(page.headline(&Topic::Application).unwrap().text, "Ready pods: 3 of 3.");
 
     let trace = suggestion(&mut page, "Trace").unwrap();
-    press(&mut page, trace);
-    assert!(page.inspector.as_ref().unwrap().title.contains("create deployment web"));
+    page.press(&trace);
+    assert!(page.details().title.contains("create deployment web"));
     page.send(Intent::Select(None));
-    page.send(Intent::Seek(SeekTo::Now));
-    page.work();
+    page.seek(SeekTo::Now);
     let zoom = suggestion(&mut page, "Look inside").unwrap();
     assert!(matches!(zoom, ButtonAction::Send(Intent::Zoom(Some(id))) if id.kind == "Pod"));
     assert_eq!(suggestion(&mut page, "Send users"), Some(ButtonAction::SendUsers(None)));
@@ -127,7 +91,7 @@ fn all_that_the_cluster_lacks_is_one_problem_from_the_start() {
         CLAIM_AND_INGRESS.to_owned(),
     ];
     let mut page = Page::new();
-    apply(&mut page, &text.concat());
+    page.apply_text("app.yaml", &text.concat());
     for seconds in [2, 40] {
         page.play(seconds);
         assert_eq!(titles(&mut page), ["The cluster lacks 5 things that the application needs"]);
@@ -158,10 +122,10 @@ fn all_that_the_cluster_lacks_is_one_problem_from_the_start() {
 #[test]
 fn users_go_through_an_ingress_only_once_its_controller_is_ready() {
     let mut page = Page::new();
-    apply(&mut page, &(tier("api", "nginx", "") + CLAIM_AND_INGRESS));
+    page.apply_text("app.yaml", &(tier("api", "nginx", "") + CLAIM_AND_INGRESS));
     page.play(15);
     let provide = page.problems().remove(0).buttons.remove(0).1;
-    press(&mut page, provide);
+    page.press(&provide);
     for (seconds, is_offered) in [(1, false), (60, true)] {
         page.play(seconds);
         assert_eq!(suggestion(&mut page, "Send users").is_some(), is_offered);
@@ -172,13 +136,13 @@ fn users_go_through_an_ingress_only_once_its_controller_is_ready() {
 fn a_refusal_comes_before_older_problems_and_goes_with_the_next_apply() {
     let mut page = Page::new();
     let text = tier("web", "nginx", "nodeSelector: {pool: a}");
-    apply(&mut page, &text);
-    apply(&mut page, &text.replace("{port: 80}", "{port: 99999}"));
+    page.apply_text("app.yaml", &text);
+    page.apply_text("app.yaml", &text.replace("{port: 80}", "{port: 99999}"));
     page.play(5);
     let expected = ["The last apply of `app.yaml` failed", "No node has the labels `pool=a`"];
     assert_eq!(titles(&mut page), expected);
     assert!(page.problems()[0].message.contains("99999"));
-    apply(&mut page, &tier("web", "nginx", ""));
+    page.apply_text("app.yaml", &tier("web", "nginx", ""));
     page.play(30);
     assert_eq!(page.problems(), []);
 }
@@ -189,7 +153,7 @@ fn one_button_provides_all_images_and_changes_the_file() {
     let text = tier("web", "my-web", "")
         + &tier("api", "registry.example.com/api:1", "")
         + &tier("cart", "my-cart:1", "nodeSelector: {pool: a}");
-    apply(&mut page, &text);
+    page.apply_text("app.yaml", &text);
     for seconds in [2, 10] {
         page.play(seconds);
         assert_eq!(titles(&mut page), ["The cluster lacks 4 things that the application needs"]);
@@ -233,7 +197,7 @@ fn a_stuck_rollout_stands_at_its_bounds_and_can_be_rolled_back() {
     let groups: Vec<_> = bar.groups.iter().map(|it| (it.count, it.is_ready, &*it.image)).collect();
     assert_eq!(groups, [(8, true, "nginx"), (0, true, "nginx:1.999"), (5, false, "nginx:1.999")]);
 
-    press(&mut page, buttons.iter().find(|it| it.0 == "Roll back").unwrap().1.clone());
+    page.press(&buttons.iter().find(|it| it.0 == "Roll back").unwrap().1);
     page.play(60);
     assert!(matches!(blocks_of_web(&mut page)[..], [Block::Suggestions(..)]));
 }
@@ -241,7 +205,7 @@ fn a_stuck_rollout_stands_at_its_bounds_and_can_be_rolled_back() {
 #[test]
 fn lost_quorum_is_one_problem_and_a_drill_is_not_given_away() {
     let mut page = Page::new();
-    apply(&mut page, &tier("web", "nginx", ""));
+    page.apply_text("app.yaml", &tier("web", "nginx", ""));
     page.play(20);
     for name in ["master-1", "master-2"] {
         page.send(Intent::Fault(Fault::StopHost(name.into())));
@@ -288,7 +252,7 @@ fn the_problems_are_exactly_those_of_the_cluster() {
     for seed in 0..4 {
         let mut page = Page::of(Config::teaching(seed));
         let mut rng = Rng::new(seed);
-        apply(&mut page, &(tier("api", "nginx", "") + &tier("web", "nginx", "")));
+        page.apply_text("app.yaml", &(tier("api", "nginx", "") + &tier("web", "nginx", "")));
         for _ in 0..10 {
             page.play(30 + rng.below(20));
             let found = titles(&mut page);
@@ -312,8 +276,8 @@ fn the_problems_are_exactly_those_of_the_cluster() {
             match rng.below(6) {
                 0 => page.send(Intent::Fault(Fault::StopHost(node.into()))),
                 1 => page.send(Intent::Fault(Fault::HealAll)),
-                2 => page.run(&format!("kubectl set image deploy/{name} app=nginx:1.999")),
-                3 => page.run(&format!("kubectl set image deploy/{name} app=nginx")),
+                2 => page.run(&format!("kubectl set image deploy/{name} main=nginx:1.999")),
+                3 => page.run(&format!("kubectl set image deploy/{name} main=nginx")),
                 _ => page.run(&format!("kubectl scale deploy/{name} --replicas={}", rng.below(3))),
             }
         }
@@ -337,7 +301,7 @@ fn a_missing_claim_gets_a_volume_if_no_class_is_the_default() {
     let pod = "apiVersion: v1\nkind: Pod\nmetadata: {name: web}\nspec:\n  \
         containers: [{name: app, image: nginx}]\n  \
         volumes: [{name: data, persistentVolumeClaim: {claimName: data}}]\n";
-    apply(&mut page, &format!("{class}---\n{pod}"));
+    page.apply_text("app.yaml", &format!("{class}---\n{pod}"));
     page.play(10);
     remedy_worst(&mut page);
     assert_eq!(page.headline(&Topic::Application).unwrap().text, "Ready pods: 1 of 1.");

@@ -22,8 +22,7 @@ fn refused_pods_are_in_the_picture_until_they_are_created() {
     page.send(Intent::Run("kubectl create serviceaccount robot".into()));
     page.play(30);
     assert_eq!((&page.picture.objects[&web].uncreated, page.ready("web")), (&None, 3));
-    page.send(Intent::Seek(SeekTo::Position(position)));
-    page.work();
+    page.seek(SeekTo::Position(position));
     assert_eq!(page.picture.objects[&web].uncreated, Some(refused));
 }
 

@@ -1,18 +1,10 @@
 //! What a first-time visitor does: steps a write and an election, and presses the remedies.
 
-use orrery_ui_model::panel::ButtonAction;
-use orrery_view::raft::{MemberAction, RaftAction};
 use orrery_view::timebar::MarkerKind;
 
 use super::*;
 
 const STAGES: [&str; 7] = ["Proposal", "Append", "Disk", "Majority", "Commit", "Apply", "Response"];
-
-fn raft(config: Config) -> Page {
-    let mut page = Page::of(config);
-    page.send(Intent::Bench(true));
-    page
-}
 
 /// Steps until a caption has `end`, and returns the captions from the present one on.
 fn captions_until(page: &mut Page, end: &str) -> Vec<String> {
@@ -34,13 +26,12 @@ fn a_paused_write_is_stepped_and_its_trace_has_the_same_steps() {
         (Config::etcd(1, 5, 4), typed()),
         (Config::teaching(7), pressed()),
     ] {
-        let mut page = raft(config);
-        page.send(write);
-        page.work();
+        let mut page = Page::in_raft(config);
+        page.perform(write);
         let captions = captions_until(&mut page, "Response");
         assert_eq!(page.output.last().unwrap(), "OK");
         page.send(Intent::Select(Some(Subject::Command(0))));
-        let steps = page.inspector.as_ref().unwrap().steps();
+        let steps = page.details().steps();
         let trace: Vec<String> =
             steps[1..].iter().map(|it| plain(&Lang::En.step(&it.content))).collect();
         let mut stages: Vec<&str> = trace.iter().filter_map(|it| it.split(':').next()).collect();
@@ -52,7 +43,7 @@ fn a_paused_write_is_stepped_and_its_trace_has_the_same_steps() {
 
 #[test]
 fn the_ticks_before_an_election_are_one_step() {
-    let mut page = raft(Config::etcd(1, 3, 6));
+    let mut page = Page::in_raft(Config::etcd(1, 3, 6));
     assert_eq!(page.raft.startup, page.raft.window.1);
     page.send(Intent::Raft(RaftAction::Member("m3".into(), MemberAction::Crash)));
     let captions = captions_until(&mut page, "m1 wins term 3 with 2 of 3 votes");
@@ -64,7 +55,7 @@ fn the_ticks_before_an_election_are_one_step() {
 
 #[test]
 fn a_crashed_leader_leaves_the_timeline_and_its_restart_is_explained() {
-    let mut page = raft(Config::etcd(1, 3, 0));
+    let mut page = Page::in_raft(Config::etcd(1, 3, 0));
     page.send(Intent::Raft(RaftAction::Member("m3".into(), MemberAction::Crash)));
     let mut history = crate::timebar::History::default();
     history.update(&page.host.session);
@@ -81,12 +72,11 @@ fn a_crashed_leader_leaves_the_timeline_and_its_restart_is_explained() {
 
 #[test]
 fn a_write_to_a_minority_fails_in_view_and_is_overwritten() {
-    let mut page = raft(Config::etcd(1, 5, 4));
+    let mut page = Page::in_raft(Config::etcd(1, 5, 4));
     assert_eq!(page.raft.split().map(|side| side.len()), [2, 3]);
     page.send(Intent::Raft(RaftAction::Groups(page.raft.split().into())));
     captions_until(&mut page, "but they cannot reach");
-    page.send(Intent::Raft(RaftAction::Write));
-    page.work();
+    page.perform(Intent::Raft(RaftAction::Write));
     page.send(Intent::Fold(true));
     captions_until(&mut page, "etcdctl ends with an error");
     page.send(Intent::Fault(Fault::HealAll));
@@ -96,13 +86,11 @@ fn a_write_to_a_minority_fails_in_view_and_is_overwritten() {
 
 #[test]
 fn the_lesson_on_a_write_shows_the_stages_that_it_names() {
-    let mut page = raft(Config::etcd(1, 3, 0));
-    page.send(Intent::Open("example=one-write".into()));
-    page.work();
+    let mut page = Page::in_raft(Config::etcd(1, 3, 0));
+    page.open("example=one-write");
     page.send(Intent::SetGrain(StepSize::Message));
     for (step, stage) in STAGES[..6].iter().enumerate() {
-        page.send(Intent::Seek(SeekTo::Step(step)));
-        page.work();
+        page.seek(SeekTo::Step(step));
         assert!(
             page.caption().starts_with(stage) && page.caption().contains("index 8"),
             "{step}: {}",
@@ -197,8 +185,7 @@ fn an_autoscaler_that_overrides_a_scale_is_named() {
     let text = page.headline(&Topic::Outlook).unwrap().text;
     assert_eq!(text, "Autoscaler `web` set the replicas to 2. Its range is 1 to 2.");
     page.send(Intent::Select(Some(ObjectId::new("Deployment", "default", "web").into())));
-    let causes = page.inspector.as_ref().unwrap().causes.iter();
-    let causes: Vec<String> = causes.map(|it| plain(&Lang::En.step(&it.content))).collect();
+    let causes = page.causes();
     assert!(causes[2].contains("--replicas=5") && causes[4].contains("autoscaler"), "{causes:#?}");
 }
 
@@ -210,7 +197,7 @@ fn a_queued_line_is_the_cause_of_its_own_write() {
     page.play(2);
     for name in ["a", "b"] {
         page.send(Intent::Select(Some(ObjectId::new("ConfigMap", "default", name).into())));
-        let causes = &page.inspector.as_ref().unwrap().causes;
+        let causes = &page.details().causes;
         assert_eq!(causes.len(), 2);
         assert_eq!(
             causes[0].event(),

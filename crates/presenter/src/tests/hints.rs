@@ -66,8 +66,7 @@ fn a_missing_addon_is_installed() {
     let mut page = Page::new();
     let claim = "apiVersion: v1\nkind: PersistentVolumeClaim\nmetadata: {name: data}\n\
                  spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}\n";
-    page.send(Intent::Apply { file: "claim.yaml".into(), text: claim.into() });
-    page.work();
+    page.apply_text("claim.yaml", claim);
     page.run("kubectl create service loadbalancer web --tcp=80");
     page.run("kubectl create ingress web --rule=/=web:80");
     for (line, expected) in [

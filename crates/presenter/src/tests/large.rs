@@ -1,21 +1,12 @@
 //! Tests of the large map: its counts, its sample, its lessons and its guards.
 
-use orrery_view::clock::Speed;
-use orrery_view::document::NewCluster;
 use orrery_view::overview::{Coloring, Overview, OverviewQuery, PodState};
-use orrery_view::player::{Phase, PlayerAction};
+use orrery_view::player::Phase;
 use orrery_view::story::Actor;
 
 use super::*;
 
 impl Page {
-    fn with_script(script: &str) -> Self {
-        let mut page = Self::new();
-        page.send(Intent::Open(script.to_owned()));
-        page.work();
-        page
-    }
-
     fn overview(&self) -> &Overview {
         self.overview.as_ref().expect("the cluster is large")
     }
@@ -30,7 +21,7 @@ const WEB: &str = "cluster bare qps=1000\nnodes 120 zones=3\n\
 
 #[test]
 fn counts_follow_a_rollout_and_a_lost_zone_in_both_directions() {
-    let mut page = Page::with_script(WEB);
+    let mut page = Page::opened(WEB);
     let (before, position) = (page.overview().clone(), page.clock.position);
     assert_eq!((before.zones.len(), before.totals().pods), (3, [240, 0, 0, 0, 0]));
     assert!(before.has_stand_ins && before.colored.as_ref().is_some_and(|it| it.id.name == "web"));
@@ -49,14 +40,13 @@ fn counts_follow_a_rollout_and_a_lost_zone_in_both_directions() {
     page.play(15);
     assert_eq!(page.overview().totals().pods, [240, 0, 0, 0, 0]);
 
-    page.send(Intent::Seek(SeekTo::Position(position)));
-    page.work();
+    page.seek(SeekTo::Position(position));
     assert_eq!(*page.overview(), before);
 }
 
 #[test]
 fn the_picture_is_a_sample_that_follows_the_search_and_the_selection() {
-    let mut page = Page::with_script(WEB);
+    let mut page = Page::opened(WEB);
     assert!(page.overview().is_sampled && page.picture.workers.len() == 3);
     page.query(OverviewQuery { search: "NODE-11".into(), ..OverviewQuery::default() });
     assert_eq!(
@@ -75,23 +65,22 @@ fn the_picture_is_a_sample_that_follows_the_search_and_the_selection() {
     assert!(!page.picture.workers.contains_key("node-77") && page.overview().colored.is_none());
     page.send(Intent::Select(Some(pods[0].clone().into())));
     assert_eq!(page.picture.pods.values().filter(is_there).count(), 1);
-    let events = &page.inspector.as_ref().unwrap().events;
+    let events = &page.details().events;
     assert!(events.iter().any(|event| event.reason == "Scheduled"), "{events:?}");
 
-    page.send(Intent::CreateCluster(NewCluster::default()));
-    page.work();
+    page.perform(Intent::CreateCluster(NewCluster::default()));
     assert!(page.overview.is_none() && page.picture.workers.len() == 3);
     assert!(page.picture.pods.values().all(|pod| pod.is_system()));
 }
 
 #[test]
 fn the_causes_of_a_pod_are_its_own() {
-    let mut page = Page::with_script(WEB);
+    let mut page = Page::opened(WEB);
     let pods: Vec<_> = page.picture.pods.values().cloned().collect();
     assert!(pods.len() > 3);
     for pod in pods {
         page.send(Intent::Select(Some(pod.subject())));
-        let causes = &page.inspector.as_ref().unwrap().causes;
+        let causes = &page.details().causes;
         let events: Vec<_> = causes.iter().filter_map(Step::event).collect();
         let [ActivityEvent::Ran(_), .., ActivityEvent::Scheduled(_, node), last] = events[..]
         else {
@@ -104,7 +93,7 @@ fn the_causes_of_a_pod_are_its_own() {
 
 #[test]
 fn pending_pods_are_counted_by_reason() {
-    let page = Page::with_script(
+    let page = Page::opened(
         "cluster bare\nnodes 21 pods=1\n\
          $ kubectl create deployment a --image=nginx --replicas=25\nwait 9s\n",
     );
@@ -120,11 +109,9 @@ fn a_large_cluster_can_be_canceled_and_has_stand_ins_above_500_workers() {
     let large = NewCluster { masters: 1, workers: 501, ..NewCluster::default() };
     page.send(Intent::CreateCluster(large.clone()));
     (0..20).for_each(|_| _ = page.host.run(Duration::ZERO));
-    page.send(Intent::Interrupt);
-    page.work();
+    page.perform(Intent::Interrupt);
     assert!(page.overview.is_none() && page.picture.workers.len() == 3);
-    page.send(Intent::CreateCluster(large));
-    page.work();
+    page.perform(Intent::CreateCluster(large));
     assert_eq!((page.overview().totals().nodes, page.overview().totals().not_ready), (501, 0));
     assert!(page.host.report().contains("cluster bare qps=1000\n"));
 }
@@ -143,7 +130,7 @@ fn playback_pauses_once_when_the_memory_has_grown_past_its_limit() {
 /// Returns a lesson of the library with a fortieth of its nodes and a hundredth of its pods. At
 /// its own size it takes minutes without optimizations.
 fn scaled_lesson(id: &str) -> String {
-    let text = crate::library_tests::library().named(id).unwrap().text;
+    let text = library().named(id).unwrap().text;
     text.replace("nodes 1000", "nodes 25")
         .replace("10000", "100")
         .replace("is 8000", "is 80")
@@ -161,11 +148,10 @@ fn the_large_lessons_reach_their_goals() {
 
 #[test]
 fn a_seek_waits_for_the_step_that_is_playing() {
-    let mut page = Page::with_script(&scaled_lesson("large-spread"));
+    let mut page = Page::opened(scaled_lesson("large-spread"));
     for _ in 0..2 {
         // The first press may only end the first step.
-        page.send(Intent::Player(PlayerAction::Next));
-        page.work();
+        page.perform(Intent::Player(PlayerAction::Next));
     }
     assert_eq!(page.player.as_ref().unwrap().step.phase, Phase::Predicting);
     page.send(Intent::Player(PlayerAction::Predict(String::new())));
@@ -173,14 +159,13 @@ fn a_seek_waits_for_the_step_that_is_playing() {
     assert!(page.clock.position > 0, "the step is not played at once");
     page.work();
     assert_eq!((page.clock.position, page.overview().totals().pods_total()), (0, 0));
-    page.send(Intent::Seek(SeekTo::Now));
-    page.work();
+    page.seek(SeekTo::Now);
     assert!(page.overview().zones.iter().all(|zone| zone.totals().pods_total() == 20));
 }
 
 #[test]
 fn playback_takes_longer_slices_only_when_it_is_far_behind() {
-    let mut page = Page::with_script(WEB);
+    let mut page = Page::opened(WEB);
     page.run("kubectl scale deployment web --replicas=480");
     page.send(Intent::Play);
     let mut events = |millis| {
@@ -194,7 +179,7 @@ fn playback_takes_longer_slices_only_when_it_is_far_behind() {
 
 #[test]
 fn fast_playback_updates_a_map_of_many_hosts_half_as_often() {
-    let mut page = Page::with_script("cluster bare qps=1000\nnodes 2000\n");
+    let mut page = Page::opened("cluster bare qps=1000\nnodes 2000\n");
     let mut updates = |speed| {
         page.send(Intent::SetSpeed(speed));
         page.send(Intent::Play);

@@ -1,13 +1,9 @@
 //! Tests of a Service's close-up: requests, their destinations and their failures.
 
-use super::Page;
-use orrery_i18n::Lang;
-use orrery_ui_model::intent::Intent;
+use super::*;
 use orrery_view::network::{
     NoEndpoints, PathHop, RequestOutcome, RuleMatch, RulesSync, ServiceSheet,
 };
-use orrery_view::story::plain;
-use orrery_view::subject::{ObjectId, Subject};
 
 /// Returns a page with a Service's close-up open and an example's pods running.
 fn network_page(example: &str) -> Page {
@@ -24,13 +20,12 @@ fn sheet(page: &Page) -> &ServiceSheet {
 
 /// Sends requests to the Service as its button does, and waits for the results.
 fn send(page: &mut Page) {
-    page.send(Intent::Run(sheet(page).send_command.clone()));
-    page.work();
+    page.perform(Intent::Run(sheet(page).send_command.clone()));
 }
 
 /// Returns the English captions of the selected walkthrough.
 fn captions(page: &Page) -> Vec<String> {
-    let walkthrough = page.inspector.as_ref().and_then(|view| view.walkthrough.as_ref()).unwrap();
+    let walkthrough = page.details().walkthrough.as_ref().unwrap();
     walkthrough.steps.iter().map(|step| plain(&Lang::En.step(&step.content))).collect()
 }
 
@@ -71,9 +66,8 @@ fn request_steps_hop_by_hop_and_marks_its_rule() {
     // Three of the four steps share one position, but each is visited separately.
     let mut visited = Vec::new();
     for back in [true, true, true, false, false, false] {
-        page.send(Intent::Beat { back });
-        page.work();
-        let steps = &page.inspector.as_ref().unwrap().walkthrough.as_ref().unwrap().steps;
+        page.perform(Intent::Beat { back });
+        let steps = &page.details().walkthrough.as_ref().unwrap().steps;
         visited.extend(orrery_view::walkthrough::current_step(steps, page.clock.cursor()));
     }
     assert_eq!(visited, [2, 1, 0, 1, 2, 3]);
@@ -125,8 +119,7 @@ spec:
   podSelector: {matchLabels: {app: web}}
   ingress: [{from: [{podSelector: {matchLabels: {app: cart}}}]}]
 ";
-    page.send(Intent::Apply { file: "policy.yaml".into(), text: policy.into() });
-    page.work();
+    page.apply_text("policy.yaml", policy);
     page.play(2);
     let guard = &sheet(&page).policies[0];
     assert_eq!((&guard.allowed_peers[..], guard.allows_all), (&["app=cart".into()][..], false));
@@ -145,8 +138,7 @@ spec:
 fn client_pod_is_created_if_none_exists_and_deleted_afterwards() {
     let mut page = network_page("deployment");
     let line = "kubectl expose deployment storefront --port=80 --name=front";
-    page.send(Intent::Run(line.into()));
-    page.work();
+    page.run(line);
     page.play(2);
     send(&mut page);
     let request = &page.network.requests[0];
@@ -159,11 +151,9 @@ fn client_pod_is_created_if_none_exists_and_deleted_afterwards() {
 #[test]
 fn shell_requests_are_attributed_to_its_pod() {
     let mut page = network_page("caller");
-    page.send(Intent::Run("kubectl exec -it shop -- sh".into()));
-    page.work();
+    page.run("kubectl exec -it shop -- sh");
     for line in ["wget -qO- web", "wget -qO- web"] {
-        page.send(Intent::Type(line.into()));
-        page.work();
+        page.perform(Intent::Type(line.into()));
     }
     let requests = page.network.requests.iter();
     let requests = requests.map(|row| (Lang::En.request_endpoints(&row.from, &row.to), row.count));

@@ -3,12 +3,10 @@
 //! The pastes are the files in `$ORRERY_PASTES`, or else in `tests/recordings/pastes`.
 //! `--nocapture` shows each sentence and each button.
 
-use std::collections::BTreeSet;
 use std::path::PathBuf;
 
 use orrery_api::{Object, Resource};
-use orrery_ui_model::panel::ButtonAction;
-use orrery_view::editor::{Diagnostic, FileView, Severity, replace_image};
+use orrery_view::editor::{Diagnostic, Severity, replace_image};
 use orrery_view::review::{FixChoice, Verdict};
 use orrery_view::subject::is_system_namespace;
 
@@ -107,9 +105,9 @@ impl User {
                     }
                     for image in loaded {
                         let draft = FileView { name: FILE.into(), text: self.text.clone() };
-                        self.page.app.edited.clone_from(&self.text);
+                        self.page.editor.edited.push(self.text.clone());
                         self.page.send(Intent::SetPullPolicy(image.clone(), vec![draft]));
-                        self.text.clone_from(&self.page.app.edited);
+                        self.text = self.page.editor.edited.pop().unwrap();
                     }
                     self.applied.clone_from(&self.text);
                     self.page.send(Intent::Save { file: FILE.into(), text: self.text.clone() });
@@ -137,7 +135,7 @@ impl User {
         if !self.page.succeeds(&format!("kubectl get -f {FILE} -o name")) {
             return Some("an object was not created".into());
         }
-        let pods: Vec<_> = self.page.picture.pods.values().filter(|it| !it.is_system()).collect();
+        let pods: Vec<_> = self.page.own_pods().collect();
         let is_up = |look| matches!(look, PodDisplayState::Ready | PodDisplayState::Succeeded);
         if pods.is_empty() || !pods.iter().all(|pod| is_up(pod.look)) {
             return Some("a pod does not run".into());

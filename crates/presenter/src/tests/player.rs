@@ -4,14 +4,10 @@ mod challenges;
 mod checks;
 mod grading;
 
-use orrery_i18n::Lang;
-use orrery_ui_model::panel::Topic;
 use orrery_view::app::AppQuery;
-use orrery_view::clock::SeekTo;
-use orrery_view::document::{OpenAt, Workspace};
 use orrery_view::layout::terminal_height;
 use orrery_view::library::{CHALLENGES, COURSE};
-use orrery_view::player::{Outcome, Phase, PlayerAction, PlayerStep};
+use orrery_view::player::{Outcome, Phase, PlayerStep};
 
 use super::*;
 
@@ -23,11 +19,6 @@ const LESSON: &str = "cluster bare\nnodes 2\n$ kubectl create deployment web --i
     beat After\nask ? namespace\n";
 
 impl Page {
-    fn open(&mut self, document: &str) {
-        self.send(Intent::Open(document.to_owned()));
-        self.work();
-    }
-
     fn step(&self) -> &PlayerStep {
         &self.player.as_ref().unwrap().step
     }
@@ -52,8 +43,7 @@ impl Page {
     }
 
     fn at_task() -> Self {
-        let mut page = Self::new();
-        page.open(LESSON);
+        let mut page = Self::opened(LESSON);
         page.watch();
         for action in [PlayerAction::Next, PlayerAction::Predict("1".into()), PlayerAction::Next] {
             page.act(action);
@@ -68,8 +58,7 @@ impl Page {
 
 #[test]
 fn a_prediction_comes_first_and_reading_starts_no_branch() {
-    let mut page = Page::new();
-    page.open(LESSON);
+    let mut page = Page::opened(LESSON);
     page.watch();
     assert!(page.output.is_empty(), "the set-up is hidden");
     page.act(PlayerAction::Next);
@@ -113,9 +102,8 @@ fn a_shown_solution_never_counts_as_solved() {
 fn a_link_replays_the_attempt_and_the_lesson_goes_on() {
     let mut page = Page::at_task();
     page.enter("kubectl scale deployment web --replicas=3");
-    let link = page.host.save(&Workspace::default(), OpenAt::Current).hash;
-    let mut other = Page::new();
-    other.open(&link);
+    let link = page.save(OpenAt::Current).hash;
+    let mut other = Page::opened(&link);
     assert_eq!(other.player, page.player);
     other.act(PlayerAction::GoTo(1));
     assert_eq!(other.step().prediction.as_ref().unwrap().guess, "1");
@@ -127,8 +115,7 @@ fn a_link_replays_the_attempt_and_the_lesson_goes_on() {
 #[test]
 fn a_stored_attempt_opens_and_can_be_finished() {
     let path = orrery_testkit::checkout().join("tests/recordings/links/attempt.link");
-    let mut page = Page::new();
-    page.open(std::fs::read_to_string(path).unwrap().trim());
+    let mut page = Page::opened(std::fs::read_to_string(path).unwrap().trim());
     assert_eq!((page.player.as_ref().unwrap().current, page.step().phase), (2, Phase::Working));
     page.enter("kubectl create namespace dev; kubectl scale deployment web --replicas=2");
     assert_eq!(page.step().outcome, Some(Outcome::Solved));
@@ -136,16 +123,13 @@ fn a_stored_attempt_opens_and_can_be_finished() {
 
 #[test]
 fn a_challenge_hides_its_cause_and_cannot_be_rewound_away() {
-    let mut page = Page::new();
-    page.open("example=image-pull");
+    let mut page = Page::opened("example=image-pull");
     let pod = page.picture.pods.values().find(|pod| pod.status.contains("Image")).unwrap();
     let topic = Topic::Diagnosis(pod.subject());
     assert!(page.host.panel(&topic, Lang::En).blocks.is_empty());
-    page.send(Intent::Seek(SeekTo::Start));
-    page.work();
+    page.seek(SeekTo::Start);
     assert_eq!(page.step().phase, Phase::Working);
-    page.send(Intent::Seek(SeekTo::Now));
-    page.work();
+    page.seek(SeekTo::Now);
     page.send(Intent::Player(PlayerAction::Leave));
     assert!(!page.host.panel(&topic, Lang::En).blocks.is_empty());
 }
@@ -156,8 +140,7 @@ fn a_challenge_hides_the_editors_warnings_and_fixes() {
                 spec: {containers: [{name: shop, image: nginx}]}\n---\n\
                 apiVersion: v1\nkind: Service\nmetadata: {name: shop}\n\
                 spec: {selector: {app: shpo}, ports: [{port: 80}]}\n";
-    let mut page = Page::new();
-    page.open("example=no-endpoints");
+    let mut page = Page::opened("example=no-endpoints");
     assert!(page.edit(text).diagnostics.is_empty());
     assert_eq!(page.preview(text, None).text, None);
     page.send(Intent::Player(PlayerAction::Leave));
@@ -166,8 +149,7 @@ fn a_challenge_hides_the_editors_warnings_and_fixes() {
 
 #[test]
 fn a_challenge_hides_why_a_request_failed() {
-    let mut page = Page::new();
-    page.open("example=no-endpoints");
+    let mut page = Page::opened("example=no-endpoints");
     page.send(Intent::Network(true));
     let reasons = |page: &mut Page| {
         let request = page.network.requests[0].clone();
@@ -183,8 +165,7 @@ fn a_challenge_hides_why_a_request_failed() {
 
 #[test]
 fn a_drill_that_a_script_starts_opens_in_the_player() {
-    let mut page = Page::new();
-    page.open("cluster kubeadm\nnodes 1\ndrill kubelet-stopped\nwait 5s\n");
+    let mut page = Page::opened("cluster kubeadm\nnodes 1\ndrill kubelet-stopped\nwait 5s\n");
     assert_eq!(page.step().phase, Phase::Working);
 }
 
@@ -203,21 +184,14 @@ fn a_task_is_fast_forwarded_for_one_minute() {
 fn a_step_opens_its_file_and_the_editor_knows_installed_custom_kinds() {
     let pool = "apiVersion: metallb.io/v1beta1\nkind: IPAddressPool\nmetadata: {name: a}\n\
                 spec: {addresses: [192.168.1.240/30]}\n";
-    let errors = |page: &mut Page| {
-        page.host.send(Intent::Check { file: "pool.yaml".into(), text: pool.into() });
-        page.host.changes().into_iter().find_map(|change| match change {
-            Change::Review(review) => Some(review.diagnostics.len()),
-            _ => None,
-        })
-    };
     let mut page = Page::new();
-    assert_eq!(errors(&mut page), Some(1));
-    page.open(&format!(
+    assert_eq!(page.edit(pool).diagnostics.len(), 1);
+    page.open(format!(
         "cluster kubeadm\nnodes 1\naddon metallb\nfile pool.yaml <<EOF\n{pool}EOF\n\
          beat A\nwait 1s\nbeat B\nshow files pool.yaml\nask seconds\n"
     ));
     page.watch();
-    assert_eq!(errors(&mut page), Some(0));
+    assert_eq!(page.edit(pool).diagnostics.len(), 0);
     page.host.send(Intent::Player(PlayerAction::Next));
     let is_opened = |it: &Change| matches!(it, Change::Edited(file) if file.text == pool);
     assert!(page.host.changes().iter().any(is_opened));
@@ -241,27 +215,26 @@ fn a_drill_has_hints_and_names_its_fault_only_in_the_debrief() {
 
 #[test]
 fn a_missed_goal_is_reported_with_its_line() {
-    let mut page = Page::new();
-    page.open("cluster bare\nbeat A\ngoal namespace/nosuch\nbeat B\nask seconds\n");
+    let mut page =
+        Page::opened("cluster bare\nbeat A\ngoal namespace/nosuch\nbeat B\nask seconds\n");
     page.watch();
     assert!(page.step().error.as_ref().unwrap().starts_with("3: the goal was not met"));
 }
 
 #[test]
 fn a_command_ends_a_step_that_would_take_a_day() {
-    let mut page = Page::new();
-    page.open("cluster bare\nbeat A\nwait 24h\nbeat B\nask seconds\n");
+    let mut page = Page::opened("cluster bare\nbeat A\nwait 24h\nbeat B\nask seconds\n");
     page.send(Intent::Type("ls".into()));
     assert_eq!(page.step().error.as_deref(), Some("2: the step was interrupted"));
 }
 
 #[test]
 fn the_whole_course_plays_to_its_end() {
-    let library = crate::library_tests::library();
+    let library = library();
     let is_course = |id: &str| id.starts_with(COURSE) || id.starts_with(CHALLENGES);
     let mut page = Page::new();
     for entry in library.groups.iter().filter(|it| is_course(it.id)).flat_map(|it| &it.examples) {
-        page.open(&format!("example={}", entry.id));
+        page.open(format!("example={}", entry.id));
         loop {
             let player = page.player.clone().unwrap();
             assert_eq!(player.step.error, None, "{}", entry.id);
@@ -282,8 +255,7 @@ fn the_whole_course_plays_to_its_end() {
 fn a_control_follows_its_field_and_the_next_step_ignores_it() {
     let control = "control deployment/default/web spec.replicas 1 3 \
                    $ kubectl scale deployment web --replicas={value}\nbeat Scale";
-    let mut page = Page::new();
-    page.open(&LESSON.replace("beat Scale", control));
+    let mut page = Page::opened(LESSON.replace("beat Scale", control));
     assert_eq!(page.player.as_ref().unwrap().control, None, "the step still plays");
     page.watch();
     let control = |page: &Page| page.player.as_ref().unwrap().control.clone().unwrap();
@@ -291,7 +263,7 @@ fn a_control_follows_its_field_and_the_next_step_ignores_it() {
     page.enter(&control(&page).stops[1].1);
     assert_eq!(control(&page).value, "3");
     page.act(PlayerAction::Next);
-    assert_eq!(page.picture.pods.values().filter(|pod| !pod.is_system()).count(), 1);
+    assert_eq!(page.own_pods().count(), 1);
 }
 
 #[test]
@@ -318,27 +290,15 @@ fn a_lesson_in_one_language_is_saved_with_its_title_and_gains_the_other() {
         };
         let title = |page: &Page| match &page.player {
             Some(player) => player.title.clone(),
-            None => page
-                .host
-                .derived
-                .inspector
-                .lesson
-                .as_ref()
-                .unwrap()
-                .view(&page.host.session)
-                .title
-                .map(Into::into),
+            None => {
+                let lesson = page.host.derived.inspector.lesson.as_ref().unwrap();
+                lesson.view(&page.host.session).title.map(Into::into)
+            }
         };
-        let titles = crate::library_tests::library()
-            .entries()
-            .find(|it| it.id == name)
-            .unwrap()
-            .title
-            .clone();
-        let mut page = Page::new();
-        page.open(&format!("example={name}\n{}", script(".ko.md")));
+        let titles = library().entries().find(|it| it.id == name).unwrap().title.clone();
+        let mut page = Page::opened(format!("example={name}\n{}", script(".ko.md")));
         page.send(Intent::Type("ls".into()));
-        page.open(&page.host.save(&Workspace::default(), OpenAt::Current).script);
+        page.open(page.save(OpenAt::Current).script);
         assert_eq!(title(&page), [titles[1].as_str(); 2]);
         page.send(Intent::Translate(script(".md").replace("파드", "포드")));
         assert_eq!(title(&page), [titles[1].as_str(); 2], "another text is no translation");
@@ -350,8 +310,7 @@ fn a_lesson_in_one_language_is_saved_with_its_title_and_gains_the_other() {
 #[test]
 fn a_question_keeps_room_for_the_output_that_its_answer_cites() {
     let height = |page: &Page| terminal_height(page.player.as_ref().unwrap(), false);
-    let mut page = Page::new();
-    page.open(&LESSON.replace("beat Scale\n", "beat Scale\nshow output scaled\n"));
+    let mut page = Page::opened(LESSON.replace("beat Scale\n", "beat Scale\nshow output scaled\n"));
     page.watch();
     page.act(PlayerAction::Next);
     assert!(page.step().focus.output.is_empty());
@@ -364,13 +323,11 @@ fn a_question_keeps_room_for_the_output_that_its_answer_cites() {
 #[test]
 fn no_warning_in_the_picture_gives_a_task_away() {
     let warns = |page: &mut Page| {
-        page.send(Intent::App(AppQuery { is_open: true, ..AppQuery::default() }));
-        page.work();
+        page.perform(Intent::App(AppQuery { is_open: true, ..AppQuery::default() }));
         page.app.view.cards.iter().flat_map(|it| &it.chips).any(|it| it.kind.is_warning())
     };
     let start = "beat Start\n$ kubectl create service clusterip shop --tcp=80\n";
-    let mut page = Page::new();
-    page.open(&LESSON.replace("beat Start\n", start));
+    let mut page = Page::opened(LESSON.replace("beat Start\n", start));
     page.watch();
     assert!(warns(&mut page));
     for action in [PlayerAction::Next, PlayerAction::Predict("1".into()), PlayerAction::Next] {

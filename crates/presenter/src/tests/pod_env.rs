@@ -29,8 +29,7 @@ fn outdated_pod() -> Page {
     let mut page = Page::new();
     page.run("kubectl create configmap shop --from-literal=a=off --from-literal=b=Welcome");
     page.run("kubectl create secret generic shop --from-literal=a=tulip");
-    page.send(Intent::Apply { file: "shop.yaml".into(), text: POD.into() });
-    page.work();
+    page.apply_text("shop.yaml", POD);
     page.play(20);
     page.run(r#"kubectl patch configmap shop -p '{"data":{"b":"Sale"}}'"#);
     page.run(r#"kubectl patch secret shop -p '{"stringData":{"a":"rose"}}'"#);
@@ -83,8 +82,7 @@ spec:
 ";
     let mut page = Page::new();
     page.run("kubectl create secret generic shop --from-literal=a=tulip");
-    page.send(Intent::Apply { file: "shop.yaml".into(), text: FINISHING.into() });
-    page.work();
+    page.apply_text("shop.yaml", FINISHING);
     page.play(30);
     page.zoom_to("shop");
     page.send(Intent::PodEnv(true));

@@ -1,9 +1,5 @@
 //! Seeded simulations that hold a pod's close-up against kubectl and against what happens next.
 
-use std::collections::BTreeMap;
-use std::sync::Arc;
-
-use orrery_sim::Rng;
 use orrery_view::pod::PodId;
 use orrery_view::pod_detail::{
     Action, BackOffKind, CloseUp, ContainerDetail, ContainerRole, ContainerState, PodDetail,
@@ -70,8 +66,7 @@ fn shop(seed: u64) -> Page {
 
 impl Page {
     fn start_shop(&mut self) {
-        self.send(Intent::Apply { file: "shop.yaml".into(), text: SHOP.into() });
-        self.work();
+        self.apply_text("shop.yaml", SHOP);
         self.zoom_to("shop");
         self.play(90);
     }
@@ -111,13 +106,7 @@ impl Page {
     }
 
     fn skip_to_moment(&mut self, time: Duration) {
-        self.send(Intent::SkipAhead(time - self.clock.time));
-        self.work();
-    }
-
-    fn seek_moment(&mut self, time: Duration) {
-        self.send(Intent::Seek(SeekTo::Time(time)));
-        self.work();
+        self.perform(Intent::SkipAhead(time - self.clock.time));
     }
 }
 
@@ -211,9 +200,7 @@ fn the_stated_number_of_failures_turns_the_verdict() {
 
 #[test]
 fn usage_agrees_with_kubectl_top_and_ends_at_the_limits() {
-    let mut page = Page::new();
-    page.send(Intent::Open("cluster kubeadm\nnodes 1\naddon metrics-server\nwait 1s\n".into()));
-    page.work();
+    let mut page = Page::opened("cluster kubeadm\nnodes 1\naddon metrics-server\nwait 1s\n");
     page.start_shop();
     page.override_shop("memory=100Mi");
     page.run("kubectl exec shop -c shop -- sh -c 'while true; do :; done >/dev/null 2>&1 &'");
@@ -257,12 +244,12 @@ fn a_deleted_pod_stops_as_planned_and_stays_in_the_close_up() {
         assert!(sidecar.was_killed && !main.was_killed);
 
         let end = page.clock.time;
-        page.seek_moment(gone.milestones[0].at - Duration::from_millis(1));
+        page.seek(SeekTo::Time(gone.milestones[0].at - Duration::from_millis(1)));
         assert_eq!(page.close_up().headline[0], "Pod `shop` does not exist yet.");
         assert!(page.close_up().milestones.is_empty());
-        page.seek_moment(began - SECOND);
+        page.seek(SeekTo::Time(began - SECOND));
         assert!(page.main_container().is_ready);
-        page.seek_moment(end);
+        page.seek(SeekTo::Time(end));
         assert_eq!(page.close_up(), gone);
     }
 }
@@ -285,7 +272,7 @@ fn a_silent_node_shows_only_what_it_last_reported() {
         let main = page.main_container();
         assert!(main.status == "Running" && main.cpu.used.is_none());
         assert!(main.probes.iter().all(|it| it.state == ProbeState::Off && it.results.is_empty()));
-        page.seek_moment(before);
+        page.seek(SeekTo::Time(before));
         assert!(page.picture.pods.values().all(|it| !it.is_last_reported));
     }
 }
@@ -333,7 +320,7 @@ fn close_ups_agree_with_kubectl_and_are_the_same_after_a_seek() {
             assert!(printed == before || printed == after, "seed {seed}: {printed}\n{before}");
         }
         for (time, view) in played.into_iter().rev() {
-            page.seek_moment(time);
+            page.seek(SeekTo::Time(time));
             assert_eq!(page.close_up(), view, "seed {seed}");
         }
     }
@@ -353,8 +340,7 @@ fn pending_static_and_stand_in_pods_have_a_close_up() {
     assert!(page.main_container().memory.used.is_some());
 
     let script = "cluster bare\nnodes 120\n$ kubectl run shop --image=nginx\nwait 5s\n";
-    page.send(Intent::Open(script.into()));
-    page.work();
+    page.open(script);
     assert_eq!(page.pod_details.close_up, None);
     page.send(Intent::PodDetails(true));
     page.zoom_to("shop");

@@ -4,10 +4,8 @@ use std::fmt::Write;
 
 use orrery_api::Value;
 use orrery_ui_model::share::placeholder;
-use orrery_view::clock::SeekTo;
 use orrery_view::editor::ExampleView;
 use orrery_view::library::SCRIPT;
-use orrery_view::player::PlayerAction;
 use orrery_view::walkthrough::StepContent;
 
 use super::*;
@@ -29,27 +27,24 @@ fn lesson(page: &mut Page, entry: &ExampleView) -> String {
         // A poster can draw only cards, so it shows its generic picture.
         return format!("{about}      steps: {},\n", script.beats.len());
     }
-    page.send(Intent::Open(entry.text.clone()));
-    page.work();
+    page.open(entry.text.clone());
     if page.player.is_some() {
         // A later step of the course would give a prediction away.
-        page.send(Intent::Player(PlayerAction::Next));
-        page.work();
+        page.perform(Intent::Player(PlayerAction::Next));
         let (player, map) = (page.player.as_ref().unwrap(), placeholder(&page.picture));
         let (steps, view) = (player.total, player.step.shows.first().map_or("", |it| it));
         return format!(
             "{about}      steps: {steps},\n      view: \"{view}\",\n      map: \"{map}\",\n"
         );
     }
-    let steps = page.inspector.as_ref().unwrap().steps().to_vec();
+    let steps = page.details().steps().to_vec();
     let StepContent::Lesson(first) = &steps[0].content else { panic!("{}", entry.id) };
     let is_telling = |picture: &Picture| match first.view.as_str() {
         "raft" => picture.masters.values().any(|master| master.leads()),
         _ => picture.pods.values().any(|pod| !pod.is_system()),
     };
     for step in 0..steps.len() {
-        page.send(Intent::Seek(SeekTo::Step(step)));
-        page.work();
+        page.seek(SeekTo::Step(step));
         if is_telling(&page.picture) {
             break;
         }
@@ -75,7 +70,7 @@ fn posters_are_current() {
     let mut page = Page::new();
     let mut current =
         format!("// Generated: {COMMAND}\n\nObject.assign(globalThis, {{\n  posters: {{\n");
-    for entry in crate::library_tests::library().entries() {
+    for entry in library().entries() {
         let more =
             if entry.file.ends_with(SCRIPT) { lesson(&mut page, entry) } else { manifest(entry) };
         let title = texts("title", &entry.title);

@@ -27,20 +27,8 @@ fn shop() -> ObjectId {
     ObjectId::new("Pod", "default", "shop")
 }
 
-/// Sends an intent, and returns the messages that it shows.
-fn messages(page: &mut Page, intent: Intent) -> String {
-    page.host.send(intent);
-    let message = |change| match change {
-        Change::Notice(Notice::Message([english, _])) => Some(english),
-        _ => None,
-    };
-    let messages = page.host.changes().into_iter().filter_map(message).collect();
-    page.work();
-    messages
-}
-
 fn apply(page: &mut Page, text: &str) -> String {
-    messages(page, Intent::Apply { file: "shop.yaml".into(), text: text.into() })
+    page.toasts(Intent::Apply { file: "shop.yaml".into(), text: text.into() }).concat()
 }
 
 fn details(page: &mut Page) -> String {
@@ -65,9 +53,7 @@ fn a_file_with_both_loads_its_profile_and_details_names_each_source() {
 
 #[test]
 fn a_link_to_a_manifest_loads_its_profile() {
-    let mut page = Page::new();
-    page.send(Intent::Open(format!("#yaml={}", both().replace('\n', "%0A"))));
-    page.work();
+    let mut page = Page::opened(format!("#yaml={}", both().replace('\n', "%0A")));
     assert!(details(&mut page).contains("Profile manifest.yaml:15"));
 }
 
@@ -100,7 +86,7 @@ fn the_form_writes_a_profile_and_saves_nothing_beside_an_invalid_value() {
     let calls = ("calls".to_owned(), "db:5432, cache:6379 optional".to_owned());
     let before = page.host.session.commands().len();
     let invalid = Intent::Override(shop(), vec![calls.clone(), ("status".into(), "ok".into())]);
-    assert!(messages(&mut page, invalid).contains("orrery.sim/status: invalid value"));
+    assert!(page.toasts(invalid).concat().contains("orrery.sim/status: invalid value"));
     assert_eq!(page.host.session.commands().len(), before);
 
     page.host.send(Intent::WriteProfile(shop(), vec![calls]));

@@ -1,19 +1,11 @@
 //! The Raft sandbox across views and reloads, and its folded steps.
 
-use orrery_view::document::{OpenAt, Workspace};
-use orrery_view::raft::{CLIENT, MemberAction, RaftAction, SandboxMembers};
+use orrery_view::raft::CLIENT;
 
 use super::*;
 
-pub(super) fn act(page: &mut Page, intent: Intent) {
-    page.send(intent);
-    page.work();
-}
-
 pub(super) fn sandbox(seed: u64, members: u8) -> Page {
-    let mut page = Page::of(Config::etcd(seed, members, 9 - members));
-    page.send(Intent::Bench(true));
-    page
+    Page::in_raft(Config::etcd(seed, members, 9 - members))
 }
 
 pub(super) fn split(page: &mut Page) {
@@ -31,9 +23,7 @@ pub(super) fn step_until(page: &mut Page, end: &str) -> Vec<String> {
 }
 
 fn reloaded(page: &Page) -> Page {
-    let mut other = Page::new();
-    act(&mut other, Intent::Open(page.host.save(&Workspace::default(), OpenAt::Resume).hash));
-    other
+    Page::opened(page.save(OpenAt::Resume).hash)
 }
 
 fn ready_lane(page: &mut Page) -> Vec<orrery_view::timebar::ReadyPoint> {
@@ -48,12 +38,12 @@ fn the_sandbox_and_the_cluster_outlast_other_views_and_a_reload() {
     let cluster = page.host.report();
     let lane = ready_lane(&mut page);
     page.send(Intent::Bench(true));
-    act(&mut page, Intent::Troupe(SandboxMembers::Alone(5)));
-    act(&mut page, Intent::Raft(RaftAction::Write));
+    page.perform(Intent::Troupe(SandboxMembers::Alone(5)));
+    page.perform(Intent::Raft(RaftAction::Write));
     step_until(&mut page, "Response");
-    act(&mut page, Intent::Step { grain: StepSize::Message, back: true });
+    page.perform(Intent::Step { grain: StepSize::Message, back: true });
     let experiment = page.host.report();
-    act(&mut page, Intent::Bench(false));
+    page.perform(Intent::Bench(false));
     assert_eq!(ready_lane(&mut page), lane);
     for mut page in [reloaded(&page), page] {
         for (intent, expected) in [
@@ -64,7 +54,7 @@ fn the_sandbox_and_the_cluster_outlast_other_views_and_a_reload() {
             (Intent::Bench(true), &cluster),
             (Intent::Troupe(SandboxMembers::Alone(5)), &experiment),
         ] {
-            act(&mut page, intent.clone());
+            page.perform(intent.clone());
             assert_eq!(page.host.report(), *expected, "{intent:?}");
         }
         assert_eq!(page.raft.writes.len(), 1);
@@ -95,7 +85,7 @@ fn the_heartbeats_before_a_timeout_are_one_step_unless_all_are_wanted() {
         assert_eq!(rounds(&captions), 1, "{captions:#?}");
         assert!(captions.iter().any(|it| it.starts_with("This step folds")), "{captions:#?}");
         for caption in captions.iter().rev().skip(1) {
-            act(&mut page, Intent::Step { grain: StepSize::Message, back: true });
+            page.perform(Intent::Step { grain: StepSize::Message, back: true });
             assert_eq!(page.caption(), *caption);
         }
         page.send(Intent::ShowRepeats(true));
@@ -119,7 +109,7 @@ fn watch(page: &mut Page, seconds: u64) -> Vec<String> {
 fn play_shows_each_step_of_an_election_for_about_a_second() {
     let [mut played, mut stepped] = [sandbox(1, 3), sandbox(1, 3)];
     for page in [&mut played, &mut stepped] {
-        act(page, Intent::Raft(RaftAction::Member("m3".into(), MemberAction::Crash)));
+        page.perform(Intent::Raft(RaftAction::Member("m3".into(), MemberAction::Crash)));
     }
     played.send(Intent::PlayBySteps(true));
     played.send(Intent::Play);
@@ -155,12 +145,12 @@ fn a_write_travels_from_the_client_and_its_answer_back() {
         (message.from, message.to, message.label)
     };
     let mut page = sandbox(1, 3);
-    act(&mut page, Intent::Raft(RaftAction::Write));
+    page.perform(Intent::Raft(RaftAction::Write));
     assert_eq!(page.raft.client_member, Some(2));
     assert_eq!(arrival(&page), (CLIENT, 2, "x=1".into()));
     step_until(&mut page, "Response");
     assert_eq!(arrival(&page), (2, CLIENT, "OK".into()));
-    act(&mut page, Intent::Step { grain: StepSize::Message, back: true });
+    page.perform(Intent::Step { grain: StepSize::Message, back: true });
     assert_eq!(page.raft.client_messages.len(), 1);
 }
 
@@ -168,16 +158,16 @@ fn a_write_travels_from_the_client_and_its_answer_back() {
 fn the_raft_view_opens_a_sandbox_until_the_user_chooses_otherwise() {
     let mut page = Page::new();
     let open = |page: &mut Page| {
-        act(page, Intent::PreferSandbox);
-        act(page, Intent::Bench(true));
+        page.perform(Intent::PreferSandbox);
+        page.perform(Intent::Bench(true));
         page.raft.troupe
     };
     page.send(Intent::Play);
     assert_eq!(open(&mut page), SandboxMembers::Alone(3));
     assert!(!page.clock.playing);
     for members in [SandboxMembers::Alone(5), SandboxMembers::Cluster] {
-        act(&mut page, Intent::Troupe(members));
-        act(&mut page, Intent::Bench(false));
+        page.perform(Intent::Troupe(members));
+        page.perform(Intent::Bench(false));
         assert_eq!(page.clock.playing, members != SandboxMembers::Cluster);
         assert_eq!(open(&mut page), members);
     }
@@ -188,12 +178,12 @@ fn a_session_saved_in_the_sandbox_opens_on_its_cluster_in_other_views() {
     let mut page = Page::new();
     page.apply("deployment");
     let cluster = page.host.report();
-    act(&mut page, Intent::PreferSandbox);
-    act(&mut page, Intent::Bench(true));
-    act(&mut page, Intent::Raft(RaftAction::Write));
+    page.perform(Intent::PreferSandbox);
+    page.perform(Intent::Bench(true));
+    page.perform(Intent::Raft(RaftAction::Write));
     let mut page = reloaded(&page);
     assert_eq!(page.host.report(), cluster);
-    act(&mut page, Intent::Bench(true));
+    page.perform(Intent::Bench(true));
     assert_eq!(page.raft.writes.len(), 1);
 }
 
@@ -202,11 +192,11 @@ fn export_gives_the_cluster_behind_the_sandbox_also_after_a_reload() {
     let mut page = Page::new();
     page.apply("deployment");
     let script = page.host.export();
-    act(&mut page, Intent::PreferSandbox);
-    act(&mut page, Intent::Bench(true));
+    page.perform(Intent::PreferSandbox);
+    page.perform(Intent::Bench(true));
     assert_eq!(page.host.export(), script);
-    let link = page.host.save(&Workspace::default(), OpenAt::Resume).hash;
-    act(&mut page, Intent::Open(link));
+    let link = page.save(OpenAt::Resume).hash;
+    page.open(link);
     assert_eq!(page.raft.troupe, SandboxMembers::Alone(3));
     assert_eq!(page.host.export(), script);
 }

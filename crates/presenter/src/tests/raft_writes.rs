@@ -1,11 +1,8 @@
 //! The outcomes in the Raft view's list of writes, held against what etcd stores.
 
-use std::collections::{BTreeMap, BTreeSet};
+use orrery_view::raft::WriteOutcome;
 
-use orrery_sim::Rng;
-use orrery_view::raft::{MemberAction, RaftAction, WriteOutcome};
-
-use super::raft_sandbox::{act, sandbox, split, step_until};
+use super::raft_sandbox::{sandbox, split, step_until};
 use super::*;
 
 fn listed(page: &Page) -> Vec<String> {
@@ -13,23 +10,23 @@ fn listed(page: &Page) -> Vec<String> {
 }
 
 fn wait(page: &mut Page, micros: u64) {
-    act(page, Intent::SkipAhead(Duration::from_micros(micros)));
+    page.perform(Intent::SkipAhead(Duration::from_micros(micros)));
 }
 
 #[test]
 fn a_write_to_the_minority_is_named_as_lost_and_rewinds() {
     let mut page = sandbox(1, 3);
     split(&mut page);
-    act(&mut page, Intent::Raft(RaftAction::Write));
+    page.perform(Intent::Raft(RaftAction::Write));
     let proposed = page.clock.position;
     step_until(&mut page, "The write x=1 is lost");
     assert_eq!(page.raft.lost_entries().len(), 1);
-    act(&mut page, Intent::Raft(RaftAction::Write));
+    page.perform(Intent::Raft(RaftAction::Write));
     step_until(&mut page, "Response");
     page.send(Intent::Fault(Fault::HealAll));
     step_until(&mut page, "That removes the lost write x=1.");
     assert_eq!(listed(&page), ["x=1 lost", "x=2 committed"]);
-    act(&mut page, Intent::Seek(SeekTo::Position(proposed)));
+    page.seek(SeekTo::Position(proposed));
     assert_eq!(listed(&page), ["x=1 pending"]);
 }
 
@@ -39,7 +36,7 @@ fn a_write_that_has_timed_out_can_still_commit() {
     for follower in ["m1", "m2"] {
         page.send(Intent::Raft(RaftAction::Member(follower.into(), MemberAction::Crash)));
     }
-    act(&mut page, Intent::Raft(RaftAction::Write));
+    page.perform(Intent::Raft(RaftAction::Write));
     page.play(6);
     assert_eq!(listed(&page), ["x=1 timed out, may still commit"]);
     page.send(Intent::Raft(RaftAction::Member("m1".into(), MemberAction::Start)));

@@ -1,10 +1,6 @@
 //! Single sentences of the page, each in a state where a simpler rule would make it false.
 
-use orrery_ui_model::panel::ButtonAction;
-use orrery_view::document::{OpenAt, Workspace};
 use orrery_view::node::ComponentState;
-use orrery_view::player::PlayerAction;
-use orrery_view::raft::{MemberAction, RaftAction};
 
 use super::*;
 
@@ -21,26 +17,20 @@ fn web() -> Subject {
     ObjectId::new("Deployment", "default", "web").into()
 }
 
-fn causes(page: &Page) -> Vec<String> {
-    let causes = page.inspector.as_ref().unwrap().causes.iter();
-    causes.map(|it| plain(&Lang::En.step(&it.content))).collect()
-}
-
 fn skip(page: &mut Page, seconds: u64) {
-    page.send(Intent::SkipAhead(Duration::from_secs(seconds)));
-    page.work();
+    page.perform(Intent::SkipAhead(Duration::from_secs(seconds)));
 }
 
 #[test]
 fn a_workload_follows_its_node_from_the_stop_to_the_eviction() {
     let mut page = web_on_a_stopped_node();
-    assert_eq!(causes(&page).last().unwrap(), "You stopped node-2");
+    assert_eq!(page.causes().last().unwrap(), "You stopped node-2");
     skip(&mut page, 70);
-    let chain = causes(&page);
+    let chain = page.causes();
     assert!(chain.iter().any(|it| it.ends_with("marked Node node-2 NotReady")), "{chain:#?}");
     assert!(page.headline(&Topic::Diagnosis(web())).unwrap().title.contains("powered off"));
     skip(&mut page, 300);
-    let chain = causes(&page);
+    let chain = page.causes();
     let [.., not_ready, taint, eviction] = &chain[..] else { panic!("{chain:#?}") };
     assert!(not_ready.ends_with("NotReady") && taint.ends_with(":NoExecute"), "{chain:#?}");
     assert!(eviction.contains("evicted Pod web-"), "{chain:#?}");
@@ -59,8 +49,7 @@ fn kube_proxy_lacks_a_pod_only_if_there_is_none() {
     page.send(Intent::Fault(Fault::HealAll));
     while proxy(&page) != ComponentState::Running {
         assert_ne!(proxy(&page), ComponentState::NoPod);
-        page.send(Intent::SkipAhead(Duration::from_millis(50)));
-        page.work();
+        page.perform(Intent::SkipAhead(Duration::from_millis(50)));
     }
     page.run("kubectl delete daemonset kube-proxy -n kube-system");
     page.play(40);
@@ -73,16 +62,14 @@ fn a_history_says_what_it_leaves_out() {
     page.run("kubectl create deployment web --image=nginx");
     (2..9).for_each(|n| page.run(&format!("kubectl scale deploy/web --replicas={n}")));
     page.send(Intent::Select(Some(web())));
-    let chain = causes(&page);
+    let chain = page.causes();
     assert_eq!(chain[2], "Changes before the last 5 are not shown");
     assert_eq!(chain.last().unwrap(), "kubectl scaled Deployment web from 7 to 8");
 }
 
 #[test]
 fn the_sixth_silent_node_has_a_countdown_too() {
-    let mut page = Page::new();
-    page.send(Intent::Open("cluster kubeadm\nnodes 14".into()));
-    page.work();
+    let mut page = Page::opened("cluster kubeadm\nnodes 14");
     (1..6).for_each(|n| page.send(Intent::Fault(Fault::StopHost(format!("node-{n}").into()))));
     skip(&mut page, 70);
     page.send(Intent::Fault(Fault::StopHost("node-9".into())));
@@ -103,14 +90,12 @@ fn only_the_users_write_has_stages() {
 
 #[test]
 fn a_lost_message_is_named_and_unlisted_timers_are_counted() {
-    let mut page = Page::of(Config::etcd(1, 7, 2));
-    page.send(Intent::Bench(true));
+    let mut page = Page::in_raft(Config::etcd(1, 7, 2));
     let leader = page.raft.leader().unwrap().name.clone();
     page.send(Intent::Raft(RaftAction::Member(leader, MemberAction::Crash)));
     assert!(page.next_step().ends_with("and 2 more."), "{}", page.caption());
 
-    let mut page = Page::of(Config::etcd(1, 3, 6));
-    page.send(Intent::Bench(true));
+    let mut page = Page::in_raft(Config::etcd(1, 3, 6));
     page.next_step();
     page.send(Intent::Raft(RaftAction::Member("m1".into(), MemberAction::Crash)));
     let captions: Vec<String> = (0..6).map(|_| page.next_step()).collect();
@@ -135,10 +120,8 @@ fn a_pod_that_does_not_fit_is_offered_the_cordoned_node() {
 
 #[test]
 fn a_write_that_outlives_its_leader_is_named_when_it_commits() {
-    let mut page = Page::of(Config::etcd(1, 3, 6));
-    page.send(Intent::Bench(true));
-    page.send(Intent::Raft(RaftAction::Write));
-    page.work();
+    let mut page = Page::in_raft(Config::etcd(1, 3, 6));
+    page.perform(Intent::Raft(RaftAction::Write));
     while !page.next_step().starts_with("Majority") {}
     page.send(Intent::Raft(RaftAction::Member("m3".into(), MemberAction::Crash)));
     let commit = (0..90).map(|_| page.next_step()).find(|it| it.starts_with("Commit")).unwrap();
@@ -154,8 +137,7 @@ fn a_link_opens_with_the_same_colors() {
     let (mut page, mut other) = (Page::new(), Page::new());
     page.run("kubectl create deployment web --image=nginx");
     page.run("kubectl create deployment api --image=nginx");
-    other.send(Intent::Open(page.host.report()));
-    other.work();
+    other.open(page.host.report());
     assert_eq!(colors(&page).len(), 2);
     assert_eq!(colors(&other), colors(&page));
 }
@@ -168,7 +150,7 @@ fn a_workload_is_not_called_ready_during_its_rollout() {
     page.send(Intent::Select(Some(web())));
     page.run("kubectl set image deploy/web nginx=httpd");
     page.play(1);
-    let answer = |page: &Page| page.inspector.as_ref().unwrap().answer.clone().unwrap();
+    let answer = |page: &Page| page.details().answer.clone().unwrap();
     assert_eq!(answer(&page), Explanation::RollingOut(1, 3, 3));
     page.play(60);
     assert_eq!(answer(&page), Explanation::Progress(3, 3));
@@ -176,22 +158,15 @@ fn a_workload_is_not_called_ready_during_its_rollout() {
 
 #[test]
 fn a_lesson_is_shared_without_the_progress_in_it() {
-    let open = |document: String| {
-        let mut page = Page::new();
-        page.send(Intent::Open(document));
-        page.work();
-        page
-    };
-    let start = |page: &Page| page.host.save(&Workspace::default(), OpenAt::Start);
-    assert_eq!(start(&open("example=one-write".into())).hash, "example=one-write");
-    let library = start(&open("example=one-command".into()));
+    let start = |page: &Page| page.save(OpenAt::Start);
+    assert_eq!(start(&Page::opened("example=one-write")).hash, "example=one-write");
+    let library = start(&Page::opened("example=one-command"));
     assert_eq!(library.hash, "example=one-command");
-    let mut own = open(library.script);
+    let mut own = Page::opened(library.script);
     let first = start(&own).hash;
-    own.send(Intent::Player(PlayerAction::GoTo(1)));
-    own.work();
+    own.perform(Intent::Player(PlayerAction::GoTo(1)));
     assert!(first.starts_with("s1.") && start(&own).hash == first);
-    assert_eq!(open(first).player.unwrap().current, 0);
+    assert_eq!(Page::opened(first).player.unwrap().current, 0);
 }
 
 #[test]
@@ -209,17 +184,14 @@ fn a_custom_resource_has_details_and_its_kind_becomes_valid() {
     assert_eq!(page.review().diagnostics.len(), 0);
     page.send(Intent::Select(Some(ObjectId::new("HTTPRoute", "default", "web").into())));
     assert!(page.inspector.as_ref().is_some_and(|it| !it.gone && it.yaml.contains("HTTPRoute")));
-    assert_eq!(causes(&page).last().unwrap(), "kubectl created HTTPRoute web");
+    assert_eq!(page.causes().last().unwrap(), "kubectl created HTTPRoute web");
 }
 
 #[test]
 fn a_command_in_a_narrated_lesson_runs_until_it_times_out() {
-    let mut page = Page::new();
-    page.send(Intent::Open("example=figure-8".into()));
-    page.work();
+    let mut page = Page::opened("example=figure-8");
     page.send(Intent::Bench(true));
-    page.send(Intent::Seek(SeekTo::Step(1)));
-    page.work();
+    page.seek(SeekTo::Step(1));
     for line in ["etcdctl member list", "etcdctl put a 1", "etcdctl endpoint status --cluster"] {
         page.run(line);
         assert!(!page.host.session.cluster().terminal().busy(), "{line}");
@@ -238,9 +210,7 @@ fn a_drain_that_a_budget_blocks_says_so_and_can_be_stopped() {
     assert!(format!("{node:?}").contains("kubectl uncordon node-1"), "{node:#?}");
     let mut head = page.headline(&Topic::Outlook).unwrap();
     assert!(head.text.contains("PodDisruptionBudget"), "{head:?}");
-    let ButtonAction::Send(stop) = head.buttons.remove(0).1 else { panic!() };
-    page.send(stop);
-    page.work();
+    page.press(&head.buttons.remove(0).1);
     assert!(
         page.headline(&Topic::Outlook).is_none() && !page.host.session.cluster().terminal().busy()
     );

@@ -1,13 +1,8 @@
 //! Buttons pressed during a command: what the page says is held against the cluster.
 
-use std::collections::BTreeSet;
-
 use orrery_api::Resource;
-use orrery_sim::Rng;
 use orrery_terminal::{SHELLS_MAX, Terminal};
-use orrery_ui_model::panel::ButtonAction;
 use orrery_ui_model::shells::ShellInput;
-use orrery_view::document::{OpenAt, Workspace};
 use orrery_view::stream::RecordKind;
 
 use super::*;
@@ -39,32 +34,11 @@ fn apply(file: &str, names: &[String]) -> Intent {
     Intent::Apply { file: file.into(), text: names.iter().map(document).collect() }
 }
 
-/// Sends an intent, runs until idle and returns the changes.
-fn changes(page: &mut Page, intent: Intent) -> Vec<Change> {
-    page.host.send(intent);
-    let mut changes = page.host.changes();
-    while page.host.run(Duration::ZERO).has_more_work() {
-        changes.extend(page.host.changes());
-    }
-    changes.extend(page.host.changes());
-    changes
-}
-
-fn toasts(page: &mut Page, intent: Intent) -> Vec<String> {
-    let text = |change| match change {
-        Change::Notice(Notice::Message([text, _])) => Some(text),
-        Change::Notice(notice) => Some(format!("{notice:?}")),
-        _ => None,
-    };
-    changes(page, intent).into_iter().filter_map(text).collect()
-}
-
 /// Returns the sentences about commands that both the timeline and Activity have.
 fn reports(page: &mut Page) -> Vec<String> {
     let mut query = StreamQuery { count: 1000, ..StreamQuery::default() };
     query.filter.kinds.extend([RecordKind::Command]);
-    page.send(Intent::Stream(query));
-    page.work();
+    page.perform(Intent::Stream(query));
     let lanes = page.host.derived.history.view(&page.host.session);
     let events = lanes.markers.iter().map(|marker| &marker.deed);
     let listed = events.filter(|event| page.stream.rows.iter().any(|row| row.deed == **event));
@@ -111,10 +85,8 @@ fn buttons_run_beside_any_command_and_report_what_they_did() {
             assert!(exists(&page, name) && (line != WATCH || watched.contains(name)), "{line}");
         }
 
-        let link = page.host.save(&Workspace::default(), OpenAt::Resume).hash;
-        let mut opened = Page::new();
-        opened.send(Intent::Open(link));
-        opened.work();
+        let link = page.save(OpenAt::Resume).hash;
+        let mut opened = Page::opened(link);
         assert_eq!(reports(&mut opened)[1..], expected, "{line}");
         page.send(Intent::Seek(SeekTo::Start));
         assert_eq!(reports(&mut page)[1..], expected, "{line}");
@@ -128,7 +100,7 @@ fn a_refused_file_is_not_announced_as_applied() {
     let mut page = Page::new();
     page.apply("deployment");
     page.play(20);
-    assert_eq!(toasts(&mut page, apply("a.yaml", &["Not_A_Name".into()])), [""; 0]);
+    assert_eq!(page.toasts(apply("a.yaml", &["Not_A_Name".into()])), [""; 0]);
     page.send(Intent::Pause);
     assert_eq!(page.caption(), "kubectl could not apply a.yaml");
 }
@@ -137,10 +109,9 @@ fn a_refused_file_is_not_announced_as_applied() {
 fn a_press_waits_for_a_shell_and_says_so() {
     let mut page = Page::new();
     (0..SHELLS_MAX).for_each(|_| page.run("sleep 9999"));
-    let said = toasts(&mut page, apply("a.yaml", &["a".into()]));
+    let said = page.toasts(apply("a.yaml", &["a".into()]));
     assert!(said[0].starts_with("Every shell is busy") && !exists(&page, "a"), "{said:?}");
-    page.send(Intent::Shell(3, ShellInput::Interrupt));
-    page.work();
+    page.perform(Intent::Shell(3, ShellInput::Interrupt));
     assert!(exists(&page, "a"));
     assert_eq!(terminal(&page).shells().filter(|shell| shell.is_free()).count(), 1);
 }
@@ -153,11 +124,11 @@ fn a_write_belongs_to_the_command_of_its_own_shell() {
     page.run(WATCH);
     page.play(10);
     page.send(Intent::Select(Some(ObjectId::new("ConfigMap", "default", "late").into())));
-    let causes = &page.inspector.as_ref().unwrap().causes;
+    let causes = &page.details().causes;
     assert_eq!(causes[0].event(), Some(&ActivityEvent::Ran(slow.into())));
     for (command, writes) in [(0, true), (2, false)] {
         page.send(Intent::Select(Some(Subject::Command(command))));
-        let trace = format!("{:?}", page.inspector.as_ref().unwrap().walkthrough);
+        let trace = format!("{:?}", page.details().walkthrough);
         assert_eq!(trace.contains("\"late\""), writes, "{trace}");
     }
 }
@@ -165,14 +136,13 @@ fn a_write_belongs_to_the_command_of_its_own_shell() {
 #[test]
 fn the_embed_api_gets_its_own_output_and_keeps_its_own_login() {
     let mut page = Page::new();
-    page.send(Intent::Type("ssh node-2".into()));
-    page.work();
+    page.perform(Intent::Type("ssh node-2".into()));
     let mut exec = |line: &str| {
         let output = |change| match change {
             Change::Console(ConsoleChange::Executed(7, lines)) => Some(lines.ok()?.last()?.text()),
             _ => None,
         };
-        changes(&mut page, Intent::Exec(7, line.into())).into_iter().find_map(output)
+        page.record(Intent::Exec(7, line.into())).into_iter().find_map(output)
     };
     assert_eq!(exec("hostname").as_deref(), Some("workstation"));
     exec("ssh node-1");
@@ -185,8 +155,6 @@ fn log_out_reaches_the_shell_that_is_logged_in() {
     page.send(Intent::Type(WATCH.into()));
     page.run("ssh node-1");
     let (_, button) = page.headline(&Topic::Machine).unwrap().buttons.pop().unwrap();
-    let ButtonAction::Send(log_out) = button else { panic!("{button:?}") };
-    page.send(log_out);
-    page.work();
+    page.press(&button);
     assert!(terminal(&page).logged_in().is_none() && terminal(&page).shell(1).unwrap().is_busy());
 }

@@ -97,13 +97,11 @@ fn the_last_command_follows_rewinding_and_branches() {
     page.play(1);
     let after_read = page.clock.position - 1;
     page.run("kubectl create ns a");
-    page.send(Intent::Seek(SeekTo::Position(after_read)));
-    page.work();
+    page.seek(SeekTo::Position(after_read));
     assert_eq!(label(&page), "read 6 Nodes");
     page.run("kubectl delete ns a");
     assert_eq!(label(&page), "404 not found");
-    page.send(Intent::Branch(BranchId(0)));
-    page.work();
+    page.perform(Intent::Branch(BranchId(0)));
     assert_eq!(label(&page), "1 stored");
     page.send(Intent::Fault(Fault::StopHost("node-1".into())));
     assert_eq!(label(&page), "");
@@ -125,8 +123,7 @@ fn an_apply_is_never_shown_as_refused_on_its_way() {
     page.run("kubectl create configmap c --dry-run=client -o yaml | kubectl apply -f -");
     let mut labels = Vec::new();
     for position in start..=page.clock.position {
-        page.send(Intent::Seek(SeekTo::Position(position)));
-        page.work();
+        page.seek(SeekTo::Position(position));
         labels.push(label(&page));
     }
     labels.dedup();
@@ -135,15 +132,12 @@ fn an_apply_is_never_shown_as_refused_on_its_way() {
 
 #[test]
 fn a_challenge_shows_neither_its_set_up_nor_its_cause() {
-    let mut page = Page::new();
-    page.send(Intent::Open("example=claim-pending".into()));
-    page.work();
+    let mut page = Page::opened("example=claim-pending");
     let stored = &page.host.derived.stored;
     let trouble = stored.contents.objects.iter().find_map(|it| it.trouble.clone());
     assert_eq!(trouble, Some(Trouble::Unschedulable(1, "Pending".into())));
     let script = "nodes 1\n$ kubectl create ns secret\n";
-    page.send(Intent::Open(script.into()));
-    page.work();
+    page.open(script);
     assert_eq!(label(&page), "1 stored");
     let start = page.host.session.runs().newest_first().find_map(|run| run.start).unwrap();
     page.host.console.hide_through(start);

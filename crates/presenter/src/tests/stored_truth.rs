@@ -1,11 +1,8 @@
 //! Seeded simulations that hold the picture of etcd and each command's effects against the cluster.
 
-use std::collections::{BTreeMap, BTreeSet};
-
 use orrery_api::types::Pod;
 use orrery_api::{Object, Resource};
 use orrery_i18n::stored::phrase;
-use orrery_sim::Rng;
 use orrery_testkit::seeds;
 use orrery_view::stored::{
     Contents, Context, Detail, Effect, Figure, Phrase, Role, StoredObject, draw,

@@ -1,20 +1,10 @@
 //! Tests of stories, which hold each caption against what is highlighted and against the cluster.
 
-use super::Page;
+use super::*;
 use orrery_api::Resource;
 use orrery_api::types::Pod;
-use orrery_cluster::Config;
-use orrery_i18n::Lang;
-use orrery_protocol::host::Host;
-use orrery_sim::Duration;
 use orrery_ui_model::caption::pods_state;
-use orrery_ui_model::intent::Intent;
-use orrery_view::clock::{SeekTo, StepSize};
-use orrery_view::document::{OpenAt, Workspace};
-use orrery_view::pod::PodDisplayState;
 use orrery_view::story::StoryAction;
-use orrery_view::subject::{Location, Part, Subject};
-use orrery_view::walkthrough::Step;
 
 const WHOLE: &str = "Send, Store, ReplicaSet, Pods, Schedule, Pull image, Start, Ready";
 const CONFIG_MAP: &str = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: pages}\n";
@@ -43,8 +33,7 @@ fn deployment(container: &str) -> String {
 fn press_apply(page: &mut Page, text: &str) {
     page.send(Intent::Play);
     page.send(Intent::Apply { file: "app.yaml".into(), text: text.into() });
-    page.send(Intent::Story(StoryAction::PlayFirst));
-    page.work();
+    page.perform(Intent::Story(StoryAction::PlayFirst));
 }
 
 fn started(text: &str) -> Page {
@@ -173,14 +162,12 @@ fn time_plays_on_after_the_story_and_trace_repeats_it() {
     assert!(page.host.derived.story.is_none() && page.clock.playing);
     assert_eq!(page.clock.grain, StepSize::Message);
 
-    page.send(Intent::Story(StoryAction::Open(1)));
-    page.work();
+    page.perform(Intent::Story(StoryAction::Open(1)));
     assert_eq!(outline(&page), first);
     assert!(!page.clock.playing && page.clock.position == first[0].position);
     page.send(Intent::Select(Some(Subject::Command(1))));
     assert!(outline(&page).is_empty() && page.inspector.is_some());
-    page.send(Intent::Story(StoryAction::End));
-    page.work();
+    page.perform(Intent::Story(StoryAction::End));
     assert!(page.clock.playing && page.host.session.is_at_head() && page.inspector.is_none());
 }
 
@@ -201,14 +188,13 @@ fn a_command_ends_the_story_without_a_branch() {
 fn only_the_first_apply_of_a_new_session_plays_its_story() {
     let mut page = Page::new();
     page.run("kubectl get nodes");
-    let saved = page.host.save(&Workspace::default(), OpenAt::Current);
+    let saved = page.save(OpenAt::Current);
     press_apply(&mut page, CONFIG_MAP);
     assert!(page.host.derived.story.is_some());
     press_apply(&mut page, &deployment("image: nginx"));
     assert!(page.host.derived.story.is_none());
     for document in [saved.hash, "example=first-pod".to_owned()] {
-        page.send(Intent::Open(document));
-        page.work();
+        page.open(document);
         press_apply(&mut page, CONFIG_MAP);
         assert!(page.host.derived.story.is_none());
     }
@@ -218,11 +204,9 @@ fn only_the_first_apply_of_a_new_session_plays_its_story() {
 fn a_command_without_a_pod_opens_its_whole_trace() {
     let mut page = Page::new();
     page.run("kubectl get nodes");
-    page.send(Intent::Story(StoryAction::Open(0)));
-    page.work();
-    assert_eq!(page.clock.position, page.inspector.as_ref().unwrap().steps()[0].position);
-    page.send(Intent::Select(None));
-    page.work();
+    page.perform(Intent::Story(StoryAction::Open(0)));
+    assert_eq!(page.clock.position, page.details().steps()[0].position);
+    page.perform(Intent::Select(None));
     assert!(page.host.derived.story.is_none() && !page.clock.is_rewound());
 }
 

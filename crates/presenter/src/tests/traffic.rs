@@ -1,16 +1,9 @@
 //! Tests of steady traffic: its picture, the cause of each kind of failure, and the replay.
 
-use std::sync::Arc;
-
-use super::Page;
+use super::*;
 use orrery_cluster::steady::Cause;
-use orrery_protocol::host::{Change, Notice};
-use orrery_ui_model::intent::Intent;
-use orrery_ui_model::panel::{Block, ButtonAction, Cell};
-use orrery_view::clock::SeekTo;
-use orrery_view::editor::FileView;
+use orrery_ui_model::panel::Cell;
 use orrery_view::rollout::Rollouts;
-use orrery_view::subject::Subject;
 use orrery_view::traffic::failure::FailureView;
 use orrery_view::traffic::{RequestsView, TrafficView};
 
@@ -68,25 +61,19 @@ spec:
 
 /// Opens a session that applies `manifest`, starts traffic with `flags`, and then runs `script`.
 fn open(manifest: &str, flags: &str, script: &str) -> Page {
-    let mut page = Page::new();
-    page.send(Intent::Open(format!(
+    Page::after_script(format!(
         "# traffic\ncluster kubeadm\nnodes 2\nimage acme/web:1\nfile web.yaml <<EOF\n{manifest}EOF\n\
          $ kubectl apply -f web.yaml\n\
          $ kubectl expose deployment web --port=80 --target-port=8080\n\
          wait 20s\n$ traffic start web {flags}\nwait 2s\n{}\n",
         script.replace("FIRST", FIRST)
-    )));
-    page.work();
-    page.send(Intent::Seek(SeekTo::Now));
-    page.work();
-    page
+    ))
 }
 
 impl Page {
     pub(super) fn show_failure(&mut self, number: u64) -> Arc<FailureView> {
         self.send(Intent::Select(Some(Subject::Failure(number))));
-        self.send(Intent::Seek(SeekTo::Failure(number)));
-        self.work();
+        self.seek(SeekTo::Failure(number));
         self.traffic.failure.clone().unwrap()
     }
 
@@ -101,8 +88,7 @@ impl Page {
     fn replay(&mut self, drafts: Vec<FileView>) -> (u64, u64) {
         let failure = self.traffic.failure.as_ref().unwrap();
         assert!(failure.change.is_some(), "{failure:#?}");
-        self.send(Intent::ReplayWithFix(drafts));
-        self.work();
+        self.perform(Intent::ReplayWithFix(drafts));
         self.traffic.replayed.take().unwrap()
     }
 }
@@ -282,8 +268,7 @@ fn the_switch_creates_a_missing_service_and_a_patch_stands_in_for_a_manifest() {
 fn a_failure_that_the_branch_lacks_is_not_selected() {
     let mut page = open(&manifest("", ""), "", "");
     for number in [0, 7, u64::MAX] {
-        page.send(Intent::Select(Some(Subject::Failure(number))));
-        page.work();
+        page.perform(Intent::Select(Some(Subject::Failure(number))));
         assert!(page.inspector.is_none() && page.traffic.failure.is_none());
     }
 }

@@ -1,39 +1,22 @@
 //! The plots, the wires' labels and the pods' counts agree with `traffic report`.
 
-use std::time::Duration;
-
-use super::Page;
-use orrery_ui_model::intent::Intent;
-use orrery_view::clock::SeekTo;
+use super::users::stream;
+use super::*;
 use orrery_view::traffic::StreamView;
 
 /// Opens a session with a pod on each of two nodes, and runs `script`.
 fn open(seed: u64, script: &str) -> Page {
-    let mut page = Page::new();
-    page.send(Intent::Open(format!(
+    Page::after_script(format!(
         "# plots\ncluster kubeadm\nnodes 2\nseed {seed}\n\
          $ kubectl create deployment web --image=acme/web:1 --port=8080 --replicas=2\n\
          $ kubectl expose deployment web\nwait 30s\n{script}\n"
-    )));
-    page.work();
-    page.send(Intent::Seek(SeekTo::Now));
-    page.work();
-    page
-}
-
-fn stream(page: &Page) -> StreamView {
-    page.traffic.view.stream.clone().unwrap()
+    ))
 }
 
 /// Returns the answered and the failed requests of `traffic report`.
 fn reported(page: &Page) -> [u64; 2] {
     let report = page.host.session.cluster().steady_traffic().report();
     ["answered", "failed"].map(|field| report.at(field).as_int().unwrap() as u64)
-}
-
-fn seek(page: &mut Page, time: Duration) {
-    page.send(Intent::Seek(SeekTo::Time(time)));
-    page.work();
 }
 
 #[test]
@@ -51,7 +34,7 @@ fn the_plots_and_the_counts_are_the_reports_and_rewind() {
         // The last microsecond of the last second that is plotted.
         let fraction = page.host.session.cluster().now().as_micros() % 1_000_000;
         let mut time = end - Duration::from_micros(fraction + 1);
-        seek(&mut page, time);
+        page.seek(SeekTo::Time(time));
         for sample in last.samples.iter().rev() {
             let [answered, failed] = reported(&page);
             let StreamView { backends, nodes, samples, .. } = stream(&page);
@@ -61,12 +44,12 @@ fn the_plots_and_the_counts_are_the_reports_and_rewind() {
             assert_eq!(nodes.iter().map(|it| it.sent).sum::<u32>(), latest.sent, "{seed}");
             assert_eq!(nodes.iter().map(|it| it.failed).sum::<u32>(), latest.failed, "{seed}");
             time -= Duration::from_secs(1);
-            seek(&mut page, time);
+            page.seek(SeekTo::Time(time));
             let before = reported(&page);
             assert_eq!(u64::from(sample.sent - sample.failed), answered - before[0], "{seed}");
             assert_eq!(u64::from(sample.failed), failed - before[1], "{seed}");
         }
-        seek(&mut page, end);
+        page.seek(SeekTo::Time(end));
         assert_eq!(stream(&page).samples, last.samples, "seed {seed}");
     }
 }

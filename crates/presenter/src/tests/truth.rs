@@ -1,12 +1,7 @@
 //! Seeded simulations that hold the page's sentences against the cluster. They read the English
 //! text, as a user does, and look every name, count and state up.
 
-use std::collections::BTreeSet;
-
-use orrery_sim::Rng;
-use orrery_ui_model::panel::ButtonAction;
 use orrery_view::node::{NodeCondition, Power, RaftRole};
-use orrery_view::raft::{MemberAction, RaftAction, RaftMember, RaftView};
 
 use super::*;
 
@@ -79,11 +74,10 @@ fn raft_captions_hold_against_the_members() {
     let mut seen = BTreeSet::new();
     for seed in 0..6 {
         let size = [3, 5][seed as usize % 2];
-        let (mut page, mut rng) = (Page::of(Config::etcd(seed, size, 9 - size)), Rng::new(seed));
-        page.send(Intent::Bench(true));
+        let (mut page, mut rng) =
+            (Page::in_raft(Config::etcd(seed, size, 9 - size)), Rng::new(seed));
         for _ in 0..600 {
-            page.send(random_raft_intent(&page.raft, &mut rng));
-            page.work();
+            page.perform(random_raft_intent(&page.raft, &mut rng));
             let (caption, raft) = (page.caption(), page.raft.clone());
             let names = words(&caption).filter(|it| it.len() == 2 && it.starts_with('m'));
             let member = |name| raft.members.iter().find(|it| it.name == name).expect(&caption);
@@ -98,7 +92,7 @@ fn raft_captions_hold_against_the_members() {
             if let Some(leader) = raft.leader() {
                 page.send(Intent::Select(Some(Location::part(&leader.name, Part::Etcd).into())));
                 let expected = Explanation::Leads(leader.term, size / 2 + 1, size);
-                assert_eq!(page.inspector.as_ref().unwrap().answer, Some(expected));
+                assert_eq!(page.details().answer, Some(expected));
             }
         }
     }
@@ -182,20 +176,14 @@ fn assert_sentences_hold(page: &mut Page) {
     }
     for name in ["node-1", "node-2", "node-3"] {
         page.send(Intent::Select(Some(Subject::node(name))));
-        let why =
-            plain(&Lang::En.explanation(page.inspector.as_ref().unwrap().answer.as_ref().unwrap()));
-        let drawn = page
-            .picture
-            .pods
-            .values()
-            .filter(|it| !it.is_system() && it.node.as_deref() == Some(name))
-            .count();
+        let why = plain(&Lang::En.explanation(page.details().answer.as_ref().unwrap()));
+        let drawn = page.own_pods().filter(|it| it.node.as_deref() == Some(name)).count();
         assert!(numbers(&why).first().is_none_or(|it| *it == drawn as u64), "{why}");
     }
     page.send(Intent::Select(Some(id.into())));
-    for cause in &page.inspector.as_ref().unwrap().causes {
+    for cause in &page.details().causes {
         let text = plain(&Lang::En.step(&cause.content));
-        let lost = page.picture.pods.values().filter(|it| !it.is_system()).filter_map(|pod| {
+        let lost = page.own_pods().filter_map(|pod| {
             let node = &page.picture.workers[pod.node.as_ref()?];
             let is_lost = node.power == Power::Off || node.condition != NodeCondition::Ready;
             is_lost.then_some([pod.name.as_str(), node.name.as_str()])
@@ -237,20 +225,15 @@ fn countdowns_end_when_they_say() {
         for (phrase, tolerance) in [("NotReady in about", 6), ("Eviction starts in", 2)] {
             let head = page.headline(&Topic::Outlook).unwrap();
             let [minutes, seconds] = numbers(&head.text)[..] else { panic!("{}", head.text) };
-            page.send(Intent::SkipAhead(Duration::from_secs(minutes * 60 + seconds - tolerance)));
-            page.work();
+            page.perform(Intent::SkipAhead(Duration::from_secs(
+                minutes * 60 + seconds - tolerance,
+            )));
             let head = page.headline(&Topic::Outlook).unwrap();
             assert!(head.text.contains(phrase), "{}", head.text);
-            let ButtonAction::Send(skip) = head.buttons[0].1.clone() else { panic!() };
-            page.send(skip);
-            page.work();
+            page.press(&head.buttons[0].1);
         }
-        let mut lost = page
-            .picture
-            .pods
-            .values()
-            .filter(|it| !it.is_system() && it.node.as_deref() == Some("node-2"));
-        assert!(lost.next().unwrap().status == "Terminating" && !page.clock.playing);
+        let lost = page.own_pods().find(|it| it.node.as_deref() == Some("node-2"));
+        assert!(lost.unwrap().status == "Terminating" && !page.clock.playing);
         assert!(page.headline(&Topic::Outlook).unwrap().text.contains("were evicted"));
     }
 }

@@ -1,16 +1,9 @@
 //! Tests of users on an application of several tiers: their way in, and why a request fails.
 
-use std::sync::Arc;
-
-use super::Page;
+use super::*;
 use crate::source_line;
 use orrery_api::{Key, Path, Resource};
-use orrery_i18n::Lang;
-use orrery_ui_model::intent::Intent;
-use orrery_view::clock::SeekTo;
 use orrery_view::network::{RequestOutcome, ServiceSheet};
-use orrery_view::story::Fault;
-use orrery_view::subject::Subject;
 use orrery_view::traffic::StreamView;
 use orrery_view::traffic::failure::{FailureView, HopState, Party, RepairAction};
 
@@ -60,19 +53,16 @@ fn shop(script: &str) -> Page {
         true => script.split_once('\n').unwrap(),
         false => ("", script),
     };
-    let mut page = Page::new();
-    page.send(Intent::Open(format!(
+    let mut page = Page::opened(format!(
         "# shop\ncluster kubeadm\nnodes 2\n{addon}\nfile shop.yaml <<EOF\n{manifest}EOF\n\
          $ kubectl apply -f shop.yaml\nwait 60s\n{script}\n"
-    )));
-    page.work();
+    ));
     page.send(Intent::Seek(SeekTo::Now));
-    page.send(Intent::Network(true));
-    page.work();
+    page.perform(Intent::Network(true));
     page
 }
 
-fn stream(page: &Page) -> StreamView {
+pub(super) fn stream(page: &Page) -> StreamView {
     page.traffic.view.stream.clone().unwrap()
 }
 
@@ -165,8 +155,7 @@ fn an_injected_crash_is_explained_and_repaired_in_the_present() {
          $ traffic start api\nwait 3s",
     );
     assert_eq!(page.problems()[0].title, "You crashed `db`");
-    page.send(Intent::Select(Some(Subject::Failure(page.traffic.requests.last_failure))));
-    page.work();
+    page.perform(Intent::Select(Some(Subject::Failure(page.traffic.requests.last_failure))));
     let failure = page.traffic.failure.clone().unwrap();
     assert_eq!(failure.root_cause.as_ref().unwrap().steps[0][0], "You crashed `db`.");
     assert!(!format!("{failure:?}").contains("exit-code"), "{failure:#?}");
@@ -179,15 +168,13 @@ fn an_injected_crash_is_explained_and_repaired_in_the_present() {
 #[test]
 fn a_degraded_request_names_its_optional_call() {
     let mut page = shop("$ traffic start web\nwait 1s");
-    page.send(Intent::Select(Some(Subject::Degraded)));
-    page.work();
+    page.perform(Intent::Select(Some(Subject::Degraded)));
     assert!(page.inspector.is_none() && page.traffic.requests.degraded == 0);
 
     page.run("kubectl scale deployment api --replicas=0");
     page.play(15);
     assert!(page.traffic.requests.failed == 0 && page.traffic.requests.degraded > 0);
-    page.send(Intent::Select(Some(Subject::Degraded)));
-    page.work();
+    page.perform(Intent::Select(Some(Subject::Degraded)));
     let request = page.traffic.failure.clone().unwrap();
     assert_eq!(request.symptom[0], "Answered, degraded");
     assert_eq!(request.cause[0], "`web` could not reach `api`, which was scaled to 0.");

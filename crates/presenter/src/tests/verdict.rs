@@ -1,6 +1,5 @@
 //! Tests that the editor's verdict is what `kubectl apply` then does.
 
-use orrery_sim::Rng;
 use orrery_view::review::Verdict;
 
 use super::editing::FILE;
@@ -85,8 +84,7 @@ fn the_verdict_follows_commands_and_seeks_and_is_otherwise_not_sent_again() {
     assert_eq!(page.editor.review.take().unwrap().verdict, Verdict::Accepted);
     page.play(20);
     assert_eq!(page.editor.review, None);
-    page.send(Intent::Seek(SeekTo::Position(before)));
-    page.work();
+    page.seek(SeekTo::Position(before));
     assert_eq!(page.review().verdict, Verdict::Refused);
 }
 

@@ -1,20 +1,12 @@
 //! Tests of stepping through command traces, lessons and cause chains.
 
-use super::Page;
-use orrery_protocol::host::Host;
-use orrery_sim::Duration;
-use orrery_ui_model::intent::Intent;
-use orrery_view::clock::SeekTo;
-use orrery_view::clock::StepSize;
-use orrery_view::document::{OpenAt, Workspace};
-use orrery_view::subject::{ObjectId, Subject};
+use super::*;
 use orrery_view::walkthrough::current_step;
 
 #[test]
 fn command_is_traced_step_by_step() {
     let mut page = Page::new();
-    page.send(Intent::Run("kubectl create deployment web --image=nginx".into()));
-    page.work();
+    page.run("kubectl create deployment web --image=nginx");
     page.send(Intent::Select(Some(Subject::Command(0))));
     assert_eq!(page.clock.grain, StepSize::Walkthrough);
     // Three steps have happened so far; the host plays until each of the others does.
@@ -26,19 +18,17 @@ fn command_is_traced_step_by_step() {
             }
         }
         page.drain();
-        let walkthrough =
-            page.inspector.as_ref().and_then(|view| view.walkthrough.clone()).unwrap();
+        let walkthrough = page.details().walkthrough.clone().unwrap();
         let here = current_step(&walkthrough.steps, page.clock.cursor());
         let at: Vec<u64> = walkthrough.steps.iter().map(|step| step.position).collect();
         assert!(here.is_some(), "{expected}: {} of {at:?}", page.clock.position);
         assert_eq!(page.clock.position, walkthrough.steps[here.unwrap()].position);
         assert!(page.flights.len() <= 6, "{:?}", page.flights);
     }
-    let walkthrough = page.inspector.as_ref().and_then(|view| view.walkthrough.clone()).unwrap();
+    let walkthrough = page.details().walkthrough.clone().unwrap();
     assert_eq!(walkthrough.steps.len(), 8, "{walkthrough:#?}");
     assert_eq!(page.clock.position, walkthrough.steps[7].position);
-    page.send(Intent::Step { grain: StepSize::Walkthrough, back: true });
-    page.work();
+    page.perform(Intent::Step { grain: StepSize::Walkthrough, back: true });
     assert_eq!(page.clock.position, walkthrough.steps[6].position);
     page.send(Intent::Select(None));
     assert_eq!(page.clock.grain, StepSize::Message);
@@ -52,40 +42,31 @@ fn causes_stay_while_rewinding_along_them() {
     let pod = page.picture.pods.values().find(|pod| pod.namespace == "default").unwrap().subject();
     page.send(Intent::Select(Some(pod)));
     let causes = page.inspector.clone().unwrap().causes;
-    page.send(Intent::Seek(SeekTo::Position(causes[0].position)));
-    page.work();
-    let view = page.inspector.as_ref().unwrap();
+    page.seek(SeekTo::Position(causes[0].position));
+    let view = page.details();
     assert!(view.gone, "the pod does not exist yet");
     assert_eq!(view.causes, causes);
 }
 
 #[test]
 fn lesson_starts_at_its_first_step_and_is_saved() {
-    let mut page = Page::new();
-    page.send(Intent::Open("example=spread".into()));
-    page.work();
-    let walkthrough =
-        |page: &Page| page.inspector.as_ref().and_then(|view| view.walkthrough.clone()).unwrap();
+    let mut page = Page::opened("example=spread");
+    let walkthrough = |page: &Page| page.details().walkthrough.clone().unwrap();
     assert_eq!(walkthrough(&page).steps.len(), 5);
     assert_eq!(page.clock.position, walkthrough(&page).steps[0].position);
-    page.send(Intent::Beat { back: false });
-    page.work();
+    page.perform(Intent::Beat { back: false });
     assert_eq!(page.clock.position, walkthrough(&page).steps[1].position);
     let workspace = Workspace { selected: Some(Subject::Script), ..Workspace::default() };
     let saved = page.host.save(&workspace, OpenAt::Current);
     let (steps, position) = (walkthrough(&page).steps, page.clock.position);
-    let mut other = Page::new();
-    other.send(Intent::Open(saved.hash));
-    other.work();
+    let mut other = Page::opened(saved.hash);
     assert_eq!((walkthrough(&other).steps, other.clock.position), (steps, position));
 }
 
 #[test]
 fn autoplay_is_evenly_paced_and_stops_at_the_last_step() {
-    let mut page = Page::new();
-    page.send(Intent::Open("example=spread".into()));
-    page.work();
-    let walkthrough = page.inspector.as_ref().and_then(|view| view.walkthrough.clone()).unwrap();
+    let mut page = Page::opened("example=spread");
+    let walkthrough = page.details().walkthrough.clone().unwrap();
     page.send(Intent::Play);
     let mut positions = Vec::new();
     let frame = Duration::from_millis(100);
@@ -109,9 +90,7 @@ fn autoplay_is_evenly_paced_and_stops_at_the_last_step() {
 
 #[test]
 fn deselecting_returns_to_the_lesson() {
-    let mut page = Page::new();
-    page.send(Intent::Open("example=spread".into()));
-    page.work();
+    let mut page = Page::opened("example=spread");
     let subject = |page: &Page| page.inspector.as_ref().map(|view| view.subject.clone());
     page.send(Intent::Select(Some(ObjectId::node("node-1").into())));
     assert_eq!(subject(&page), Some(ObjectId::node("node-1").into()));

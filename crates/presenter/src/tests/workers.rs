@@ -1,14 +1,8 @@
 //! Tests of the kubelet, container runtime and kube-proxy of a worker.
 
-use super::Page;
-use orrery_i18n::Lang;
-use orrery_protocol::host::Host;
-use orrery_ui_model::intent::Intent;
-use orrery_ui_model::panel::{Block, ButtonAction, Topic};
+use super::*;
 use orrery_view::node::ComponentState::{self, Failed, Hidden, Running, Starting, Stopped};
 use orrery_view::node::{NodeCondition, Power};
-use orrery_view::story::Fault;
-use orrery_view::subject::{Location, Part, Subject};
 
 impl Page {
     fn states(&self, node: &str) -> [ComponentState; 3] {
@@ -22,8 +16,7 @@ fn components_stop_and_all_start_again() {
     let nodes = ["node-1", "node-2", "node-3"];
     for (node, part) in nodes.into_iter().zip(Part::WORKER) {
         assert_eq!(page.states(node), [Running; 3]);
-        page.send(Intent::Fault(Fault::StopPart(Location::part(node, part))));
-        page.work();
+        page.perform(Intent::Fault(Fault::StopPart(Location::part(node, part))));
     }
     page.play(70);
     assert_eq!(
@@ -62,23 +55,17 @@ fn the_buttons_of_a_component_show_its_work() {
         let Block::Headline(head) = &blocks[0] else { panic!("{blocks:?}") };
         let Some((_, ButtonAction::Send(intent))) = head.buttons.last() else { panic!("{head:?}") };
         page.output.clear();
-        page.send(intent.clone());
-        page.work();
+        page.perform(intent.clone());
         assert!(page.output.iter().any(|line| line.contains(expected)), "{:?}", page.output);
     }
 }
 
 #[test]
 fn every_container_runtime_stops() {
-    let mut page = Page::new();
-    page.send(Intent::Open(
-        "cluster kubeadm\nnode a runtime=cri-o\nnode b runtime=docker\n".into(),
-    ));
-    page.work();
+    let mut page = Page::opened("cluster kubeadm\nnode a runtime=cri-o\nnode b runtime=docker\n");
     for node in ["a", "b"] {
         assert_eq!(page.states(node), [Running; 3]);
-        page.send(Intent::Fault(Fault::StopPart(Location::part(node, Part::Runtime))));
-        page.work();
+        page.perform(Intent::Fault(Fault::StopPart(Location::part(node, Part::Runtime))));
         assert_eq!(page.states(node), [Running, Stopped, Running], "{:?}", page.output);
     }
 }

@@ -1,12 +1,10 @@
 //! Tests that a challenge is one screen, and that all that is typed on it counts.
 
-use orrery_protocol::relay::Relay;
 use orrery_scenario::{Script, ScriptRunner};
 use orrery_view::grading::{Grade, TaskState};
 
 use super::grading::grades;
 use super::*;
-use crate::library_tests::library;
 use crate::teaching::Teaching;
 
 const FIX: &str = "kubectl set image deploy/shop nginx=nginx:1.28-alpine";
@@ -30,8 +28,7 @@ fn grade(attempt: &str) -> Grade {
 /// Opens `image-pull` with a step before its task, as sessions of version 0.9.2 embed it.
 fn at_introduction() -> Page {
     let two_steps = script("image-pull").replace("show terminal", "beat");
-    let mut page = Page::new();
-    page.open(&format!("example=image-pull\n{two_steps}"));
+    let mut page = Page::opened(format!("example=image-pull\n{two_steps}"));
     page.watch();
     page
 }
@@ -52,10 +49,8 @@ fn every_challenge_is_one_task_with_its_message_and_its_evidence() {
 
 #[test]
 fn a_challenge_shows_its_evidence_and_hides_its_setup_also_after_a_reload() {
-    let mut page = Page::new();
-    page.open("example=image-pull");
-    let mut reloaded = Page::new();
-    reloaded.open(&link(&page.host));
+    let mut page = Page::opened("example=image-pull");
+    let mut reloaded = Page::opened(link(&page.host));
     for output in [page.output.join("\n"), reloaded.output.join("\n")] {
         assert!(output.contains("ImagePullBackOff"), "{output}");
         assert!(!output.contains("shop.yaml") && !output.contains("created"), "{output}");
@@ -64,8 +59,7 @@ fn a_challenge_shows_its_evidence_and_hides_its_setup_also_after_a_reload() {
 
 #[test]
 fn time_runs_on_the_first_screen_and_a_fix_there_solves_the_challenge() {
-    let mut page = Page::new();
-    page.open("example=image-pull");
+    let mut page = Page::opened("example=image-pull");
     page.send(Intent::Type(format!("{FIX}; kubectl rollout status deploy/shop")));
     assert!(page.host.speed().is_some());
     page.play(40);
@@ -76,8 +70,7 @@ fn time_runs_on_the_first_screen_and_a_fix_there_solves_the_challenge() {
 
 #[test]
 fn an_exams_task_never_shows_a_result_and_a_fix_typed_while_it_loads_counts() {
-    let mut relay = Relay::new(7);
-    relay.connect(Box::new(Presenter::with_library(Config::teaching(7), library())));
+    let mut relay = Page::waiting().connect().host;
     relay.send(Intent::Open("example=image-pull".into()));
     relay.send(Intent::Player(PlayerAction::SetExam(true)));
     relay.send(Intent::Type(FIX.into()));

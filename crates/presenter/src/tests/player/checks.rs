@@ -13,8 +13,7 @@ fn sample() -> String {
 }
 
 fn after_the_action() -> Page {
-    let mut page = Page::new();
-    page.open(&sample());
+    let mut page = Page::opened(sample());
     page.act(PlayerAction::ShowSolution);
     page.act(PlayerAction::Next);
     page.enter("kubectl get pods");
@@ -33,8 +32,7 @@ fn the_manuals_example_passes_its_check() {
 
 #[test]
 fn an_action_is_solved_by_a_state_that_passes() {
-    let mut page = Page::new();
-    page.open(&sample());
+    let mut page = Page::opened(sample());
     page.send(Intent::Type("kubectl delete pods --all; sleep 10".into()));
     page.play(15);
     page.work();
@@ -64,7 +62,7 @@ fn a_broken_check_chooses_the_hint_and_stays_broken_in_a_link_until_a_reset() {
     page.enter("kubectl scale deployment web --replicas=1");
     page.enter("kubectl scale deployment web --replicas=4");
     page.act(PlayerAction::Hint);
-    page.open(&page.host.save(&Workspace::default(), OpenAt::Current).hash);
+    page.open(page.save(OpenAt::Current).hash);
     page.play(10);
     page.work();
     assert_eq!(page.step().texts[0].hints, ["Change the Deployment that exists."]);
@@ -79,8 +77,8 @@ fn a_broken_check_chooses_the_hint_and_stays_broken_in_a_link_until_a_reset() {
 
 #[test]
 fn a_reset_restores_the_files() {
-    let mut page = Page::new();
-    page.open("cluster bare\nfile a <<EOF\nwhole\nEOF\ntask\ngoal namespace/dev\n");
+    let mut page =
+        Page::opened("cluster bare\nfile a <<EOF\nwhole\nEOF\ntask\ngoal namespace/dev\n");
     page.send(Intent::Save { file: "a".into(), text: "part".into() });
     page.host.send(Intent::Player(PlayerAction::Reset));
     let is_restored = |it: &Change| matches!(it, Change::Edited(file) if file.text == "whole\n");
@@ -93,14 +91,13 @@ fn a_task_opens_its_file_at_the_first_line_that_its_solution_changes() {
     let file = |last: &str| format!("file a <<EOF\none\ntwo\n{last}EOF\n");
     let before = file("");
     let after = file("three\n");
-    page.open(&format!("cluster bare\n{before}task\nshow files a\n{after}goal namespace/dev\n"));
+    page.open(format!("cluster bare\n{before}task\nshow files a\n{after}goal namespace/dev\n"));
     assert_eq!(page.step().line_to_edit, Some(3));
 }
 
 #[test]
 fn an_action_opens_its_file_at_the_line_that_the_step_before_has_added() {
-    let mut page = Page::new();
-    page.open(
+    let mut page = Page::opened(
         "cluster bare\nfile a <<EOF\none\nEOF\nbeat\nfile a <<EOF\none\ntwo\nEOF\n\
          action\nshow files a\ngoal namespace/dev\n",
     );
@@ -111,8 +108,7 @@ fn an_action_opens_its_file_at_the_line_that_the_step_before_has_added() {
 
 #[test]
 fn traffic_that_a_step_has_played_stays_until_the_next_step() {
-    let mut page = Page::new();
-    page.open(
+    let mut page = Page::opened(
         "cluster kubeadm\nnodes 1\n$ kubectl run web --image=nginx\n\
          $ kubectl expose pod web --port=81 --target-port=80 --cluster-ip=10.96.0.50\nwait 15s\n\
          beat\n$ traffic start web\nwait 2s\n$ traffic stop\naction\ngoal 1 namespace\n",
@@ -133,12 +129,12 @@ fn traffic_that_a_step_has_played_stays_until_the_next_step() {
 
 #[test]
 fn the_editor_follows_a_redirection_but_not_its_own_save() {
-    let mut page = Page::new();
-    page.open("cluster bare\nfile a <<EOF\nold\nEOF\ntask\nshow files a\ngoal namespace/dev\n");
+    let mut page = Page::opened(
+        "cluster bare\nfile a <<EOF\nold\nEOF\ntask\nshow files a\ngoal namespace/dev\n",
+    );
     page.enter("true");
     page.editor.edited.clear();
-    page.send(Intent::Save { file: "a".into(), text: "saved".into() });
-    page.work();
+    page.perform(Intent::Save { file: "a".into(), text: "saved".into() });
     page.enter("echo new > a");
     page.work();
     assert_eq!(page.editor.edited, ["new\n"]);
@@ -151,15 +147,14 @@ fn only_a_real_value_is_a_headline() {
     {
         let mut page = Page::new();
         let text = format!("## A\n### Ask\nB?\n\n- `{value}` C\n");
-        page.open(&format!("cluster bare\nbeat\nask $ {command}\ntext en <<EOF\n{text}EOF\n"));
+        page.open(format!("cluster bare\nbeat\nask $ {command}\ntext en <<EOF\n{text}EOF\n"));
         assert_eq!(page.step().texts[1].headlines, [headline]);
     }
 }
 
 #[test]
 fn a_skipped_step_shows_its_pod_that_has_come_and_gone() {
-    let mut page = Page::new();
-    page.open("example=pod-stop");
+    let mut page = Page::opened("example=pod-stop");
     while page.player.as_ref().unwrap().current < 5 {
         page.zoom_to(&page.step().focus.zoom.clone());
         page.act(match page.step().phase {

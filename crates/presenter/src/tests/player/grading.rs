@@ -14,8 +14,7 @@ const TWO_TASKS: &str = "# Two tasks\ncluster bare\nnodes 2\n\
 
 impl Page {
     fn after(lines: &[&str]) -> Self {
-        let mut page = Self::new();
-        page.open(TWO_TASKS);
+        let mut page = Self::opened(TWO_TASKS);
         for line in lines {
             match *line {
                 "next" => page.act(PlayerAction::Next),
@@ -79,11 +78,9 @@ fn an_open_task_is_graded_at_the_moment_on_the_screen_and_only_from_its_start() 
     let before_the_mistake = page.clock.time - Duration::from_secs(1);
     page.enter("kubectl delete deployment web");
     assert_eq!(percent(&page), 0);
-    page.send(Intent::Seek(SeekTo::Time(before_the_mistake)));
-    page.work();
+    page.seek(SeekTo::Time(before_the_mistake));
     assert_eq!(percent(&page), 50);
-    page.send(Intent::Seek(SeekTo::Time(Duration::from_secs(19))));
-    page.work();
+    page.seek(SeekTo::Time(Duration::from_secs(19)));
     page.enter(BOTH);
     page.play(20);
     assert_eq!(percent(&page), 0);
@@ -93,8 +90,7 @@ fn an_open_task_is_graded_at_the_moment_on_the_screen_and_only_from_its_start() 
 fn what_comes_right_by_itself_earns_nothing() {
     let lesson = "# Idle\ncluster kubeadm\nnodes 1\n$ kubectl run p --image=busybox --restart=Never -- sleep 20\n\
         task\n$ kubectl create ns a\ngoal namespace/a\ngoal pod/default/p status.phase is Succeeded\n";
-    let mut page = Page::new();
-    page.open(lesson);
+    let mut page = Page::opened(lesson);
     page.enter("kubectl create ns other");
     let grade = grades(&mut Teaching::default(), lesson, &page.hand_in()).unwrap().remove(0);
     assert!(grade.checks[1].as_ref().unwrap().holds && grade.percent == 0, "{grade:?}");
@@ -126,8 +122,8 @@ fn a_bad_hand_in_gets_an_error_of_its_own() {
     let mut teaching = Teaching::default();
     let page = Page::after(&[BOTH]);
     let good = page.hand_in();
-    let link = page.host.save(&Workspace::default(), OpenAt::Current).hash;
-    let plain = Page::new().host.save(&Workspace::default(), OpenAt::Current).script;
+    let link = page.save(OpenAt::Current).hash;
+    let plain = Page::new().save(OpenAt::Current).script;
     let endless =
         Page::after(&[]).hand_in().replace("\nhere ", "\nhere 0 8000h\nat 8000h $ true\n# ");
     let other = ["Other".to_owned(), "Other".to_owned()];
@@ -153,10 +149,9 @@ fn a_bad_hand_in_gets_an_error_of_its_own() {
 fn a_grade_opens_its_attempt_under_the_learners_name() {
     let text = Page::after(&[&format!("{BOTH}; kubectl create ns own"), "next", GROW]).hand_in();
     let found = grades(&mut Teaching::default(), TWO_TASKS, &text).unwrap();
-    let mut page = Page::new();
-    page.open(&found[0].attempt);
+    let mut page = Page::opened(&found[0].attempt);
     // The name outlasts a reload.
-    page.open(&page.host.save(&Workspace::default(), OpenAt::Resume).hash);
+    page.open(page.save(OpenAt::Resume).hash);
     let view = page.player.clone().unwrap();
     assert_eq!((view.current, &*view.learner), (0, "김 \"MJ\" =1"));
     page.enter("kubectl get ns own -o name");
@@ -169,7 +164,7 @@ fn an_exam_runs_no_check_and_offers_no_help_until_it_ends() {
     page.act(PlayerAction::SetExam(true));
     page.act(PlayerAction::ShowSolution);
     page.enter(BOTH);
-    page.open(&page.host.save(&Workspace::default(), OpenAt::Resume).hash);
+    page.open(page.save(OpenAt::Resume).hash);
     assert_eq!((page.step().phase, &page.step().checks), (Phase::Working, &vec![None; 3]));
     let found = grades(&mut Teaching::default(), TWO_TASKS, &page.hand_in()).unwrap();
     assert_eq!(found[0].percent, 100);
@@ -183,8 +178,7 @@ fn a_link_opens_a_markdown_lesson_and_check_plays_its_attempts() {
     let markdown = "# 제목\n\n```orrery\ncluster bare\n```\n\n## A\n\n```orrery\ntask\n\
         $ kubectl create ns a\ngoal namespace/a\nalso $ kubectl create namespace a\n\
         wrong $ kubectl create ns a; kubectl delete events --all\n```\n\n### Goals\n\n- B\n";
-    let mut page = Page::new();
-    page.open(&format!("#lesson={}", orrery_scenario::escape_token(markdown)));
+    let mut page = Page::opened(format!("#lesson={}", orrery_scenario::escape_token(markdown)));
     assert_eq!(page.player.as_ref().unwrap().title[0], "제목");
     let errors = check(&orrery_scenario::from_markdown("a.md", markdown).unwrap()).errors;
     let [error] = &errors[..] else { panic!("{errors:?}") };

@@ -2,14 +2,12 @@
 
 use std::sync::Mutex;
 
-use orrery_protocol::remote::Remote;
-use orrery_ui_model::intent::Intent;
-use orrery_view::document::{OpenAt, Workspace};
-use orrery_view::editor::{Caret, FileView};
-use orrery_view::subject::Subject;
+use orrery_protocol::remote::{DEFAULT_SEED, Remote};
+use orrery_view::editor::Caret;
 
 use super::*;
-use crate::library_tests::{bundle, library};
+use crate::Server;
+use crate::library_tests::bundle;
 
 fn remote() -> Remote {
     let server = Mutex::new(Server::new(|| Duration::ZERO, None));

@@ -1,115 +1,34 @@
 //! Tests that the Raft sandbox shows what the Raft lessons describe.
 
-use std::collections::BTreeSet;
-use std::sync::Arc;
-
-use crate::Presenter;
-use orrery_cluster::Config;
-use orrery_i18n::Lang;
-use orrery_protocol::host::{Change, Host};
-use orrery_sim::Duration;
-use orrery_ui_model::console::{ConsoleChange, Line};
-use orrery_ui_model::intent::Intent;
-use orrery_view::clock::{ClockView, StepSize};
-use orrery_view::inspector::InspectorView;
+use super::*;
 use orrery_view::library::RAFT;
 use orrery_view::node::RaftRole;
-use orrery_view::picture::PictureChange;
-use orrery_view::raft::{MemberAction, RaftAction, RaftMember, RaftView, SandboxMembers};
-use orrery_view::story::plain;
-use orrery_view::subject::Subject;
 
-/// A fake page with the Raft view open.
-struct SandboxPage {
-    host: Presenter,
-    raft: Arc<RaftView>,
-    clock: ClockView,
-    inspector: Option<Arc<InspectorView>>,
-    /// The masters in the picture.
-    masters: BTreeSet<smol_str::SmolStr>,
-    output: Vec<String>,
-    caption: String,
-}
-
-impl SandboxPage {
-    fn of(config: Config) -> Self {
-        let (raft, clock, inspector) = (Arc::default(), ClockView::default(), None);
-        let (host, masters, output) = (
-            Presenter::with_library(config, crate::library_tests::library()),
-            BTreeSet::new(),
-            Vec::new(),
-        );
-        let mut page =
-            Self { host, raft, clock, inspector, masters, output, caption: String::new() };
-        page.send(Intent::Bench(true));
-        page
-    }
-
+impl Page {
     /// Opens a lesson at its first step.
     fn lesson(name: &str) -> Self {
-        let mut page = Self::of(Config::etcd(1, 3, 0));
-        page.send(Intent::Open(format!("example={name}")));
+        let mut page = Self::in_raft(Config::etcd(1, 3, 0));
+        page.open(format!("example={name}"));
         page
-    }
-
-    /// Sends an intent and runs until idle.
-    fn send(&mut self, intent: Intent) {
-        self.host.send(intent);
-        self.drain();
-        while self.host.run(Duration::ZERO).has_more_work() {
-            self.drain();
-        }
-        self.drain();
-    }
-
-    fn drain(&mut self) {
-        for change in self.host.changes() {
-            match change {
-                Change::Raft(raft) => self.raft = raft,
-                Change::Clock(clock) => self.clock = clock,
-                Change::Step(step) => {
-                    self.caption =
-                        step.deed.map_or_else(String::new, |it| plain(&Lang::En.event(&it)));
-                }
-                Change::Inspector(view) => self.inspector = view,
-                Change::Console(ConsoleChange::Clear) => self.output.clear(),
-                Change::Console(ConsoleChange::Lines(lines)) => {
-                    self.output.extend(lines.iter().map(Line::text));
-                }
-                Change::Picture(PictureChange::Master(master)) => {
-                    self.masters.insert(master.name);
-                }
-                Change::Picture(PictureChange::MasterGone(name)) => {
-                    self.masters.remove(&name);
-                }
-                _ => {}
-            }
-        }
-        let violated: Vec<_> = self.raft.lamps.iter().filter(|(_, holds)| !holds).collect();
-        assert!(violated.is_empty(), "{violated:?} at {:?}", self.clock);
     }
 
     /// Presses Step, and returns the new position and caption.
-    fn step(&mut self, grain: StepSize, back: bool) -> (u64, String) {
-        self.send(Intent::Step { grain, back });
-        (self.clock.position, self.caption.clone())
+    fn step_by(&mut self, grain: StepSize, back: bool) -> (u64, String) {
+        self.perform(Intent::Step { grain, back });
+        (self.clock.position, self.caption())
     }
 
     /// Steps forward to lesson step `step`, counted from 1.
     fn advance_to(&mut self, step: usize) {
         while self.current_step() < step {
-            self.send(Intent::Beat { back: false });
+            self.perform(Intent::Beat { back: false });
         }
     }
 
     /// Returns the current lesson step, counted from 1.
     fn current_step(&self) -> usize {
-        let steps = self.inspector.as_ref().expect("a lesson is open").steps();
+        let steps = self.details().steps();
         orrery_view::walkthrough::current_step(steps, self.clock.cursor()).map_or(0, |at| at + 1)
-    }
-
-    fn step_count(&self) -> usize {
-        self.inspector.as_ref().expect("a lesson is open").steps().len()
     }
 
     fn member(&self, name: &str) -> &RaftMember {
@@ -146,16 +65,16 @@ impl SandboxPage {
 
 #[test]
 fn every_step_by_message_changes_the_view_and_can_be_taken_back() {
-    let mut page = SandboxPage::of(Config::teaching(7));
-    page.send(Intent::Run("kubectl create deployment web --image=nginx".into()));
-    let drawn = |page: &SandboxPage| {
+    let mut page = Page::in_raft(Config::teaching(7));
+    page.run("kubectl create deployment web --image=nginx");
+    let drawn = |page: &Page| {
         let messages: Vec<_> = page.raft.messages.iter().map(|message| message.id).collect();
         (page.raft.members.clone(), messages)
     };
     let mut stops = Vec::new();
     for _ in 0..400 {
         let before = drawn(&page);
-        let stop = page.step(StepSize::Message, false);
+        let stop = page.step_by(StepSize::Message, false);
         assert_ne!(drawn(&page), before, "{stop:?}");
         assert!(!stop.1.contains("Raft clock") && !stop.1.contains("kube-proxy"), "{stop:?}");
         stops.push(stop);
@@ -164,17 +83,17 @@ fn every_step_by_message_changes_the_view_and_can_be_taken_back() {
         assert!(stops.iter().any(|(_, caption)| caption.contains(text)), "{text}: {stops:?}");
     }
     for stop in stops.iter().rev().skip(1).take(60) {
-        assert_eq!(page.step(StepSize::Message, true), *stop);
+        assert_eq!(page.step_by(StepSize::Message, true), *stop);
     }
 }
 
 #[test]
 fn larger_steps_back_stop_where_steps_forward_did() {
     for size in [StepSize::Tick, StepSize::Phase, StepSize::Commit] {
-        let mut page = SandboxPage::of(Config::teaching(7));
-        let stops = [(); 3].map(|()| page.step(size, false));
+        let mut page = Page::in_raft(Config::teaching(7));
+        let stops = [(); 3].map(|()| page.step_by(size, false));
         assert_eq!(
-            [page.step(size, true), page.step(size, true)],
+            [page.step_by(size, true), page.step_by(size, true)],
             [1, 0].map(|at| stops[at].clone())
         );
     }
@@ -182,51 +101,51 @@ fn larger_steps_back_stop_where_steps_forward_did() {
 
 #[test]
 fn time_stands_still_if_only_skipped_events_follow() {
-    let mut page = SandboxPage::of(Config::etcd(1, 3, 0));
-    page.send(Intent::Fold(true));
+    let mut page = Page::in_raft(Config::etcd(1, 3, 0));
+    page.perform(Intent::Fold(true));
     let before = page.clock.position;
-    assert_eq!(page.step(StepSize::Message, false).0, before);
+    assert_eq!(page.step_by(StepSize::Message, false).0, before);
 }
 
 #[test]
 fn crashed_member_stays_down_until_it_is_started() {
-    let mut page = SandboxPage::of(Config::teaching(7));
-    let leader = |page: &SandboxPage| {
+    let mut page = Page::in_raft(Config::teaching(7));
+    let leader = |page: &Page| {
         let leader = page.raft.members.iter().find(|member| member.role == RaftRole::Leader);
         leader.map(|member| member.name.clone())
     };
     let old = leader(&page).expect("a leader was elected");
-    page.send(Intent::Raft(RaftAction::Member(old.clone(), MemberAction::Crash)));
-    assert_eq!(page.caption, format!("You crashed etcd on {old}"));
+    page.perform(Intent::Raft(RaftAction::Member(old.clone(), MemberAction::Crash)));
+    assert_eq!(page.caption(), format!("You crashed etcd on {old}"));
     let until = page.clock.time + Duration::from_secs(30);
     while page.clock.time < until {
-        page.step(StepSize::Commit, false);
+        page.step_by(StepSize::Commit, false);
     }
     assert_eq!(page.member(&old).actions(), [MemberAction::Start]);
     assert!(leader(&page).is_some_and(|new| new != old));
-    page.send(Intent::Raft(RaftAction::Member(old.clone(), MemberAction::Start)));
+    page.perform(Intent::Raft(RaftAction::Member(old.clone(), MemberAction::Start)));
     assert!(page.member(&old).runs);
 }
 
 #[test]
 fn every_lesson_steps_forward_and_back() {
-    let groups = crate::library_tests::library().groups;
+    let groups = library().groups;
     let lessons = groups.iter().find(|group| group.id == RAFT).expect("Raft lessons exist");
     for lesson in &lessons.examples {
-        let mut page = SandboxPage::lesson(&lesson.id);
-        let step_count = page.step_count();
+        let mut page = Page::lesson(&lesson.id);
+        let step_count = page.details().steps().len();
         let mut positions = vec![(page.clock.branch, page.clock.position)];
         for step in 2..=step_count {
-            page.send(Intent::Beat { back: false });
+            page.perform(Intent::Beat { back: false });
             assert_eq!(page.current_step(), step, "{}", lesson.id);
             positions.push((page.clock.branch, page.clock.position));
         }
         for (_, position) in positions.iter().rev().skip(1) {
-            page.send(Intent::Beat { back: true });
+            page.perform(Intent::Beat { back: true });
             assert_eq!(page.clock.position, *position, "{} {}", lesson.id, page.current_step());
         }
         for expected in &positions[1..] {
-            page.send(Intent::Beat { back: false });
+            page.perform(Intent::Beat { back: false });
             assert_eq!((page.clock.branch, page.clock.position), *expected, "{}", lesson.id);
         }
     }
@@ -234,7 +153,7 @@ fn every_lesson_steps_forward_and_back() {
 
 #[test]
 fn first_election_makes_a_leader() {
-    let mut page = SandboxPage::lesson("first-election");
+    let mut page = Page::lesson("first-election");
     assert!(page.with_role(RaftRole::Leader).is_empty());
     assert_eq!(page.with_role(RaftRole::PreCandidate).len(), 1);
     page.advance_to(2);
@@ -243,7 +162,7 @@ fn first_election_makes_a_leader() {
 
 #[test]
 fn crashed_leader_returns_as_a_follower() {
-    let mut page = SandboxPage::lesson("leader-crash");
+    let mut page = Page::lesson("leader-crash");
     assert_eq!(page.stopped(), ["m3"]);
     page.advance_to(2);
     assert_eq!(page.member("m1").role, RaftRole::PreCandidate);
@@ -256,7 +175,7 @@ fn crashed_leader_returns_as_a_follower() {
 
 #[test]
 fn old_leader_returns_and_learns_the_term() {
-    let mut page = SandboxPage::lesson("old-leader-returns");
+    let mut page = Page::lesson("old-leader-returns");
     page.advance_to(2);
     assert_eq!(page.with_role(RaftRole::Leader).len(), 2);
     page.advance_to(3);
@@ -267,7 +186,7 @@ fn old_leader_returns_and_learns_the_term() {
 
 #[test]
 fn pre_vote_keeps_the_term_of_an_isolated_member() {
-    let mut page = SandboxPage::lesson("pre-vote");
+    let mut page = Page::lesson("pre-vote");
     page.advance_to(2);
     assert_eq!(page.with_role(RaftRole::PreCandidate), [("m1", 2)]);
     page.advance_to(3);
@@ -277,7 +196,7 @@ fn pre_vote_keeps_the_term_of_an_isolated_member() {
 
 #[test]
 fn no_member_leads_until_quorum_is_restored() {
-    let mut page = SandboxPage::lesson("quorum-lost");
+    let mut page = Page::lesson("quorum-lost");
     assert_eq!(page.stopped(), ["m1", "m2"]);
     page.advance_to(2);
     assert!(page.with_role(RaftRole::Leader).is_empty());
@@ -288,7 +207,7 @@ fn no_member_leads_until_quorum_is_restored() {
 
 #[test]
 fn split_vote_is_decided_in_a_later_term() {
-    let mut page = SandboxPage::lesson("split-vote");
+    let mut page = Page::lesson("split-vote");
     page.advance_to(2);
     assert_eq!(page.with_role(RaftRole::Candidate).len(), 2);
     page.advance_to(3);
@@ -299,7 +218,7 @@ fn split_vote_is_decided_in_a_later_term() {
 
 #[test]
 fn leadership_is_transferred() {
-    let mut page = SandboxPage::lesson("transfer");
+    let mut page = Page::lesson("transfer");
     page.advance_to(3);
     assert_eq!(page.with_role(RaftRole::Leader), [("m1", 3)]);
     page.assert_printed("Leadership transferred");
@@ -307,7 +226,7 @@ fn leadership_is_transferred() {
 
 #[test]
 fn majority_side_of_a_partition_stays_available() {
-    let mut page = SandboxPage::lesson("partition");
+    let mut page = Page::lesson("partition");
     assert_eq!(page.raft.members.len(), 5);
     page.advance_to(5);
     page.assert_printed("OK");
@@ -317,7 +236,7 @@ fn majority_side_of_a_partition_stays_available() {
 
 #[test]
 fn figure_7_logs_are_reproduced_and_repaired() {
-    let mut page = SandboxPage::lesson("figure-7");
+    let mut page = Page::lesson("figure-7");
     let skipped = page.raft.window.1 - 3;
     assert_eq!(page.terms(skipped), ["111"; 7]);
     page.advance_to(9);
@@ -350,9 +269,9 @@ fn figure_7_logs_are_reproduced_and_repaired() {
 
 #[test]
 fn figure_8_reproduces_both_outcomes() {
-    let mut page = SandboxPage::lesson("figure-8");
+    let mut page = Page::lesson("figure-8");
     let skipped = page.raft.window.1 - 1;
-    let check = |page: &mut SandboxPage, step, figure: [&str; 5]| {
+    let check = |page: &mut Page, step, figure: [&str; 5]| {
         page.advance_to(step);
         assert_eq!(page.terms(skipped), figure, "beat {step}");
     };
@@ -360,7 +279,7 @@ fn figure_8_reproduces_both_outcomes() {
     check(&mut page, 2, ["12", "12", "1", "1", "1"]);
     check(&mut page, 3, ["12", "12", "1", "1", "13"]);
     check(&mut page, 5, ["124", "12", "12", "1", "13"]);
-    let committed = |page: &SandboxPage| page.raft.members.iter().map(|m| m.log.committed).max();
+    let committed = |page: &Page| page.raft.members.iter().map(|m| m.log.committed).max();
     assert_eq!(committed(&page), Some(skipped + 1), "a majority has it, and it is not committed");
     check(&mut page, 7, ["124", "135", "135", "135", "135"]);
     let other = page.clock.branch;
@@ -379,7 +298,7 @@ fn figure_8_reproduces_both_outcomes() {
 
 #[test]
 fn membership_lesson_adds_and_removes_members() {
-    let mut page = SandboxPage::lesson("membership");
+    let mut page = Page::lesson("membership");
     assert_eq!((page.raft.members.len(), page.raft.quorum()), (3, 2), "{:?}", page.output);
     page.advance_to(2);
     page.assert_printed("can only promote a learner member which is in sync with leader");
@@ -394,7 +313,7 @@ fn membership_lesson_adds_and_removes_members() {
 
 #[test]
 fn restore_lesson_recovers_the_backup() {
-    let mut page = SandboxPage::lesson("restore");
+    let mut page = Page::lesson("restore");
     page.advance_to(3);
     let failed = |line: &String| line.contains("Error:");
     assert!(page.output.last().is_some_and(failed), "{:?}", page.output);
@@ -407,23 +326,23 @@ fn restore_lesson_recovers_the_backup() {
 
 #[test]
 fn user_cluster_is_paused_during_the_sandbox() {
-    let mut page = SandboxPage::of(Config::teaching(7));
-    let (before, shown) = (page.clock.clone(), page.masters.clone());
-    page.send(Intent::Troupe(SandboxMembers::Alone(9)));
+    let mut page = Page::in_raft(Config::teaching(7));
+    let (before, shown) = (page.clock.clone(), page.picture.masters.clone());
+    page.perform(Intent::Troupe(SandboxMembers::Alone(9)));
     assert_eq!((page.raft.members.len(), page.raft.troupe), (9, SandboxMembers::Alone(9)));
-    page.send(Intent::Bench(false));
-    assert_eq!((page.clock.time, &page.masters), (before.time, &shown));
+    page.perform(Intent::Bench(false));
+    assert_eq!((page.clock.time, &page.picture.masters), (before.time, &shown));
 
-    page.send(Intent::Open("example=snapshot".into()));
+    page.open("example=snapshot");
     let lesson = page.clock.clone();
-    page.send(Intent::Bench(true));
-    page.send(Intent::Bench(false));
+    page.perform(Intent::Bench(true));
+    page.perform(Intent::Bench(false));
     assert_eq!(page.clock.time, lesson.time, "a lesson survives a view change");
-    page.send(Intent::Select(None));
+    page.perform(Intent::Select(None));
     assert_eq!(page.inspector.as_ref().map(|view| view.subject.clone()), None::<Subject>);
-    page.send(Intent::Bench(true));
-    page.send(Intent::Bench(false));
-    assert_eq!((page.clock.time, page.masters), (before.time, shown), "until it is closed");
+    page.perform(Intent::Bench(true));
+    page.perform(Intent::Bench(false));
+    assert_eq!((page.clock.time, page.picture.masters), (before.time, shown), "until it is closed");
 }
 
 #[test]
