@@ -7,6 +7,8 @@
 //! Invariant: a message compiles only if each language uses exactly the declared arguments.
 
 use orrery_view::Bilingual;
+use orrery_view::story::{Sentence, TextSpan};
+use orrery_view::subject::{ObjectId, Subject};
 use std::fmt::Display;
 
 use smol_str::SmolStr;
@@ -58,25 +60,57 @@ impl Message {
         [Lang::En, Lang::Ko].map(|lang| self.brief(lang).into())
     }
 
-    /// Fills in a template. An argument is never read as a template or as markup.
+    /// Returns the text as spans: backticks enclose code, asterisks the key phrase, and brackets a
+    /// link. The links lead to `subjects` in turn, and then to the nodes that they name.
+    pub(crate) fn sentence(&self, lang: Lang, subjects: &[Subject]) -> Sentence {
+        const MARKS: [char; 4] = ['`', '*', '[', ']'];
+        let mut subjects = subjects.iter().cloned();
+        let mut whole = String::new();
+        let mut spans = Sentence::new();
+        for (at, part) in self.templates[lang].split_inclusive(MARKS).enumerate() {
+            let start = whole.len();
+            self.fill(part.trim_end_matches(MARKS), &mut whole, &str::to_owned);
+            let text = SmolStr::new(&whole[start..]);
+            spans.push(match at % 2 {
+                0 if text.is_empty() => continue,
+                0 => TextSpan::Text(text),
+                _ if part.ends_with('`') => TextSpan::Mono(text),
+                _ if part.ends_with('*') => TextSpan::Strong(text),
+                _ => {
+                    let subject = subjects.next().unwrap_or_else(|| ObjectId::node(&text).into());
+                    TextSpan::Link(text, subject)
+                }
+            });
+        }
+        spans
+    }
+
     fn format(&self, lang: Lang, argument_max: usize) -> String {
-        let mut parts = lang.pick(&self.templates).split('{');
-        let mut out = parts.next().unwrap_or_default().to_owned();
+        let mut out = String::new();
+        let show = |value: &str| shorten(value, argument_max).replace('`', "'");
+        self.fill(self.templates[lang], &mut out, &show);
+        out
+    }
+
+    /// Appends a filled template. An argument is never read as a template or as markup.
+    fn fill(&self, template: &str, out: &mut String, show: &dyn Fn(&str) -> String) {
+        let mut parts = template.split('{');
+        *out += parts.next().unwrap_or_default();
         for part in parts {
             let (name, rest) = part.split_once('}').unwrap_or(("", part));
             let mut arguments = self.names.split(' ').zip(&self.values);
             if let Some((_, value)) = arguments.find(|it| it.0 == name) {
-                out += &shorten(value, argument_max).replace('`', "'");
-                out += rest;
+                *out += &show(value);
+                *out += rest;
             } else if let Some((_, particle)) = PARTICLES.iter().find(|it| it.0 == name) {
-                out += particle.after(&out);
-                out += rest;
+                let form = particle.after(out);
+                *out += form;
+                *out += rest;
             } else {
                 out.push('{');
-                out += part;
+                *out += part;
             }
         }
-        out
     }
 }
 

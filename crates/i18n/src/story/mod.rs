@@ -1,90 +1,24 @@
 //! Localized sentences for events and for the explanations on the "Why" tab.
 
-mod en;
-mod ko;
+#![allow(unreachable_pub, reason = "`texts!` makes every message public")]
+
+mod events;
+mod explanations;
+mod names;
 mod steps;
 mod timers;
 
-use orrery_view::story::{ActivityEvent, Actor, Explanation, Sentence, TextSpan, WriteStage};
-use orrery_view::subject::{Location, ObjectId, Part};
+use orrery_view::story::{ActivityEvent, Actor, Explanation, Sentence, TextSpan};
 
-use super::Lang;
-use super::josa::Josa;
+use super::{Lang, counted};
 
-/// A sentence builder.
-#[derive(Default)]
-struct SentenceBuilder(Sentence);
-
-impl SentenceBuilder {
-    fn text(mut self, text: &str) -> Self {
-        if !text.is_empty() {
-            self.0.push(TextSpan::Text(text.into()));
-        }
-        self
-    }
-
-    fn mono(mut self, text: &str) -> Self {
-        self.0.push(TextSpan::Mono(text.into()));
-        self
-    }
-
-    fn strong(mut self, text: &str) -> Self {
-        self.0.push(TextSpan::Strong(text.into()));
-        self
-    }
-
-    fn link(mut self, id: &ObjectId) -> Self {
-        self.0.push(TextSpan::Link(id.name.clone(), id.clone().into()));
-        self
-    }
-
-    fn location(mut self, location: &Location) -> Self {
-        self.0.push(TextSpan::Link(location.label().into(), location.clone().into()));
-        self
-    }
-
-    fn node(self, name: &str) -> Self {
-        self.link(&ObjectId::node(name))
-    }
-
-    /// Appends the form of a Korean particle that fits the last span.
-    fn josa(self, josa: Josa) -> Self {
-        let last = self.0.last().map_or("", |span| span.text().as_str());
-        let particle = josa.after(last);
-        self.text(particle)
-    }
-
-    fn count(self, amount: u64) -> Self {
-        self.text(&amount.to_string())
-    }
-
-    /// Appends a sentence of the engine's, after the name of its stage.
-    fn explained(self, lang: Lang, stage: Option<WriteStage>, text: &str) -> Self {
-        match stage {
-            Some(stage) => self.strong(lang.write_stage(stage)).text(": ").text(text),
-            None => self.text(text),
-        }
-    }
-
-    /// Appends `from → to: message`, spelling out the short labels of Raft messages.
-    fn message(self, lang: Lang, from: &Location, to: &Location, label: &str) -> Self {
-        let is_etcd = |location: &Location| matches!(location, Location::Part(_, Part::Etcd));
-        // The terminal's only client of etcd is etcdctl.
-        let end = |line: Self, location: &Location| match location {
-            Location::Terminal if is_etcd(from) || is_etcd(to) => line.mono("etcdctl"),
-            _ => line.location(location),
-        };
-        let line = end(end(self, from).text(" → "), to).text(": ");
-        match lang.spell_out_raft_label(label).filter(|_| is_etcd(from) && is_etcd(to)) {
-            Some(text) => line.text(&text),
-            None => line.mono(label),
-        }
-    }
+fn verbatim(text: &str) -> Sentence {
+    Vec::from_iter((!text.is_empty()).then(|| TextSpan::Text(text.into())))
 }
 
-/// Returns the name of a resource as it is written in prose.
-fn resource_name(name: &str) -> &str {
-    if name == "cpu" { "CPU" } else { name }
+/// Returns a number, in English with its noun. A Korean template has the noun itself.
+fn count(number: u32, noun: &str, lang: Lang) -> String {
+    if lang == Lang::En { counted(number.into(), noun) } else { number.to_string() }
 }
 
 #[doc(hidden)]
@@ -112,16 +46,12 @@ impl Lang {
             ("read", _) => ["ReadIndex response (index $)", "ReadIndex 응답 (인덱스 $)"],
             _ => return None,
         };
-        Some(texts[self as usize].replace('$', number))
+        Some(texts[self].replace('$', number))
     }
 
     /// Returns the sentence that describes an event.
     pub fn event(self, event: &ActivityEvent) -> Sentence {
-        match self {
-            Self::En => en::event(event),
-            Self::Ko => ko::event(event),
-        }
-        .0
+        events::sentence(event, self)
     }
 
     #[doc(hidden)]
@@ -132,11 +62,7 @@ impl Lang {
 
     /// Returns the sentence of an explanation.
     pub fn explanation(self, explanation: &Explanation) -> Sentence {
-        match self {
-            Self::En => en::explanation(explanation),
-            Self::Ko => ko::explanation(explanation),
-        }
-        .0
+        explanations::sentence(explanation, self)
     }
 
     #[doc(hidden)]
@@ -147,7 +73,7 @@ impl Lang {
 
     /// Returns the name of a kind as it is written in prose.
     pub fn kind_name(self, kind: &str) -> &str {
-        if self == Self::Ko { ko::kind(kind) } else { kind }
+        if self == Self::Ko { names::korean_kind(kind) } else { kind }
     }
 
     /// Returns an actor's name, as the subject of a sentence.
@@ -162,8 +88,10 @@ impl Lang {
             Actor::Apiserver(host) => format!("{host}의 API 서버"),
             Actor::Scheduler if en => "The scheduler".to_string(),
             Actor::Scheduler => "스케줄러".to_string(),
-            Actor::Controller(name) if en => format!("The {} controller", en::controller(name)),
-            Actor::Controller(name) => format!("{} 컨트롤러", ko::controller(name)),
+            Actor::Controller(name) if en => {
+                format!("The {} controller", names::controller(name, self))
+            }
+            Actor::Controller(name) => format!("{} 컨트롤러", names::controller(name, self)),
             Actor::Kubelet(node) if node.is_empty() => self.stand_in_kubelet().into(),
             Actor::Kubelet(node) if en => format!("The kubelet on {node}"),
             Actor::Kubelet(node) => format!("{node}의 kubelet"),
@@ -178,6 +106,7 @@ impl Lang {
 mod tests {
     use super::*;
     use orrery_view::story::{Deciding, Fault, WakeReason, plain};
+    use orrery_view::subject::{Location, ObjectId, Part};
 
     fn check(event: &ActivityEvent, en: &str, ko: &str) {
         assert_eq!(plain(&Lang::En.event(event)), en);
@@ -232,6 +161,18 @@ mod tests {
             "You stopped node-1",
             "node-1을 중지했습니다",
         );
+    }
+
+    #[test]
+    fn names_are_links_and_arguments_are_never_markup() {
+        let line = "echo `date` *[a]* {line}";
+        assert_eq!(
+            Lang::En.event(&ActivityEvent::Ran(line.into()))[1],
+            TextSpan::Mono(line.into())
+        );
+        let pod = ObjectId::pod("shop", "web");
+        let sentence = Lang::Ko.event(&ActivityEvent::Deleted(Actor::Person, pod.clone()));
+        assert_eq!(sentence[1], TextSpan::Link("web".into(), pod.into()));
     }
 
     #[test]

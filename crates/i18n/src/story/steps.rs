@@ -4,24 +4,76 @@ use smol_str::SmolStr;
 
 use crate::josa::Josa;
 use crate::{Lang, Texts};
-use orrery_view::Bilingual;
-use orrery_view::story::{ActivityEvent, Actor, Sentence, plain};
+use orrery_view::story::{ActivityEvent, Actor, Sentence, TextSpan, plain};
 use orrery_view::walkthrough::{ObjectWrites, StepContent, TraceStep, Verb};
 
-use super::SentenceBuilder;
+use super::{names, verbatim};
+
+crate::texts! {
+    api_request(program: &str) =
+        "`{program}` sends a request to the API server", "`{program}`{이} API 서버에 요청했습니다";
+    etcd_request(program: &str, host: &str) =
+        "`{program}` sends a request to etcd on [{host}]", "`{program}`{이} [{host}]의 etcd에 요청했습니다";
+    local(program: &str) = "`{program}` runs locally", "`{program}`{이} 로컬에서 실행되었습니다";
+    admitted(host: &str) =
+        "The API server on [{host}] checks the request", "[{host}]의 API 서버가 요청을 검사했습니다";
+    CHECKS = "It authenticates the user, checks permissions and validates the object.",
+        "사용자를 인증하고, 권한과 오브젝트의 유효성을 확인합니다.";
+    mutated(checks: &str, names: &str) = "{checks} Admission plugins modified it: {names}.",
+        "{checks} 어드미션 플러그인({names})이 값을 변경했습니다.";
+    rejected(host: &str) = "The API server on [{host}] rejects it", "[{host}]의 API 서버가 요청을 거부했습니다";
+    api_response(host: &str) = "The API server on [{host}] responds", "[{host}]의 API 서버가 응답했습니다";
+    object(kind: &str, name: &str) = "{kind} [{name}]", "{kind} [{name}]";
+
+    scheduled_one(node: &str) =
+        "The scheduler assigns the Pod to [{node}]", "스케줄러가 파드를 배치할 노드로 [{node}]{을} 선택했습니다";
+    scheduled(pods: u32) =
+        "The scheduler assigns {pods} Pods to nodes", "스케줄러가 파드 {pods}개를 배치할 노드를 선택했습니다";
+    UNSCHEDULABLE =
+        "The scheduler finds no feasible node for the Pod", "스케줄러가 파드 1개를 배치할 노드를 찾지 못했습니다";
+    unschedulable(pods: u32) = "The scheduler finds no feasible nodes for {pods} Pods",
+        "스케줄러가 파드 {pods}개를 배치할 노드를 찾지 못했습니다";
+    PREPARED = "The kubelet prepares the Pod", "kubelet이 파드를 준비했습니다";
+    STARTED = "The kubelet starts the Pod", "kubelet이 파드 1개를 시작했습니다";
+    started(pods: u32) = "The kubelets start {pods} Pods", "kubelet이 파드 {pods}개를 시작했습니다";
+    pull_failed(node: &str) = "[{node}] cannot pull the image", "[{node}]{이} 이미지를 내려받지 못했습니다";
+    STOPPED = "The kubelet stops the Pod", "kubelet이 파드 1개를 중지했습니다";
+    stopped(pods: u32) = "The kubelets stop {pods} Pods", "kubelet이 파드 {pods}개를 중지했습니다";
+    exited_once(code: i32) = "A container exits with code {code}", "컨테이너가 종료되었습니다(종료 코드 {code})";
+    exited(times: u32, code: i32) =
+        "Containers exit {times} times with code {code}", "컨테이너가 {times}회 종료되었습니다(종료 코드 {code})";
+    RUNNING = "The kubelet reports the Pod as Running", "kubelet이 파드 1개의 Running 상태를 보고했습니다";
+    running(pods: u32) =
+        "The kubelets report {pods} Pods as Running", "kubelet이 파드 {pods}개의 Running 상태를 보고했습니다";
+
+    rules_synced(name: &str) =
+        "kube-proxy writes the rules for `{name}`", "kube-proxy가 `{name}` 서비스의 규칙을 작성했습니다";
+    resolved(name: &str, ip: &str) =
+        "CoreDNS resolves `{name}` to `{ip}`", "CoreDNS가 `{name}`의 주소 `{ip}`{을} 조회했습니다";
+    passed(host: &str) = "The rules on [{host}] pass the packet on", "[{host}]의 규칙이 패킷을 통과시켰습니다";
+    forwarded(host: &str, to: &str) =
+        "The rules on [{host}] send the packet to `{to}`", "[{host}]의 규칙이 패킷을 `{to}`{으로} 보냈습니다";
+    balanced(host: &str, count: usize) =
+        "The rules on [{host}] send the packet to one of {count} endpoints",
+        "[{host}]의 규칙이 패킷을 엔드포인트 {count}개 중 하나로 보냈습니다";
+    delivered(pod: &str, port: u16) =
+        "The packet reaches `{pod}` on port {port}", "패킷이 `{pod}`의 {port}번 포트에 도착했습니다";
+    routed(route: &str) = "HTTP routing: {route}", "HTTP 라우팅: {route}";
+    responded(server: &str) = "`{server}` responds", "`{server}`{이} 응답했습니다";
+    responded_with(server: &str, status: &str) =
+        "`{server}` responds with {status}", "`{server}`{이} {status} 응답을 보냈습니다";
+    failed(reason: &str) = "Request failed: {reason}", "요청 실패: {reason}";
+}
 
 #[doc(hidden)]
 impl Lang {
     /// Returns a step's heading.
     pub fn step(self, content: &StepContent) -> Sentence {
-        match (self, content) {
-            (_, StepContent::Event(event)) => self.event(event),
-            (_, StepContent::Lesson(lesson)) => {
-                SentenceBuilder::default().text(&lesson.heading[self as usize]).0
-            }
-            (_, StepContent::Story(story)) => parse_code_spans(&story.text[self]).0,
-            (Self::En, StepContent::Trace(trace)) => en(trace).0,
-            (Self::Ko, StepContent::Trace(trace)) => ko(trace).0,
+        match content {
+            StepContent::Event(event) => self.event(event),
+            StepContent::Lesson(lesson) => verbatim(&lesson.heading[self]),
+            StepContent::Story(story) => parse_code_spans(&story.text[self]),
+            StepContent::Trace(trace) => heading(trace, self),
         }
     }
 
@@ -33,11 +85,10 @@ impl Lang {
             }
             StepContent::Story(story) => story.label[self].to_string(),
             StepContent::Event(event) => plain(&self.event(event)),
-            StepContent::Lesson(lesson) => lesson.heading[self as usize].to_string(),
-            StepContent::Trace(TraceStep::Reconciled(Actor::Controller(name), _)) => match self {
-                Self::En => super::en::controller(name).to_string(),
-                Self::Ko => super::ko::controller(name).to_string(),
-            },
+            StepContent::Lesson(lesson) => lesson.heading[self].to_string(),
+            StepContent::Trace(TraceStep::Reconciled(Actor::Controller(name), _)) => {
+                names::controller(name, self).to_string()
+            }
             StepContent::Trace(TraceStep::Reconciled(actor, _)) => self.actor(actor),
             StepContent::Trace(trace) => self.pick(&short(trace)).to_string(),
         }
@@ -47,128 +98,118 @@ impl Lang {
     pub fn step_note(self, content: &StepContent) -> Sentence {
         match content {
             StepContent::Event(_) | StepContent::Story(_) => Sentence::new(),
-            StepContent::Lesson(lesson) => parse_code_spans(&lesson.text[self as usize]).0,
-            StepContent::Trace(trace) => {
-                SentenceBuilder::default().text(&notes(trace)[self as usize]).0
-            }
+            StepContent::Lesson(lesson) => parse_code_spans(&lesson.text[self]),
+            StepContent::Trace(trace) => verbatim(&note(trace, self)),
         }
     }
 }
 
 /// Parses text in which `backticks` mark monospace spans.
-fn parse_code_spans(text: &str) -> SentenceBuilder {
-    text.split('`').enumerate().fold(SentenceBuilder::default(), |line, (at, part)| match at % 2 {
-        0 => line.text(part),
-        _ => line.mono(part),
-    })
+fn parse_code_spans(text: &str) -> Sentence {
+    let spans = text.split('`').enumerate().flat_map(|(at, part)| match at % 2 {
+        0 => verbatim(part),
+        _ => vec![TextSpan::Mono(part.into())],
+    });
+    spans.collect()
 }
 
-// long: one match arm per kind of trace step.
-fn en(trace: &TraceStep) -> SentenceBuilder {
-    let line = SentenceBuilder::default();
-    match trace {
-        TraceStep::ApiRequest(program) => {
-            line.mono(program).text(" sends a request to the API server")
+fn heading(trace: &TraceStep, lang: Lang) -> Sentence {
+    let message = match trace {
+        TraceStep::ApiRequest(program) => api_request(program),
+        TraceStep::EtcdRequest(program, host) => etcd_request(program, host),
+        TraceStep::LocalOnly(program) => local(program),
+        TraceStep::Admitted(host, _) => admitted(host),
+        TraceStep::Rejected(host, _) => rejected(host),
+        TraceStep::ApiResponse(host) => api_response(host),
+        TraceStep::Committed(writes) => return [writes_en, writes_ko][lang](None, writes),
+        TraceStep::Reconciled(by, writes) => return [writes_en, writes_ko][lang](Some(by), writes),
+        TraceStep::Scheduled(1, nodes) if !nodes.is_empty() => scheduled_one(&nodes[0]),
+        TraceStep::Scheduled(pods, _) => scheduled(*pods),
+        TraceStep::Unschedulable(1, _) => UNSCHEDULABLE.into(),
+        TraceStep::Unschedulable(pods, _) => unschedulable(*pods),
+        TraceStep::Started(0) => PREPARED.into(),
+        TraceStep::Started(1) => STARTED.into(),
+        TraceStep::Started(pods) => started(*pods),
+        TraceStep::PullFailed(node, _) => pull_failed(node),
+        TraceStep::Stopped(1) => STOPPED.into(),
+        TraceStep::Stopped(pods) => stopped(*pods),
+        TraceStep::Exited(1, code) => exited_once(*code),
+        TraceStep::Exited(times, code) => exited(*times, *code),
+        TraceStep::ReportedRunning(1) => RUNNING.into(),
+        TraceStep::ReportedRunning(pods) => running(*pods),
+        TraceStep::RulesSynced(name) => rules_synced(name),
+        TraceStep::Resolved(name, ip) => resolved(name, ip),
+        TraceStep::Forwarded(host, rules) => match &destinations(rules)[..] {
+            [] => passed(host),
+            [one] => forwarded(host, one),
+            all => balanced(host, all.len()),
+        },
+        TraceStep::Delivered(pod, port) => delivered(pod, *port),
+        TraceStep::RouteChosen(route) => routed(&route[lang]),
+        TraceStep::Responded(server, 0) => responded(server),
+        TraceStep::Responded(server, code) => responded_with(server, &status(*code)),
+        TraceStep::NoResponse(reason) => failed(&reason[lang]),
+    };
+    message.sentence(lang, &[])
+}
+
+/// Lists the writes of an actor, or those that etcd commits: `… creates 3 Pods and deletes
+/// ReplicaSet web-1`. Consecutive writes with the same verb share it.
+fn writes_en(actor: Option<&Actor>, writes: &[ObjectWrites]) -> Sentence {
+    let (mut line, ending) = match actor {
+        Some(actor) => (verbatim(&Lang::En.actor(actor)), "s "),
+        None => (verbatim("The etcd members agree to"), " "),
+    };
+    for (at, one) in writes.iter().enumerate() {
+        line.extend(verbatim(match at {
+            0 => " ",
+            _ if at + 1 == writes.len() => " and ",
+            _ => ", ",
+        }));
+        if at == 0 || writes[at - 1].verb != one.verb {
+            line.extend(verbatim(&[verb(one.verb)[Lang::En], ending].concat()));
         }
-        TraceStep::EtcdRequest(program, host) => {
-            line.mono(program).text(" sends a request to etcd on ").node(host)
-        }
-        TraceStep::LocalOnly(program) => line.mono(program).text(" runs locally"),
-        TraceStep::Admitted(host, _) => {
-            line.text("The API server on ").node(host).text(" checks the request")
-        }
-        TraceStep::Rejected(host, _) => {
-            line.text("The API server on ").node(host).text(" rejects it")
-        }
-        TraceStep::ApiResponse(host) => {
-            line.text("The API server on ").node(host).text(" responds")
-        }
-        TraceStep::Committed(writes) => {
-            writes_en(line.text("The etcd members agree"), writes, " to ", "")
-        }
-        TraceStep::Reconciled(actor, writes) => {
-            writes_en(line.text(&Lang::En.actor(actor)), writes, " ", "s")
-        }
-        TraceStep::Scheduled(1, nodes) => {
-            let line = line.text("The scheduler assigns the Pod to ");
-            nodes.iter().take(1).fold(line, |line, node| line.node(node))
-        }
-        TraceStep::Scheduled(pods, _) => {
-            line.text(&format!("The scheduler assigns {pods} Pods to nodes"))
-        }
-        TraceStep::Unschedulable(1, _) => {
-            line.text("The scheduler finds no feasible node for the Pod")
-        }
-        TraceStep::Unschedulable(pods, _) => {
-            line.text(&format!("The scheduler finds no feasible nodes for {pods} Pods"))
-        }
-        TraceStep::Started(0) => line.text("The kubelet prepares the Pod"),
-        TraceStep::Started(1) => line.text("The kubelet starts the Pod"),
-        TraceStep::Started(pods) => line.text(&format!("The kubelets start {pods} Pods")),
-        TraceStep::PullFailed(node, _) => line.node(node).text(" cannot pull the image"),
-        TraceStep::Stopped(1) => line.text("The kubelet stops the Pod"),
-        TraceStep::Stopped(pods) => line.text(&format!("The kubelets stop {pods} Pods")),
-        TraceStep::Exited(1, code) => line.text(&format!("A container exits with code {code}")),
-        TraceStep::Exited(times, code) => {
-            line.text(&format!("Containers exit {times} times with code {code}"))
-        }
-        TraceStep::Resolved(name, ip) => {
-            line.text("CoreDNS resolves ").mono(name).text(" to ").mono(ip)
-        }
-        TraceStep::Forwarded(host, rules) => {
-            let line = line.text("The rules on ").node(host);
-            match &destinations(rules)[..] {
-                [] => line.text(" pass the packet on"),
-                [one] => line.text(" send the packet to ").mono(one),
-                all => line.text(&format!(" send the packet to one of {} endpoints", all.len())),
-            }
-        }
-        TraceStep::Delivered(pod, port) => {
-            line.text("The packet reaches ").mono(pod).text(&format!(" on port {port}"))
-        }
-        TraceStep::RouteChosen(route) => line.text("HTTP routing: ").text(&route[0]),
-        TraceStep::Responded(server, 0) => line.mono(server).text(" responds"),
-        TraceStep::Responded(server, code) => {
-            line.mono(server).text(&format!(" responds with {}", status(*code)))
-        }
-        TraceStep::NoResponse(reason) => line.text("Request failed: ").text(&reason[0]),
-        TraceStep::RulesSynced(name) => line.text("kube-proxy writes the rules for ").mono(name),
-        TraceStep::ReportedRunning(1) => line.text("The kubelet reports the Pod as Running"),
-        TraceStep::ReportedRunning(pods) => {
-            line.text(&format!("The kubelets report {pods} Pods as Running"))
-        }
+        line.extend(objects(one, Lang::En));
+    }
+    line
+}
+
+/// Like [`writes_en`]: `… 파드 3개를 생성하고 레플리카셋 web-1을 삭제했습니다`.
+fn writes_ko(actor: Option<&Actor>, writes: &[ObjectWrites]) -> Sentence {
+    let (subject, then, end) = match actor {
+        Some(actor) => (Lang::Ko.actor(actor), "하고 ", "했습니다"),
+        None => ("etcd 멤버들".to_owned(), ", ", "에 합의했습니다"),
+    };
+    let mut line = verbatim(&format!("{} ", Josa::Subject.join(&subject)));
+    for (at, one) in writes.iter().enumerate() {
+        line.extend(objects(one, Lang::Ko));
+        let particle = actor.map_or("", |_| Josa::Object.after(&plain(&line)));
+        let action = verb(one.verb)[Lang::Ko];
+        line.extend(verbatim(&match writes.get(at + 1) {
+            Some(next) if next.verb == one.verb => ", ".to_owned(),
+            Some(_) => format!("{particle} {action}{then}"),
+            None => format!("{particle} {action}{end}"),
+        }));
+    }
+    line
+}
+
+const fn verb(verb: Verb) -> Texts {
+    match verb {
+        Verb::Create => ["create", "생성"],
+        Verb::Update => ["update", "업데이트"],
+        Verb::Delete => ["delete", "삭제"],
     }
 }
 
-/// Appends a list of writes: `creates 3 Pods and deletes ReplicaSet web-1`.
-fn writes_en(
-    line: SentenceBuilder,
-    writes: &[ObjectWrites],
-    before: &str,
-    ending: &str,
-) -> SentenceBuilder {
-    let last = writes.len().saturating_sub(1);
-    let mut verb_before = None;
-    writes.iter().enumerate().fold(line, |line, (at, one)| {
-        let between = match at {
-            0 => before,
-            at if at == last => " and ",
-            _ => ", ",
-        };
-        let verb = match one.verb {
-            Verb::Create => "create",
-            Verb::Update => "update",
-            Verb::Delete => "delete",
-        };
-        let line = match verb_before.replace(verb) == Some(verb) {
-            true => line.text(between),
-            false => line.text(&format!("{between}{verb}{ending} ")),
-        };
-        match one.count {
-            1 => line.text(&one.first.kind).text(" ").link(&one.first),
-            count => line.text(&format!("{count} {}", plural(&one.first.kind))),
-        }
-    })
+/// Returns the objects of a write: `ReplicaSet web-1`, `3 Pods`.
+fn objects(ObjectWrites { count, first, .. }: &ObjectWrites, lang: Lang) -> Sentence {
+    let kind = lang.kind_name(&first.kind);
+    match lang {
+        _ if *count == 1 => object(kind, &first.name).sentence(lang, &[first.clone().into()]),
+        Lang::En => verbatim(&format!("{count} {}", plural(kind))),
+        Lang::Ko => verbatim(&format!("{kind} {count}개")),
+    }
 }
 
 fn plural(kind: &str) -> String {
@@ -176,129 +217,6 @@ fn plural(kind: &str) -> String {
         Some(stem) if !stem.ends_with('a') => format!("{stem}ies"),
         _ if kind.ends_with('s') => kind.to_owned(),
         _ => format!("{kind}s"),
-    }
-}
-
-// long: one match arm per kind of trace step.
-fn ko(trace: &TraceStep) -> SentenceBuilder {
-    let line = SentenceBuilder::default();
-    let apiserver = |host: &str| SentenceBuilder::default().node(host).text("의 API 서버가 ");
-    match trace {
-        TraceStep::ApiRequest(program) => {
-            line.mono(program).josa(Josa::Subject).text(" API 서버에 요청했습니다")
-        }
-        TraceStep::EtcdRequest(program, host) => line
-            .mono(program)
-            .josa(Josa::Subject)
-            .text(" ")
-            .node(host)
-            .text("의 etcd에 요청했습니다"),
-        TraceStep::LocalOnly(program) => {
-            line.mono(program).josa(Josa::Subject).text(" 로컬에서 실행되었습니다")
-        }
-        TraceStep::Admitted(host, _) => apiserver(host).text("요청을 검사했습니다"),
-        TraceStep::Rejected(host, _) => apiserver(host).text("요청을 거부했습니다"),
-        TraceStep::ApiResponse(host) => apiserver(host).text("응답했습니다"),
-        TraceStep::Committed(writes) => {
-            writes_ko(line.text("etcd 멤버들이"), writes, |line| line, "").text("에 합의했습니다")
-        }
-        TraceStep::Reconciled(actor, writes) => {
-            let line = line.text(&Josa::Subject.join(&Lang::Ko.actor(actor)));
-            writes_ko(line, writes, |line| line.josa(Josa::Object), "하고").text("했습니다")
-        }
-        TraceStep::Scheduled(1, nodes) => {
-            let line = line.text("스케줄러가 파드를 배치할 노드로 ");
-            let line = nodes.iter().take(1).fold(line, |line, node| line.node(node));
-            line.josa(Josa::Object).text(" 선택했습니다")
-        }
-        TraceStep::Scheduled(pods, _) => {
-            line.text(&format!("스케줄러가 파드 {pods}개를 배치할 노드를 선택했습니다"))
-        }
-        TraceStep::Unschedulable(pods, _) => {
-            line.text(&format!("스케줄러가 파드 {pods}개를 배치할 노드를 찾지 못했습니다"))
-        }
-        TraceStep::Started(0) => line.text("kubelet이 파드를 준비했습니다"),
-        TraceStep::Started(pods) => line.text(&format!("kubelet이 파드 {pods}개를 시작했습니다")),
-        TraceStep::PullFailed(node, _) => {
-            line.node(node).josa(Josa::Subject).text(" 이미지를 내려받지 못했습니다")
-        }
-        TraceStep::Stopped(pods) => line.text(&format!("kubelet이 파드 {pods}개를 중지했습니다")),
-        TraceStep::Exited(1, code) => {
-            line.text(&format!("컨테이너가 종료되었습니다(종료 코드 {code})"))
-        }
-        TraceStep::Exited(times, code) => {
-            line.text(&format!("컨테이너가 {times}회 종료되었습니다(종료 코드 {code})"))
-        }
-        TraceStep::Resolved(name, ip) => line
-            .text("CoreDNS가 ")
-            .mono(name)
-            .text("의 주소 ")
-            .mono(ip)
-            .josa(Josa::Object)
-            .text(" 조회했습니다"),
-        TraceStep::Forwarded(host, rules) => {
-            let line = line.node(host).text("의 규칙이 패킷을 ");
-            match &destinations(rules)[..] {
-                [] => line.text("통과시켰습니다"),
-                [one] => line.mono(one).josa(Josa::Toward).text(" 보냈습니다"),
-                all => line.text(&format!("엔드포인트 {}개 중 하나로 보냈습니다", all.len())),
-            }
-        }
-        TraceStep::Delivered(pod, port) => {
-            line.text("패킷이 ").mono(pod).text(&format!("의 {port}번 포트에 도착했습니다"))
-        }
-        TraceStep::RouteChosen(route) => line.text("HTTP 라우팅: ").text(&route[1]),
-        TraceStep::Responded(server, 0) => {
-            line.mono(server).josa(Josa::Subject).text(" 응답했습니다")
-        }
-        TraceStep::Responded(server, code) => line
-            .mono(server)
-            .josa(Josa::Subject)
-            .text(&format!(" {} 응답을 보냈습니다", status(*code))),
-        TraceStep::NoResponse(reason) => line.text("요청 실패: ").text(&reason[1]),
-        TraceStep::RulesSynced(name) => {
-            line.text("kube-proxy가 ").mono(name).text(" 서비스의 규칙을 작성했습니다")
-        }
-        TraceStep::ReportedRunning(pods) => {
-            line.text(&format!("kubelet이 파드 {pods}개의 Running 상태를 보고했습니다"))
-        }
-    }
-}
-
-/// Appends a list of writes: `파드 3개를 생성하고 레플리카셋 web-1을 삭제`. Consecutive writes with
-/// the same verb share it.
-fn writes_ko(
-    line: SentenceBuilder,
-    writes: &[ObjectWrites],
-    ending: fn(SentenceBuilder) -> SentenceBuilder,
-    then: &str,
-) -> SentenceBuilder {
-    writes.iter().enumerate().fold(line.text(" "), |line, (at, one)| {
-        let line = object_ko(line, one);
-        let next = writes.get(at + 1);
-        if next.is_some_and(|next| next.verb == one.verb) {
-            return line.text(", ");
-        }
-        let verb = match one.verb {
-            Verb::Create => " 생성",
-            Verb::Update => " 업데이트",
-            Verb::Delete => " 삭제",
-        };
-        let line = ending(line).text(verb);
-        match next {
-            Some(_) if then.is_empty() => line.text(", "),
-            Some(_) => line.text(then).text(" "),
-            None => line,
-        }
-    })
-}
-
-/// Appends the objects of a write: `레플리카셋 web-1`, `파드 3개`.
-fn object_ko(line: SentenceBuilder, write: &ObjectWrites) -> SentenceBuilder {
-    let kind = super::ko::kind(&write.first.kind);
-    match write.count {
-        1 => line.text(kind).text(" ").link(&write.first),
-        count => line.text(&format!("{kind} {count}개")),
     }
 }
 
@@ -360,25 +278,14 @@ fn destinations(rules: &[SmolStr]) -> Vec<String> {
     rules.iter().rev().find_map(targets).unwrap_or_default()
 }
 
-/// Returns a trace step's note in English and Korean.
 // long: one match arm per kind of trace step.
-fn notes(trace: &TraceStep) -> Bilingual {
-    let texts: [&str; 2] = match trace {
+fn note(trace: &TraceStep, lang: Lang) -> String {
+    let texts = match trace {
         TraceStep::Rejected(_, reason)
         | TraceStep::Unschedulable(_, reason)
-        | TraceStep::PullFailed(_, reason) => [reason, reason],
+        | TraceStep::PullFailed(_, reason) => return reason.to_string(),
         TraceStep::Admitted(_, changed) if !changed.is_empty() => {
-            let names = changed.join(", ");
-            return [
-                format!(
-                    "It authenticates the user, checks permissions and validates the object. \
-                     Admission plugins modified it: {names}."
-                ),
-                format!(
-                    "사용자를 인증하고, 권한과 오브젝트의 유효성을 확인합니다. \
-                     어드미션 플러그인({names})이 값을 변경했습니다."
-                ),
-            ];
+            return mutated(CHECKS[lang], &changed.join(", ")).text(lang);
         }
         TraceStep::Forwarded(..) => [
             "A Service IP is virtual. kube-proxy writes rules for it on every node, and the \
@@ -419,10 +326,7 @@ fn notes(trace: &TraceStep) -> Bilingual {
         TraceStep::LocalOnly(_) => {
             ["No request was sent to the cluster.", "클러스터에는 아무 요청도 보내지 않았습니다."]
         }
-        TraceStep::Admitted(..) => [
-            "It authenticates the user, checks permissions and validates the object.",
-            "사용자를 인증하고, 권한과 오브젝트의 유효성을 확인합니다.",
-        ],
+        TraceStep::Admitted(..) => CHECKS,
         TraceStep::ApiResponse(_) => [
             "Nothing was written, so no other component reacts.",
             "저장된 것이 없으므로 다른 컴포넌트가 할 일도 없습니다.",
@@ -468,7 +372,7 @@ fn notes(trace: &TraceStep) -> Bilingual {
             "파드의 status를 갱신합니다. kubectl get pods에 나오는 값이 이것입니다.",
         ],
     };
-    texts.map(str::to_owned)
+    texts[lang].to_owned()
 }
 
 #[cfg(test)]

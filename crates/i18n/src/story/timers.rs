@@ -6,7 +6,7 @@ use orrery_view::story::WakeReason;
 impl Lang {
     /// Returns the phrase for what a component does when this timer fires.
     // long: one match arm per timer, in two languages.
-    pub(super) const fn wake_reason(self, wake_reason: WakeReason) -> &'static str {
+    pub(super) fn wake_reason(self, wake_reason: WakeReason) -> &'static str {
         let texts = match wake_reason {
             WakeReason::Tick => {
                 ["advances its Raft clock by one tick", "Raft 틱을 1회 진행했습니다"]
@@ -74,6 +74,6 @@ impl Lang {
                 ["advances its election timer by one tick", "선출 타이머를 1틱 진행했습니다"]
             }
         };
-        texts[self as usize]
+        texts[self]
     }
 }
