@@ -29,9 +29,7 @@ pub mod intent {
     pub use orrery_view::clock::SeekTo;
 }
 
-pub mod lanes {
-    pub use orrery_view::timebar::*;
-}
+pub mod lanes;
 
 pub mod overview {
     pub use orrery_ui_model::{overview_paint as paint, overview_table as table};
@@ -44,7 +42,7 @@ pub mod panel {
     pub use orrery_view::editor::is_on_machine;
 }
 
-/// Implements `Host` for a wrapper by forwarding to its field.
+/// Implements `Host` for a wrapper by forwarding to its field, but for `take_changes`.
 macro_rules! forward_host {
     ($wrapper:ty) => {
         impl host::Host for $wrapper {
@@ -58,7 +56,7 @@ macro_rules! forward_host {
                 self.0.run(owed)
             }
             fn changes(&mut self) -> Vec<host::Change> {
-                self.0.changes()
+                self.take_changes()
             }
             fn suggest(&self, text: &str, at: editor::Caret) -> Option<editor::Suggestions> {
                 self.0.suggest(text, at)
@@ -127,13 +125,23 @@ pub mod library {
 
 /// The simulated cluster as a `Host`.
 pub mod engine {
+    use super::host::{Change, Host};
+    use super::lanes::Times;
+
     /// An `orrery_presenter::Presenter` with the compiled-in library.
-    pub struct EngineHost(pub(super) orrery_presenter::Presenter);
+    pub struct EngineHost(pub(super) orrery_presenter::Presenter, Times);
 
     impl EngineHost {
         /// Creates a host for the cluster that `config` describes. The cluster boots first.
         pub fn new(config: orrery_cluster::Config) -> Self {
-            Self(orrery_presenter::Presenter::with_library(config, super::library::built_in()))
+            let library = super::library::built_in();
+            Self(orrery_presenter::Presenter::with_library(config, library), Times::default())
+        }
+
+        pub(super) fn take_changes(&mut self) -> Vec<Change> {
+            let mut changes = self.0.changes();
+            self.1.fill(&mut changes, self.0.session());
+            changes
         }
     }
 }
@@ -152,6 +160,10 @@ pub mod relay {
         /// Connects the engine, which then receives the queued intents.
         pub fn connect(&mut self, engine: Box<dyn super::host::Host>) {
             self.0.connect(engine);
+        }
+
+        pub(super) fn take_changes(&mut self) -> Vec<super::host::Change> {
+            super::host::Host::changes(&mut self.0)
         }
 
         /// Does nothing: `connect` already completes the setup.

@@ -1,4 +1,4 @@
-//! Timeline lanes: a per-branch summary of the records, updated incrementally.
+//! The time bar: a per-branch summary of the records, updated incrementally.
 //!
 //! Invariant: a branch's summary reflects its records up to the last one read; a branch displayed
 //! for the first time is read from its start.
@@ -11,7 +11,6 @@ use orrery_cluster::{BranchId, Command, Component, Record, Session, steady};
 use orrery_controllers as controllers;
 use orrery_etcd as etcd;
 use orrery_etcd::raft::Role;
-use orrery_etcd::raft::log_line::{Sentence, Store};
 use orrery_scheduler as scheduler;
 use orrery_scheduler::explain::Decided;
 use orrery_sim::{Duration, RecordId, VecMap};
@@ -33,7 +32,7 @@ pub(crate) struct History {
     counted_at: u64,
 }
 
-/// The lanes and record indexes of one branch.
+/// The view and record indexes of one branch.
 #[derive(Clone, Default)]
 struct BranchSummary {
     /// The first unread record.
@@ -54,8 +53,8 @@ struct BranchSummary {
     requests: (u64, Arc<steady::History>),
 }
 
-/// Minimum time between two entries in the lane of a large cluster.
-const LANE_GAP_MIN: Duration = Duration::from_millis(20);
+/// Minimum time between two entries in the summary of a large cluster.
+const GAP_MIN: Duration = Duration::from_millis(20);
 /// Maximum number of recent records returned for a component.
 const RECENT_MAX: usize = 8;
 
@@ -63,45 +62,45 @@ impl History {
     /// Reads the new records of the active branch.
     pub(crate) fn update(&mut self, session: &Session) {
         let records = session.timeline();
-        let lanes = self.lanes(session);
-        for (id, record) in records.retained_from(lanes.next) {
+        let summary = self.summary(session);
+        for (id, record) in records.retained_from(summary.next) {
             let at = instant(session.cluster(), record.time);
-            add_record(&mut lanes.view, record, at, session);
+            add_record(&mut summary.view, record, at, session);
             if let Record::Scheduler(_, scheduler::Record::Decided(decision)) = &record.payload {
-                lanes.decisions.entry(decision.uid).or_default().push(id);
-                lanes.all_decisions.push(id);
+                summary.decisions.entry(decision.uid).or_default().push(id);
+                summary.all_decisions.push(id);
             }
             if let Record::Controllers(_, controllers::Record::Line(_)) = &record.payload {
-                lanes.controller_actions.push(id);
+                summary.controller_actions.push(id);
             }
             if let Record::Command(command) = &record.payload
                 && !is_code_query(command)
             {
-                lanes.commands.push(id);
+                summary.commands.push(id);
                 if let Command::Type { .. } = **command {
-                    lanes.open_lines.push((id, lanes.view.markers.len() - 1));
+                    summary.open_lines.push((id, summary.view.markers.len() - 1));
                 }
             }
             if let Some(component) = transitioned_component(&record.payload) {
-                lanes.transitions.entry(component).or_default().push(id);
+                summary.transitions.entry(component).or_default().push(id);
             }
         }
-        lanes.open_lines.retain(|(id, marker)| {
+        summary.open_lines.retain(|(id, marker)| {
             let Some(run) = session.runs().entered_by(*id) else { return false };
-            lanes.view.markers[*marker].deed = run_event(run);
+            summary.view.markers[*marker].deed = run_event(run);
             run.ended_by.is_none()
         });
         // An evicted branch produces its records again when the user returns to it.
-        lanes.next = lanes.next.max(records.next_id());
-        lanes.view.end = instant(session.cluster(), session.head().time);
+        summary.next = summary.next.max(records.next_id());
+        summary.view.end = instant(session.cluster(), session.head().time);
         let position = session.cluster().moment().position;
-        if position >= lanes.requests.0 || session.is_at_head() {
-            lanes.requests = (position, session.cluster().steady_traffic().history.clone());
+        if position >= summary.requests.0 || session.is_at_head() {
+            summary.requests = (position, session.cluster().steady_traffic().history.clone());
         }
     }
 
     /// Samples the number of ready pods at the head of the active branch. Pods in `kube-system` are
-    /// excluded: the lane shows user workloads.
+    /// excluded: the preview counts user workloads.
     pub(crate) fn sample_ready_pods(&mut self, session: &Session, pictures: &PictureTracker) {
         let at = instant(session.cluster(), session.cluster().now());
         let (ready, wanted) = pictures.ready_and_wanted();
@@ -127,7 +126,7 @@ impl History {
     }
 
     fn add_ready_point(&mut self, session: &Session, point: ReadyPoint) {
-        let points = &mut self.lanes(session).view.ready;
+        let points = &mut self.summary(session).view.ready;
         if points.last().is_some_and(|last| last.at > point.at) {
             return;
         }
@@ -150,16 +149,16 @@ impl History {
     /// Returns the latest scheduling decisions or controller actions as of the displayed time,
     /// newest first.
     pub(crate) fn recent_actions(&self, session: &Session, of_scheduler: bool) -> Vec<RecordId> {
-        let Some(lanes) = self.branches.get(&session.active()) else { return Vec::new() };
-        let all = if of_scheduler { &lanes.all_decisions } else { &lanes.controller_actions };
+        let Some(summary) = self.branches.get(&session.active()) else { return Vec::new() };
+        let all = if of_scheduler { &summary.all_decisions } else { &summary.controller_actions };
         let end = all.partition_point(|id| *id < session.cluster().next_record());
         all[end.saturating_sub(RECENT_MAX)..end].iter().rev().copied().collect()
     }
 
     /// Returns a component's latest transitions as of the displayed time, oldest first.
     pub(crate) fn transitions(&self, session: &Session, component: Component) -> Vec<RecordId> {
-        let lanes = self.branches.get(&session.active());
-        let transitions = lanes.and_then(|lanes| lanes.transitions.get(&component));
+        let summary = self.branches.get(&session.active());
+        let transitions = summary.and_then(|summary| summary.transitions.get(&component));
         let transitions = transitions.map_or(&[][..], Vec::as_slice);
         let end = transitions.partition_point(|id| *id < session.cluster().next_record());
         transitions[end.saturating_sub(RECENT_MAX)..end].to_vec()
@@ -167,66 +166,57 @@ impl History {
 
     /// Returns the records of the active branch's commands, oldest first.
     pub(crate) fn commands(&self, session: &Session) -> &[RecordId] {
-        self.branches.get(&session.active()).map_or(&[], |lanes| &lanes.commands)
+        self.branches.get(&session.active()).map_or(&[], |summary| &summary.commands)
     }
 
-    /// Returns the lanes of the active branch.
+    /// Returns the view of the active branch.
     pub(crate) fn view(&mut self, session: &Session) -> Arc<LanesView> {
-        let ghost = session.branches()[session.active()].parent().map(|(parent, from)| {
-            let end = session.branches()[parent].head().time;
-            (instant(session.cluster(), from.time), instant(session.cluster(), end))
-        });
-        let lanes = self.lanes(session);
-        let requests = super::traffic::lane(session.cluster(), &lanes.requests.1);
-        Arc::new(LanesView { ghost, requests, ..lanes.view.clone() })
+        let summary = self.summary(session);
+        let requests = super::traffic::lane(session.cluster(), &summary.requests.1);
+        Arc::new(LanesView { requests, ..summary.view.clone() })
     }
 
     /// Returns the summary of the active branch. A new one inherits its parent's ready-pod samples.
-    fn lanes(&mut self, session: &Session) -> &mut BranchSummary {
+    fn summary(&mut self, session: &Session) -> &mut BranchSummary {
         let active = session.active();
         if !self.branches.contains_key(&active) {
-            let parent = session.branches()[active].parent();
-            let lanes = parent.map_or_else(BranchSummary::default, |(parent, from)| {
+            let mut summary = BranchSummary::default();
+            if let Some((parent, from)) = session.branches()[active].parent()
+                && let Some(parent) = self.branches.get(&parent)
+            {
                 let at = instant(session.cluster(), from.time);
-                let ready = self.branches.get(&parent).map(|lanes| lanes.view.ready.clone());
-                let mut ready = ready.unwrap_or_default();
-                ready.retain(|point| point.at <= at);
-                BranchSummary {
-                    view: LanesView { ready, ..LanesView::default() },
-                    ..BranchSummary::default()
-                }
-            });
-            self.branches.insert(active, lanes);
+                summary.view.ready.extend(parent.view.ready.iter().filter(|it| it.at <= at));
+            }
+            self.branches.insert(active, summary);
         }
         self.branches.entry(active).or_default()
     }
 }
 
-/// Returns whether an entry at `at` is too close to the `last` one to get a place in a lane. A
-/// large cluster has thousands of entries for each pixel, so its lanes keep only some.
+/// Returns whether an entry at `at` is too close to the `last` one to get a place in the summary. A
+/// large cluster has thousands of entries for each pixel, so it keeps only some.
 fn is_crowded(session: &Session, last: Duration, at: Duration) -> bool {
-    at.saturating_sub(last) < (at / 1500).max(LANE_GAP_MIN) && is_large(session.cluster())
+    at.saturating_sub(last) < (at / 1500).max(GAP_MIN) && is_large(session.cluster())
 }
 
 /// Ends the last band of the terms, if it names `host` as the leader.
-fn end_leadership(lanes: &mut LanesView, host: &str, at: Duration) {
-    if let Some(band) = lanes.terms.last().filter(|band| band.leader.as_deref() == Some(host)) {
-        lanes.terms.push(TermBand { from: at, term: band.term, leader: None });
+fn end_leadership(summary: &mut LanesView, host: &str, at: Duration) {
+    if let Some(band) = summary.terms.last().filter(|band| band.leader.as_deref() == Some(host)) {
+        summary.terms.push(TermBand { from: at, term: band.term, leader: None });
     }
 }
 
-/// Adds one record to the lanes.
+/// Adds one record to the summary.
 fn add_record(
-    lanes: &mut LanesView,
+    summary: &mut LanesView,
     record: &timeline::Record<Record>,
     at: Duration,
     session: &Session,
 ) {
     let topology = session.cluster().topology();
-    let is_apart = |last: Option<Duration>| last.is_none_or(|it| !is_crowded(session, it, at));
-    let last_marker = lanes.markers.last().map(|marker| marker.at);
+    let last_marker = summary.markers.last().map(|marker| marker.at);
     let mut mark = |kind, event| {
-        lanes.markers.push(Marker { at, position: record.position, kind, deed: event });
+        summary.markers.push(Marker { at, position: record.position, kind, deed: event });
     };
     match &record.payload {
         Record::Command(command) => {
@@ -234,48 +224,26 @@ fn add_record(
                 mark(kind, command_event(command, topology));
             }
         }
-        Record::Etcd(_, etcd::Record::Role { role: Role::PreCandidate, .. }) => {
-            lanes.elections.push(at);
-        }
-        Record::Stopped(Component::Etcd(member)) => {
-            lanes.upheavals.push(at);
-            end_leadership(lanes, topology.name(topology.master(*member)), at);
-        }
-        Record::Etcd(member, etcd::Record::Role { role: Role::Follower, .. }) => {
-            end_leadership(lanes, topology.name(topology.master(*member)), at);
-        }
-        Record::Etcd(_, etcd::Record::Said(line))
-            if matches!(line.sentence, Sentence::Store(Store::Restored { .. })) =>
-        {
-            lanes.upheavals.push(at);
+        Record::Stopped(Component::Etcd(member))
+        | Record::Etcd(member, etcd::Record::Role { role: Role::Follower, .. }) => {
+            end_leadership(summary, topology.name(topology.master(*member)), at);
         }
         Record::Etcd(at_master, etcd::Record::Role { role: Role::Leader, term, .. }) => {
             let host = topology.name(topology.master(*at_master)).clone();
             mark(MarkerKind::Leader, ActivityEvent::BecameLeader(host.clone(), *term));
-            lanes.terms.push(TermBand { from: at, term: *term, leader: Some(host) });
+            summary.terms.push(TermBand { from: at, term: *term, leader: Some(host) });
         }
-        Record::Etcd(_, etcd::Record::Role { role: Role::Candidate, term, .. }) => {
-            lanes.elections.push(at);
-            if lanes.terms.last().is_some_and(|band| band.term >= *term) {
-                return;
-            }
-            lanes.terms.push(TermBand { from: at, term: *term, leader: None });
-        }
-        Record::Etcd(_, etcd::Record::Written { .. })
-            if lanes.writes.last() != Some(&at) && is_apart(lanes.writes.last().copied()) =>
+        Record::Etcd(_, etcd::Record::Role { role: Role::Candidate, term, .. })
+            if summary.terms.last().is_none_or(|band| band.term < *term) =>
         {
-            lanes.writes.push(at);
+            summary.terms.push(TermBand { from: at, term: *term, leader: None });
         }
-        Record::Scheduler(_, scheduler::Record::Decided(decision)) => {
-            if let Decided::Unschedulable(..) = &decision.result
+        Record::Scheduler(_, scheduler::Record::Decided(decision))
+            if matches!(decision.result, Decided::Unschedulable(..))
                 && decision.attempt == 1
-                && is_apart(last_marker)
-            {
-                mark(MarkerKind::Trouble, events::decision_event(decision));
-            }
-            if is_apart(lanes.decisions.last().copied()) {
-                lanes.decisions.push(at);
-            }
+                && last_marker.is_none_or(|it| !is_crowded(session, it, at)) =>
+        {
+            mark(MarkerKind::Trouble, events::decision_event(decision));
         }
         _ => {}
     }

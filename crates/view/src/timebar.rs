@@ -1,17 +1,15 @@
-//! The timeline: the history as lanes, and the geometry for drawing them.
+//! The time bar: a summary of the history, and the geometry of its scrubber.
 //!
 //! There are two coordinate spaces: simulated time since the start, and pixels from the left edge
-//! of the lanes. Only a [`Scale`] converts between them. The size of the output is bounded by the
-//! width of the lanes, however long the history is.
+//! of the scrubber. Only a [`Scale`] converts between them. The size of the output is bounded by
+//! the width, however long the history is.
 
-use std::fmt::Write as _;
 use std::time::Duration;
 
 use crate::traffic::lane::RequestsLane;
 use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
 
-use super::format;
 use super::story::ActivityEvent;
 
 /// A period with one Raft term.
@@ -74,7 +72,9 @@ pub struct Marker {
     pub deed: ActivityEvent,
 }
 
-/// The history, reduced to the data that the lanes draw. Every list is in time order.
+/// The history, reduced to what the time bar shows. Every list is in time order.
+///
+/// The page draws neither the lists of times nor `ghost`, so only the library fills them.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct LanesView {
     /// The last recorded time.
@@ -134,7 +134,7 @@ pub struct Preview<'a> {
 }
 
 /// Pads `extent` so that "now" does not touch the frame. The result grows in steps of about a
-/// tenth, so the lanes rarely rescale during playback.
+/// tenth, so the scrubber rarely rescales during playback.
 fn padded(extent: Duration) -> Duration {
     let micros = u64::try_from((extent + extent / 40).as_micros()).unwrap_or(u64::MAX / 2);
     let step = (1 << micros.max(16).ilog2()) / 8;
@@ -224,19 +224,8 @@ pub struct Scale {
     /// The times at the left and the right edge.
     from: Duration,
     to: Duration,
-    /// The width of the lanes in pixels.
+    /// The width of the scrubber in pixels.
     pub width: f64,
-}
-
-/// The geometry of a [`TermBand`].
-#[derive(Clone, PartialEq, Debug)]
-pub struct BandShape {
-    /// The left edge in pixels.
-    pub x: f64,
-    /// The width in pixels.
-    pub width: f64,
-    pub term: u64,
-    pub leader: Option<SmolStr>,
 }
 
 /// A cluster of markers drawn as one.
@@ -248,14 +237,6 @@ pub struct MarkerShape {
     pub index: usize,
     /// The number of markers.
     pub count: usize,
-}
-
-/// A labeled tick on the time axis.
-#[derive(Clone, PartialEq, Debug)]
-pub struct AxisTick {
-    /// The position in pixels.
-    pub x: f64,
-    pub label: String,
 }
 
 impl Scale {
@@ -286,95 +267,6 @@ impl Scale {
         self.time(x + pixels / 2.0).saturating_sub(self.time(x - pixels / 2.0))
     }
 
-    /// Returns the visible term bands.
-    pub fn bands(&self, terms: &[TermBand], end: Duration) -> Vec<BandShape> {
-        let ends = terms.iter().skip(1).map(|band| band.from).chain([end]);
-        (terms.iter().zip(ends))
-            .filter_map(|(band, to)| {
-                let left = self.x(band.from).max(0.0);
-                let right = self.x(to).min(self.width);
-                (right > left).then(|| BandShape {
-                    x: left,
-                    width: right - left,
-                    term: band.term,
-                    leader: band.leader.clone(),
-                })
-            })
-            .collect()
-    }
-
-    /// Buckets `times` into ticks two pixels wide, and returns each tick's position and count.
-    pub fn ticks(&self, times: &[Duration]) -> Vec<(f64, u32)> {
-        let start = times.partition_point(|&at| at < self.from);
-        let mut ticks: Vec<(f64, u32)> = Vec::new();
-        for &at in &times[start..] {
-            let x = self.x(at);
-            if x > self.width {
-                break;
-            }
-            let bucket = (x / 2.0).floor() * 2.0 + 1.0;
-            match ticks.last_mut() {
-                Some((last, count)) if (*last - bucket).abs() < 0.5 => *count += 1,
-                _ => ticks.push((bucket, 1)),
-            }
-        }
-        ticks
-    }
-
-    /// Returns the ticks as one SVG path for a lane of `height` pixels. Busier ticks are taller.
-    pub fn ticks_path(&self, times: &[Duration], height: f64) -> String {
-        let mut path = String::new();
-        for (x, count) in self.ticks(times) {
-            let fraction = match count {
-                1 => 0.5,
-                2..=3 => 0.66,
-                4..=7 => 0.83,
-                _ => 1.0,
-            };
-            let tall = height * fraction;
-            // Writing to a string cannot fail.
-            let _ = write!(path, "M{x:.0} {:.1}v{tall:.1}", (height - tall) / 2.0);
-        }
-        path
-    }
-
-    /// Returns the ready and desired pod counts as two stepped SVG paths for a lane of `height`
-    /// pixels. They begin at the first point.
-    pub fn ready_paths(
-        &self,
-        points: &[ReadyPoint],
-        end: Duration,
-        height: f64,
-    ) -> (String, String) {
-        let max_count = points.iter().map(|point| point.ready.max(point.wanted)).max();
-        let max_count = f64::from(max_count.unwrap_or(0).max(1));
-        let y = |amount: u32| height - 1.5 - f64::from(amount) / max_count * (height - 3.0);
-        let right = self.x(end).min(self.width);
-        let left = points.first().map_or(right, |point| self.x(point.at).max(0.0).min(right));
-        let line = |amount: fn(&ReadyPoint) -> u32| {
-            let before = points.partition_point(|point| point.at <= self.from);
-            let first = points.get(before.saturating_sub(1)).map_or(0, amount);
-            let mut path = format!("M{left:.0} {:.1}", y(first));
-            let mut last = first;
-            for (index, point) in points.iter().enumerate().skip(before) {
-                let x = self.x(point.at).max(0.0);
-                if x > right {
-                    break;
-                }
-                // Of the points within one pixel, the last holds from there on.
-                let is_replaced =
-                    points.get(index + 1).is_some_and(|it| self.x(it.at) as i64 == x as i64);
-                if amount(point) != last && !is_replaced {
-                    last = amount(point);
-                    let _ = write!(path, "H{x:.1}V{:.1}", y(last));
-                }
-            }
-            let _ = write!(path, "H{right:.1}");
-            path
-        };
-        (line(|point| point.ready), line(|point| point.wanted))
-    }
-
     /// Returns the visible markers, merging those less than `gap` pixels apart.
     pub fn markers(&self, markers: &[Marker], gap: f64) -> Vec<MarkerShape> {
         let mut shapes: Vec<MarkerShape> = Vec::new();
@@ -395,31 +287,6 @@ impl Scale {
             }
         }
         shapes
-    }
-
-    /// Returns axis ticks at least `gap` pixels apart, at round times.
-    pub fn axis(&self, gap: f64) -> Vec<AxisTick> {
-        const STEPS_MS: [u64; 19] = [
-            1, 2, 5, 10, 20, 50, 100, 200, 500, 1_000, 2_000, 5_000, 10_000, 30_000, 60_000,
-            300_000, 600_000, 1_800_000, 3_600_000,
-        ];
-        let Self { from, to, .. } = *self;
-        let min_step_ms = self.seconds() * gap / self.width * 1000.0;
-        let step = (STEPS_MS.into_iter())
-            .find(|&step| step as f64 >= min_step_ms)
-            .unwrap_or((min_step_ms / 3_600_000.0).ceil() as u64 * 3_600_000);
-        let step = Duration::from_millis(step);
-        let mut at = Duration::ZERO;
-        if from > at {
-            let steps = from.as_millis().div_ceil(step.as_millis());
-            at = Duration::from_millis((steps * step.as_millis()) as u64);
-        }
-        let mut ticks = Vec::new();
-        while at <= to {
-            ticks.push(AxisTick { x: self.x(at), label: format::axis(at) });
-            at += step;
-        }
-        ticks
     }
 }
 
@@ -455,14 +322,6 @@ mod tests {
     }
 
     #[test]
-    fn tick_count_is_bounded_by_the_width() {
-        let times: Vec<Duration> = (0..100_000).map(|n| Duration::from_micros(n * 100)).collect();
-        let ticks = scale(0, 10_000).ticks(&times);
-        assert_eq!(ticks.len(), 500);
-        assert_eq!(ticks.iter().map(|tick| tick.1).sum::<u32>(), 100_000);
-    }
-
-    #[test]
     fn full_history_is_padded_and_rarely_rescales() {
         let mut scales = 0;
         let mut last = Duration::ZERO;
@@ -478,14 +337,6 @@ mod tests {
     }
 
     #[test]
-    fn bands_end_where_the_next_begins() {
-        let band = |from, term| TermBand { from: ms(from), term, leader: None };
-        let shapes = scale(0, 4000).bands(&[band(0, 1), band(1000, 2), band(9000, 3)], ms(9500));
-        let edges: Vec<(f64, f64)> = shapes.iter().map(|s| (s.x, s.width)).collect();
-        assert_eq!(edges, [(0.0, 250.0), (250.0, 750.0)]);
-    }
-
-    #[test]
     fn close_markers_merge_into_the_most_important_one() {
         let markers = [
             marker(100, MarkerKind::Command),
@@ -496,40 +347,6 @@ mod tests {
         let shapes = scale(0, 1000).markers(&markers, 12.0);
         let seen: Vec<(usize, usize)> = shapes.iter().map(|s| (s.index, s.count)).collect();
         assert_eq!(seen, [(1, 3), (3, 1)]);
-    }
-
-    #[test]
-    fn ready_pods_are_a_step_line() {
-        let point = |at, ready| ReadyPoint { at: ms(at), ready, wanted: 2 };
-        let points = [point(0, 0), point(500, 1), point(700, 2)];
-        let (ready, wanted) = scale(0, 1000).ready_paths(&points, ms(800), 13.0);
-        assert_eq!(ready, "M0 11.5H500.0V6.5H700.0V1.5H800.0");
-        assert_eq!(wanted, "M0 1.5H800.0");
-    }
-
-    #[test]
-    fn the_lines_meet_when_pods_become_ready_within_one_pixel() {
-        let point = |at, ready| ReadyPoint { at: ms(at), ready, wanted: 3 };
-        let points = [point(0, 0), point(50_010, 1), point(50_020, 2), point(50_030, 3)];
-        let (ready, wanted) = scale(0, 100_000).ready_paths(&points, ms(80_000), 13.0);
-        assert_eq!(ready, "M0 11.5H500.3V1.5H800.0");
-        assert_eq!(wanted, "M0 1.5H800.0");
-    }
-
-    #[test]
-    fn ready_pods_are_not_drawn_before_they_were_counted() {
-        let points = [ReadyPoint { at: ms(600), ready: 2, wanted: 2 }];
-        let ready = |scale: Scale| scale.ready_paths(&points, ms(800), 13.0).0;
-        assert_eq!(ready(scale(0, 1000)), "M600 1.5H800.0");
-        assert_eq!(ready(scale(0, 500)), "M1000 1.5H1000.0");
-        assert_eq!(ready(scale(700, 800)), "M0 1.5H1000.0");
-    }
-
-    #[test]
-    fn axis_ticks_are_round_times() {
-        let labels: Vec<String> =
-            (scale(0, 5000).axis(120.0).into_iter()).map(|tick| tick.label).collect();
-        assert_eq!(labels, ["0 s", "1 s", "2 s", "3 s", "4 s", "5 s"]);
     }
 
     #[test]
