@@ -1,4 +1,4 @@
-//! The first tab of a workload: its problem, its replicas, its rollout and the next things to try.
+//! The first tab of a workload: its replicas, its problem, its rollout and the next things to try.
 
 use leptos::prelude::*;
 
@@ -49,8 +49,8 @@ pub fn Workload(id: ObjectId) -> impl IntoView {
     let can_scale = id.kind != "DaemonSet";
     view! {
         <div class="application inspector__workload">
-            <div class="info-panel">{move || blocks::all(page, problems.get())}</div>
             {can_scale.then(|| view! { <Replicas id=id/> })}
+            <div class="info-panel">{move || blocks::all(page, problems.get())}</div>
             {move || blocks::all(page, rollout.get())}
             {move || blocks::all(page, suggestions.get())}
         </div>

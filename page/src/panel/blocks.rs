@@ -102,8 +102,8 @@ fn suggestions(page: Page, advice: String, buttons: Vec<(String, ButtonAction)>)
     view! {
         <section class="inspector__section application__next">
             <h3>{orrery_i18n::application::NEXT[page.lang.get()]}</h3>
-            {is_advised.then(|| view! { <p>{advice}</p> })}
             {button_row(page, buttons, is_advised)}
+            {is_advised.then(|| view! { <p>{advice}</p> })}
         </section>
     }
     .into_any()
