@@ -3,9 +3,10 @@
 use leptos::prelude::*;
 
 use crate::page::page;
-use crate::text::t;
+use crate::text::{RichText, t};
 use orrery_i18n::Lang;
 use orrery_view::inspector::{Decision, NodeScore, NodeVerdict};
+use orrery_view::story::TextSpan;
 use orrery_view::subject::Subject;
 
 /// The table of node scores.
@@ -24,7 +25,7 @@ pub fn DecisionTable(
         view! { <th scope="col" data-tip=tip>{short}</th> }
     });
     let headers = scored.then(|| headers.collect_view());
-    let rows: Vec<NodeScore> = decision.ranked().into_iter().cloned().collect();
+    let rows = decision.ranked().into_iter().map(|it| node_row(it.clone(), width)).collect_view();
     let message = decision.message.to_string();
     view! {
         {(!message.is_empty()).then(|| view! { <p class="verdict">{message}</p> })}
@@ -39,26 +40,17 @@ pub fn DecisionTable(
                     {(!scored).then(|| view! { <td></td> })}
                 </tr>
             </thead>
-            <tbody>
-                {rows
-                    .into_iter()
-                    .map(|row| view! { <NodeRow row=row width=width/> })
-                    .collect_view()}
-            </tbody>
+            <tbody>{rows}</tbody>
         </table>
         </div>
     }
 }
 
-#[component]
-fn NodeRow(
-    row: NodeScore,
-    /// The number of cells after the node name.
-    width: usize,
-) -> impl IntoView {
+/// Renders a node, with `width` cells after its name.
+fn node_row(row: NodeScore, width: usize) -> impl IntoView {
     let page = page();
     let total = row.total();
-    let subject = Subject::node(&row.node);
+    let name = vec![TextSpan::Link(row.node.clone(), Subject::node(&row.node))];
     let rest = match row.verdict {
         NodeVerdict::Scored(scores) => {
             let cells = scores.into_iter().map(|score| view! { <td>{score}</td> });
@@ -74,13 +66,7 @@ fn NodeRow(
     view! {
         <tr class="scores__row" class:scores__row--chosen=row.chosen>
             <th scope="row">
-                <button
-                    type="button"
-                    class="sentence__link"
-                    on:click=move |_| page.select(subject.clone())
-                >
-                    {row.node.to_string()}
-                </button>
+                <RichText sentence=name/>
                 {row.chosen.then(|| view! { <span class="unseen">{t(Lang::score_chosen)}</span> })}
             </th>
             {rest}

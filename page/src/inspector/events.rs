@@ -6,7 +6,7 @@ use leptos::prelude::*;
 
 use crate::icons::Icon;
 use crate::page::page;
-use crate::text::t;
+use crate::text::label;
 use crate::widgets::Empty;
 use orrery_i18n::Lang;
 use orrery_view::format::instant;
@@ -15,27 +15,14 @@ use orrery_view::inspector::{EventView, InspectorView};
 #[component]
 pub fn Events(view: Arc<InspectorView>) -> impl IntoView {
     if view.events.is_empty() {
-        let (title, hint) = (t(Lang::no_events), t(Lang::no_events_hint));
-        return view! {
-            <Empty
-                icon="record"
-                title=Signal::derive(move || title().to_string())
-                hint=Signal::derive(move || hint().to_string())
-            />
-        }
-        .into_any();
+        let hint = label(Lang::no_events_hint);
+        return view! { <Empty icon="record" title=label(Lang::no_events) hint=hint/> }.into_any();
     }
-    let events = view.events.clone().into_iter();
-    view! {
-        <ol class="events">
-            {events.map(|event| view! { <EventItem event=event/> }).collect_view()}
-        </ol>
-    }
-    .into_any()
+    let items = view.events.iter().cloned().map(item).collect_view();
+    view! { <ol class="events">{items}</ol> }.into_any()
 }
 
-#[component]
-fn EventItem(event: EventView) -> impl IntoView {
+fn item(event: EventView) -> impl IntoView {
     let page = page();
     let (from, count) = (event.from.to_string(), event.count);
     let source = move || page.lang.get().event_from(&from, count);

@@ -7,7 +7,7 @@ use crate::text::t;
 use orrery_i18n::Lang;
 use orrery_view::inspector::{ComponentActivity, Queue};
 
-use super::summary::FieldView;
+use super::summary::field;
 
 #[component]
 pub fn QueuesView(activity: ComponentActivity) -> impl IntoView {
@@ -29,8 +29,6 @@ pub fn QueuesView(activity: ComponentActivity) -> impl IntoView {
         {is_idle.then(|| view! { <p class="dim">{t(Lang::queues_empty)}</p> })}
         <dl class="fields">{queues.into_iter().map(queue).collect_view()}</dl>
         <h3 class="section-title">{t(Lang::recent_activity)}</h3>
-        <dl class="fields">
-            {last.into_iter().map(|field| view! { <FieldView field=field/> }).collect_view()}
-        </dl>
+        <dl class="fields">{last.into_iter().map(field).collect_view()}</dl>
     }
 }

@@ -3,52 +3,36 @@
 use leptos::prelude::*;
 
 use crate::page::page;
-use crate::text::StateIcon;
+use crate::text::{RichText, StateIcon};
 use orrery_view::inspector::{Field, Section, Value};
+use orrery_view::story::TextSpan;
 
 /// The fields, grouped into sections.
 #[component]
 pub fn Summary() -> impl IntoView {
     let summary = page().store.summary;
-    let section = |section| view! { <SectionView section=section/> };
     move || summary.get().into_iter().map(section).collect_view()
 }
 
-#[component]
-fn SectionView(section: Section) -> impl IntoView {
+fn section(section: Section) -> impl IntoView {
     let title = section.title.to_string();
     view! {
         {(!title.is_empty()).then(|| view! { <h3 class="section-title">{title}</h3> })}
-        <dl class="fields">
-            {section
-                .fields
-                .into_iter()
-                .map(|field| view! { <FieldView field=field/> })
-                .collect_view()}
-        </dl>
+        <dl class="fields">{section.fields.into_iter().map(field).collect_view()}</dl>
     }
 }
 
-/// A key and its value in a description list.
-#[component]
-pub fn FieldView(field: Field) -> impl IntoView {
-    let page = page();
+/// Renders a key and its value in a description list.
+pub fn field(field: Field) -> impl IntoView {
     let value = match field.value {
         Value::Text(text) => text.to_string().into_any(),
         Value::State(state, status) => view! {
             <span class="with-look"><StateIcon state=Signal::stored(state)/>{status.to_string()}</span>
         }
         .into_any(),
-        Value::Link(text, subject) => view! {
-            <button
-                type="button"
-                class="sentence__link"
-                on:click=move |_| page.select(subject.clone())
-            >
-                {text.to_string()}
-            </button>
+        Value::Link(text, subject) => {
+            view! { <RichText sentence=vec![TextSpan::Link(text, subject)]/> }.into_any()
         }
-        .into_any(),
         Value::Chips(chips) => {
             let chip =
                 |text: smol_str::SmolStr| view! { <span class="chip">{text.to_string()}</span> };

@@ -128,7 +128,7 @@ fn table(page: Page, headers: Vec<String>, rows: Vec<Vec<Cell>>) -> AnyView {
     let head = |name: String| {
         let is_hidden = name.is_empty();
         let name = if is_hidden { page.lang.get().dashboard_actions().to_owned() } else { name };
-        view! { <th scope="col"><span class:info-panel__unseen=is_hidden>{name}</span></th> }
+        view! { <th scope="col"><span class:unseen=is_hidden>{name}</span></th> }
     };
     let row = |cells: Vec<Cell>| {
         let cells = cells.into_iter().map(|it| view! { <td>{cell(page, it)}</td> });

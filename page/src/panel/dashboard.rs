@@ -6,7 +6,7 @@ use super::{blocks, panel_memo};
 use crate::derived::memo;
 use crate::objects::Objects;
 use crate::page::page;
-use crate::text::t;
+use crate::text::{label, t};
 use crate::url;
 use crate::widgets::Segmented;
 use crate::widgets::segmented;
@@ -33,12 +33,9 @@ pub fn Dashboard() -> impl IntoView {
     let topic = move || TABS[tab.get()].2.map(|topic| topic(filter.get()));
     let panel = panel_memo(page, topic);
     let choices = memo(move || panel.with(|panel| panel.dropdowns.clone()));
-    let text = move |text: fn(Lang) -> &'static str| {
-        Signal::derive(move || text(page.lang.get()).to_string())
-    };
     let tabs = (0..).zip(TABS).map(|(value, tab)| segmented::Choice {
         value,
-        label: text(tab.1),
+        label: label(tab.1),
         hint: Signal::stored(String::new()),
     });
     let choose = move |at: usize| {
@@ -53,7 +50,7 @@ pub fn Dashboard() -> impl IntoView {
             <div class="dashboard__bar">
                 <Segmented
                     name="dashboard"
-                    label=text(Lang::dashboard_view)
+                    label=label(Lang::dashboard_view)
                     choices=tabs.collect()
                     chosen=tab
                     on_choose=choose

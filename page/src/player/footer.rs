@@ -5,7 +5,7 @@ use leptos::prelude::*;
 use super::{PlayerState, act, navigate};
 use crate::learn::{entries, open_lesson, show_learn};
 use crate::page::Page;
-use crate::walkthrough::PlayButton;
+use crate::timebar::play_button;
 use orrery_ui_model::intent::Intent;
 use orrery_view::course::Path;
 use orrery_view::editor::ExampleView;
@@ -47,7 +47,7 @@ pub fn footer(page: Page, state: PlayerState) -> Vec<AnyView> {
     }
     let mut buttons = Vec::from_iter((total > 1 && !in_exam).then(|| back(page, state, current)));
     if !page.store.has_player() && current + 1 < total {
-        buttons.push(PlayButton().into_any());
+        buttons.push(play_button("player-play", "icon-button--framed walkthrough__play"));
     }
     match step.phase {
         Phase::Predicting => {

@@ -12,7 +12,7 @@ use std::time::Duration;
 use leptos::prelude::*;
 
 pub use menu::menu_groups;
-pub use transport::PLAY_BUTTON;
+pub use transport::{PLAY_BUTTON, play_button};
 
 use crate::derived::{distinct, memo};
 use crate::page::{Page, page};

@@ -18,42 +18,29 @@ pub fn Preview(
     scale: Memo<Scale>,
 ) -> impl IntoView {
     let page = page();
-    let lanes = page.store.lanes;
-    let content = move || {
+    move || {
         let x = at_px.get()?;
         let scale = scale.get();
         let lang = page.lang.get();
         let time = scale.time(x);
         let near = scale.span(x, 16.0) / 2;
-        let details = lanes.with(|lanes| {
-            let preview = lanes.preview(time, near);
-            let term = preview.term.map(|band| match &band.leader {
-                Some(leader) => lang.term_of(band.term, leader),
-                None => lang.electing().to_string(),
-            });
-            let ready = preview.ready.map(|(ready, desired)| lang.ready_of(ready, desired));
-            let marker = preview.marker.map(|marker| lang.event(&marker.deed));
-            (term, ready, marker)
+        let lanes = page.store.lanes.get();
+        let preview = lanes.preview(time, near);
+        let term = preview.term.map(|band| match &band.leader {
+            Some(leader) => lang.term_of(band.term, leader),
+            None => lang.electing().to_string(),
         });
+        let ready = preview.ready.map(|(ready, desired)| lang.ready_of(ready, desired));
+        let marker = preview.marker.map(|marker| lang.event(&marker.deed));
         let left =
             x.clamp(HALF_PX.min(scale.width / 2.0), (scale.width - HALF_PX).max(scale.width / 2.0));
-        Some((left, time, details))
-    };
-    move || {
-        content().map(|(left, time, (term, ready, marker))| {
-            let marker = marker.map(|sentence| {
-                view! {
-                    <p class="preview__marker"><PlainText sentence=sentence/></p>
-                }
-            });
-            view! {
-                <div class="preview" style=format!("left:{left:.1}px") aria-hidden="true">
-                    <p class="preview__time">{instant(time)}</p>
-                    {term.map(|term| view! { <p>{term}</p> })}
-                    {ready.map(|ready| view! { <p>{ready}</p> })}
-                    {marker}
-                </div>
-            }
+        Some(view! {
+            <div class="preview" style=format!("left:{left:.1}px") aria-hidden="true">
+                <p class="preview__time">{instant(time)}</p>
+                {term.map(|term| view! { <p>{term}</p> })}
+                {ready.map(|ready| view! { <p>{ready}</p> })}
+                {marker.map(|it| view! { <p class="preview__marker"><PlainText sentence=it/></p> })}
+            </div>
         })
     }
 }

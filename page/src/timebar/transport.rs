@@ -24,16 +24,11 @@ pub const PLAY_BUTTON: &str = "time-play";
 pub fn Buttons() -> impl IntoView {
     let page = page();
     let store = page.store;
-    let playing = store.playing;
     let at_start = distinct(move || store.clock.with(|clock| clock.position == 0));
     let step = move |back: bool| {
         let grain = store.clock.with_untracked(|clock| clock.grain);
         page.send(Intent::Step { grain, back });
     };
-    let play_label = Signal::derive(move || {
-        let lang = page.lang.get();
-        if playing.get() { lang.pause() } else { lang.play() }.to_string()
-    });
     let is_primary =
         memo(move || store.has_trace() || page.centre.get() == Centre::Raft && !store.has_lesson());
     let next_label = move || (!is_primary.get()).then(|| page.lang.get().step_forward());
@@ -44,14 +39,7 @@ pub fn Buttons() -> impl IntoView {
             disabled=Signal::from(at_start)
             on_click=move |_| step(true)
         />
-        <IconButton
-            id=PLAY_BUTTON key="K"
-            icon=Signal::derive(move || if playing.get() { "pause" } else { "play" })
-            label=play_label
-            on_click=move |_| {
-                page.send(if playing.get_untracked() { Intent::Pause } else { Intent::Play });
-            }
-        />
+        {play_button(PLAY_BUTTON, "")}
         <button
             type="button"
             id="time-next"
@@ -65,6 +53,27 @@ pub fn Buttons() -> impl IntoView {
             <Icon name="step-forward"/>
         </button>
     }
+}
+
+/// Renders a button that plays and pauses.
+pub fn play_button(id: &'static str, class: &'static str) -> AnyView {
+    let page = page();
+    let playing = page.store.playing;
+    let play_label = Signal::derive(move || {
+        let lang = page.lang.get();
+        if playing.get() { lang.pause() } else { lang.play() }.to_string()
+    });
+    view! {
+        <IconButton
+            id=id class=class key="K"
+            icon=Signal::derive(move || if playing.get() { "pause" } else { "play" })
+            label=play_label
+            on_click=move |_| {
+                page.send(if playing.get_untracked() { Intent::Pause } else { Intent::Play });
+            }
+        />
+    }
+    .into_any()
 }
 
 /// The button that leaves a story or a trace.

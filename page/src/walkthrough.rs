@@ -1,11 +1,7 @@
 //! Walkthroughs: the numbered steps of a command trace or a chain of causes.
 
-mod step_badge;
-
 use leptos::html;
 use leptos::prelude::*;
-
-pub use step_badge::StepBadge;
 
 use super::derived::memo;
 use super::dom;
@@ -13,11 +9,10 @@ use super::icons::Icon;
 use super::network::MatchedRules;
 use super::page::{Page, page};
 use super::text::{PlainText, t};
-use super::widgets::{Button, IconButton};
+use super::widgets::Button;
 use orrery_i18n::Lang;
 use orrery_ui_model::intent::Intent;
-use orrery_view::clock::SeekTo;
-use orrery_view::clock::StepSize;
+use orrery_view::clock::{SeekTo, StepSize};
 use orrery_view::format::instant;
 use orrery_view::walkthrough::{Step, StepMessage, adjacent_step, current_step};
 
@@ -43,10 +38,12 @@ pub fn Walkthrough(
         }
         now
     });
-    let step = move |(number, step)| {
-        view! { <StepItem number=number step=step is_story=is_story now=now/> }
-    };
-    view! { <ol class="walkthrough" class:walkthrough--trace=is_story node_ref=list>{steps.into_iter().enumerate().map(step).collect_view()}</ol> }
+    let items = steps.into_iter().enumerate().map(|(number, step)| {
+        let target = if is_story { SeekTo::Step(number) } else { step.seek_target() };
+        item(page, number, step, target, now)
+    });
+    let items = items.collect_view();
+    view! { <ol class="walkthrough" class:walkthrough--trace=is_story node_ref=list>{items}</ol> }
 }
 
 /// Scrolls the current step into view by the shortest distance.
@@ -61,7 +58,7 @@ fn reveal(list: NodeRef<html::Ol>) {
 }
 
 /// Returns a memo of the current step's index.
-pub fn now(page: Page) -> Memo<Option<usize>> {
+fn now(page: Page) -> Memo<Option<usize>> {
     memo(move || {
         // Avoid subscribing to the clock while there are no steps.
         if page.store.inspector.with(|view| view.as_ref().is_none_or(|it| it.steps().is_empty())) {
@@ -72,31 +69,20 @@ pub fn now(page: Page) -> Memo<Option<usize>> {
     })
 }
 
-#[component]
-fn StepItem(
-    /// The step's zero-based index.
+/// Renders the step with the index `number`, which a press seeks to.
+fn item(
+    page: Page,
     number: usize,
     step: Step,
-    /// Whether the step belongs to a command trace.
-    is_story: bool,
-    /// The current step's index.
+    target: SeekTo,
     now: Memo<Option<usize>>,
-) -> impl IntoView {
-    let page = page();
-    let target = if is_story { SeekTo::Step(number) } else { step.seek_target() };
-    let (at, content) = (step.at, step.content.clone());
+) -> AnyView {
     let is_now = memo(move || now.get() == Some(number));
     let is_later = move || now.get().is_none_or(|now| now < number);
-    let title = {
-        let content = step.content.clone();
-        move || page.lang.get().step(&content)
-    };
-    let note = {
-        let content = step.content.clone();
-        move || page.lang.get().step_note(&content)
-    };
-    let is_error = step.is_failure();
-    let (requests, total) = (StoredValue::new(step.messages), step.messages_total);
+    let is_failure = step.is_failure();
+    let time = instant(step.at);
+    let content = step.content.clone();
+    let title = move || view! { <PlainText sentence=page.lang.get().step(&content)/> };
     view! {
         <li
             class="walkthrough__step"
@@ -109,38 +95,24 @@ fn StepItem(
                 aria-current=move || is_now.get().then_some("step")
                 on:click=move |_| page.send(Intent::Seek(target))
             >
-                <StepBadge step=number is_error=is_error now=now/>
-                <span class="walkthrough__title">
-                    {move || view! { <PlainText sentence=title()/> }}
+                <span class="disc" class:disc--trouble=is_failure>
+                    {is_failure.then(|| view! { <Icon name="close"/> })}
+                    <span class:unseen=is_failure>{number + 1}</span>
                 </span>
-                <span class="walkthrough__time">{instant(at)}</span>
+                <span class="walkthrough__title">{title}</span>
+                <span class="walkthrough__time">{time}</span>
             </button>
-            <Show when=move || is_now.get()>
-                <p class="walkthrough__note">
-                    {
-                        let note = note.clone();
-                        move || view! { <PlainText sentence=note()/> }
-                    }
-                </p>
-                <MatchedRules content=content.clone()/>
-                {requests.with_value(|requests| (!requests.is_empty()).then(|| {
-                    view! { <Requests requests=requests.clone() total=total/> }
-                }))}
-            </Show>
+            {move || is_now.get().then(|| details(page, &step))}
         </li>
     }
+    .into_any()
 }
 
-/// The requests that make up a step.
-#[component]
-fn Requests(
-    /// The first few requests.
-    requests: Vec<StepMessage>,
-    /// The total number of requests.
-    total: usize,
-) -> impl IntoView {
-    let page = page();
-    let more = total - requests.len();
+/// Renders the current step's note, rules and requests.
+fn details(page: Page, step: &Step) -> AnyView {
+    let lang = page.lang.get();
+    let total = step.messages_total;
+    let more = total - step.messages.len();
     let item = move |request: StepMessage| {
         let position = request.position;
         view! {
@@ -157,13 +129,21 @@ fn Requests(
             </li>
         }
     };
+    let requests = (total > 0).then(|| {
+        view! {
+            <details class="walkthrough__requests">
+                <summary>{lang.messages_count(total)}</summary>
+                <ol>{step.messages.iter().cloned().map(item).collect_view()}</ol>
+                {(more > 0).then(|| view! { <p>{lang.and_more(more)}</p> })}
+            </details>
+        }
+    });
     view! {
-        <details class="walkthrough__requests">
-            <summary>{move || page.lang.get().messages_count(total)}</summary>
-            <ol>{requests.into_iter().map(item).collect_view()}</ol>
-            {(more > 0).then(|| view! { <p>{move || page.lang.get().and_more(more)}</p> })}
-        </details>
+        <p class="walkthrough__note"><PlainText sentence=lang.step_note(&step.content)/></p>
+        <MatchedRules content=step.content.clone()/>
+        {requests}
     }
+    .into_any()
 }
 
 /// The Back and Next buttons. They stay mounted as steps are added.
@@ -185,19 +165,11 @@ pub fn WalkthroughFooter() -> impl IntoView {
             page.send(Intent::Seek(next));
         }
     };
-    let steps = memo(move || {
-        page.store.inspector.with(|view| {
-            let view = view.as_ref()?;
-            Some((
-                view.steps().len(),
-                view.walkthrough.as_ref().is_some_and(|story| story.is_ongoing),
-            ))
+    let at_end = move || {
+        page.store.inspector.get().is_none_or(|view| {
+            let is_ongoing = view.walkthrough.as_ref().is_some_and(|it| it.is_ongoing);
+            !is_ongoing && now.get().is_some_and(|now| now + 1 >= view.steps().len())
         })
-    });
-    let at_end = move || match steps.get() {
-        Some((_, true)) => false,
-        Some((steps, false)) => now.get().is_some_and(|now| now + 1 >= steps),
-        None => true,
     };
     view! {
         <div class="walkthrough__foot">
@@ -216,23 +188,5 @@ pub fn WalkthroughFooter() -> impl IntoView {
                 <Icon name="right"/>
             </Button>
         </div>
-    }
-}
-
-/// The play/pause button, for layouts in which the steps replace the time bar.
-#[component]
-pub fn PlayButton() -> impl IntoView {
-    let page = page();
-    let playing = page.store.playing;
-    let (play, pause) = (t(Lang::play), t(Lang::pause));
-    view! {
-        <IconButton
-            icon=Signal::derive(move || if playing.get() { "pause" } else { "play" })
-            class="icon-button--framed walkthrough__play"
-            label=Signal::derive(move || if playing.get() { pause() } else { play() }.to_string())
-            on_click=move |_| {
-                page.send(if playing.get_untracked() { Intent::Pause } else { Intent::Play });
-            }
-        />
     }
 }
