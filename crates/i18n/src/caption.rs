@@ -11,6 +11,7 @@ crate::texts! {
     ALL_STEPS = "All steps", "모든 단계";
     ZOOM_IN = "Zoom into the timeline", "타임라인 확대";
     ZOOM_OUT = "Show the whole timeline", "타임라인 전체 보기";
+    AGE_LABEL = "Cluster age", "가동 시간";
     AGE = "Time since the cluster started", "클러스터가 시작된 뒤 흐른 시간";
 
     SEND = "Send", "요청";

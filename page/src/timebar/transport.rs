@@ -129,5 +129,14 @@ pub fn Clock(start: ReadSignal<Duration>) -> impl IntoView {
             None => instant(clock.time),
         }
     });
-    view! { <span class="time-bar__clock" title=t(|lang| texts::AGE[lang])>{text}</span> }
+    let is_age = memo(move || {
+        let is_seeking = page.store.clock.with(|clock| clock.seeking_percent.is_some());
+        !is_seeking && !text.with(String::is_empty)
+    });
+    view! {
+        <span class="time-bar__age" title=t(|lang| texts::AGE[lang])>
+            <span>{move || is_age.get().then(|| texts::AGE_LABEL[page.lang.get()])}</span>
+            <span class="time-bar__clock">{text}</span>
+        </span>
+    }
 }
