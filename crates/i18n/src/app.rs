@@ -60,8 +60,10 @@ texts! {
     claim(name: &str, size: &str) = "Claim `{name}` {size}", "PVC `{name}` {size}";
     budget_min(count: &str) = "Budget `min {count}`", "PDB `최소 {count}`";
     budget_max(count: &str) = "Budget `max {count} down`", "PDB `최대 {count} 중단`";
+    attached(kind: &str, name: &str) = "{kind} `{name}`", "{kind} `{name}`";
     absent(kind: &str, name: &str) = "No {kind} `{name}` (optional)", "{kind} `{name}` 없음(선택)";
     missing(kind: &str, name: &str) = "{kind} `{name}` is missing", "{kind} `{name}` 없음";
+    missing_service(name: &str) = "Service `{name}` is missing", "서비스 `{name}` 없음";
     missing_key(kind: &str, name: &str, key: &str) =
         "{kind} `{name}` has no key `{key}`", "{kind} `{name}`에 `{key}` 키 없음";
     missing_port(name: &str, port: &str) =

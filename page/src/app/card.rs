@@ -102,39 +102,30 @@ fn users(page: Page, card: &CardView, lang: Lang) -> AnyView {
 
 /// Renders the line below a card's name: what is wrong, or else what the card stands for.
 fn summary(page: Page, form: Form, card: &CardView, lang: Lang) -> AnyView {
-    let line = |class: &'static str, text: String| {
-        let tip = text.clone();
-        view! { <p class=class data-tip=tip>{text}</p> }.into_any()
-    };
-    if form != Form::Nodes {
-        return match &card.trouble {
-            Some(trouble) => {
-                line("app-card__line app-card__line--trouble", trouble[lang].to_string())
-            }
-            None if matches!(form, Form::Full | Form::Phone) => {
-                line("app-card__line", card.subtitle.clone())
-            }
-            // A narrow card leaves out the most usual kind.
-            None => line("app-card__line", card.subtitle.replace(" · Deployment", "")),
-        };
-    }
-    let text = match (card.kind, card.services.first()) {
-        (CardKind::Entry, _) => return ().into_any(),
-        (CardKind::Workload, Some(it)) => {
-            format!("Service → {}", lang.ready_endpoints(it.endpoints.len()))
+    let trouble = card.trouble.as_ref().map(|it| it[lang].to_string());
+    let is_trouble = trouble.is_some() && form != Form::Nodes;
+    let endpoints = card.services.first().map(|it| lang.ready_endpoints(it.endpoints.len()));
+    let subtitle = card.subtitle[lang].clone();
+    let text = match (form, card.kind, endpoints) {
+        (Form::Full | Form::Phone, ..) => trouble.unwrap_or(subtitle),
+        // A narrow card leaves out the most usual kind.
+        (Form::Narrow | Form::Compact, ..) => {
+            trouble.unwrap_or(subtitle.replace(&format!(" · {}", lang.kind_name("Deployment")), ""))
         }
-        (_, Some(it)) => lang.ready_endpoints(it.endpoints.len()),
-        _ => match (pods::revisions(page, card), card.tiles.first()) {
-            (Some(revisions), _) => {
+        (_, CardKind::Entry, _) => return ().into_any(),
+        (_, CardKind::Workload, Some(ready)) => format!("{} → {ready}", lang.kind_name("Service")),
+        (_, _, Some(ready)) => ready,
+        _ => {
+            if let Some(revisions) = pods::revisions(page, card) {
                 return view! { <p class="app-card__line">{revisions}</p> }.into_any();
             }
-            (None, Some(tile)) => {
-                card.trouble.as_ref().map_or(&tile.pod.status, |it| &it[lang]).to_string()
-            }
-            (None, None) => card.without_pods[lang].to_string(),
-        },
+            let status = card.tiles.first().map_or(&card.without_pods[lang], |it| &it.pod.status);
+            trouble.unwrap_or(status.to_string())
+        }
     };
-    line("app-card__line", text)
+    let class = dom::classes("app-card__line", &[("trouble", is_trouble)]);
+    let tip = text.clone();
+    view! { <p class=class data-tip=tip>{text}</p> }.into_any()
 }
 
 fn head(page: Page, form: Form, card: &CardView) -> AnyView {
@@ -142,7 +133,8 @@ fn head(page: Page, form: Form, card: &CardView) -> AnyView {
     if card.kind.is_users() {
         return users(page, card, lang);
     }
-    let kind = card.object.as_ref().filter(|_| form == Form::Nodes).map(|it| it.kind.to_string());
+    let object = card.object.as_ref().filter(|_| form == Form::Nodes);
+    let kind = object.map(|it| lang.kind_name(&it.kind).to_owned());
     let ready = card.ready.map(|(ready, wanted)| {
         let class = dom::classes("app-card__ready", &[("short", ready < wanted)]);
         let tip = texts::ready(ready, wanted).text(lang);

@@ -134,6 +134,6 @@ pub(super) fn revisions(page: Page, card: &CardView) -> Option<AnyView> {
         let tip = lang.revision_number(revision.number);
         view! { <span class="app-card__revision" style=style data-tip=tip>{text.text(lang)}</span> }
     };
-    let kind = (workload.kind == "Deployment").then_some("ReplicaSet");
+    let kind = (workload.kind == "Deployment").then_some(lang.kind_name("ReplicaSet"));
     Some(view! { {kind}{counts.into_iter().map(tag).collect_view()} }.into_any())
 }

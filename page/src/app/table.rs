@@ -48,7 +48,7 @@ fn row(page: Page, popover: PopoverState, key: SmolStr) -> AnyView {
         view! {
             <th scope="row">
                 {card::name(page, &card, lang)}
-                <p class="dim">{card.subtitle.clone()}</p>
+                <p class="dim">{card.subtitle[lang].clone()}</p>
                 <strong>{cause}</strong>
             </th>
             <td>

@@ -5,7 +5,7 @@
 use orrery_api::{Object, Resource, Step, Value};
 use orrery_apiserver::printers;
 use orrery_app::{Attachment, Breakage, BrokenReference, Callee, ObjectRef, Objects, Workload};
-use orrery_i18n::{Message, app as texts};
+use orrery_i18n::{Lang, Message, app as texts};
 use orrery_sim::Time;
 use orrery_view::app::{Chip, ChipKind, Words};
 
@@ -13,11 +13,13 @@ use super::{id_of, untranslated};
 
 const CLAIM_TEMPLATES: &str = "volumeClaimTemplates";
 
-fn kind_of(object: &ObjectRef) -> &'static str {
-    match object.resource {
+/// Returns a text that names a kind in each language's own word.
+fn with_kind(resource: Resource, text: &dyn Fn(&str) -> Message) -> Words {
+    let kind = match resource {
         Resource::PERSISTENTVOLUMECLAIMS => "PVC",
         other => other.info().kind,
-    }
+    };
+    [Lang::En, Lang::Ko].map(|lang| text(lang.kind_name(kind)).brief(lang).into())
 }
 
 fn plain(value: &Value) -> String {
@@ -38,7 +40,7 @@ fn autoscaler(object: &Object) -> Words {
 }
 
 fn absent(id: &ObjectRef) -> Words {
-    texts::absent(kind_of(id), id.key.name()).brief_in_both()
+    with_kind(id.resource, &|kind| texts::absent(kind, id.key.name()))
 }
 
 fn attachment(workload: &Workload, Attachment { id, object, .. }: &Attachment) -> Chip {
@@ -59,7 +61,7 @@ fn attachment(workload: &Workload, Attachment { id, object, .. }: &Attachment) -
         Resource::PODDISRUPTIONBUDGETS if !field("maxUnavailable").is_null() => {
             texts::budget_max(&plain(field("maxUnavailable"))).brief_in_both()
         }
-        _ => untranslated(&format!("{} `{}`", kind_of(id), object.name())),
+        _ => with_kind(id.resource, &|kind| texts::attached(kind, object.name())),
     };
     Chip { kind, text, object: Some(id_of(id)) }
 }
@@ -97,7 +99,7 @@ pub(super) fn of(workload: &Workload) -> Vec<Chip> {
             (_, Callee::Outside { .. }) => (ChipKind::Outside, texts::outside(&call.label())),
             // Its card would show the Secret's value.
             (_, Callee::Missing { .. }) if call.is_secret() => {
-                (ChipKind::Broken, texts::missing("Service", &call.label()))
+                (ChipKind::Broken, texts::missing_service(&call.label()))
             }
             _ => continue,
         };
@@ -113,12 +115,12 @@ pub(super) fn near_miss(caller: &Workload, address: &str, meant: &orrery_api::Ke
     }
 }
 
-fn broken(text: Message, referrer: &ObjectRef) -> Chip {
-    Chip { kind: ChipKind::Broken, text: text.brief_in_both(), object: Some(id_of(referrer)) }
+fn broken(text: Words, referrer: &ObjectRef) -> Chip {
+    Chip { kind: ChipKind::Broken, text, object: Some(id_of(referrer)) }
 }
 
 pub(super) fn missing(id: &ObjectRef, referrer: &ObjectRef) -> Chip {
-    broken(texts::missing(kind_of(id), id.key.name()), referrer)
+    broken(with_kind(id.resource, &|kind| texts::missing(kind, id.key.name())), referrer)
 }
 
 /// Returns the labels that a Service or a budget selects.
@@ -140,7 +142,10 @@ pub(super) fn add_broken(chips: &mut Vec<Chip>, reference: &BrokenReference, all
             chips.retain(|chip| chip.text != as_optional);
             return add(chips, missing(id, owner));
         }
-        Breakage::MissingKey(id, key) => texts::missing_key(kind_of(id), id.key.name(), key),
+        Breakage::MissingKey(id, key) => {
+            let text = with_kind(id.resource, &|kind| texts::missing_key(kind, id.key.name(), key));
+            return add(chips, broken(text, owner));
+        }
         Breakage::MissingPort(service, port) => texts::missing_port(service.name(), port),
         Breakage::MissingTargetPort(port) => texts::missing_target_port(port),
         Breakage::SelectsNothing => {
@@ -148,5 +153,5 @@ pub(super) fn add_broken(chips: &mut Vec<Chip>, reference: &BrokenReference, all
             texts::selects_nothing(&labels.unwrap_or_default())
         }
     };
-    add(chips, broken(text, owner));
+    add(chips, broken(text.brief_in_both(), owner));
 }

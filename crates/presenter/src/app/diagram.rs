@@ -6,7 +6,7 @@ use orrery_api::types::{Pod, Service};
 use orrery_api::{Key, Object, Resource};
 use orrery_app::{Call, Callee, Entry, EntryKind, Graph, ObjectRef, Objects, SourceKind, Workload};
 use orrery_cluster::Cluster;
-use orrery_i18n::app as texts;
+use orrery_i18n::{Lang, app as texts};
 use orrery_sim::{SharedSort, VecMap};
 use orrery_view::app::{AppView, CardKind, CardView, EdgeKind, EdgeView};
 
@@ -194,7 +194,7 @@ impl Diagram {
             kind,
             name: id.name.clone(),
             namespace: id.namespace.clone(),
-            subtitle: id.kind.to_string(),
+            subtitle: [Lang::En, Lang::Ko].map(|lang| lang.kind_name(&id.kind).to_owned()),
             object: (!is_missing).then_some(id),
             ..CardView::default()
         });
@@ -227,8 +227,8 @@ impl Diagram {
         let card = &mut self.view.cards[at];
         let mut without_pods = texts::NO_PODS;
         if workload.id.resource == Resource::CRONJOBS {
-            card.subtitle += " · ";
-            card.subtitle += workload.object.part("spec").at("schedule").text();
+            let schedule = workload.object.part("spec").at("schedule").text();
+            card.subtitle = card.subtitle.clone().map(|kind| format!("{kind} · {schedule}"));
             without_pods = texts::NO_RUN;
         } else if workload.replicas == Some(0) {
             without_pods = texts::SCALED_TO_ZERO;
@@ -341,21 +341,26 @@ impl Diagram {
         let has_namespaces = cards.windows(2).any(|pair| pair[0].namespace != pair[1].namespace);
         for card in cards {
             card.chips.shared_sort_by_key(|chip| chip.kind);
-            let mut parts = Vec::from_iter(has_namespaces.then(|| card.namespace.to_string()));
-            if !card.addresses.is_empty() {
-                let mut services = String::from("Service");
-                let mut previous = &card.name;
-                for (name, port) in &card.addresses {
-                    let shown = if name == previous { "" } else { name.as_str() };
-                    services += &format!(" {shown}:{port}");
-                    previous = name;
-                }
-                parts.push(services);
-            }
-            if card.addresses.is_empty() || card.kind == CardKind::Workload {
-                parts.push(card.subtitle.clone());
-            }
-            card.subtitle = parts.join(" · ");
+            card.subtitle = [Lang::En, Lang::Ko].map(|lang| subtitle(card, has_namespaces, lang));
         }
     }
+}
+
+/// Puts a card's namespace and its Services before its kind.
+fn subtitle(card: &CardView, has_namespaces: bool, lang: Lang) -> String {
+    let mut parts = Vec::from_iter(has_namespaces.then(|| card.namespace.to_string()));
+    if !card.addresses.is_empty() {
+        let mut services = lang.kind_name("Service").to_owned();
+        let mut previous = &card.name;
+        for (name, port) in &card.addresses {
+            let shown = if name == previous { "" } else { name.as_str() };
+            services += &format!(" {shown}:{port}");
+            previous = name;
+        }
+        parts.push(services);
+    }
+    if card.addresses.is_empty() || card.kind == CardKind::Workload {
+        parts.push(card.subtitle[lang].clone());
+    }
+    parts.join(" · ")
 }

@@ -100,7 +100,10 @@ fn a_failure_comes_back_from_its_root_cause_and_moves_no_card() {
     let mut page = open(&shop(), "");
     let plan = page.app.plan();
     assert_eq!(page.app.view.caption[0], "Workloads with all pods ready: 3 of 3.");
-    assert_eq!(page.app.card("api").subtitle, "Service :8080 · Deployment");
+    assert_eq!(
+        page.app.card("api").subtitle,
+        ["Service :8080 · Deployment", "서비스 :8080 · 디플로이먼트"]
+    );
     assert_eq!(plan.place((500.0, 150.0), true).foldable, 1);
 
     run(&mut page, "traffic start api", 4);

@@ -70,7 +70,7 @@ pub struct CardView {
     pub name: SmolStr,
     pub namespace: SmolStr,
     /// The kinds that it stands for: `Service :80 · Deployment`.
-    pub subtitle: String,
+    pub subtitle: Bilingual,
     pub color: Option<OwnerSlot>,
     /// The numbers of ready and of wanted pods.
     pub ready: Option<(usize, usize)>,

@@ -206,7 +206,7 @@ impl Plan {
                 group: group.filter(|_| !card.kind.is_users() && !shows_nodes),
                 name: letters(&card.name),
                 object_kind: card.object.as_ref().map_or(0, |it| letters(&it.kind)),
-                subtitle: letters(&card.subtitle),
+                subtitle: letters(&card.subtitle[0]),
                 parts: card.asked_parts(focus).iter().map(|(_, text)| letters(text) + 2).sum(),
                 chips,
                 can_fold: if shows_nodes { !is_needed } else { has_call && !reached[at] },
