@@ -152,10 +152,7 @@ pub fn UsersBar() -> impl IntoView {
     let traffic = page.store.traffic;
     let is_about_cpu = move || page.store.focus.with(|it| it.highlights(Part::Cpu));
     let is_running = memo(move || called(page).is_some());
-    let action = move || match is_running.get() {
-        true => texts::STOP_USERS[page.lang.get()],
-        false => texts::SEND_USERS[page.lang.get()],
-    };
+    let action = t(|lang| texts::SEND_USERS[lang]);
     let toggle = move |_| match is_running.get_untracked() {
         true => stop_users(page),
         false => send_users(page, None),
@@ -166,7 +163,7 @@ pub fn UsersBar() -> impl IntoView {
                 type="button"
                 id="users-switch"
                 class="users__switch"
-                class:users__switch--on=is_running
+                aria-pressed=move || is_running.get().to_string()
                 disabled=move || !is_running.get() && traffic.targets.with(Vec::is_empty)
                 aria-label=action
                 on:click=toggle
