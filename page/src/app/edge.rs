@@ -9,6 +9,7 @@ use crate::dom;
 use crate::page::{Page, page};
 use crate::text::StateIcon;
 use orrery_i18n::{Lang, app as texts};
+use orrery_view::app::geometry::{bounds, heading};
 use orrery_view::app::{EdgeKind, EdgeView};
 use orrery_view::format::count;
 use orrery_view::pod::PodDisplayState;
@@ -17,10 +18,8 @@ use orrery_view::pod::PodDisplayState;
 pub(super) fn Edge(key: SmolStr, scene: Scene) -> impl IntoView {
     let page = page();
     let app = page.store.app;
-    let wire = {
-        let key = key.clone();
-        memo(move || scene.geometry.with(|it| it.wire(&key).unwrap_or_default()))
-    };
+    let own = key.clone();
+    let route = memo(move || scene.geometry.with(|it| it.route(&own).cloned().unwrap_or_default()));
     let edge = memo(move || {
         app.with(|it| it.edges.iter().find(|edge| edge.key == key).cloned().unwrap_or_default())
     });
@@ -36,25 +35,25 @@ pub(super) fn Edge(key: SmolStr, scene: Scene) -> impl IntoView {
             dom::classes("app-edge", &modifiers)
         })
     };
-    let motion = |path: &str, millis: i32| format!("offset-path:path('{path}');--trip:{millis}ms");
-    view! {
-        <div class=class data-heading=move || wire.with(|it| it.heading)>
+    let lines = move || {
+        let out = route.get().path();
+        let millis = 700.0 + 5.0 * out.length();
+        let [out, back] = [out, route.get().return_path()].map(|path| path.svg(10.0));
+        let motion = |path: &String| format!("offset-path:path('{path}');--trip:{millis}ms");
+        let [dot, cross] = [&out, &back].map(motion);
+        view! {
             <svg class="app-edge__lines" aria-hidden="true">
-                <path class="app-edge__out" marker-end="url(#app-tip)" d=move || wire.get().path/>
-                <path
-                    class="app-edge__back"
-                    marker-end="url(#app-back)"
-                    d=move || wire.get().return_path
-                />
+                <path class="app-edge__out" marker-end="url(#app-tip)" d=out/>
+                <path class="app-edge__back" marker-end="url(#app-back)" d=back/>
             </svg>
-            <i class="app-edge__dot" style=move || wire.with(|it| motion(&it.path, it.millis))></i>
-            <i
-                class="app-edge__cross"
-                style=move || wire.with(|it| motion(&it.return_path, it.millis))
-            >
-                <StateIcon state=PodDisplayState::Failed/>
-            </i>
-            {move || label(page, scene, &edge.get(), wire.get().label_style)}
+            <i class="app-edge__dot" style=dot></i>
+            <i class="app-edge__cross" style=cross><StateIcon state=PodDisplayState::Failed/></i>
+        }
+    };
+    view! {
+        <div class=class data-heading=move || route.with(heading)>
+            {lines}
+            {move || label(page, scene, &edge.get(), bounds(&route.get().label).style())}
         </div>
     }
 }

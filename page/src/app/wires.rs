@@ -135,7 +135,7 @@ pub(super) fn all(page: Page, scene: Scene) -> AnyView {
     };
     let ways = distinct(move || {
         let (first, onward) = edges.get()?;
-        let line = |key: SmolStr| scene.geometry.with(|it| it.path(&key));
+        let line = |key: SmolStr| scene.geometry.with(|it| Some(it.route(&key)?.path()));
         let to_target = line(first)?;
         let onward = onward.into_iter().map(|key| key.and_then(line).unwrap_or_default());
         let to_services: Vec<Path> = onward.map(|path| to_target.clone().then(&path)).collect();

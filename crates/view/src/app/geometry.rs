@@ -4,7 +4,6 @@ use smol_str::SmolStr;
 
 use super::plan::Form;
 use crate::app_layout::{Layout, Rect, Route};
-use crate::geometry::path::Path;
 use crate::geometry::roving::Direction as Arrow;
 use crate::geometry::{self, Point};
 
@@ -32,23 +31,12 @@ pub struct Geometry {
     pub edge_keys: Vec<SmolStr>,
 }
 
-/// An edge as SVG paths and CSS.
-#[derive(Clone, PartialEq, Eq, Debug, Default)]
-pub struct Wire {
-    pub path: String,
-    pub return_path: String,
-    pub label_style: String,
-    /// Where the line heads at its label: `right`, `left` or `down`.
-    pub heading: &'static str,
-    /// The time that a dot takes along it.
-    pub millis: i32,
-}
-
-fn bounds(rect: &Rect) -> geometry::Rect {
+pub fn bounds(rect: &Rect) -> geometry::Rect {
     geometry::Rect::new(rect.x.into(), rect.y.into(), rect.width.into(), rect.height.into())
 }
 
-fn heading(Route { points, label }: &Route) -> &'static str {
+/// Returns where a line heads at its label: `right`, `left` or `down`.
+pub fn heading(Route { points, label }: &Route) -> &'static str {
     let x = label.x + label.width / 2;
     let y = label.y + label.height / 2;
     for ends in points.windows(2).filter(|ends| ends[0][1] == y && ends[1][1] == y) {
@@ -140,14 +128,8 @@ impl Geometry {
         self.rect(key).map(bounds)
     }
 
-    fn route(&self, key: &str) -> Option<&Route> {
+    pub fn route(&self, key: &str) -> Option<&Route> {
         self.layout.routes.get(self.edge_keys.iter().position(|it| it == key)?)
-    }
-
-    /// Returns the line of an edge.
-    pub fn path(&self, key: &str) -> Option<Path> {
-        let points = self.route(key)?.points.iter().map(|&[x, y]| Point::new(x.into(), y.into()));
-        Some(Path::through(&points.collect::<Vec<_>>()))
     }
 
     /// Returns the first points of the wires from a card down to the nodes, around other cards.
@@ -164,18 +146,6 @@ impl Geometry {
         let x = beside.filter(is_free).fold(self.size().0, f64::min);
         let y = card.bottom() - 10.0;
         Some(vec![Point::new(card.right(), y), Point::new(x, y)])
-    }
-
-    pub fn wire(&self, key: &str) -> Option<Wire> {
-        let route = self.route(key)?;
-        let length = |it: &[[i32; 2]]| (it[0][0] - it[1][0]).abs() + (it[0][1] - it[1][1]).abs();
-        Some(Wire {
-            path: route.path(),
-            return_path: route.return_path(),
-            label_style: bounds(&route.label).style(),
-            heading: heading(route),
-            millis: 700 + 5 * route.points.windows(2).map(length).sum::<i32>(),
-        })
     }
 
     /// Returns the scale at which the whole diagram fits a box.

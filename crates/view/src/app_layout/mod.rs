@@ -8,7 +8,7 @@
 //! - Left to right: `parts` splits the graph and packs the pieces, `columns` orders the cards of a
 //!   piece, `channel` routes between two columns, and `across` puts these together.
 //! - Top to bottom: `down`.
-//! - `path`: routes as SVG.
+//! - `path`: routes as paths.
 //!
 //! The layout crates either lack orthogonal routes (`dagre`, `layout-rs`, `rust-sugiyama`) or are
 //! too much code for the page's download (`graphlay`).
@@ -89,21 +89,12 @@ pub struct Layout {
     pub routes: Vec<Route>,
 }
 
-/// Lays out a graph for a stage of `width`, which the result exceeds if it must. An edge that names
-/// no card gets an empty route.
-pub fn layout(cards: &[Card], edges: &[Edge], direction: Direction, width: i32) -> Layout {
-    let is_valid = |edge: &Edge| edge.from < cards.len() && edge.to < cards.len();
-    let valid: Vec<Edge> = edges.iter().copied().filter(is_valid).collect();
-    let mut layout = match direction {
-        Direction::Right => parts::layout(cards, &valid, width),
-        Direction::Down => down::layout(cards, &valid),
-    };
-    for (index, edge) in edges.iter().enumerate() {
-        if !is_valid(edge) {
-            layout.routes.insert(index, Route::default());
-        }
+/// Lays out a graph for a stage of `width`, which the result exceeds if it must.
+pub(crate) fn layout(cards: &[Card], edges: &[Edge], direction: Direction, width: i32) -> Layout {
+    match direction {
+        Direction::Right => parts::layout(cards, edges, width),
+        Direction::Down => down::layout(cards, edges),
     }
-    layout
 }
 
 impl Edge {

@@ -1,18 +1,18 @@
-//! Routes as SVG paths.
+//! Routes as paths.
 
 use super::{RETURN_OFFSET, Route};
-
-const RADIUS: i32 = 10;
+use crate::geometry::Point;
+use crate::geometry::path::Path;
 
 impl Route {
-    /// Returns the line from the caller to the callee, with rounded corners.
-    pub fn path(&self) -> String {
-        rounded(&self.points)
+    /// Returns the line from the caller to the callee.
+    pub fn path(&self) -> Path {
+        through(&self.points)
     }
 
     /// Returns the parallel line on which failures come back, from the callee to the caller.
-    pub fn return_path(&self) -> String {
-        rounded(&self.return_points())
+    pub fn return_path(&self) -> Path {
+        through(&self.return_points())
     }
 
     pub(super) fn return_points(&self) -> Vec<[i32; 2]> {
@@ -28,17 +28,6 @@ impl Route {
     }
 }
 
-fn rounded(points: &[[i32; 2]]) -> String {
-    let [first, .., last] = points else { return String::new() };
-    let mut path = format!("M{} {}", first[0], first[1]);
-    for bend in points.windows(3) {
-        let [x, y] = bend[1];
-        let distance = |to: [i32; 2]| (to[0] - x).abs() + (to[1] - y).abs();
-        let radius = RADIUS.min(distance(bend[0]) / 2).min(distance(bend[2]) / 2);
-        let toward = |to: [i32; 2]| {
-            format!("{} {}", x + (to[0] - x).signum() * radius, y + (to[1] - y).signum() * radius)
-        };
-        path += &format!("L{}Q{x} {y} {}", toward(bend[0]), toward(bend[2]));
-    }
-    path + &format!("L{} {}", last[0], last[1])
+fn through(points: &[[i32; 2]]) -> Path {
+    Path::through(&points.iter().map(|&[x, y]| Point::new(x.into(), y.into())).collect::<Vec<_>>())
 }

@@ -161,20 +161,16 @@ fn namespaces_stay_together() {
 }
 
 #[test]
-fn an_edge_without_a_card_gets_no_line() {
+fn an_empty_graph_takes_no_room() {
     for direction in DIRECTIONS {
         assert_eq!(layout(&[], &[], direction, 0), Layout::default());
-        let layout = layout(&cards(2, 100), &[edge(0, 7, 1), edge(0, 1, 1)], direction, 0);
-        assert_eq!(layout.routes[0].path(), "");
-        assert_eq!(layout.routes[1].points.len(), 2);
     }
 }
 
 #[test]
 fn failures_come_back_beside_the_line() {
     let route = Route { points: vec![[0, 0], [50, 0], [50, 60]], label: Rect::default() };
-    assert_eq!(route.path(), "M0 0L40 0Q50 0 50 10L50 60");
-    assert_eq!(route.return_path(), "M41 60L41 19Q41 9 31 9L0 9");
+    assert_eq!(route.return_points(), [[41, 60], [41, 9], [0, 9]]);
 }
 
 #[test]
