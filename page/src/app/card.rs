@@ -81,7 +81,7 @@ pub(super) fn Card(key: SmolStr, scene: Scene) -> impl IntoView {
             on:contextmenu=on_menu
         >
             {move || head(page, scene.form.get(), &card.get())}
-            {move || has_tiles.get().then(|| pods::tiles(page, scene.order, card))}
+            {move || has_tiles.get().then(|| pods::tiles(page, card))}
             {move || foot(page, scene, &card.get())}
         </div>
     }

@@ -10,7 +10,6 @@ use super::edge::Edge;
 use super::localized;
 use super::nodes::{Nodes, Placement};
 use super::notes::Pills;
-use super::pods::PodOrder;
 use crate::derived::{distinct, memo};
 use crate::dom;
 use crate::page::{Page, page};
@@ -21,6 +20,7 @@ use orrery_i18n::app as texts;
 use orrery_view::app::geometry::Geometry;
 use orrery_view::app::plan::{Form, Plan};
 use orrery_view::geometry::Rect;
+use orrery_view::geometry::roving::MapKey;
 
 const ARROWHEADS: &str = concat!(
     r#"<marker id="app-tip" orient="auto" overflow="visible"><path d="M-4-2l3 2-3 2z"/></marker>"#,
@@ -36,7 +36,6 @@ pub(super) struct Scene {
     pub form: Memo<Form>,
     pub geometry: Memo<Geometry>,
     pub placement: Placement,
-    pub order: PodOrder,
     pub popover: PopoverState,
 }
 
@@ -65,7 +64,15 @@ impl Scene {
             let tiles = cards.flat_map(|card| &card.tiles).map(|tile| tile.pod.id.clone());
             placement.pods().into_iter().chain(tiles).collect::<Vec<_>>()
         });
-        Self { form, geometry, placement, order: PodOrder::new(page, pods), popover }
+        // The tab stop stays on a pod that is drawn.
+        Effect::new(move || {
+            let pods = pods.get();
+            let focus = page.map_focus.get_untracked();
+            if !matches!(focus, Some(MapKey::Pod(id)) if pods.contains(&id)) {
+                set_if_changed(page.map_focus, pods.first().cloned().map(MapKey::Pod));
+            }
+        });
+        Self { form, geometry, placement, popover }
     }
 }
 
@@ -187,18 +194,10 @@ fn reveal(page: Page, scene: Scene, port: NodeRef<Div>, scale: Memo<f64>) {
                 .min((from * scale) as i32 - REVEAL_MARGIN)
         };
         request_animation_frame(move || {
-            port.set_scroll_left(offset(
-                port.scroll_left(),
-                port.client_width(),
-                card.x,
-                card.right(),
-            ));
-            port.set_scroll_top(offset(
-                port.scroll_top(),
-                port.client_height(),
-                card.y,
-                card.bottom(),
-            ));
+            let left = offset(port.scroll_left(), port.client_width(), card.x, card.right());
+            let top = offset(port.scroll_top(), port.client_height(), card.y, card.bottom());
+            port.set_scroll_left(left);
+            port.set_scroll_top(top);
         });
     });
 }

@@ -6,6 +6,7 @@ use smol_str::SmolStr;
 use super::diagram::Scene;
 use super::{node_case, wires};
 use crate::derived::{distinct, memo};
+use crate::map::keyboard;
 use crate::page::{Page, page};
 use crate::pod_card::{KubeletProbe, PodCard};
 use orrery_ui_model::intent::Intent;
@@ -188,6 +189,7 @@ fn node(page: Page, scene: Scene, name: SmolStr) -> AnyView {
             role="group"
             aria-label=name.to_string()
             data-node=name.to_string()
+            on:keydown=move |event| keyboard::handle(page, &event)
         >
             {node_case::all(page, &name, pods)}
             <For each=move || pods.get() key=PodId::clone children=move |id| pod(page, scene, id)/>
@@ -248,12 +250,7 @@ fn pod(page: Page, scene: Scene, id: PodId) -> Option<AnyView> {
         Some(format!("×{}", count(traffic.failed)))
     };
     let view = view! {
-        <div
-            class="app-node__pod"
-            style=move || bounds.get().style()
-            data-failed=failed
-            on:keydown=move |event| scene.order.on_key(page, &event, &pod.get_untracked())
-        >
+        <div class="app-node__pod" style=move || bounds.get().style() data-failed=failed>
             <PodCard pod=pod size=size traffic=traffic/>
         </div>
         {probe(memo(move || probed.clone()), probe_bounds)}

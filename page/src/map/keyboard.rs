@@ -13,9 +13,9 @@ use orrery_ui_model::keys::Area;
 use orrery_view::geometry::roving::{Direction, MapKey};
 
 /// What the arrow keys visit. The objects in etcd have a tab stop and keys of their own.
-const ITEMS: &str = ".map :is(.map__part, .map__chassis, .pod__face)";
+const ITEMS: &str = ".map :is(.map__part, .map__chassis, .pod__face), .app .pod__face";
 
-pub(super) fn handle(page: Page, event: &KeyboardEvent) {
+pub fn handle(page: Page, event: &KeyboardEvent) {
     let focused = document().active_element().filter(|it| it.matches(ITEMS) == Ok(true));
     let Some(focused) = focused else { return };
     press(page, Area::Map, event, |action| match action {

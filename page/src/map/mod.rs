@@ -5,7 +5,7 @@
 
 mod canvas;
 mod floor;
-mod keyboard;
+pub mod keyboard;
 mod legend;
 mod masters;
 pub(crate) mod meters;

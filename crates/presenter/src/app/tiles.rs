@@ -99,7 +99,7 @@ fn tile(group: &[Member<'_>], pictures: &PictureTracker) -> Tile {
     pod.owner.slot = if pod.is_system() { SYSTEM_COLOUR } else { pictures.color_of(&pod.owner.id) };
     pod.is_last_reported = is_cut_off;
     let nodes = group.iter().map(|it| &it.pod.spec.node_name).filter(|node| !node.is_empty());
-    Tile { pod, count: group.len(), nodes: nodes.collect::<BTreeSet<_>>().len(), is_cut_off }
+    Tile { pod, count: group.len(), nodes: nodes.collect::<BTreeSet<_>>().len() }
 }
 
 /// Gives a card the tiles of its pods, and says what is wrong with the worst.

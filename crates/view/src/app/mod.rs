@@ -98,8 +98,6 @@ pub struct Tile {
     pub count: usize,
     /// The number of nodes that they are on.
     pub nodes: usize,
-    /// Whether those nodes are off or silent.
-    pub is_cut_off: bool,
 }
 
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
