@@ -76,7 +76,6 @@ texts! {
         "Did you mean `{service}` for `{address}`?", "`{address}` 대신 `{service}` 아닌가요?";
     outside(address: &str) = "Outside `{address}`", "외부 `{address}`";
 
-    rate(rate: &str) = "{rate}/s", "{rate}건/초";
     ALL_FAIL = "all fail", "모두 실패";
     some_fail(percent: u32) = "{percent}% fail", "{percent}% 실패";
     BLOCKED = "would fail", "연결 불가";
@@ -101,7 +100,6 @@ texts! {
     assumed_from(source: &str) = "Assumed from `{source}`", "`{source}`에 근거한 가정";
     declared_in(source: &str) = "Declared in `{source}`", "`{source}`에 선언됨";
     FROM_CATALOG = "Known behavior of this image", "이 이미지의 알려진 동작";
-    line(file: &str, line: u32) = "{file}, line {line}", "{file} {line}행";
     IS_OUTSIDE = "No Service has this name, so Orrery takes it for an outside address that works.",
         "이 이름의 서비스가 없으므로 정상 동작하는 외부 주소로 간주합니다.";
     IS_MISSING = "No Service has this name, so the call fails.",

@@ -44,13 +44,10 @@ crate::texts! {
     ENDPOINTS = "Endpoints", "엔드포인트";
     PODS = "Pods", "파드";
     ALLOWED = "Access", "접근";
-    RULES = "kube-proxy’s rules", "kube-proxy의 규칙";
     NO_PROXY = "kube-proxy is not running", "kube-proxy 실행 안 됨";
     DNS_ROLE = "resolves its name", "이름을 주소로 변환";
     forwards(name: &str) = "On the sender’s node, kube-proxy’s rules decide which endpoint gets a request for `{name}`.",
         "`{name}` 요청을 받을 엔드포인트는 보내는 쪽 노드의 kube-proxy 규칙이 정합니다.";
-    none_ready(name: &str) = "The Service `{name}` has no ready endpoint.",
-        "`{name}` 서비스에는 준비된 엔드포인트가 없습니다.";
     ready_of(ready: usize, all: usize) = "{ready} of {all} ready", "{all}개 중 {ready}개 준비됨";
 }
 

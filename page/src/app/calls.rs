@@ -12,15 +12,14 @@ use crate::page::{Centre, LayoutPanel, Page, page};
 use crate::panel::blocks::prose;
 use crate::store::set_if_changed;
 use crate::text::label;
+use crate::traffic::quoted_line;
 use crate::widgets::IconButton;
 use orrery_i18n::{Lang, Texts, app as texts};
 use orrery_ui_model::intent::Intent;
 use orrery_view::app::geometry::popover_style;
 use orrery_view::app::{AppQuery, CallChoice, CallNeed, CallView, CardView, Words};
-use orrery_view::editor::{Caret, FileView};
+use orrery_view::editor::FileView;
 use orrery_view::geometry::Rect;
-use orrery_view::highlight::yaml_line;
-use orrery_view::source_line::SourceLine;
 use orrery_view::subject::{ObjectId, Subject};
 
 const POPOVER: &str = "app-popover";
@@ -201,33 +200,10 @@ fn call(page: Page, card: &CardView, call: &CallView) -> AnyView {
         <div class="app-calls__call" role="group" aria-label=question.replace('`', "")>
             <p class="app-calls__question">{prose(&question)}</p>
             <p class="app-calls__note">{prose(lang.pick(&call.source).as_str())}</p>
-            {call.quote.as_ref().map(|it| quote(page, it, lang))}
+            {call.quote.as_ref().map(|it| quoted_line(page, it))}
             {choices}
             {call.notes.iter().map(note).collect_view()}
         </div>
-    }
-    .into_any()
-}
-
-/// Renders a line of a file as a button that shows it in the editor.
-fn quote(page: Page, quote: &SourceLine, lang: Lang) -> AnyView {
-    let tokens = yaml_line(quote.text.trim()).into_iter().map(|(token, text)| {
-        view! { <span class=format!("yaml__{}", token.slug())>{text.to_string()}</span> }
-    });
-    let file = page.editor.files.named(&quote.file).filter(|_| !page.embed);
-    let is_closed = file.is_none();
-    let line = quote.number;
-    let show = move |_| {
-        if let Some(file) = &file {
-            page.editor.files.put(file.name.clone(), file.text.get_untracked());
-            page.focus_editor(Caret { line, col: 1 });
-        }
-    };
-    view! {
-        <button type="button" class="app-calls__quote" disabled=is_closed on:click=show>
-            <small>{texts::line(&quote.file, line).brief(lang)}</small>
-            <code>{tokens.collect_view()}</code>
-        </button>
     }
     .into_any()
 }

@@ -94,7 +94,7 @@ fn users(page: Page, card: &CardView, lang: Lang) -> AnyView {
     };
     view! {
         {name(page, card, lang)}
-        <span class="app-card__disc"><Icon name="users"/></span>
+        <span class="map__disc app-card__disc"><Icon name="users"/></span>
         <span class="app-card__side" data-tip=tip[lang]>{side[lang]}</span>
     }
     .into_any()

@@ -8,7 +8,7 @@ use crate::derived::memo;
 use crate::dom;
 use crate::page::{Page, page};
 use crate::text::StateIcon;
-use orrery_i18n::{Lang, app as texts};
+use orrery_i18n::{Lang, app as texts, traffic};
 use orrery_view::app::geometry::{bounds, heading};
 use orrery_view::app::{EdgeKind, EdgeView};
 use orrery_view::format::count;
@@ -59,7 +59,7 @@ pub(super) fn Edge(key: SmolStr, scene: Scene) -> impl IntoView {
 }
 
 pub(super) fn rate(edge: &EdgeView, lang: Lang) -> Option<String> {
-    (edge.rate > 0).then(|| texts::rate(&count(edge.rate.into())).text(lang))
+    (edge.rate > 0).then(|| traffic::per_second(&count(edge.rate.into())).text(lang))
 }
 
 /// Returns what goes wrong on an edge.

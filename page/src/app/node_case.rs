@@ -72,7 +72,7 @@ pub(super) fn all(page: Page, name: &SmolStr, pods: Memo<Vec<PodId>>) -> AnyView
     view! {
         <button
             type="button"
-            class="app-node__case"
+            class="map__chassis app-node__case"
             data-state=move || state.with(|it| it.0)
             data-tip=move || state.get().1
             on:click=move |_| page.select(subject())

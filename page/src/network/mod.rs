@@ -18,7 +18,7 @@ use super::icons::Icon;
 use super::keys::press;
 use super::page::{Centre, Page, page};
 use super::text::t;
-use orrery_i18n::{network as texts, pod_card};
+use orrery_i18n::{app, network as texts, pod_card};
 use orrery_ui_model::intent::Intent;
 use orrery_ui_model::keys::Area;
 use orrery_view::network::{NetworkView, PathHop, RequestPath, RulesSync};
@@ -91,7 +91,7 @@ pub fn caption(page: Page) -> Option<String> {
     let service = view.service.as_ref()?;
     let has_cluster_ip = service.kind != "ExternalName" && service.address != "None";
     let is_synced = view.columns.iter().all(|it| it.is_ready && it.rules == RulesSync::UpToDate);
-    let text = if service.ready == 0 { texts::none_ready } else { texts::forwards };
+    let text = if service.ready == 0 { app::has_no_endpoint } else { texts::forwards };
     (has_cluster_ip && is_synced).then(|| text(&service.id.name).brief(page.lang.get()))
 }
 

@@ -9,7 +9,7 @@ use crate::derived::memo;
 use crate::page::{Page, page};
 use crate::panel::TopicPanel;
 use crate::text::t;
-use orrery_i18n::{Lang, network as texts};
+use orrery_i18n::{Lang, network as texts, traffic};
 use orrery_ui_model::panel::Topic;
 use orrery_view::network::{NetworkView, PathHop, RulesSync, Wires};
 use orrery_view::node::Power;
@@ -106,7 +106,7 @@ fn Node(
             <Pods row=Row::Clients column=at/>
             <Proxy at=at node=name expanded=expanded/>
             <Pods row=Row::Endpoints column=at/>
-            <p class="net__chassis" data-unwell=move || is_off.get() || !is_ready.get()>
+            <p class="map__chassis net__chassis" data-unwell=move || is_off.get() || !is_ready.get()>
                 <strong>{move || title.get()}</strong>" "<span>{state}</span>
             </p>
         </div>
@@ -148,12 +148,12 @@ fn Proxy(at: usize, node: SmolStr, expanded: RwSignal<Option<SmolStr>>) -> impl 
             aria-expanded=move || is_expanded().to_string()
             on:click=move |_| expanded.set((!is_expanded()).then(|| node.get_value()))
         >
-            <span class="net__disc">
+            <span class="map__disc net__disc">
                 <svg class="map__glyph" viewBox="0 0 24 24" aria-hidden="true">
                     <use_ href=PROXY_GLYPH></use_>
                 </svg>
             </span>
-            <strong>{t(|lang| texts::RULES[lang])}</strong>" "
+            <strong>{t(|lang| traffic::PROXY_RULES[lang])}</strong>" "
             <span>{state}</span>
             <span class="net__note">{absence}</span>
         </button>

@@ -73,7 +73,7 @@ fn dns(id: &ObjectId) -> AnyView {
     let mark = move || trace.is_past(trace.path.get()?.lookup).then_some("passed");
     view! {
         <p class="net__dns" data-hop=mark>
-            <span class="net__disc"><Icon name="book"/></span>
+            <span class="map__disc net__disc"><Icon name="book"/></span>
             <span><strong>"CoreDNS"</strong>" "{t(|lang| texts::DNS_ROLE[lang])}</span>
             <span>{format!("{}.{}.svc.cluster.local", id.name, id.namespace)}</span>
         </p>

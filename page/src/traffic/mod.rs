@@ -15,6 +15,7 @@ use leptos::prelude::*;
 pub use autoscalers::gauge;
 pub use failure::FailureDetails;
 pub use follow::{follow, view_for};
+pub use root_cause::quoted_line;
 pub use users::{UsersBar, send_users, stop_users};
 
 use crate::derived::memo;
