@@ -24,7 +24,7 @@ pub fn RulesPanel(
         expanded.with(|node| node.as_ref().and_then(|node| view.rules_of(node).cloned()))
     });
     let chains = move || match rules.get().filter(|rules| !rules.chains.is_empty()) {
-        Some(rules) => view! { <Chains rules=rules/> }.into_any(),
+        Some(rules) => list(rules, page.lang.get()),
         None => page.lang.get().rules_none().into_any(),
     };
     move || {
@@ -58,29 +58,24 @@ pub fn close(expanded: RwSignal<Option<SmolStr>>) {
     }
 }
 
-#[component]
-fn Chains(rules: NodeRules) -> impl IntoView {
-    let line = |rule| view! { <RuleItem rule=rule/> };
-    let chain = move |chain: Chain| {
+fn list(rules: NodeRules, lang: Lang) -> AnyView {
+    let line = |Rule { condition, to, is_matched, text }: Rule| {
+        let class = dom::classes("ipt__rule", &[("hit", is_matched)]);
+        view! {
+            <li class=class data-tip=text.to_string()>
+                <span>{lang.rule_match(&condition)}</span>
+                <span class="ipt__to">{to.to_string()}</span>
+                {is_matched.then(|| view! { <em class="ipt__hit">{lang.rule_matched()}</em> })}
+            </li>
+        }
+    };
+    let chain = |chain: Chain| {
         view! {
             <h3 class="ipt__chain">{chain.name.to_string()}</h3>
             <ul>{chain.rules.into_iter().map(line).collect_view()}</ul>
         }
     };
-    view! { <div class="ipt">{rules.chains.into_iter().map(chain).collect_view()}</div> }
-}
-
-#[component]
-fn RuleItem(rule: Rule) -> impl IntoView {
-    let page = page();
-    let Rule { condition: when, to, is_matched: is_hit, text: printed } = rule;
-    view! {
-        <li class="ipt__rule" class:ipt__rule--hit=is_hit data-tip=printed.to_string()>
-            <span>{move || page.lang.get().rule_match(&when)}</span>
-            <span class="ipt__to">{to.to_string()}</span>
-            {is_hit.then(|| view! { <em class="ipt__hit">{t(Lang::rule_matched)}</em> })}
-        </li>
-    }
+    rules.chains.into_iter().map(chain).collect_view().into_any()
 }
 
 /// The rules a packet traversed on a node, shown under its trace step: the candidate rules (in the
@@ -100,7 +95,7 @@ pub fn MatchedRules(
         <div class="met">
             {move || {
                 let rules = rules.get().filter(|_| page.centre.get() == Centre::Network);
-                rules.map(|rules| view! { <Chains rules=rules/> })
+                rules.map(|rules| list(rules, page.lang.get()))
             }}
             <details>
                 <summary>{t(Lang::matched_rules)}</summary>
