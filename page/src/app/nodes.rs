@@ -10,16 +10,19 @@ use crate::map::keyboard;
 use crate::page::{Page, page};
 use crate::pod_card::{KubeletProbe, PodCard};
 use orrery_ui_model::intent::Intent;
-use orrery_view::app::nodes::{NodesInput, NodesLayout, assign_slots};
+use orrery_view::app::nodes::{NodesInput, NodesLayout};
 use orrery_view::focus::{Focus, Part};
 use orrery_view::format::count;
 use orrery_view::geometry::Rect;
+use orrery_view::map::seats;
 use orrery_view::pod::{PodId, PodView};
 use orrery_view::pod_card::{CardSize, Needs, PodTraffic};
 use orrery_view::traffic::BackendView;
 
 /// The most workers that are drawn whether or not they have pods.
 const EMPTY_NODES_MAX: usize = 6;
+/// The most pods on a node that show their containers without being asked to.
+const CARDS_MAX: usize = 2;
 /// The most places on a node that are kept for pods that are only wanted.
 const SHARE_MAX: usize = 50;
 
@@ -89,6 +92,7 @@ impl Placement {
                 app.cards.iter().filter_map(|it| it.ready).map(|it| it.1).sum::<usize>()
             })
         });
+        let needs_cards = move || store.has_lesson() || store.focus.with(|it| it.asks_for_cards());
         let nodes = Memo::new(move |before: Option<&Vec<Slots>>| {
             if area.get().is_none() {
                 return Vec::new();
@@ -100,9 +104,12 @@ impl Placement {
             let is_rolling = store.rollouts.with(|it| !it.in_progress.is_empty());
             let held = before.first().filter(|_| is_rolling).map_or(0, |it| it.1.len());
             let share = wanted.get().div_ceil(nodes.len().max(1)).min(SHARE_MAX);
+            // Brief cards make room for all of those at once.
+            let is_doubled = is_rolling && most > CARDS_MAX.max(share) && !needs_cards();
+            let planned = if is_doubled { (2 * share).min(SHARE_MAX) } else { share };
             let place = |(name, pods): (SmolStr, Vec<PodId>)| {
                 let earlier = before.iter().find(|it| it.0 == name).map_or(&[][..], |it| &it.1[..]);
-                (name, assign_slots(earlier, &pods, most.max(held).max(share)))
+                (name, seats::assign(earlier, &pods, most.max(held).max(planned)))
             };
             nodes.into_iter().map(place).collect()
         });
@@ -112,7 +119,6 @@ impl Placement {
             let cells = pods_in(&nodes).into_iter().filter_map(|id| store.pods.cell(&id));
             let containers = cells.map(|cell| cell.with_untracked(|pod| pod.ready.1)).max();
             let slots = nodes.first().map_or(0, |it| it.1.len());
-            let needs_cards = store.has_lesson() || store.focus.with(|it| it.asks_for_cards());
             NodesLayout::new(&NodesInput {
                 area: area.get().unwrap_or_default(),
                 nodes: nodes.len(),
@@ -120,7 +126,7 @@ impl Placement {
                 needs: Needs { containers: containers.unwrap_or(1).into(), has_traffic: true },
                 has_probes: has_probes.get(),
                 asks_for_probe: store.focus.with(needs_probe),
-                is_brief: slots > 2 && !needs_cards,
+                is_brief: slots > CARDS_MAX && !needs_cards(),
                 has_meters: store.focus.with(|it| it.asks_for(Part::Meters)),
             })
         });

@@ -4,7 +4,6 @@
 
 use crate::geometry::path::Path;
 use crate::geometry::{Point, Rect};
-use crate::pod::PodId;
 use crate::pod_card::{CardSize, Needs, PROBE_HEIGHT};
 
 const GAP: f64 = 8.0;
@@ -177,18 +176,6 @@ impl NodesLayout {
     }
 }
 
-/// Gives each pod one of `slots` places, which are enough for all. A pod keeps its earlier place.
-pub fn assign_slots(before: &[Option<PodId>], pods: &[PodId], slots: usize) -> Vec<Option<PodId>> {
-    let kept = |at: usize| before.get(at)?.clone().filter(|pod| pods.contains(pod));
-    let mut places: Vec<Option<PodId>> = (0..slots).map(kept).collect();
-    let is_new = |pod: &&PodId| !places.iter().flatten().any(|it| it == *pod);
-    let new: Vec<PodId> = pods.iter().filter(is_new).cloned().collect();
-    for (place, pod) in places.iter_mut().filter(|place| place.is_none()).zip(new) {
-        *place = Some(pod);
-    }
-    places
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -223,13 +210,5 @@ mod tests {
             let end = layout.wire(&[Point::default()], 0, nodes - 1, slots - 1).unwrap().at(1.0);
             assert!(Rect::new(end.x - 1.0, end.y - 1.0, 2.0, 2.0).overlaps(&pod));
         }
-    }
-
-    #[test]
-    fn a_pod_keeps_its_place_when_its_neighbor_is_replaced() {
-        let [old, kept, new] = ["old", "kept", "new"].map(|name| PodId(name.into()));
-        let before = assign_slots(&[], &[old, kept.clone()], 3);
-        let after = assign_slots(&before, &[kept.clone(), new.clone()], 3);
-        assert_eq!(after, [Some(new), Some(kept), None]);
     }
 }
