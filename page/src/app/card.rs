@@ -53,6 +53,14 @@ pub(super) fn Card(key: SmolStr, scene: Scene) -> impl IntoView {
         })
     });
     let has_tiles = memo(move || card.with(|it| has_tiles(it, scene.form.get())));
+    // What the pods leave alone, so that a rollout does not draw it again.
+    let fixed = memo(move || CardView {
+        ready: None,
+        tiles: Vec::new(),
+        trouble: None,
+        services: Vec::new(),
+        ..card.get()
+    });
     let on_key = move |event: KeyboardEvent| {
         let CardView { key, object, name, .. } = card.get_untracked();
         press(page, Area::Map, &event, |action| match (action, object) {
@@ -74,15 +82,16 @@ pub(super) fn Card(key: SmolStr, scene: Scene) -> impl IntoView {
     view! {
         <div
             class=move || class.get()
-            style=move || format!("{};{}", style.get(), card.with(CardView::color_style))
+            style=move || format!("{};{}", style.get(), fixed.with(CardView::color_style))
             role="group"
-            aria-label=move || card.with(|it| name_of(it, page.lang.get()))
+            aria-label=move || fixed.with(|it| name_of(it, page.lang.get()))
             on:keydown=on_key
             on:contextmenu=on_menu
         >
-            {move || head(page, scene.form.get(), &card.get())}
+            {move || head(page, scene.form.get(), &fixed.get(), card)}
             {move || has_tiles.get().then(|| pods::tiles(page, card))}
-            {move || foot(page, scene, &card.get())}
+            {move || service_parts(page, &card.get()).filter(|_| scene.form.get() == Form::Nodes)}
+            {move || foot(page, scene, &fixed.get())}
         </div>
     }
 }
@@ -128,18 +137,20 @@ fn summary(page: Page, form: Form, card: &CardView, lang: Lang) -> AnyView {
     view! { <p class=class data-tip=tip>{text}</p> }.into_any()
 }
 
-fn head(page: Page, form: Form, card: &CardView) -> AnyView {
+fn head(page: Page, form: Form, card: &CardView, state: Memo<CardView>) -> AnyView {
     let lang = page.lang.get();
     if card.kind.is_users() {
         return users(page, card, lang);
     }
     let object = card.object.as_ref().filter(|_| form == Form::Nodes);
     let kind = object.map(|it| lang.kind_name(&it.kind).to_owned());
-    let ready = card.ready.map(|(ready, wanted)| {
+    let counts = memo(move || state.with(|it| it.ready));
+    let ready = move || {
+        let (ready, wanted) = counts.get()?;
         let class = dom::classes("app-card__ready", &[("short", ready < wanted)]);
         let tip = texts::ready(ready, wanted).text(lang);
-        view! { <span class=class data-tip=tip>{format!("{ready}/{wanted}")}</span> }
-    });
+        Some(view! { <span class=class data-tip=tip>{format!("{ready}/{wanted}")}</span> })
+    };
     let warning = card.warnings().next().map(|chip| {
         let text = lang.pick(&chip.text).replace('`', "");
         let tip = text.clone();
@@ -156,7 +167,7 @@ fn head(page: Page, form: Form, card: &CardView) -> AnyView {
             {ready}
             {warning}
         </div>
-        {summary(page, form, card, lang)}
+        {move || summary(page, form, &state.get(), lang)}
     }
     .into_any()
 }
@@ -203,7 +214,6 @@ fn foot(page: Page, scene: Scene, card: &CardView) -> AnyView {
         }
     });
     view! {
-        {service_parts(page, card).filter(|_| form == Form::Nodes)}
         <div class="app-card__chips">{chips.collect_view()}{more}</div>
         {calls_button(scene.popover, card, lang)}
         {flag}

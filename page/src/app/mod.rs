@@ -4,7 +4,7 @@
 //!
 //! The engine computes the view only while it is visible. Cards, edges and rows are keyed, and the
 //! content of each is a plain function of its data, which Leptos rebuilds in place. So an update
-//! keeps the focus and the animations.
+//! keeps the focus. A rebuild sets every attribute again, so what often changes is kept apart.
 
 mod calls;
 mod card;

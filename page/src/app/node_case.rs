@@ -97,18 +97,15 @@ fn rate(page: Page, node: SmolStr) -> AnyView {
     let rate = distinct(move || {
         stream.with(|it| it.as_ref()?.nodes.iter().find(|it| it.node == node).cloned())
     });
-    let label = move || {
-        let NodeRate { sent, failed, timed_out, .. } = rate.get()?;
-        let lang = page.lang.get();
-        let failures = match timed_out == failed {
+    let failures = move || {
+        let NodeRate { failed, timed_out, .. } = rate.get().filter(|it| it.failed > 0)?;
+        let text = match timed_out == failed {
             true => traffic::time_out_per_second(failed),
             false => traffic::fail_per_second(failed),
         };
-        let sent = traffic::per_second(&sent.to_string()).text(lang);
-        Some(view! {
-            {(failed > 0).then(|| view! { <b>{failures.text(lang)}</b> })}" "
-            <span class="app-node__rate">{sent}</span>
-        })
+        Some(view! { <b>{text.text(page.lang.get())}</b> })
     };
-    label.into_any()
+    let sent =
+        move || Some(traffic::per_second(&rate.get()?.sent.to_string()).text(page.lang.get()));
+    view! { {failures}" "<span class="app-node__rate">{sent}</span> }.into_any()
 }

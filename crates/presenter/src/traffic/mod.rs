@@ -21,6 +21,7 @@ use orrery_cluster::steady::Stream;
 use orrery_player::Player;
 use orrery_protocol::host::Change;
 use orrery_view::clock::Speed;
+use orrery_view::pod::PodId;
 use orrery_view::rollout::Rollouts;
 use orrery_view::traffic::{RequestsView, TrafficView};
 
@@ -45,6 +46,8 @@ pub(crate) struct TrafficState {
     traffic: Arc<TrafficView>,
     requests: RequestsView,
     rollouts: Arc<Rollouts>,
+    /// The pods from which the backends were chosen.
+    pods: Vec<PodId>,
     /// The versions of the collections from which the targets and the rollouts were built.
     target_inputs: Vec<Option<u64>>,
     rollout_inputs: Vec<Option<u64>>,
@@ -96,7 +99,6 @@ impl TrafficState {
         let cluster = cx.session.cluster();
         let pictures = Some(cx.pictures).filter(|it| it.loads().is_none());
         let mut is_next_second = false;
-        // A deleted backend must reach the page together with the removal of its pod.
         let has_changed = (is_due || stream.is_some())
             && have_changed(&mut self.rollout_inputs, cluster, &rollouts::INPUTS);
         if has_changed {
@@ -106,7 +108,11 @@ impl TrafficState {
                 out.push(Change::Rollouts(self.rollouts.clone()));
             }
         }
-        if is_due || has_changed {
+        // A backend must reach the page together with the arrival or the removal of its pod.
+        let pods = || pictures.into_iter().flat_map(|it| it.current().pods.keys());
+        let is_due = is_due || has_changed && !pods().eq(&self.pods);
+        if is_due {
+            self.pods = pods().cloned().collect();
             let others = targets::other_versions(cluster);
             let is_stale = have_changed(&mut self.target_inputs, cluster, &targets::INPUTS)
                 | (others.is_some() && std::mem::replace(&mut self.other_inputs, others) != others);
@@ -126,7 +132,7 @@ impl TrafficState {
         let has_dots = pictures.is_some() && (cx.work != Work::Play || cx.speed <= DOTS_SPEED_MAX);
         let mut requests = picture::requests(cluster, stream, has_dots);
         // The totals change together with the pods' counts.
-        if !is_due && !has_changed {
+        if !is_due {
             requests = RequestsView { dots: requests.dots, ..self.requests };
         }
         if requests != self.requests {
