@@ -67,9 +67,9 @@ impl Scene {
         // The tab stop stays on a pod that is drawn.
         Effect::new(move || {
             let pods = pods.get();
-            let focus = page.map_focus.get_untracked();
+            let focus = page.map.focus.get_untracked();
             if !matches!(focus, Some(MapKey::Pod(id)) if pods.contains(&id)) {
-                set_if_changed(page.map_focus, pods.first().cloned().map(MapKey::Pod));
+                set_if_changed(page.map.focus, pods.first().cloned().map(MapKey::Pod));
             }
         });
         Self { form, geometry, placement, popover }

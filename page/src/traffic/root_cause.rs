@@ -65,7 +65,7 @@ pub fn call_basis(page: Page, call: &CallBasis) -> AnyView {
 
 /// Renders a line as a button that opens it, as long as the editor has its file.
 pub fn quoted_line(page: Page, line: &SourceLine) -> AnyView {
-    let file = page.files.named(&line.file);
+    let file = page.editor.files.named(&line.file);
     let is_closed = file.is_none();
     let at = Caret { line: line.number, col: 1 };
     let open = move |_| {
