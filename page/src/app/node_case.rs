@@ -63,6 +63,12 @@ pub(super) fn all(page: Page, name: &SmolStr, pods: Memo<Vec<PodId>>) -> AnyView
         let ports: Vec<String> = ports.map(i32::to_string).collect();
         (!ports.is_empty()).then(|| texts::node_port(&ports.join(", ")).text(page.lang.get()))
     });
+    let count = memo(move || {
+        // A deleted pod may still be drawn.
+        store.pods.track_keys();
+        let stored = pods.get().iter().filter_map(|id| store.pods.cell(id)).count();
+        page.lang.get().pods_count(stored)
+    });
     let metered = move || {
         let is_asked = store.focus.with(|it| it.asks_for(focus::Part::Meters));
         store.workers.cell(&name.get_value()).filter(|_| is_asked)
@@ -80,7 +86,8 @@ pub(super) fn all(page: Page, name: &SmolStr, pods: Memo<Vec<PodId>>) -> AnyView
         >
             <b>{title}</b>" "
             <span class="app-node__state">{move || state.get().1}</span>" "
-            <span class="app-node__zone">{move || zone.get()}</span>
+            <span class="app-node__zone">{move || zone.get()}</span>" "
+            <span class="app-node__count">{count}</span>
         </button>
         <p class="app-node__head">
             <span class="app-node__port">{move || ports.get()}</span>

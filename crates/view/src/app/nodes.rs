@@ -90,7 +90,7 @@ impl Grid {
             let size = CardSize::Tile;
             Self { size, has_probe: false, columns, rows, width: side, height: side, gutter: GAP }
         };
-        let mut larger = [44.0, 36.0, 28.0, 24.0].into_iter().map(with_side);
+        let mut larger = [60.0, 44.0, 36.0, 28.0, 24.0].into_iter().map(with_side);
         larger.find(|it| it.total_height() <= height).unwrap_or_else(|| with_side(19.0))
     }
 
