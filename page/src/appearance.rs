@@ -38,14 +38,11 @@ pub fn sync_url(page: Page) {
         dark
     });
     Effect::new(move |before: Option<()>| {
-        let centre = page.centre.get();
+        page.centre.track();
         let table = page.layout.as_table.get();
         // In an embed, `view` lists the available panes, not the visible one.
         if before.is_some() && !page.embed {
-            // Without a view, an address with users opens App.
-            let view =
-                centre.slug().or(page.store.traffic.is_on.get_untracked().then_some("cluster"));
-            url::write(&[("view", view), ("as", table.then_some("table"))], false);
+            url::write(&[("view", url::view_name(page)), ("as", table.then_some("table"))], false);
         }
     });
 }

@@ -8,7 +8,7 @@ use wasm_bindgen::JsValue;
 use web_sys::UrlSearchParams;
 
 use super::dom::{call, get};
-use super::page::Centre;
+use super::page::{Centre, Page};
 use orrery_i18n::Lang;
 use orrery_view::course::Path;
 use orrery_view::embed::Pane;
@@ -79,15 +79,25 @@ pub fn view_params(panes: &[Pane], others: Vec<(&'static str, String)>) -> Strin
     pairs.collect::<Vec<_>>().join("&")
 }
 
+/// Returns whether an address must name the Cluster view, because one with users opens App.
+pub fn pins_cluster(page: Page) -> bool {
+    page.centre.get_untracked() == Centre::Cluster && page.store.traffic.is_on.get_untracked()
+}
+
+/// Returns the value of `view` that opens the present view.
+pub fn view_name(page: Page) -> Option<&'static str> {
+    page.centre.get_untracked().slug().or(pins_cluster(page).then_some("cluster"))
+}
+
 /// Returns the URL of the full page with this view. `document` replaces the hash, if there is one.
-pub fn full_page_url(centre: Centre, document: Option<String>) -> String {
+pub fn full_page_url(view: Option<&str>, document: Option<String>) -> String {
     let location = window().location();
     let address = location.href().unwrap_or_default();
     let page = address.split(['?', '#']).next().unwrap_or_default();
     let hash = document.map_or_else(|| location.hash().unwrap_or_default(), |it| format!("#{it}"));
     let query = query().map_or_else(String::new, |query| {
         ["embed", "tutorial", "play", "view"].iter().for_each(|name| query.delete(name));
-        centre.slug().into_iter().for_each(|view| query.set("view", view));
+        view.into_iter().for_each(|view| query.set("view", view));
         query.to_string().into()
     });
     format!("{page}?{query}{hash}")

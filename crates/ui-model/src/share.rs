@@ -16,7 +16,7 @@ use orrery_view::picture::Picture;
 pub const SAFE_LINK_CHARS: usize = 2000;
 
 /// The display options of a link or an embed.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct DisplayOptions {
     /// The language; `None` follows the reader's preference.
     pub lang: Option<Lang>,
@@ -30,6 +30,8 @@ pub struct DisplayOptions {
     pub lesson: Option<(String, usize)>,
     /// The parameter that chooses a tab of the view, such as `tab=usage`; may be empty.
     pub tab: String,
+    /// Whether the Cluster view must stay although users are on, which otherwise opens App.
+    pub pins_cluster: bool,
 }
 
 /// Encodes a cluster as the numbers from which `embed/index.html` draws its placeholder: the master
@@ -138,20 +140,24 @@ impl DisplayOptions {
     /// Returns the link to the full page.
     pub fn link(&self, page: &str, document: &str) -> String {
         let view = self.panes.iter().find(|pane| pane.is_view());
-        let view = view.filter(|view| **view != Pane::Placement);
-        let view = view.map_or_else(String::new, |view| format!("view={}", view.slug()));
+        let view = view.filter(|view| **view != Pane::Placement || self.pins_cluster);
+        let view = view.map_or_else(String::new, |view| format!("view={}", self.name(*view)));
         url(page, &self.query(view), document)
     }
 
     /// Returns the URL of the embed, which shows a placeholder and loads the cluster on click.
     pub fn embed(&self, page: &str, document: &str) -> String {
         let dir = page.rsplit_once('/').map_or("", |(dir, _)| dir);
-        let panes: Vec<&str> = self.panes.iter().map(|pane| pane.slug()).collect();
+        let panes: Vec<&str> = self.panes.iter().map(|pane| self.name(*pane)).collect();
         let mut view_params = format!("view={}&map={}", panes.join(","), self.placeholder);
         if let Some((title, steps)) = &self.lesson {
             view_params += &format!("&title={title}&steps={steps}");
         }
         url(&format!("{dir}/embed/"), &self.query(view_params), document)
+    }
+
+    fn name(&self, pane: Pane) -> &'static str {
+        if pane == Pane::Placement && self.pins_cluster { "cluster" } else { pane.slug() }
     }
 
     fn query(&self, view_params: String) -> String {
@@ -176,14 +182,7 @@ mod tests {
     const PAGE: &str = "https://host.example/k8s/";
 
     fn options(panes: &[Pane]) -> DisplayOptions {
-        DisplayOptions {
-            lesson: None,
-            lang: None,
-            dark: None,
-            panes: panes.to_vec(),
-            placeholder: "3.1.0".into(),
-            tab: String::new(),
-        }
+        DisplayOptions { panes: panes.to_vec(), placeholder: "3.1.0".into(), ..Default::default() }
     }
 
     #[test]
@@ -207,6 +206,15 @@ mod tests {
             plain.embed(file, "s"),
             "https://host.example/k8s/embed/?view=placement,time&map=3.1.0#s"
         );
+    }
+
+    #[test]
+    fn the_cluster_view_is_named_while_users_are_on() {
+        let panes = [Pane::Placement, Pane::Time];
+        let pinned = DisplayOptions { pins_cluster: true, ..options(&panes) };
+        assert_eq!(pinned.link(PAGE, "s"), "https://host.example/k8s/?view=cluster#s");
+        assert!(pinned.embed(PAGE, "s").contains("?view=cluster,time&"));
+        assert_eq!(Pane::parse("cluster,time"), panes);
     }
 
     #[test]

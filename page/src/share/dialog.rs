@@ -46,6 +46,7 @@ struct ShareOptions {
     /// The link's fragment for the current time, without an object that is selected.
     unselected: StoredValue<String>,
     sketch: StoredValue<String>,
+    pins_cluster: bool,
     /// The query parameters that choose the picture.
     picture: StoredValue<Vec<(&'static str, String)>>,
     lesson: StoredValue<Option<(String, usize)>>,
@@ -66,6 +67,7 @@ impl ShareOptions {
             unselected: StoredValue::new(workspace.document_at(OpenAt::Current, walkthrough).hash),
             lang: RwSignal::new(0),
             theme: RwSignal::new(0),
+            pins_cluster: crate::url::pins_cluster(page),
             picture: StoredValue::new(crate::picture_choice::params(page)),
             panes: RwSignal::new(vec![view, Pane::Time]),
             saved: StoredValue::new(
@@ -93,6 +95,7 @@ impl ShareOptions {
             lang: [None, Some(Lang::Ko), Some(Lang::En)][self.lang.get()],
             dark: [None, Some(false), Some(true)][self.theme.get()],
             panes: self.panes.get(),
+            pins_cluster: self.pins_cluster,
             placeholder: self.sketch.get_value(),
             lesson: self.lesson.get_value(),
             tab: crate::url::view_params(&self.panes.get(), self.picture.get_value()),

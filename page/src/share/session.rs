@@ -91,11 +91,10 @@ fn link(workspace: Workspace) -> String {
     let panes = vec![pane_of(page.centre.get_untracked())];
     let options = DisplayOptions {
         lang: Some(page.lang.get_untracked()),
-        dark: None,
+        pins_cluster: crate::url::pins_cluster(page),
         tab: crate::url::view_params(&panes, crate::picture_choice::params(page)),
         panes,
-        placeholder: String::new(),
-        lesson: None,
+        ..DisplayOptions::default()
     };
     let saved = workspace.document_at(OpenAt::Current, page.selected.get_untracked());
     options.link(&super::base_url(), &saved.hash)

@@ -51,7 +51,7 @@ pub fn follow(page: Page) {
         followed.set(Some(is_on));
         let follows = match step.get_untracked() {
             Some((_, asks_for_placement)) => asks_for_placement,
-            None => is_on && url::param("view") != "cluster",
+            None => is_on && url::param("view").split(',').all(|name| name != "cluster"),
         };
         let is_picture = matches!(page.centre.get_untracked(), Centre::App | Centre::Cluster);
         if follows
