@@ -11,7 +11,7 @@ use crate::page::Page;
 use crate::widgets::menu::{Group, Item};
 
 /// Returns the menu for the button with the `id` `opener`.
-pub(super) fn groups(page: Page, opener: &'static str) -> Vec<Group> {
+pub fn groups(page: Page, opener: &'static str) -> Vec<Group> {
     let lang = page.lang.get_untracked();
     let overview = page.store.overview.get_untracked();
     page.store.picture.with_value(|picture| {

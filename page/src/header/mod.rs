@@ -1,6 +1,6 @@
 //! The page header: the logo, the views, Learn, faults, sharing, the language and the menu.
 
-mod break_menu;
+pub mod break_menu;
 pub mod menu;
 
 use leptos::prelude::*;

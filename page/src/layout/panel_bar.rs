@@ -1,12 +1,14 @@
-//! A phone's own controls: the tabs of the editor, the map and the terminal, and the first Apply.
+//! A phone's own controls: the tabs of its panels, Break something, and the first Apply.
 
 use leptos::prelude::*;
 
 use super::left::has_raft_panel;
 use crate::derived::memo;
+use crate::header::break_menu;
 use crate::icons::Icon;
-use crate::page::{Centre, LayoutPanel, page};
+use crate::page::{Centre, LayoutPanel, Page, page};
 use crate::text::t;
+use crate::widgets::menu::{Group, MenuButton};
 use crate::widgets::{Button, ButtonKind};
 use crate::{dom, editor};
 use orrery_i18n::{Lang, layout as texts};
@@ -45,7 +47,16 @@ pub fn PanelBar() -> impl IntoView {
             </button>
         }
     };
-    view! { <nav class="panel-bar" aria-label=t(Lang::panels)>{TABS.map(item).collect_view()}</nav> }
+    let faults: fn(Page) -> Vec<Group> = |page| break_menu::groups(page, "break-tab");
+    view! {
+        <nav class="panel-bar" aria-label=t(Lang::panels)>
+            {TABS.map(item).collect_view()}
+            <MenuButton id="break-tab" title=Lang::break_something groups=faults>
+                <Icon name="break"/>
+                {t(Lang::break_something)}
+            </MenuButton>
+        </nav>
+    }
 }
 
 /// Apply below the map until the first command, because the editor's own is in another tab.
