@@ -50,8 +50,8 @@ impl ToastState {
     }
 
     /// Shows a toast that stays until it is dismissed, and returns its ID.
-    pub fn warn(self, text: &str, action: ToastAction) -> u64 {
-        self.add(Notice::Text(text.into()), Some(action), true)
+    pub fn warn(self, text: &str, action: Option<ToastAction>) -> u64 {
+        self.add(Notice::Text(text.into()), action, true)
     }
 
     fn show(self, notice: Notice, action: Option<ToastAction>, timeout: Duration) {

@@ -27,6 +27,14 @@ crate::texts! {
         history, because its addresses contain your work.",
         "모든 작업과 시험 기록, 이 사이트의 레슨·튜토리얼 진도를 삭제할까요? 주소에도 작업 내용이 \
          들어 있으므로, 공용 컴퓨터라면 다른 탭을 닫고 브라우저 방문 기록도 지우세요.";
+    CLEAR_INCOMPLETE = "The browser’s database did not open, so saved sessions may remain. To \
+        delete them, clear this site’s data in the browser’s settings.",
+        "브라우저 데이터베이스를 열지 못해 저장된 작업이 남아 있을 수 있습니다. 모두 지우려면 \
+         브라우저 설정에서 이 사이트의 데이터를 삭제하세요.";
+    EXAM_FAILED = "The exam could not be saved in this browser. Do not close or reload this tab \
+        until you have seen the result.",
+        "시험 정보를 브라우저에 저장하지 못했습니다. 결과를 확인할 때까지 이 탭을 닫거나 새로 \
+         고치지 마세요.";
     CHANGE_FAILED = "The browser did not store this change.", "브라우저가 변경 내용을 저장하지 못했습니다.";
     BLOCKED = "This browser’s storage is unavailable, so Orrery will not remember your work. Save \
         it as a file before you leave.",

@@ -12,6 +12,11 @@ use super::editor::{Caret, FileView};
 use super::subject::Subject;
 use crate::interned::Label;
 
+/// The start of a fragment that names a session in the store.
+pub const STORED_PREFIX: &str = "saved.";
+/// The start of a fragment with which versions up to 0.9.2 named a document in the tab's storage.
+pub const TAB_PREFIX: &str = "tab.";
+
 /// The page state that is saved along with the engine's.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct Workspace {

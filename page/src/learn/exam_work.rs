@@ -15,7 +15,7 @@ use crate::page::Page;
 use crate::storage::{DEVICE, EXAM};
 use crate::teaching::background::Background;
 use crate::toasts::ToastAction;
-use orrery_i18n::exam as texts;
+use orrery_i18n::{exam as texts, sessions};
 use orrery_sessions::{Entry, attempt_id};
 use orrery_ui_model::intent::Intent;
 use orrery_view::course::Path;
@@ -82,13 +82,13 @@ impl ExamState {
         stored_work(exam).or(own).unwrap_or(ExamWork { tasks, ..ExamWork::default() })
     }
 
-    /// Changes and stores the work of an exam.
-    fn update_work(self, exam: &Exam, change: impl FnOnce(&mut ExamWork)) {
+    /// Changes and stores the work of an exam. Returns whether it was stored.
+    fn update_work(self, exam: &Exam, change: impl FnOnce(&mut ExamWork)) -> bool {
         let mut work = self.work_of(exam);
         change(&mut work);
-        // The progress shares this storage, and warns when it is full.
-        DEVICE.put(EXAM, &work.to_text());
+        let is_stored = DEVICE.put(EXAM, &work.to_text());
         self.work.set(work);
+        is_stored
     }
 }
 
@@ -101,7 +101,9 @@ impl LearnState {
         let exam = self.examples.with_untracked(|all| style.draw(all, dom::unix_ms()));
         self.exam.results.set(None);
         self.exam.run.update_value(|run| *run += 1);
-        self.exam.update_work(&exam, |work| work.style = Some(style));
+        if !self.exam.update_work(&exam, |work| work.style = Some(style)) {
+            self.toasts.warn(sessions::EXAM_FAILED[self.lang.get_untracked()], None);
+        }
         self.update_progress(|progress| progress.exam = Some(exam));
         dom::focus_soon("learn-title");
     }

@@ -97,7 +97,7 @@ impl LearnState {
         let is_stored = is_safe && DEVICE.put(PROGRESS, &progress.to_text());
         if !is_stored && progress != before {
             let text = sessions::PROGRESS_FAILED[self.lang.get_untracked()];
-            self.toasts.warn(text, (Lang::save_file, Arc::new(move || self.save_progress())));
+            self.toasts.warn(text, Some((Lang::save_file, Arc::new(move || self.save_progress()))));
         }
         self.progress.set(progress);
     }

@@ -152,9 +152,8 @@ pub async fn write(session: &Session) -> Result<Verdict> {
 
 pub async fn rename(id: &str, name: String) -> Result<()> {
     let tables = Tables::begin(TransactionMode::ReadWrite).await?;
-    if let Some(entry) = tables.entry(id).await? {
-        tables.put_entry(&Entry { name, ..entry }).await?;
-    }
+    let entry = tables.entry(id).await?.ok_or(StorageError::Failed)?;
+    tables.put_entry(&Entry { name, ..entry }).await?;
     tables.commit().await
 }
 

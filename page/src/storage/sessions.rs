@@ -187,6 +187,8 @@ impl SessionStore {
     }
 
     pub async fn rename(self, id: &str, name: String) -> Result<(), StorageError> {
+        // The session may still be pending.
+        self.sync().await;
         database::rename(id, name).await?;
         self.sync().await;
         Ok(())
@@ -207,18 +209,20 @@ impl SessionStore {
         unless_blocked(database::delete(entry).await)
     }
 
-    /// Deletes all that Orrery has stored in this browser. The page must reload afterwards.
+    /// Deletes all that Orrery has stored in this browser. The page must reload afterwards,
+    /// also after `Blocked`, which leaves only the database as it was.
     pub async fn clear(self) -> Result<(), StorageError> {
         self.is_closed.set_value(true);
         let pending = self.pending.try_update_value(std::mem::take).unwrap_or_default();
-        if let Err(error) = unless_blocked(database::clear().await) {
+        let result = database::clear().await;
+        if let Err(error) = unless_blocked(result) {
             self.is_closed.set_value(false);
             self.pending.set_value(pending);
             return Err(error);
         }
         DEVICE.clear();
         TAB.clear();
-        Ok(())
+        result
     }
 
     pub fn is_closed(self) -> bool {

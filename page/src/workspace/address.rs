@@ -15,14 +15,11 @@ use crate::storage::{TAB, new_session, random};
 use crate::url;
 use orrery_i18n::Lang;
 use orrery_sessions::{Entry, Session, Verdict};
+use orrery_view::document::{STORED_PREFIX, TAB_PREFIX};
 use orrery_view::library::example_name;
 
 /// Maximum length of a document in the URL; many programs truncate longer URLs.
 const HASH_MAX: usize = 8000;
-/// The start of a fragment that names a session in the store.
-pub const STORED_PREFIX: &str = "saved.";
-/// The start of a fragment with which versions up to 0.9.2 named a document in the tab's storage.
-const TAB_PREFIX: &str = "tab.";
 /// The name in the tab's storage of the state and URL of the page that was last unloaded.
 const UNLOADED: &str = "unloaded";
 

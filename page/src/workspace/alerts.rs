@@ -10,7 +10,11 @@ use crate::derived::memo;
 use crate::page::Page;
 use crate::storage::{Conflict, StorageError, new_session};
 use crate::toasts::ToastAction;
+use crate::url;
 use orrery_i18n::{Lang, sessions as texts};
+
+/// The parameter with which Clear all reports across its reload that the database did not open.
+pub const UNCLEARED: &str = "uncleared";
 
 /// Says why a stored session was not found.
 pub fn report_missing(page: Page) {
@@ -24,17 +28,22 @@ pub fn report_missing(page: Page) {
 impl Workspace {
     pub(super) fn start_alerts(self) {
         let page = self.page;
+        if url::param(UNCLEARED) == "1" {
+            url::write(&[(UNCLEARED, None)], false);
+            page.toasts.warn(texts::CLEAR_INCOMPLETE[page.lang.get_untracked()], None);
+        }
         let warning = memo(move || self.storage_warning());
         Effect::new(move |shown: Option<Option<u64>>| {
             shown.flatten().into_iter().for_each(|toast| page.toasts.dismiss(toast));
             let (text, _) = warning.get()?;
-            Some(page.toasts.warn(text, (Lang::save_file, Arc::new(move || self.save_unsaved()))))
+            let save: ToastAction = (Lang::save_file, Arc::new(move || self.save_unsaved()));
+            Some(page.toasts.warn(text, Some(save)))
         });
         Effect::new(move || {
             let Some(conflict) = page.sessions.last_conflict.get() else { return };
             let swap = Arc::new(move || self.use_copy(conflict.clone()));
             let swap: ToastAction = (|lang| texts::USE_COPY[lang], swap);
-            page.toasts.warn(texts::CONFLICT[page.lang.get_untracked()], swap);
+            page.toasts.warn(texts::CONFLICT[page.lang.get_untracked()], Some(swap));
         });
     }
 

@@ -36,7 +36,7 @@ use orrery_i18n::{layout, sessions, teaching};
 use orrery_sessions::{Entry, Session};
 use orrery_view::document::OpenResult;
 
-pub use address::{STORED_PREFIX, initial_session};
+pub use address::initial_session;
 pub use files::{pick, save_script};
 pub use new_cluster::NewClusterDialog;
 pub use recent::recent_dialog;

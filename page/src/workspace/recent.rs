@@ -205,12 +205,13 @@ impl Recent {
 
     async fn clear(self) {
         let result = self.workspace.page.sessions.clear().await;
-        self.report(result);
-        if result.is_ok() {
-            // The page's memory and its address hold the user's work too.
-            url::set(&format!("?lang={}", self.lang.tag()), &JsValue::NULL, false);
-            _ = window().location().reload();
+        if result == Err(StorageError::Failed) {
+            return self.report(result);
         }
+        // The page's memory and its address hold the user's work too.
+        url::set(&format!("?lang={}", self.lang.tag()), &JsValue::NULL, false);
+        url::write(&[(super::alerts::UNCLEARED, result.is_err().then_some("1"))], false);
+        _ = window().location().reload();
     }
 
     /// Renders the question before a deletion. Cancel returns the focus to `opener`.

@@ -3,13 +3,12 @@
 use percent_encoding::percent_decode_str;
 
 use super::GradeError;
+use crate::document::{STORED_PREFIX, TAB_PREFIX};
 
 /// The start of a fragment that holds a session.
 const PREFIX: &str = "s1.";
 /// Shorter words with that start are file or host names.
 const LENGTH_MIN: usize = 24;
-/// The starts of the fragments that only name a session in the browser's storage.
-const STORED: [&str; 2] = ["#tab.", "#saved."];
 /// Maximum number of redirects around a link. Each one percent-encodes it again.
 const REDIRECTS_MAX: usize = 4;
 /// Minimum width of the lines of a wrapped link. No word or name is as long.
@@ -34,7 +33,8 @@ pub(super) fn find(text: &str) -> Vec<Link> {
     let mut links: Vec<Link> = fragments.map(|word| Ok(word.to_owned())).collect();
     // A link in HTML or Markdown is often its own label.
     links.dedup();
-    if links.is_empty() && STORED.iter().any(|start| text.contains(start)) {
+    let has_fragment = |start: &str| text.contains(&format!("#{start}"));
+    if links.is_empty() && (has_fragment(STORED_PREFIX) || has_fragment(TAB_PREFIX)) {
         links.push(Err(GradeError::StoredOnDevice));
     }
     links
