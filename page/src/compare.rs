@@ -4,14 +4,13 @@
 use std::sync::Arc;
 
 use leptos::prelude::*;
-use web_sys::KeyboardEvent;
 
 use crate::centre::branch_name;
 use crate::derived::memo;
 use crate::dom;
 use crate::map::StillMap;
 use crate::page::{Page, page};
-use crate::text::t;
+use crate::text::{label, t};
 use crate::widgets::{Button, ButtonKind, IconButton};
 use orrery_i18n::{Lang, compare as texts};
 use orrery_ui_model::intent::Intent;
@@ -31,14 +30,7 @@ pub fn Compare() -> impl IntoView {
         page.end_comparison();
         dom::focus("branch-menu");
     };
-    let on_key = move |event: KeyboardEvent| {
-        if event.key() == "Escape" {
-            event.stop_propagation();
-            event.prevent_default();
-            end();
-        }
-    };
-    let close = t(Lang::compare_end);
+    let on_key = dom::on_escape(end);
     view! {
         <section
             class="compare"
@@ -50,7 +42,7 @@ pub fn Compare() -> impl IntoView {
                 <Summary/>
                 <IconButton
                     icon="close"
-                    label=Signal::derive(move || close().to_string())
+                    label=label(Lang::compare_end)
                     on_click=move |_| end()
                 />
             </div>

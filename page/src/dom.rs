@@ -2,10 +2,12 @@
 
 use js_sys::futures::JsFuture;
 use js_sys::{Array, Function, Object, Reflect, Uint8Array};
+use leptos::attr::Attribute;
+use leptos::attr::custom::custom_attribute;
 use leptos::prelude::*;
 use wasm_bindgen::prelude::Closure;
 use wasm_bindgen::{JsCast, JsValue};
-use web_sys::{Element, HtmlElement};
+use web_sys::{Element, HtmlElement, KeyboardEvent};
 
 use orrery_view::geometry::Rect;
 
@@ -54,9 +56,32 @@ pub fn focus_soon(id: &'static str) {
     request_animation_frame(move || focus(id));
 }
 
-/// Returns the attribute that keeps phones from correcting commands and names.
-pub fn no_autocorrect() -> impl leptos::attr::Attribute {
-    leptos::attr::custom::custom_attribute("autocorrect", "off")
+/// Returns the attributes that keep browsers from correcting commands and names.
+pub fn no_autocorrect() -> impl Attribute {
+    let off = |name: &'static str| custom_attribute(name, "off");
+    (off("autocorrect"), off("autocapitalize"), custom_attribute("spellcheck", "false"))
+}
+
+/// Handles an event of the window until the calling component is unmounted.
+pub fn listen<E: JsCast>(name: &str, handler: impl Fn(E) + 'static) {
+    let listener = window_event_listener_untyped(name, move |it| handler(it.unchecked_into()));
+    on_cleanup(move || listener.remove());
+}
+
+/// Returns a key handler that calls `close` on Escape, which then closes nothing else.
+pub fn on_escape(close: impl Fn() + Copy) -> impl Fn(KeyboardEvent) + Copy {
+    move |event| {
+        if event.key() == "Escape" {
+            event.prevent_default();
+            event.stop_propagation();
+            close();
+        }
+    }
+}
+
+/// Returns the event's target, or else its nearest ancestor, that matches `selector`.
+pub fn closest(event: &web_sys::Event, selector: &str) -> Option<Element> {
+    event.target()?.dyn_ref::<Element>()?.closest(selector).ok()?
 }
 
 /// Returns an element's bounding box in viewport coordinates.
@@ -94,8 +119,7 @@ pub fn now_ms() -> f64 {
 
 /// Returns the Unix time in milliseconds.
 pub fn unix_ms() -> u64 {
-    let now = call(&get(&window(), "Date"), "now", &[]);
-    now.and_then(|now| now.as_f64()).unwrap_or_default() as u64
+    js_sys::Date::now() as u64
 }
 
 /// Returns whether a media query currently matches.
@@ -177,18 +201,15 @@ pub fn copy(text: &str) -> impl Future<Output = bool> + use<> {
     async { await_promise(written.unwrap_or_default()).await.is_some() }
 }
 
-/// Loads `path` as a JavaScript module and passes it to `callback`.
-/// A failure is only logged.
-pub fn load(path: &'static str, callback: impl FnOnce(JsValue) + 'static) {
-    let done = Closure::once_into_js(callback);
-    // Wasm has no `import()`, so the script in `index.html` provides it.
-    let script = get(&window(), "orrery");
-    let Some(promise) = call(&script, "load", &[&path.into()]) else {
-        return;
-    };
-    let failed = Closure::once_into_js(move || leptos::logging::log!("failed to load {path}"));
-    // The promise takes both closures and calls one of them once.
-    let _ = call(&promise, "then", &[&done, &failed]);
+/// Loads a JavaScript module. Wasm has no `import()`, so the script in `index.html` provides it.
+pub async fn import(path: &str) -> Result<JsValue, JsValue> {
+    invoke(&get(&window(), "orrery"), "load", &[&path.into()]).await
+}
+
+/// Calls an asynchronous method. The error is the reason of its rejection.
+pub async fn invoke(object: &JsValue, name: &str, args: &[&JsValue]) -> Result<JsValue, JsValue> {
+    let promise: js_sys::Promise = call(object, name, args).unwrap_or_default().dyn_into()?;
+    JsFuture::from(promise).await
 }
 
 /// Returns the `class` attribute of `block` with those modifiers that are on. One attribute is
@@ -207,7 +228,7 @@ pub fn decode(bytes: &[u8]) -> Option<String> {
 /// Decodes bytes from the encoding with a WHATWG label. Returns `None` if they are invalid in it.
 pub fn decode_as(label: &str, bytes: &[u8]) -> Option<String> {
     let constructor: Function = get(&window(), "TextDecoder").unchecked_into();
-    let arguments = Array::of2(&label.into(), &object(&[("fatal", &true.into())]));
+    let arguments = Array::of2(&label.into(), &object(&[("fatal", true.into())]));
     let decoder = Reflect::construct(&constructor, &arguments).unwrap_or_default();
     call(&decoder, "decode", &[&Uint8Array::from(bytes)])?.as_string()
 }
@@ -218,7 +239,7 @@ pub async fn await_promise(promise: JsValue) -> Option<JsValue> {
 }
 
 /// Builds a JavaScript object.
-pub fn object(fields: &[(&str, &JsValue)]) -> JsValue {
+pub fn object(fields: &[(&str, JsValue)]) -> JsValue {
     let object = Object::new();
     for (name, value) in fields {
         // Setting a property on a new object cannot fail.

@@ -9,7 +9,7 @@ use js_sys::{Array, Function, Reflect, Uint8Array};
 use leptos::prelude::*;
 use wasm_bindgen::{JsCast, JsValue};
 
-use crate::dom::{self, await_promise, call, get};
+use crate::dom::{self, call, get, invoke};
 use crate::page::page;
 use crate::text::t;
 use crate::widgets::{Button, ButtonKind, Modal};
@@ -74,13 +74,14 @@ pub fn DownloadDialog(request: DownloadRequest) -> impl IntoView {
 /// Fetches a text file, and stops reading as soon as it exceeds `bytes_max`.
 async fn fetch(url: &str, signal: &JsValue, bytes_max: usize) -> Result<String, DownloadFailure> {
     let options = dom::object(&[
-        ("credentials", &"omit".into()),
-        ("referrerPolicy", &"no-referrer".into()),
-        ("redirect", &"manual".into()),
-        ("cache", &"no-store".into()),
-        ("signal", signal),
+        ("credentials", "omit".into()),
+        ("referrerPolicy", "no-referrer".into()),
+        ("redirect", "manual".into()),
+        ("cache", "no-store".into()),
+        ("signal", signal.clone()),
     ]);
-    let response = invoke(&window(), "fetch", &[&url.into(), &options]).await?;
+    let lost = |_: JsValue| DownloadFailure::Unreachable;
+    let response = invoke(&window(), "fetch", &[&url.into(), &options]).await.map_err(lost)?;
     if get(&response, "type") == "opaqueredirect" {
         return Err(DownloadFailure::Redirected);
     }
@@ -90,21 +91,13 @@ async fn fetch(url: &str, signal: &JsValue, bytes_max: usize) -> Result<String, 
     }
     let reader = call(&get(&response, "body"), "getReader", &[]).unwrap_or_default();
     let mut bytes = Vec::new();
-    while let Ok(chunk) = get(&invoke(&reader, "read", &[]).await?, "value").dyn_into() {
+    while let Ok(chunk) =
+        get(&invoke(&reader, "read", &[]).await.map_err(lost)?, "value").dyn_into()
+    {
         if bytes.len() + Uint8Array::length(&chunk) as usize > bytes_max {
             return Err(DownloadFailure::TooLarge);
         }
         bytes.extend(chunk.to_vec());
     }
     dom::decode(&bytes).ok_or(DownloadFailure::NotText)
-}
-
-/// Calls an asynchronous method of the Fetch API.
-async fn invoke(
-    object: &JsValue,
-    method: &str,
-    arguments: &[&JsValue],
-) -> Result<JsValue, DownloadFailure> {
-    let promise = call(object, method, arguments).unwrap_or_default();
-    await_promise(promise).await.ok_or(DownloadFailure::Unreachable)
 }

@@ -86,10 +86,8 @@ fn ImportSection() -> impl IntoView {
             <textarea
                 id="portable-in"
                 class="portable__input"
-                autocapitalize="off"
                 {..crate::dom::no_autocorrect()}
                 rows="4"
-                spellcheck="false"
                 aria-describedby="portable-in-note"
                 prop:value=text
                 on:input=move |event| text.set(event_target_value(&event))

@@ -1,9 +1,9 @@
 //! Keyboard shortcuts for the map and the timeline.
 
 use leptos::prelude::*;
-use wasm_bindgen::JsCast;
-use web_sys::{Element, KeyboardEvent};
+use web_sys::KeyboardEvent;
 
+use super::dom;
 use orrery_ui_model::keys::{Area, KeyAction, Press, action, latin_key};
 use orrery_view::geometry::roving::Direction;
 
@@ -24,11 +24,8 @@ pub enum LocalAction {
 pub fn listen(page: Page) {
     const TYPING: &str =
         "input:not([type=checkbox]), textarea, select, [contenteditable], dialog, .menu";
-    let listener = window_event_listener(leptos::ev::keydown, move |event| {
-        let Some(target) = event.target().and_then(|it| it.dyn_into::<Element>().ok()) else {
-            return;
-        };
-        if event.default_prevented() || target.closest(TYPING).is_ok_and(|it| it.is_some()) {
+    dom::listen("keydown", move |event: KeyboardEvent| {
+        if event.default_prevented() || dom::closest(&event, TYPING).is_some() {
             return;
         }
         let is_shortcut = match latin_key(event.key(), &event.code()).as_str() {
@@ -39,14 +36,13 @@ pub fn listen(page: Page) {
             "?" => true,
             _ if page.learn.is_open.get_untracked() => false,
             // Space activates any other element that has the focus.
-            " " => target.matches("body, #stage") == Ok(true),
+            " " => dom::closest(&event, "body, #stage").map(Into::into) == event.target(),
             key => matches!(key, "," | "." | "k" | "K"),
         };
         if is_shortcut {
             press(page, Area::Timeline, &event, |_| ());
         }
     });
-    on_cleanup(move || listener.remove());
 }
 
 /// Handles a key press in `area`, passing component-specific actions to `local`.

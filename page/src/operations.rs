@@ -50,8 +50,7 @@ pub fn SetImageDialog(
                     class="portable__input"
                     node_ref=input
                     autofocus={at == 0}
-                    autocapitalize="off"
-                    spellcheck="false"
+                    {..dom::no_autocorrect()}
                     value=image.to_string()
                     on:focus=dom::select_text
                     on:input=set

@@ -146,7 +146,7 @@ pub fn ShowEverything() -> impl IntoView {
     };
     view! {
         <Show when=is_offered>
-            <Button on_click=show>{move || *page.lang.get().pick(&texts::SHOW_EVERYTHING)}</Button>
+            <Button on_click=show>{move || texts::SHOW_EVERYTHING[page.lang.get()]}</Button>
         </Show>
     }
 }

@@ -3,7 +3,7 @@
 mod zoom;
 
 use leptos::prelude::*;
-use web_sys::{KeyboardEvent, MouseEvent};
+use web_sys::MouseEvent;
 
 use crate::actions::open_context_menu;
 use crate::derived::memo;
@@ -40,27 +40,21 @@ pub fn CloseUp() -> impl IntoView {
     let successor = memo(move || shown.get()?.successor.clone());
     let follow = move || {
         let pod = successor.get()?;
-        let label = *page.lang.get().pick(&texts::SUCCESSOR);
+        let label = texts::SUCCESSOR[page.lang.get()];
         Some(
             view! { <Button on_click=move |_| zoom(page, pod.clone())>{label}</Button> }.into_any(),
         )
     };
     let back = move || match page.centre.get() {
-        Centre::App => *page.lang.get().pick(&texts::BACK_TO_APP),
-        _ => *page.lang.get().pick(&texts::BACK_TO_MAP),
+        Centre::App => texts::BACK_TO_APP[page.lang.get()],
+        _ => texts::BACK_TO_MAP[page.lang.get()],
     };
     let open_menu = move |event: MouseEvent| {
         if let Some(view) = shown.get_untracked() {
             open_context_menu(page, &event, &view.pod.subject(), &view.pod.name);
         }
     };
-    let on_key = move |event: KeyboardEvent| {
-        if event.key() == "Escape" {
-            event.prevent_default();
-            event.stop_propagation();
-            leave_zoom(page);
-        }
-    };
+    let on_key = crate::dom::on_escape(move || leave_zoom(page));
     let ticks = ticks(page, Signal::stored(true));
     let headline = move |cx: Context| close_up::headline(cx, &*shown.get()?);
     let inside = move |cx: Context| {

@@ -26,7 +26,7 @@ pub fn details_button(page: Page, subject: &Subject) -> Option<AnyView> {
 /// Renders the button that opens a pod's close-up. Without an `id` it is that of a map's card,
 /// where the keyboard has a shortcut instead.
 pub fn zoom_button(page: Page, pod: ObjectId, id: Option<&'static str>) -> AnyView {
-    let label = move || *page.lang.get().pick(&texts::ZOOM);
+    let label = move || texts::ZOOM[page.lang.get()];
     let class = if id.is_some() { "icon-button icon-button--small" } else { "pod__zoom" };
     view! {
         <button
@@ -78,7 +78,7 @@ pub fn zoom_group(page: Page, subject: &Subject) -> Option<Group> {
     let open = page.store.close_up.get_untracked().map(|it| it.pod.object());
     let pod = zoomable(subject).filter(|pod| Some(pod) != open.as_ref())?;
     let item = Item {
-        label: page.lang.get_untracked().pick(&texts::ZOOM).to_string(),
+        label: texts::ZOOM[page.lang.get_untracked()].to_string(),
         detail: String::new(),
         harmful: false,
         checked: false,

@@ -182,8 +182,6 @@ fn Filters(filter: RwSignal<StreamFilter>) -> impl IntoView {
                 <span class="unseen">{t(Lang::record_search)}</span>
                 <input
                     class="record__input"
-                    autocapitalize="off"
-                    spellcheck="false"
                     {..crate::dom::no_autocorrect()}
                     type="search"
                     placeholder=t(Lang::record_search)

@@ -328,8 +328,6 @@ fn Prompt(
                 aria-label=t(Lang::terminal_input)
                 placeholder=move || hint(page, shell)
                 autocomplete="off"
-                autocapitalize="off"
-                spellcheck="false"
                 {..crate::dom::no_autocorrect()}
                 enterkeyhint="send"
                 on:keydown=on_key

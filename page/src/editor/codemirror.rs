@@ -4,13 +4,13 @@
 //! `takeSelection`, `setLanguage`, `setYaml` and `destroy`, which are the whole interface between
 //! it and the page.
 
-use js_sys::{Array, Object, Reflect};
+use js_sys::Array;
 use leptos::prelude::*;
 use wasm_bindgen::JsValue;
 use wasm_bindgen::prelude::Closure;
 use web_sys::{HtmlElement, HtmlTextAreaElement};
 
-use crate::dom::{self, call, object};
+use crate::dom::{call, object};
 use orrery_i18n::{EDITOR_PHRASES, Lang};
 use orrery_view::editor::{Caret, Diagnostic, Suggestion, Suggestions};
 
@@ -22,11 +22,6 @@ pub struct CodeMirror {
     _changed: Closure<dyn Fn(String)>,
     _applied: Closure<dyn Fn()>,
     _completed: Closure<dyn Fn(String, u32, u32) -> JsValue>,
-}
-
-/// Loads the bundle and passes its module to `callback`. On failure the plain text area stays.
-pub fn load(callback: impl FnOnce(JsValue) + 'static) {
-    dom::load("./lazy/editor.js", callback);
 }
 
 impl CodeMirror {
@@ -43,11 +38,11 @@ impl CodeMirror {
         let changed = Closure::<dyn Fn(String)>::new(move |text| changed.run(text));
         let applied = Closure::<dyn Fn()>::new(move || applied.run(()));
         let options = object(&[
-            ("doc", &text.into()),
-            ("label", &lang.editor_label().into()),
-            ("phrases", &phrases(lang)),
-            ("onChange", changed.as_ref()),
-            ("onApply", applied.as_ref()),
+            ("doc", text.into()),
+            ("label", lang.editor_label().into()),
+            ("phrases", phrases(lang)),
+            ("onChange", changed.as_ref().clone()),
+            ("onApply", applied.as_ref().clone()),
         ]);
         let handle = call(module, "create", &[parent, &options])?;
         if let Ok(Some(content)) = parent.query_selector(".cm-content") {
@@ -88,12 +83,12 @@ impl CodeMirror {
         let list: Array = (diagnostics.iter())
             .map(|diagnostic| {
                 object(&[
-                    ("line", &diagnostic.from.line.into()),
-                    ("column", &diagnostic.from.col.into()),
-                    ("endLine", &diagnostic.to.line.into()),
-                    ("endColumn", &diagnostic.to.col.into()),
-                    ("severity", &diagnostic.severity.slug().into()),
-                    ("message", &lang.pick(&diagnostic.message).replace('`', "").into()),
+                    ("line", diagnostic.from.line.into()),
+                    ("column", diagnostic.from.col.into()),
+                    ("endLine", diagnostic.to.line.into()),
+                    ("endColumn", diagnostic.to.col.into()),
+                    ("severity", diagnostic.severity.slug().into()),
+                    ("message", diagnostic.message[lang].replace('`', "").into()),
                 ])
             })
             .collect();
@@ -140,21 +135,16 @@ fn completions(found: Option<Suggestions>) -> JsValue {
     };
     let option = |item: &Suggestion| {
         object(&[
-            ("label", &item.label.as_str().into()),
-            ("apply", &item.text.as_str().into()),
-            ("detail", &item.detail.as_str().into()),
+            ("label", item.label.as_str().into()),
+            ("apply", item.text.as_str().into()),
+            ("detail", item.detail.as_str().into()),
         ])
     };
     let options: Array = found.items.iter().map(option).collect();
-    object(&[("column", &found.column.into()), ("options", &options)])
+    object(&[("column", found.column.into()), ("options", options.into())])
 }
 
 /// Returns the translations of CodeMirror's built-in phrases.
 fn phrases(lang: Lang) -> JsValue {
-    let table = Object::new();
-    for texts in &EDITOR_PHRASES {
-        // Setting a property on a new object cannot fail.
-        let _ = Reflect::set(&table, &texts[0].into(), &(*lang.pick(texts)).into());
-    }
-    table.into()
+    object(&EDITOR_PHRASES.map(|texts| (texts[Lang::En], texts[lang].into())))
 }

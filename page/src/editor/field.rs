@@ -3,7 +3,7 @@
 
 use leptos::html;
 use leptos::prelude::*;
-use web_sys::KeyboardEvent;
+use web_sys::{HtmlElement, KeyboardEvent};
 
 use super::type_text;
 use crate::page::{Page, page};
@@ -18,6 +18,9 @@ use super::codemirror::{self, CodeMirror};
 use super::undo::FixHistory;
 use super::vi::Vi;
 
+/// CodeMirror, once it has loaded.
+type Rich = RwSignal<Option<CodeMirror>, LocalStorage>;
+
 /// The text field for the active file.
 #[component]
 pub fn Field(vi: Vi, history: FixHistory) -> impl IntoView {
@@ -25,8 +28,8 @@ pub fn Field(vi: Vi, history: FixHistory) -> impl IntoView {
     let on_apply = Callback::new(move |()| vi.apply());
     let parent: NodeRef<html::Div> = NodeRef::new();
     let area: NodeRef<html::Textarea> = NodeRef::new();
-    let rich = StoredValue::new_local(None::<CodeMirror>);
-    let has_rich = RwSignal::new(false);
+    let rich = Rich::default();
+    let has_rich = move || rich.with(Option::is_some);
     let changed = Callback::new(move |text: String| type_text(page, text));
 
     // CodeMirror leaves the bandwidth and the CPU to the engine, unless the user starts to edit.
@@ -35,21 +38,15 @@ pub fn Field(vi: Vi, history: FixHistory) -> impl IntoView {
         was_wanted == Some(&true) || had_focus.get() || has_cluster_caught_up(page)
     });
 
-    mount_rich(page, (parent, area), rich, (is_wanted, has_rich), changed, on_apply);
-    sync_area(page, area, has_rich, had_focus);
-    sync_editor(page, rich, has_rich);
-    reveal_on_request(area, rich);
-    let marked = crate::story::marked_line(page);
     Effect::new(move || {
-        let line = marked.get().filter(|_| has_rich.get());
-        rich.with_value(|rich| rich.iter().for_each(|rich| rich.mark_field(line)));
-    });
-    Effect::new(move || {
-        if let Some(line) = page.editor.scroll_to.get().filter(|_| has_rich.get()) {
-            page.editor.scroll_to.set(None);
-            rich.with_value(|rich| rich.iter().for_each(|rich| rich.scroll_to(line)));
+        if let Some(parent) = parent.get().filter(|_| is_wanted.get()) {
+            let mount = mount_rich(page, parent.into(), area, rich, changed, on_apply);
+            request_animation_frame(move || leptos::task::spawn_local(mount));
         }
     });
+    sync_area(page, area, rich, had_focus);
+    sync_editor(page, rich);
+    reveal_on_request(area, rich);
 
     let on_paste = reveal_pasted_problem(page);
     let placeholder = move || {
@@ -85,9 +82,7 @@ pub fn Field(vi: Vi, history: FixHistory) -> impl IntoView {
                 class="editor__area"
                 class:editor__area--off=has_rich
                 aria-label=t(Lang::editor_label)
-                spellcheck="false"
                 {..crate::dom::no_autocorrect()}
-                autocapitalize="off"
                 autocomplete="off"
                 wrap="off"
                 on:input=move |event| changed.run(event_target_value(&event))
@@ -124,51 +119,34 @@ fn has_cluster_caught_up(page: Page) -> bool {
     !booting && page.engine.with_host(|host| host.speed()) <= Some(speed)
 }
 
-/// Loads CodeMirror once it is wanted, after a paint. On failure the text area stays.
-fn mount_rich(
+/// Loads CodeMirror. On failure the text area stays.
+async fn mount_rich(
     page: Page,
-    (parent, area): (NodeRef<html::Div>, NodeRef<html::Textarea>),
-    rich: StoredValue<Option<CodeMirror>, LocalStorage>,
-    (is_wanted, has_rich): (Memo<bool>, RwSignal<bool>),
+    parent: HtmlElement,
+    area: NodeRef<html::Textarea>,
+    rich: Rich,
     changed: Callback<String>,
     on_apply: Callback<()>,
 ) {
-    Effect::new(move || {
-        let Some(element) = parent.get().filter(|_| is_wanted.get()) else {
-            return;
-        };
-        request_animation_frame(move || {
-            codemirror::load(move |module| {
-                let (_, text) = page.editor.active_file().unwrap_or_default();
-                let lang = page.lang.get_untracked();
-                let suggest =
-                    move |text: &str, at| page.engine.with_host(|host| host.suggest(text, at));
-                let editor =
-                    CodeMirror::create(&module, &element, &text, lang, changed, on_apply, suggest);
-                // The text area is about to be hidden, and the user may be typing in it.
-                if let (Some(editor), Ok(true)) = (&editor, element.matches(":focus-within"))
-                    && let Some(area) = area.try_get_untracked().flatten()
-                {
-                    editor.take_selection(&area);
-                }
-                has_rich.set(editor.is_some());
-                rich.set_value(editor);
-            });
-        });
-    });
+    let Ok(module) = crate::dom::import("./lazy/editor.js").await else { return };
+    let Some(area) = area.try_get_untracked().flatten() else { return };
+    let (_, text) = page.editor.active_file().unwrap_or_default();
+    let lang = page.lang.get_untracked();
+    let suggest = move |text: &str, at| page.engine.with_host(|host| host.suggest(text, at));
+    let editor = CodeMirror::create(&module, &parent, &text, lang, changed, on_apply, suggest);
+    // The text area is about to be hidden, and the user may be typing in it.
+    if let (Some(editor), Ok(true)) = (&editor, parent.matches(":focus-within")) {
+        editor.take_selection(&area);
+    }
+    rich.set(editor);
 }
 
 /// Syncs the text to the text area.
-fn sync_area(
-    page: Page,
-    area: NodeRef<html::Textarea>,
-    has_rich: RwSignal<bool>,
-    had_focus: RwSignal<bool>,
-) {
+fn sync_area(page: Page, area: NodeRef<html::Textarea>, rich: Rich, had_focus: RwSignal<bool>) {
     Effect::new(move || {
         let Some(area) = area.get() else { return };
         // Updating a text area with thousands of lines takes milliseconds, even when it is hidden.
-        let file = page.editor.files.active().filter(|_| !has_rich.get());
+        let file = page.editor.files.active().filter(|_| rich.with(Option::is_none));
         area.set_value(&file.map(|file| file.text.get()).unwrap_or_default());
         if !had_focus.get_untracked() {
             // A new text puts the caret at its end, so tabbing in would scroll down.
@@ -178,44 +156,29 @@ fn sync_area(
 }
 
 /// Syncs the language, text and diagnostics to CodeMirror, and requests a check of each new text.
-fn sync_editor(
-    page: Page,
-    rich: StoredValue<Option<CodeMirror>, LocalStorage>,
-    has_rich: RwSignal<bool>,
-) {
+fn sync_editor(page: Page, rich: Rich) {
+    let update = move |change: &dyn Fn(&CodeMirror)| rich.with(|it| it.iter().for_each(change));
+    Effect::new(move || update(&|rich| rich.set_language(page.lang.get())));
     Effect::new(move || {
-        let lang = page.lang.get();
-        rich.with_value(|rich| {
-            if let Some(rich) = rich {
-                rich.set_language(lang);
-            }
-        });
-    });
-    Effect::new(move || {
-        let Some(file) = page.editor.files.active() else {
-            return;
-        };
+        let Some(file) = page.editor.files.active() else { return };
         let text = file.text.get();
         back_up_files(page);
-        has_rich.track();
-        rich.with_value(|rich| {
-            if let Some(rich) = rich {
-                rich.set_file_name(&file.name);
-                rich.set_doc(&text);
-            }
-        });
+        update(&|rich| rich.set_file_name(&file.name));
+        update(&|rich| rich.set_doc(&text));
         page.send(Intent::Check { file: file.name.clone(), text });
     });
     Effect::new(move || {
-        has_rich.track();
-        let lang = page.lang.get();
         let review = super::active_review(page);
         let found = review.as_ref().map_or(&[][..], |it| &it.diagnostics);
-        rich.with_value(|rich| {
-            if let Some(rich) = rich {
-                rich.set_diagnostics(found, lang);
-            }
-        });
+        update(&|rich| rich.set_diagnostics(found, page.lang.get()));
+    });
+    let marked = crate::story::marked_line(page);
+    Effect::new(move || update(&|rich| rich.mark_field(marked.get())));
+    Effect::new(move || {
+        if let Some(line) = page.editor.scroll_to.get().filter(|_| rich.with(Option::is_some)) {
+            page.editor.scroll_to.set(None);
+            update(&|rich| rich.scroll_to(line));
+        }
     });
 }
 
@@ -228,17 +191,14 @@ fn back_up_files(page: Page) {
 }
 
 /// Moves the cursor when `EditorState::reveal` is set.
-fn reveal_on_request(
-    area: NodeRef<html::Textarea>,
-    rich: StoredValue<Option<CodeMirror>, LocalStorage>,
-) {
+fn reveal_on_request(area: NodeRef<html::Textarea>, rich: Rich) {
     let target = page().editor.reveal;
     Effect::new(move || {
         let Some(at) = target.get() else {
             return;
         };
         target.set(None);
-        let done = rich.with_value(|rich| rich.as_ref().map(|rich| rich.reveal(at)));
+        let done = rich.with_untracked(|rich| rich.as_ref().map(|rich| rich.reveal(at)));
         if let (None, Some(area)) = (done, area.get_untracked()) {
             let offset = orrery_view::editor::offset(&area.value(), at);
             let _ = area.focus();

@@ -38,14 +38,8 @@ impl Files {
     /// the same name and text is reused; if only the name is taken, a number is added to it. A
     /// machine's file must keep its path, so it is replaced instead.
     pub fn open(self, name: SmolStr, text: String) {
-        let existing = self.list.with_untracked(|list| {
-            let same = |file: &OpenFile| {
-                let is_same = is_on_machine(&name) || file.text.with_untracked(|old| *old == text);
-                file.name == name && is_same
-            };
-            list.iter().any(same)
-        });
-        if existing {
+        let is_same = |file: OpenFile| is_on_machine(&name) || file.text.with(|old| *old == text);
+        if untrack(|| self.named(&name).is_some_and(is_same)) {
             return self.put(name, text);
         }
         if !text.is_empty() {
@@ -65,9 +59,7 @@ impl Files {
 
     /// Overwrites or creates a file and activates it.
     pub fn put(self, name: SmolStr, text: String) {
-        let existing =
-            self.list.with_untracked(|list| list.iter().find(|file| file.name == name).cloned());
-        match existing {
+        match untrack(|| self.named(&name)) {
             Some(file) => {
                 file.text.set(text);
                 self.active.set(file.id);
@@ -85,12 +77,6 @@ impl Files {
             let last = self.list.with_untracked(|list| list.last().map(|file| file.id));
             self.active.set(last.unwrap_or(0));
         }
-    }
-
-    /// Closes the file with this name.
-    pub fn close_named(self, name: &str) {
-        let id = self.list.with_untracked(|list| Some(list.iter().find(|it| it.name == name)?.id));
-        id.into_iter().for_each(|id| self.close(id));
     }
 
     /// Closes all files, except the active one if `keep_active` is set.

@@ -126,8 +126,7 @@ fn question(problem: &Diagnostic, request: RwSignal<FixRequest>, lang: Lang) -> 
                 <code>{name}</code>
                 <input
                     type="text"
-                    spellcheck="false"
-                    autocapitalize="off"
+                    {..crate::dom::no_autocorrect()}
                     autocomplete="off"
                     autofocus={index == 0}
                     prop:value=value

@@ -15,7 +15,7 @@ pub fn examples(page: Page) -> Vec<Group> {
     let item = move |example: &ExampleView, lang: Lang| {
         let ExampleView { id, file, text, .. } = example.clone();
         Item {
-            label: lang.pick(&example.title).to_string(),
+            label: example.title[lang].to_string(),
             detail: if file.ends_with(SCRIPT) { String::new() } else { file.to_string() },
             harmful: false,
             checked: false,
@@ -33,7 +33,7 @@ pub fn examples(page: Page) -> Vec<Group> {
     page.store.examples.with_untracked(|groups| {
         let group = |group: &ExampleGroup| {
             let items = group.examples.iter().map(|example| item(example, lang)).collect();
-            Group { title: lang.pick(&group.title).to_string(), items }
+            Group { title: group.title[lang].to_string(), items }
         };
         // The Learn view lists the course.
         let listed = groups.iter().filter(|it| Path::of_group(it.id).is_none());

@@ -71,12 +71,15 @@ fn current_review(page: Page) -> Option<Arc<Review>> {
     active_review(page).filter(|it| it.fingerprint == current)
 }
 
+fn is_awaited(page: Page) -> bool {
+    let Some(file) = page.editor.files.active() else { return false };
+    page.store.editing.with(|it| it.as_ref().is_some_and(|it| it.name == file.name))
+}
+
 /// Returns whether the active file has a text that Apply would send to the API server.
 pub fn has_manifest(page: Page) -> bool {
     let Some(file) = page.editor.files.active() else { return false };
-    let is_awaited =
-        page.store.editing.with(|it| it.as_ref().is_some_and(|it| it.name == file.name));
-    !is_awaited
+    !is_awaited(page)
         && !is_on_machine(&file.name)
         && file.text.with(|text| !text.trim().is_empty() && script_of(&file.name, text).is_none())
 }
@@ -94,7 +97,7 @@ pub fn apply(page: Page) {
 pub fn Editor() -> impl IntoView {
     let page = page();
     let vi = vi::Vi::new(page);
-    let history = undo::FixHistory::new();
+    let history = undo::FixHistory::default();
     let output = apply_output(page);
     // The open terminal shows the same error.
     let error = memo(move || {

@@ -12,14 +12,10 @@ use std::sync::Arc;
 const FIXES_MAX: usize = 20;
 
 /// The fixes that were applied, oldest first.
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, Default)]
 pub struct FixHistory(RwSignal<Vec<Arc<FixPreview>>>);
 
 impl FixHistory {
-    pub fn new() -> Self {
-        Self(RwSignal::new(Vec::new()))
-    }
-
     /// Applies a fix, unless the file has changed since the fix was computed.
     pub fn apply(self, page: Page, fix: Arc<FixPreview>) {
         let old = &fix.request.file;

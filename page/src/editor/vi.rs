@@ -11,8 +11,7 @@ use crate::widgets::Button;
 use orrery_i18n::Lang;
 use orrery_ui_model::intent::Intent;
 use orrery_ui_model::keys::latin_key;
-use orrery_view::editor::is_on_machine;
-use orrery_view::editor::{Caret, FileView};
+use orrery_view::editor::{Caret, FileView, is_on_machine};
 use orrery_view::vi::{ViCommand, ViState};
 
 /// The `id` of the input after `:`.
@@ -79,11 +78,7 @@ impl Vi {
 
     /// Returns whether the active file is the one that a program waits for.
     pub fn is_active(self) -> bool {
-        let active = self.page.editor.files.active().map(|file| file.name);
-        self.page
-            .store
-            .editing
-            .with(|it| it.as_ref().is_some_and(|it| Some(&it.name) == active.as_ref()))
+        super::is_awaited(self.page)
     }
 
     /// Saves the file and ends the edit if a program waits for it. Otherwise applies or saves it,
@@ -110,7 +105,7 @@ impl Vi {
         let saves = command == ViCommand::WriteAndQuit;
         // Every command writes the open files, so the tab must not keep discarded changes.
         if !had_tab {
-            page.editor.files.close_named(&file);
+            untrack(|| page.editor.files.named(&file)).inspect(|it| page.editor.files.close(it.id));
         } else if !saves {
             page.editor.files.put(original.name, original.text);
         }
@@ -196,8 +191,6 @@ pub fn ViBar(vi: Vi) -> impl IntoView {
                     id=COMMAND_LINE
                     aria-label=t(Lang::vi_command)
                     autocomplete="off"
-                    autocapitalize="off"
-                    spellcheck="false"
                     {..dom::no_autocorrect()}
                     on:keydown=on_key
                 />

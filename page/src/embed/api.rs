@@ -7,7 +7,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use js_sys::{Array, Object, Reflect};
+use js_sys::Array;
 use leptos::prelude::*;
 use smol_str::SmolStr;
 use wasm_bindgen::prelude::Closure;
@@ -15,7 +15,7 @@ use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{Event, MessageChannel, MessagePort};
 
 use crate::derived::distinct;
-use crate::dom::get;
+use crate::dom::{get, object};
 use crate::page::Page;
 use crate::tutorial::Tutorial;
 use crate::workspace::{Driver, Workspace};
@@ -47,15 +47,10 @@ pub fn start(workspace: Workspace, tutorial: Option<Tutorial>) {
     let listener = Closure::<dyn FnMut(Event)>::new(move |event: Event| {
         on_message(workspace, tutorial, &reply_port, &event)
     });
-    let listened =
-        port.add_event_listener_with_callback("message", listener.as_ref().unchecked_ref());
-    if listened.is_err() {
-        return;
-    }
-    port.start();
-    // The listener lives as long as the page.
-    listener.forget();
-    emit_page_keys(port.clone());
+    // The listener lives as long as the page. Setting it starts the port.
+    port.set_onmessage(Some(listener.into_js_value().unchecked_ref()));
+    let key_port = port.clone();
+    super::page_keys::listen(move |key| emit(&key_port, "key", key.into()));
     if let Some(tutorial) = tutorial {
         tutorial.connect(port);
     } else {
@@ -68,17 +63,12 @@ pub fn start(workspace: Workspace, tutorial: Option<Tutorial>) {
     let _ = parent.post_message_with_transfer(&hello, "*", &Array::of1(&channel.port2()));
 }
 
-/// Builds a JavaScript object from `properties`.
-pub fn object(properties: &[(&str, JsValue)]) -> JsValue {
-    let object = Object::new();
-    for (name, value) in properties {
-        // Setting a property on a new object cannot fail.
-        let _ = Reflect::set(&object, &(*name).into(), value);
-    }
-    object.into()
+/// Sends an event to the host page.
+pub fn emit(port: &MessagePort, kind: &str, value: JsValue) {
+    post(port, &[("type", kind.into()), ("value", value)]);
 }
 
-pub fn post(port: &MessagePort, message: &[(&str, JsValue)]) {
+fn post(port: &MessagePort, message: &[(&str, JsValue)]) {
     // A failure means the receiver is gone, so it is ignored.
     let _ = port.post_message(&object(message));
 }
@@ -176,11 +166,9 @@ fn exec(page: Page, port: MessagePort, id: f64, value: &JsValue) {
     leptos::task::spawn_local(async move {
         let output = loop {
             gloo_timers::future::sleep(POLL_INTERVAL).await;
-            let found = page
-                .store
-                .shells
-                .executed
-                .try_update_value(|all| all.extract_if(.., |(other, _)| *other == key).next());
+            let executed = page.store.shells.executed;
+            let found =
+                executed.try_update_value(|all| all.extract_if(.., |it| it.0 == key).next());
             if let Some((_, output)) = found.flatten() {
                 break output;
             }
@@ -196,16 +184,8 @@ fn exec(page: Page, port: MessagePort, id: f64, value: &JsValue) {
     });
 }
 
-/// Emits a `key` event for each PageDown and PageUp that the embed has no use for.
-fn emit_page_keys(port: MessagePort) {
-    super::page_keys::listen(move |key| {
-        post(&port, &[("type", "key".into()), ("value", key.into())]);
-    });
-}
-
 /// Emits a `tick` event whenever the clock changes, a few times per second.
 fn emit_ticks(page: Page, port: MessagePort) {
-    let port = StoredValue::new_local(port);
     let clock = page.store.clock;
     let now = distinct(move || clock.with(|clock| (clock.time, clock.position, clock.playing)));
     Effect::new(move || {
@@ -215,13 +195,12 @@ fn emit_ticks(page: Page, port: MessagePort) {
             ("position", (position as f64).into()),
             ("playing", playing.into()),
         ]);
-        port.with_value(|port| post(port, &[("type", "tick".into()), ("value", value)]));
+        emit(&port, "tick", value);
     });
 }
 
 /// Emits a `lesson` event when the player's step or the lesson's outcome changes.
 fn emit_progress(page: Page, port: MessagePort) {
-    let port = StoredValue::new_local(port);
     let progress = distinct(move || {
         let view = page.store.player.get().filter(|view| view.total > 0)?;
         Some((view.id.clone(), view.current + 1, view.total, view.outcome))
@@ -235,7 +214,7 @@ fn emit_progress(page: Page, port: MessagePort) {
             ("steps", steps.into()),
             ("outcome", outcome.map_or(JsValue::NULL, Into::into)),
         ]);
-        port.with_value(|port| post(port, &[("type", "lesson".into()), ("value", value)]));
+        emit(&port, "lesson", value);
     });
 }
 
@@ -245,7 +224,6 @@ type PodSummary = (SmolStr, SmolStr, Option<SmolStr>, SmolStr);
 /// Emits a `pod` event when a pod is added, moves or changes status. A deleted pod has an empty
 /// status.
 fn emit_pod_changes(page: Page, port: MessagePort) {
-    let port = StoredValue::new_local(port);
     Effect::new(move |before: Option<BTreeMap<PodId, PodSummary>>| {
         page.store.revision.track();
         let mut before = before.unwrap_or_default();
@@ -255,14 +233,14 @@ fn emit_pod_changes(page: Page, port: MessagePort) {
                 let (namespace, name) = (pod.namespace.clone(), pod.name.clone());
                 let summary = (namespace, name, pod.node.clone(), pod.status.clone());
                 if before.remove(id).as_ref() != Some(&summary) {
-                    port.with_value(|port| emit_pod(port, &summary));
+                    emit_pod(&port, &summary);
                 }
                 now.insert(id.clone(), summary);
             }
         });
         for (namespace, name, node, _) in before.into_values() {
             let gone = (namespace, name, node, SmolStr::default());
-            port.with_value(|port| emit_pod(port, &gone));
+            emit_pod(&port, &gone);
         }
         now
     });
@@ -276,5 +254,5 @@ fn emit_pod(port: &MessagePort, (namespace, name, node, status): &PodSummary) {
         ("node", node),
         ("status", status.as_str().into()),
     ]);
-    post(port, &[("type", "pod".into()), ("value", value)]);
+    emit(port, "pod", value);
 }

@@ -56,12 +56,11 @@ pub fn spares_terminal(page: Page) -> bool {
 }
 
 fn release_focus_on_escape() {
-    let escape = window_event_listener(leptos::ev::keydown, |event| {
+    dom::listen("keydown", |event: web_sys::KeyboardEvent| {
         if event.key() == "Escape" && !event.default_prevented() {
             release_focus();
         }
     });
-    on_cleanup(move || escape.remove());
 }
 
 /// Returns the keyboard focus to the host page.

@@ -2,8 +2,6 @@
 //! the focus to the host page at its ends.
 
 use leptos::prelude::*;
-use wasm_bindgen::JsCast;
-use web_sys::Element;
 
 use crate::dom;
 
@@ -12,14 +10,13 @@ const PAGED: &str = "textarea, select, [contenteditable], dialog, .menu";
 
 /// Handles the two keys, and calls `on_unused` with one that turned no step.
 pub fn listen(on_unused: impl Fn(String) + 'static) {
-    let listener = window_event_listener(leptos::ev::keydown, move |event| {
+    dom::listen("keydown", move |event: web_sys::KeyboardEvent| {
         let button = match event.key().as_str() {
             "PageDown" => ".player__next",
             "PageUp" => ".player__previous:enabled",
             _ => return,
         };
-        let target = event.target().and_then(|it| it.dyn_into::<Element>().ok());
-        let is_paged = target.is_some_and(|it| matches!(it.closest(PAGED), Ok(Some(_))));
+        let is_paged = dom::closest(&event, PAGED).is_some();
         let is_modified = event.ctrl_key() || event.meta_key() || event.shift_key();
         if is_paged || is_modified || event.default_prevented() {
             return;
@@ -33,5 +30,4 @@ pub fn listen(on_unused: impl Fn(String) + 'static) {
             on_unused(event.key());
         }
     });
-    on_cleanup(move || listener.remove());
 }

@@ -72,7 +72,7 @@ fn OpenFull(workspace: Workspace) -> impl IntoView {
     let link_as_text = move |address: String| {
         view! {
             <label class="embed__address" role="alert">
-                {move || *page.lang.get().pick(&orrery_i18n::embed::NO_NEW_TAB)}
+                {move || orrery_i18n::embed::NO_NEW_TAB[page.lang.get()]}
                 <input
                     readonly
                     value=address

@@ -23,7 +23,7 @@ pub fn groups(page: Page, opener: &'static str) -> Vec<Group> {
             None => break_menu(picture, lang),
         });
         let mut groups = menu_groups(page, rest);
-        groups.insert(0, Group { title: lang.pick(&APPLICATION).to_string(), items });
+        groups.insert(0, Group { title: APPLICATION[lang].to_string(), items });
         groups
     })
 }

@@ -72,10 +72,9 @@ impl LayoutState {
     pub fn new(params: &UrlParams) -> Self {
         let is_embed = params.embed;
         let window = RwSignal::new(dom::window_size());
-        let resize = window_event_listener_untyped("resize", move |_| {
+        dom::listen("resize", move |_: web_sys::Event| {
             window.set(dom::window_size());
         });
-        on_cleanup(move || resize.remove());
         let stored = TAB.find(STORED).filter(|_| !is_embed).and_then(|text| parse_settings(&text));
         let [left_width, dragged_height, terminal] = stored.unwrap_or([LEFT_WIDTH as u16, 0, 0]);
         let terminal = TerminalSize::ALL.get(usize::from(terminal)).copied();

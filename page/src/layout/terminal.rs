@@ -170,11 +170,10 @@ fn open_when_needed(page: Page) {
 
 /// Makes Ctrl+` focus the terminal from anywhere, on any keyboard layout.
 fn listen_for_key(page: Page) {
-    let listener = window_event_listener(leptos::ev::keydown, move |event| {
+    crate::dom::listen("keydown", move |event: web_sys::KeyboardEvent| {
         if event.ctrl_key() && event.code() == "Backquote" {
             event.prevent_default();
             page.layout.focus_terminal();
         }
     });
-    on_cleanup(move || listener.remove());
 }

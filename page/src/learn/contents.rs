@@ -67,7 +67,7 @@ fn groups(page: Page, next: Option<&str>, is_wanted: &dyn Fn(&str) -> bool) -> V
             link(page, it, outcomes.get(&it.id).map(state), next == Some(&it.id))
         };
         let links: Vec<AnyView> = lessons.map(link).collect();
-        let (id, title) = (group.id.to_string(), page.lang.get().pick(&group.title).to_string());
+        let (id, title) = (group.id.to_string(), group.title[page.lang.get()].to_string());
         (!links.is_empty()).then(|| {
             view! { <div class="learn__group" data-group=id><h3>{title}</h3><ul>{links}</ul></div> }.into_any()
         })
@@ -93,7 +93,7 @@ pub fn link(
         event.prevent_default();
         open_lesson(page, &name);
     };
-    let terms = lang.pick(&entry.terms).to_string();
+    let terms = entry.terms[lang].to_string();
     let below = match terms.is_empty() {
         true => view! { <span class="unseen">{state}</span> }.into_any(),
         false => view! { <small><b>{state}</b>{terms}</small> }.into_any(),
@@ -101,7 +101,7 @@ pub fn link(
     view! {
         <li>
             <a class=class href=href aria-current=is_next.then_some("step") on:click=open>
-                <span>{label(lang.pick(&entry.title).as_str())}</span>{below}
+                <span>{label(entry.title[lang].as_str())}</span>{below}
             </a>
         </li>
     }

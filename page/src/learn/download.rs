@@ -26,7 +26,7 @@ impl LearnState {
             let is_it = |entry: &ExampleView| entry.id == name && entry.file.ends_with(SCRIPT);
             self.examples.with_untracked(|all| all.iter().flat_map(|it| &it.examples).any(is_it))
         };
-        let language = *self.lang.get_untracked().pick(&LANGUAGES);
+        let language = LANGUAGES[self.lang.get_untracked()];
         let name = example_name(document).filter(is_lesson);
         name.map_or_else(Vec::new, |name| files_of(&name, &[language]))
     }
@@ -76,7 +76,7 @@ pub fn follow_language(page: Page) {
             entry.file.ends_with(SCRIPT) && entry.title.iter().any(|it| *it == title)
         };
         let open = entries(page, "").into_iter().find(is_open);
-        let Some(entry) = open.filter(|entry| *lang.pick(&entry.title) != title) else {
+        let Some(entry) = open.filter(|entry| entry.title[lang] != title) else {
             return;
         };
         let files = files_of(&entry.id, &LANGUAGES);

@@ -128,7 +128,7 @@ fn task(
     view! {
         <details class="exam__task" class:exam__task--solved=is_solved>
             <summary>
-                <span>{label(lang.pick(&entry.title).as_str())}</span>
+                <span>{label(entry.title[lang].as_str())}</span>
                 <small>{domain.map(|it| texts::domain(it)[lang])}</small>
                 <b>{credit}</b>
             </summary>
@@ -155,7 +155,7 @@ fn explanation(task: &GradedTask, found: &[Option<CheckView>], lang: Lang) -> An
                 <Icon name="check"/>
                 <span class="unseen">{state}</span>
                 <span class="player__goal">{label(name)}</span>
-                <span class="player__value">{result.map(|it| lang.pick(&it.value).clone())}</span>
+                <span class="player__value">{result.map(|it| it.value[lang].clone())}</span>
             </li>
         }
     };
@@ -163,7 +163,7 @@ fn explanation(task: &GradedTask, found: &[Option<CheckView>], lang: Lang) -> An
         <ul class="player__checks">{goals.iter().take(count).enumerate().map(check).collect_view()}</ul>
         <h3>{texts::SOLUTION[lang]}</h3>
         <pre class="exam__solution" lang="en">{task.solution.clone()}</pre>
-        {quoted_prose(lang.pick(&task.why).as_str())}
+        {quoted_prose(task.why[lang].as_str())}
     }
     .into_any()
 }

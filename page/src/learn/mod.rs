@@ -179,8 +179,8 @@ fn offer(page: Page, title: String, entry: &ExampleView, attempt: Option<String>
     view! {
         <div class="learn__card">
             <p class="learn__eyebrow">{title}</p>
-            <h3>{label(lang.pick(&entry.title).as_str())}</h3>
-            <p>{label(lang.pick(&entry.about).as_str())}</p>
+            <h3>{label(entry.title[lang].as_str())}</h3>
+            <p>{label(entry.about[lang].as_str())}</p>
             {is_lesson.then(|| pictures::of_lesson(page, &entry.id))}
             {button(verb, is_lesson, open)}
         </div>

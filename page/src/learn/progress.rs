@@ -121,11 +121,10 @@ pub fn follow_player(page: Page) {
         page.learn.update_progress(|progress| progress.note(&name, outcome));
     });
     // After Clear all in another tab, this one must not store the old progress again.
-    let listener = window_event_listener_untyped("storage", move |event| {
+    dom::listen("storage", move |event: web_sys::Event| {
         if get(&event, "key") == web::key(PROGRESS) && get(&event, "newValue").is_null() {
             page.learn.progress.set(Progress::default());
         }
     });
-    on_cleanup(move || listener.remove());
     follow_exam(page);
 }

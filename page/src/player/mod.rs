@@ -117,7 +117,7 @@ pub fn Player() -> impl IntoView {
     };
     let heading = move || {
         let heading = headings.with(|all| all.get(state.position.get().0).cloned());
-        heading.map(|heading| label(page.lang.get().pick(&heading).as_str()))
+        heading.map(|heading| label(heading[page.lang.get()].as_str()))
     };
     let is_narrated = move || page.store.player.with(Option::is_none);
     let is_in =
@@ -204,7 +204,7 @@ fn reveal(selector: &str, takes_focus: bool) {
     let Ok(Some(element)) = document().query_selector(selector) else { return };
     let (head, body) = (selector.starts_with('#'), element.closest(BODY).ok().flatten());
     if takes_focus {
-        dom::call(&element, "focus", &[&dom::object(&[("preventScroll", &true.into())])]);
+        dom::call(&element, "focus", &[&dom::object(&[("preventScroll", true.into())])]);
     }
     // `scrollIntoView` would also scroll the page around an embed.
     if let Some(body) = body.filter(|_| selector != BODY) {

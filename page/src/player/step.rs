@@ -183,7 +183,7 @@ fn checks(page: Page, state: PlayerState, texts: &StepTexts) -> AnyView {
         let holds = move || result().is_some_and(|it| it.holds);
         let is_broken = move || result().is_some_and(|it| it.is_broken);
         let value = move || match result() {
-            Some(CheckView { value, .. }) => lang.pick(&value).clone(),
+            Some(CheckView { value, .. }) => value[lang].clone(),
             None => lang.player_checking().to_owned(),
         };
         let reason = move || {

@@ -14,14 +14,12 @@ const ID: &str = "share-pictures";
 pub fn ImageButtons(workspace: Workspace) -> impl IntoView {
     let is_open = StoredValue::new(());
     leptos::task::spawn_local(async move {
-        let loader = dom::get(&window(), "orrery");
-        let loading = dom::call(&loader, "load", &[&"./lazy/pictures.js".into()]);
-        let module = dom::await_promise(loading.unwrap_or_default()).await;
+        let module = dom::import("./lazy/pictures.js").await.ok();
         let parent = is_open.try_get_value().and(document().get_element_by_id(ID));
         let Some(parent) = parent else { return };
         let lang = workspace.page.lang.get_untracked();
         let Some(module) = module else {
-            return parent.set_text_content(Some(*lang.pick(&texts::UNAVAILABLE)));
+            return parent.set_text_content(Some(texts::UNAVAILABLE[lang]));
         };
         dom::call(&module, "mount", &[&parent, &super::session::new(workspace), &labels(lang)]);
     });
@@ -40,26 +38,21 @@ fn labels(lang: Lang) -> JsValue {
         ("rendering", lang.share_rendering()),
         ("copied", lang.copied()),
         ("textDenied", lang.copy_denied()),
-        ("copyImage", *lang.pick(&texts::COPY_IMAGE)),
-        ("copyMarkdown", *lang.pick(&texts::COPY_MARKDOWN)),
-        ("steps", *lang.pick(&texts::STEPS)),
-        ("video", *lang.pick(&texts::VIDEO)),
-        ("animation", *lang.pick(&texts::ANIMATION)),
-        ("cancel", *lang.pick(&texts::CANCEL)),
-        ("canceled", *lang.pick(&texts::CANCELED)),
-        ("saved", *lang.pick(&texts::SAVED)),
-        ("webm", *lang.pick(&texts::WEBM)),
-        ("noVideo", *lang.pick(&texts::NO_VIDEO)),
-        ("noView", *lang.pick(&texts::NO_VIEW)),
-        ("badSpan", *lang.pick(&texts::BAD_SPAN)),
-        ("tooLarge", *lang.pick(&texts::TOO_LARGE)),
-        ("imageDenied", *lang.pick(&texts::IMAGE_DENIED)),
-        ("failed", *lang.pick(&texts::FAILED)),
+        ("copyImage", texts::COPY_IMAGE[lang]),
+        ("copyMarkdown", texts::COPY_MARKDOWN[lang]),
+        ("steps", texts::STEPS[lang]),
+        ("video", texts::VIDEO[lang]),
+        ("animation", texts::ANIMATION[lang]),
+        ("cancel", texts::CANCEL[lang]),
+        ("canceled", texts::CANCELED[lang]),
+        ("saved", texts::SAVED[lang]),
+        ("webm", texts::WEBM[lang]),
+        ("noVideo", texts::NO_VIDEO[lang]),
+        ("noView", texts::NO_VIEW[lang]),
+        ("badSpan", texts::BAD_SPAN[lang]),
+        ("tooLarge", texts::TOO_LARGE[lang]),
+        ("imageDenied", texts::IMAGE_DENIED[lang]),
+        ("failed", texts::FAILED[lang]),
     ];
-    let object = dom::object(&[]);
-    for (name, text) in labels {
-        // Setting a property on a new object cannot fail.
-        let _ = js_sys::Reflect::set(&object, &name.into(), &text.into());
-    }
-    object
+    dom::object(&labels.map(|(name, text)| (name, text.into())))
 }

@@ -49,15 +49,15 @@ pub fn new(workspace: Workspace) -> JsValue {
         promise(Box::pin(drawn(page)))
     };
     dom::object(&[
-        ("from", &from.as_secs_f64().into()),
-        ("to", &now.as_secs_f64().into()),
-        ("steps", &narrated.map_or(0, |lesson| lesson.total as u32).into()),
-        ("end", &function(Box::new(end))),
-        ("describe", &function(Box::new(move |_| describe(page)))),
-        ("link", &function(Box::new(move |_| link(workspace).into()))),
-        ("hold", &function(Box::new(move |_| promise(Box::pin(hold(page)))))),
-        ("seek", &function(Box::new(seek))),
-        ("showStep", &function(Box::new(show_step))),
+        ("from", from.as_secs_f64().into()),
+        ("to", now.as_secs_f64().into()),
+        ("steps", narrated.map_or(0, |lesson| lesson.total as u32).into()),
+        ("end", function(Box::new(end))),
+        ("describe", function(Box::new(move |_| describe(page)))),
+        ("link", function(Box::new(move |_| link(workspace).into()))),
+        ("hold", function(Box::new(move |_| promise(Box::pin(hold(page)))))),
+        ("seek", function(Box::new(seek))),
+        ("showStep", function(Box::new(show_step))),
     ])
 }
 
@@ -82,7 +82,7 @@ fn describe(page: Page) -> JsValue {
         title.retain(|char| char != '`');
     }
     let time = page.store.clock.with_untracked(|clock| instant(clock.time));
-    dom::object(&[("title", &title.trim().into()), ("time", &time.as_str().into())])
+    dom::object(&[("title", title.trim().into()), ("time", time.as_str().into())])
 }
 
 /// Returns the link to what is on the screen, whatever the dialog's options are.

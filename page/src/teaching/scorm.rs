@@ -3,7 +3,6 @@
 use std::collections::BTreeSet;
 
 use js_sys::Array;
-use js_sys::futures::JsFuture;
 use leptos::prelude::*;
 use smol_str::SmolStr;
 use wasm_bindgen::prelude::*;
@@ -30,7 +29,7 @@ pub fn scorm_dialog(page: Page) -> AnyView {
     let mut groups = vec![group(texts::OWN_LESSONS[lang], files, chosen, true)];
     for path in Path::ALL {
         let lessons = untrack(|| entries(page, path.prefix())).into_iter();
-        let lessons = lessons.map(|it| (it.id, lang.pick(&it.title).clone())).collect();
+        let lessons = lessons.map(|it| (it.id, it.title[lang].clone())).collect();
         groups.push(group(crate::learn::path_texts(lang, path)[0], lessons, chosen, false));
     }
     let pack = move |_| {
@@ -109,18 +108,13 @@ async fn pack(
     let failed = |error: JsValue| {
         texts::pack_failed(&get(&error, "message").as_string().unwrap_or_default()).text(lang)
     };
-    let module = settle(call(&get(&window(), "orrery"), "load", &[&"./lazy/scorm.js".into()]));
-    let module = module.await.map_err(failed)?;
+    let module = dom::import("./lazy/scorm.js").await.map_err(failed)?;
     let progress = move |done, all| _ = status.try_set(Some(texts::packing(done, all).text(lang)));
     let progress = Closure::<dyn Fn(u32, u32)>::new(progress).into_js_value();
-    let zip = settle(call(&module, "pack", &[&lessons, &progress])).await.map_err(failed)?;
+    let zip = dom::invoke(&module, "pack", &[&lessons, &progress]).await.map_err(failed)?;
     let url = call(&get(&window(), "URL"), "createObjectURL", &[&zip]);
     dom::save("orrery-scorm.zip", &url.and_then(|it| it.as_string()).unwrap_or_default());
     Ok(())
-}
-
-async fn settle(promise: Option<JsValue>) -> Result<JsValue, JsValue> {
-    JsFuture::from(promise.unwrap_or_default().dyn_into::<js_sys::Promise>()?).await
 }
 
 fn refusal(file: &str, error: &GradeError, lang: Lang) -> String {
@@ -133,6 +127,6 @@ fn refusal(file: &str, error: &GradeError, lang: Lang) -> String {
 
 fn lesson(name: &str, title: [&str; 2], fragment: &str) -> JsValue {
     let [en, ko] = title.map(|it| JsValue::from(it.replace('`', "")));
-    let title = dom::object(&[("en", &en), ("ko", &ko)]);
-    dom::object(&[("name", &name.into()), ("title", &title), ("fragment", &fragment.into())])
+    let title = dom::object(&[("en", en), ("ko", ko)]);
+    dom::object(&[("name", name.into()), ("title", title), ("fragment", fragment.into())])
 }

@@ -113,9 +113,9 @@ fn lessons(page: Page, lang: Lang) -> AnyView {
     ];
     let of_library = |it: &ExampleGroup| {
         let options = it.examples.iter().map(|entry| {
-            option(format!("{LIBRARY}{}", entry.id), lang.pick(&entry.title).replace('`', ""))
+            option(format!("{LIBRARY}{}", entry.id), entry.title[lang].replace('`', ""))
         });
-        group(lang.pick(&it.title).to_string(), options.collect())
+        group(it.title[lang].to_string(), options.collect())
     };
     page.store.examples.with(|all| {
         groups.extend(all.iter().filter(|it| Path::of_group(it.id).is_some()).map(of_library));

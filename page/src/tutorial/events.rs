@@ -9,8 +9,8 @@ use web_sys::MessagePort;
 
 use super::Tutorial;
 use crate::derived::{distinct, memo};
-use crate::dom;
-use crate::embed::api::{object, post};
+use crate::dom::{self, object};
+use crate::embed::api::emit;
 use orrery_i18n::Lang;
 use orrery_view::Bilingual;
 use orrery_view::tutorial::{BlockState, BlockView};
@@ -43,7 +43,7 @@ impl Tutorial {
 
     pub(super) fn emit(self, kind: &str, value: JsValue) {
         if let Some(port) = self.port.get_value() {
-            post(&port, &[("type", kind.into()), ("value", value)]);
+            emit(&port, kind, value);
         }
     }
 

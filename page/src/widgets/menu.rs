@@ -183,14 +183,11 @@ fn Menu(menu: OpenMenu) -> impl IntoView {
             close.with_value(|opener| dom::focus(opener));
         }
     };
-    let outside = window_event_listener(leptos::ev::pointerdown, move |event| {
-        let target = event.target().and_then(|target| target.dyn_into::<web_sys::Node>().ok());
-        let inside = node.get_untracked().is_some_and(|node| node.contains(target.as_ref()));
-        if !inside {
+    dom::listen("pointerdown", move |event: web_sys::Event| {
+        if dom::closest(&event, ".menu").is_none() {
             close(false);
         }
     });
-    on_cleanup(move || outside.remove());
     let on_key = move |event: KeyboardEvent| {
         event.stop_propagation();
         match (event.key().as_str(), node.get_untracked()) {

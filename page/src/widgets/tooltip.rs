@@ -2,8 +2,7 @@
 
 use leptos::html;
 use leptos::prelude::*;
-use wasm_bindgen::JsCast;
-use web_sys::Element;
+use web_sys::{Event, KeyboardEvent, PointerEvent};
 
 use crate::dom;
 use orrery_view::float::{Side, position};
@@ -24,64 +23,43 @@ struct Tip {
 pub fn TooltipHost() -> impl IntoView {
     const DELAY: Duration = Duration::from_millis(350);
     let tip = RwSignal::new(None::<Tip>);
-    // A counter that invalidates the pending timeouts of earlier hovers.
-    let generation = StoredValue::new(0u32);
-    let show = move |target: Option<web_sys::EventTarget>, delay: Duration| {
-        let found = target.and_then(|target| find(&target));
-        generation.update_value(|generation| *generation += 1);
-        let number = generation.get_value();
+    let timer = StoredValue::new(None::<TimeoutHandle>);
+    let show = move |found: Option<Tip>, delay: Duration| {
+        timer.get_value().inspect(TimeoutHandle::clear);
         match found {
             None => tip.set(None),
-            Some(found) => set_timeout(
-                move || {
-                    if generation.get_value() == number {
-                        tip.set(Some(found));
-                    }
-                },
-                delay,
-            ),
+            _ => timer.set_value(set_timeout_with_handle(move || tip.set(found), delay).ok()),
         }
     };
-    let hide = move || {
-        generation.update_value(|generation| *generation += 1);
-        tip.set(None);
-    };
+    let hide = move || show(None, Duration::ZERO);
     // A dialog that a key closes returns the focus to its button, which needs no explaining.
     let was_activated = StoredValue::new(false);
-    let listeners = [
-        window_event_listener(leptos::ev::pointerover, move |e| {
-            if e.pointer_type() != "touch" {
-                show(e.target(), DELAY);
-            }
-        }),
-        // No other element is entered when the pointer leaves an embed.
-        window_event_listener(leptos::ev::pointerout, move |e| {
-            if e.related_target().is_none() {
-                hide();
-            }
-        }),
-        window_event_listener(leptos::ev::focusin, move |e| {
-            let focus_visible = e.target().and_then(|target| target.dyn_into::<Element>().ok());
-            let focus_visible =
-                focus_visible.is_some_and(|e| e.matches(":focus-visible").unwrap_or(false));
-            show(
-                e.target().filter(|_| focus_visible && !was_activated.get_value()),
-                Duration::ZERO,
-            );
-        }),
-        window_event_listener(leptos::ev::focusout, move |_| hide()),
-        window_event_listener(leptos::ev::pointerdown, move |_| hide()),
-        window_event_listener(leptos::ev::keydown, move |e| {
-            // Activating the element may move it.
-            was_activated.set_value(matches!(e.key().as_str(), "Escape" | "Enter" | " "));
-            if was_activated.get_value() {
-                hide();
-            }
-        }),
-        window_event_listener(leptos::ev::keyup, move |_| was_activated.set_value(false)),
-    ];
-    on_cleanup(move || listeners.into_iter().for_each(|listener| listener.remove()));
-    view! { {move || tip.get().map(|tip| view! { <Tooltip tip=tip/> })} }
+    dom::listen("pointerover", move |event: PointerEvent| {
+        if event.pointer_type() != "touch" {
+            show(find(&event), DELAY);
+        }
+    });
+    // No other element is entered when the pointer leaves an embed.
+    dom::listen("pointerout", move |event: PointerEvent| {
+        if event.related_target().is_none() {
+            hide();
+        }
+    });
+    dom::listen("focusin", move |event: Event| {
+        let focused = dom::closest(&event, ":focus-visible").filter(|_| !was_activated.get_value());
+        show(focused.and_then(|_| find(&event)), Duration::ZERO);
+    });
+    dom::listen("focusout", move |_: Event| hide());
+    dom::listen("pointerdown", move |_: Event| hide());
+    dom::listen("keydown", move |event: KeyboardEvent| {
+        // Activating the element may move it.
+        was_activated.set_value(matches!(event.key().as_str(), "Escape" | "Enter" | " "));
+        if was_activated.get_value() {
+            hide();
+        }
+    });
+    dom::listen("keyup", move |_: Event| was_activated.set_value(false));
+    move || tip.get().map(|tip| view! { <Tooltip tip=tip/> })
 }
 
 #[component]
@@ -109,10 +87,9 @@ fn Tooltip(tip: Tip) -> impl IntoView {
     }
 }
 
-/// Returns the tip of `target` or of its nearest ancestor that has one.
-fn find(target: &web_sys::EventTarget) -> Option<Tip> {
-    let element = target.dyn_ref::<Element>()?;
-    let owner = element.closest("[data-tip]").ok().flatten()?;
+/// Returns the tip of the event's target, or of its nearest ancestor that has one.
+fn find(event: &Event) -> Option<Tip> {
+    let owner = dom::closest(event, "[data-tip]")?;
     Some(Tip {
         text: owner.get_attribute("data-tip").filter(|text| !text.is_empty())?,
         key: owner.get_attribute("data-key"),

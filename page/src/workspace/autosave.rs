@@ -123,7 +123,7 @@ impl Workspace {
             workspace.sync();
         });
         self.listen("pagehide", |workspace| _ = workspace.prepare_to_unload());
-        let listener = window_event_listener_untyped("beforeunload", move |event| {
+        dom::listen("beforeunload", move |event: web_sys::Event| {
             if !page.sessions.is_closed() {
                 address::remember_state();
             }
@@ -131,7 +131,6 @@ impl Workspace {
                 event.prevent_default();
             }
         });
-        on_cleanup(move || listener.remove());
     }
 
     /// Saves synchronously. Returns whether the user can leave without being asked.
@@ -219,7 +218,7 @@ impl Workspace {
             self.remember_files();
         }
         let shown = player.or_else(|| page.store.lesson.get_untracked());
-        let title = shown.map(|it| page.lang.get_untracked().pick(&it.title).clone());
+        let title = shown.map(|it| it.title[page.lang.get_untracked()].clone());
         Entry {
             // The later of two saves must win, also after the clock was set back.
             saved_at: dom::unix_ms().max(entry.saved_at + 1),

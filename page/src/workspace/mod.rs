@@ -127,8 +127,7 @@ impl Workspace {
     }
 
     fn listen(self, event: &str, handler: fn(Self)) {
-        let listener = window_event_listener_untyped(event, move |_| handler(self));
-        on_cleanup(move || listener.remove());
+        crate::dom::listen(event, move |_: web_sys::Event| handler(self));
     }
 }
 

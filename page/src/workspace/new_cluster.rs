@@ -113,7 +113,7 @@ fn workers_that_fit() -> u32 {
     let can_reserve = |workers: &u32| {
         // The pages are never touched, so the probe uses no physical memory.
         let pages = JsValue::from(workers * NewCluster::WORKER_KILOBYTES / 64);
-        Reflect::construct(&memory, &Array::of1(&dom::object(&[("initial", &pages)]))).is_ok()
+        Reflect::construct(&memory, &Array::of1(&dom::object(&[("initial", pages)]))).is_ok()
     };
     let sizes = [5000, 2500, 1000].map(|workers| most.min(workers));
     sizes.into_iter().find(can_reserve).unwrap_or(100)

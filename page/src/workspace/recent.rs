@@ -274,6 +274,6 @@ fn title(page: Page, entry: &Entry) -> String {
 /// Formats a Unix time in milliseconds; `None` if it is not known.
 fn date(time: u64, lang: Lang) -> Option<String> {
     let date = (time > 0).then(|| js_sys::Date::new(&(time as f64).into()))?;
-    let styles = dom::object(&[("dateStyle", &"medium".into()), ("timeStyle", &"short".into())]);
+    let styles = dom::object(&[("dateStyle", "medium".into()), ("timeStyle", "short".into())]);
     call(&date, "toLocaleString", &[&lang.tag().into(), &styles])?.as_string()
 }
