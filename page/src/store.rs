@@ -16,6 +16,7 @@ use std::sync::Arc;
 use leptos::prelude::*;
 use smol_str::SmolStr;
 
+use crate::derived::memo;
 use orrery_protocol::host::Change;
 use orrery_ui_model::console::Line;
 use orrery_ui_model::shells::FIRST_SHELL;
@@ -71,8 +72,7 @@ struct ByNode {
 
 impl ByNode {
     fn list(&mut self, node: &Option<SmolStr>) -> ArcRwSignal<Vec<PodId>> {
-        let entry = self.lists.entry(node.clone());
-        entry.or_insert_with(|| ArcRwSignal::new(Vec::new())).clone()
+        self.lists.entry(node.clone()).or_default().clone()
     }
 
     fn publish(&mut self, node: &Option<SmolStr>) {
@@ -96,7 +96,7 @@ impl ByNode {
 }
 
 /// All signals fed by the engine.
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, Default)]
 pub struct ViewStore {
     /// The masters by name.
     pub masters: Keyed<SmolStr, MasterView>,
@@ -156,9 +156,9 @@ pub struct ViewStore {
     pub stream: RwSignal<StreamWindow>,
     pub shells: Shells,
     /// The lines of the shell that received the latest input, each with a stable ID.
-    pub lines: Memo<Vec<(u64, Line)>>,
+    pub lines: Signal<Vec<(u64, Line)>>,
     /// Whether a program is running in that shell.
-    pub busy: Memo<bool>,
+    pub busy: Signal<bool>,
     /// The file that a program in the terminal waits for the user to edit.
     pub editing: RwSignal<Option<FileView>>,
     /// What is known about the file that was checked last.
@@ -177,7 +177,7 @@ pub struct ViewStore {
     /// The narrated lesson. It stays while something else is selected.
     pub narration: RwSignal<Option<WalkthroughView>>,
     /// What the player shows: either of the two.
-    pub lesson: Memo<Option<Arc<PlayerView>>>,
+    pub lesson: Signal<Option<Arc<PlayerView>>>,
     /// The large map, if the cluster is large.
     pub overview: RwSignal<Option<Arc<Overview>>>,
     /// Whether there is an overview. Split out, since that changes several times a second.
@@ -243,8 +243,8 @@ impl ViewStore {
     }
 
     pub fn new() -> Self {
-        let (clock, player) = (RwSignal::new(ClockView::default()), RwSignal::new(None));
-        let narration = RwSignal::new(None::<WalkthroughView>);
+        let store = Self::default();
+        let Self { clock, player, narration, shells, .. } = store;
         let step = Memo::new(move |before: Option<&Option<usize>>| {
             narration.with(|lesson| {
                 let (steps, clock) = (&lesson.as_ref()?.steps, clock.get());
@@ -257,67 +257,19 @@ impl ViewStore {
             })
         });
         let narrated = move || narration.with(|it| PlayerView::narrated(it.as_ref()?, step.get()?));
-        let shells = Shells::default();
         Self {
             masters: Keyed::sorted(|a, b| natural(a, b)),
             workers: Keyed::sorted(|a, b| natural(a, b)),
-            pods: Keyed::new(),
-            pod_details: PodDetails::default(),
-            close_up: RwSignal::new(None),
-            objects: Keyed::new(),
-            stored: StoredSignals::default(),
-            flights: RwSignal::default(),
-            balancer: RwSignal::new(BalancerView::default()),
-            focus: RwSignal::default(),
-            citations: RwSignal::default(),
-            cuts: RwSignal::new(Vec::new()),
-            step: RwSignal::new(StepView::default()),
-            last_event: RwSignal::new(None),
-            story: RwSignal::new(None),
-            clock,
-            playing: RwSignal::new(false),
-            by_steps: RwSignal::new(false),
-            lanes: RwSignal::new(Arc::default()),
-            branches: RwSignal::new(Vec::new()),
-            comparison: RwSignal::new(None),
-            inspector: RwSignal::new(None),
-            summary: RwSignal::default(),
-            raft: RwSignal::new(Arc::default()),
-            network: RwSignal::new(Arc::default()),
-            app: RwSignal::default(),
-            traffic: TrafficStore::default(),
-            tutorial: TutorialStore::default(),
-            rollouts: RwSignal::default(),
-            timers: RwSignal::new(Vec::new()),
-            stream: RwSignal::new(StreamWindow::default()),
-            shells,
-            lines: crate::derived::memo(move || shells.latest().lines.get()),
-            busy: crate::derived::memo(move || shells.latest().busy.get()),
-            editing: RwSignal::new(None),
-            review: RwSignal::new(None),
-            applied: RwSignal::default(),
-            fix_preview: RwSignal::new(None),
-            download: RwSignal::new(None),
-            examples: RwSignal::new(Vec::new()),
-            wants_system_pods: RwSignal::new(false),
-            player,
-            narration,
-            lesson: Memo::new(move |_| player.get().or_else(|| narrated().map(Arc::new))),
-            overview: RwSignal::new(None),
-            is_large: RwSignal::new(false),
-            loading: RwSignal::new(None),
-            seed: RwSignal::new(0),
-            revision: RwSignal::new(0),
-            picture: StoredValue::new(Picture::default()),
-            by_node: StoredValue::new(ByNode::default()),
-            next_line: StoredValue::new(0),
+            lines: memo(move || shells.latest().lines.get()).into(),
+            busy: memo(move || shells.latest().busy.get()).into(),
+            lesson: memo(move || player.get().or_else(|| narrated().map(Arc::new))).into(),
+            ..store
         }
     }
 
     /// Returns the sorted pods of `node`, or the unscheduled pods for `None`.
     pub fn pods_of(self, node: Option<SmolStr>) -> ArcRwSignal<Vec<PodId>> {
-        let list = self.by_node.try_update_value(|by_node| by_node.list(&node));
-        list.unwrap_or_else(|| ArcRwSignal::new(Vec::new()))
+        self.by_node.try_update_value(|by_node| by_node.list(&node)).unwrap_or_default()
     }
 
     /// Sets whether `pods_of` includes system pods.
@@ -385,11 +337,8 @@ impl ViewStore {
             }
             Change::Loading(percent) => self.loading.set(percent),
             Change::Seed(seed) => self.seed.set(seed),
-            other @ (Change::Open(_)
-            | Change::Edited(_)
-            | Change::Opened(_)
-            | Change::Notice(_)) => {
-                return Some(other);
+            Change::Open(_) | Change::Edited(_) | Change::Opened(_) | Change::Notice(_) => {
+                return Some(change);
             }
         }
         None

@@ -13,20 +13,19 @@ use super::page::{LayoutPanel, page};
 #[component]
 pub fn Console() -> impl IntoView {
     let page = page();
-    let chosen = page.layout.console;
+    let shows_activity = page.layout.shows_activity;
     Effect::new(move || match page.layout.panel.get() {
-        LayoutPanel::Terminal => chosen.set("terminal"),
-        LayoutPanel::Activity => chosen.set("record"),
+        LayoutPanel::Terminal => shows_activity.set(false),
+        LayoutPanel::Activity => shows_activity.set(true),
         _ => {}
     });
-    let shows_activity = Signal::derive(move || chosen.get() == "record");
     view! {
         <div class="console">
             <div class="console__panel" hidden=move || shows_activity.get()>
                 <shells::ShellPanes/>
             </div>
             <div class="console__panel" hidden=move || !shows_activity.get()>
-                <activity::ActivityLog shown=shows_activity/>
+                <activity::ActivityLog shown=shows_activity.into()/>
             </div>
         </div>
     }

@@ -91,7 +91,7 @@ pub fn frame(workspace: Workspace, listed: Vec<Pane>, header: Option<AnyView>) -
 /// Starts with the first pane. Activity is open if it is listed without the terminal.
 fn show_first(page: Page, listed: &[Pane]) {
     if listed.contains(&Pane::Activity) && !listed.contains(&Pane::Terminal) {
-        page.layout.console.set(Pane::Activity.slug());
+        page.layout.shows_activity.set(true);
         page.layout.open_terminal();
     }
     if let Some(first) = listed.iter().find(|pane| **pane != Pane::Time) {

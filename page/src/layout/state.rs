@@ -44,8 +44,8 @@ pub struct LayoutState {
     is_embed: bool,
     /// The panel that was last asked for. Setting it brings that panel into view.
     pub panel: RwSignal<LayoutPanel>,
-    /// The slug of the panel in the terminal's place: the terminal or the activity log.
-    pub console: RwSignal<&'static str>,
+    /// Whether the activity log is in the terminal's place.
+    pub shows_activity: RwSignal<bool>,
     /// Whether the Cluster and App views are tables instead of pictures.
     pub as_table: RwSignal<bool>,
     /// The window's width in pixels.
@@ -81,7 +81,7 @@ impl LayoutState {
         let state = Self {
             is_embed,
             panel: RwSignal::new(LayoutPanel::Stage),
-            console: RwSignal::new("terminal"),
+            shows_activity: RwSignal::new(false),
             as_table: RwSignal::new(params.table),
             width: memo(move || window.get().0),
             height: memo(move || window.get().1),
@@ -130,7 +130,7 @@ impl LayoutState {
     /// Shows the terminal and focuses its input.
     pub fn focus_terminal(self) {
         self.panel.set(LayoutPanel::Terminal);
-        self.console.set("terminal");
+        self.shows_activity.set(false);
         dom::focus_soon(INPUT);
     }
 

@@ -30,7 +30,7 @@ fn height_max(layout: LayoutState) -> f64 {
 
 fn height(page: Page) -> f64 {
     let layout = page.layout;
-    let needed = match page.layout.console.get() == LayoutPanel::Activity.slug() {
+    let needed = match page.layout.shows_activity.get() {
         true => WORK_HEIGHT,
         false => layout.needed_height.get(),
     };
@@ -68,7 +68,7 @@ pub fn TerminalRow() -> impl IntoView {
     open_when_needed(page);
     Effect::new(move || {
         if !is_open.get() {
-            page.layout.console.set(LayoutPanel::Terminal.slug());
+            page.layout.shows_activity.set(false);
         }
     });
     let toggle = move |_| match is_open.get_untracked() {
@@ -92,7 +92,6 @@ pub fn TerminalRow() -> impl IntoView {
                 size=Signal::derive(move || height(page))
                 min=PROMPT_HEIGHT
                 max=Signal::derive(move || height_max(layout))
-                after=true
                 on_resize=move |height: f64| untrack(|| resize(layout, height))
                 on_reset=reset
             />
@@ -118,7 +117,7 @@ pub fn TerminalRow() -> impl IntoView {
 fn open_tools(page: Page) -> impl IntoView {
     let size = page.layout.terminal;
     let is_full = move || size.get() == TerminalSize::Full;
-    let shows_activity = move || page.layout.console.get() == LayoutPanel::Activity.slug();
+    let shows_activity = move || page.layout.shows_activity.get();
     let toggle_activity = move |_| match untrack(shows_activity) {
         true => page.layout.panel.set(LayoutPanel::Terminal),
         false => page.layout.panel.set(LayoutPanel::Activity),

@@ -20,18 +20,19 @@ impl<K: 'static, V: 'static> Clone for Keyed<K, V> {
 
 impl<K: 'static, V: 'static> Copy for Keyed<K, V> {}
 
+impl<K: Ord + Send + Sync + 'static, V: Send + Sync + 'static> Default for Keyed<K, V> {
+    fn default() -> Self {
+        Self { order: RwSignal::default(), compare: K::cmp, cells: StoredValue::default() }
+    }
+}
+
 impl<K, V> Keyed<K, V>
 where
     K: Ord + Clone + Send + Sync + 'static,
     V: Clone + PartialEq + Send + Sync + 'static,
 {
-    pub(super) fn new() -> Self {
-        Self::sorted(K::cmp)
-    }
-
     pub(super) fn sorted(compare: fn(&K, &K) -> Ordering) -> Self {
-        let order = RwSignal::new(Vec::new());
-        Self { order, compare, cells: StoredValue::new(BTreeMap::new()) }
+        Self { compare, ..Self::default() }
     }
 
     /// Returns the keys in order. Tracks only insertions and removals.
@@ -61,10 +62,7 @@ where
 
     pub(super) fn put(self, key: K, value: V) {
         if let Some(cell) = self.cell(&key) {
-            if cell.with_untracked(|old| *old != value) {
-                cell.set(value);
-            }
-            return;
+            return super::set_if_changed(cell, value);
         }
         self.cells.update_value(|cells| {
             cells.insert(key.clone(), ArcRwSignal::new(value));

@@ -47,7 +47,7 @@ pub use watch::{RunBar, is_watching};
 const LANGUAGES: [Lang; 2] = [Lang::En, Lang::Ko];
 
 /// The latest test. It outlives its dialog, so that the user can come back from a run.
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, Default)]
 pub struct Stress {
     /// The options of the next test.
     options: RwSignal<Options>,
@@ -70,23 +70,10 @@ pub struct Stress {
 
 impl Stress {
     pub fn new() -> Self {
-        let mut options = Options::default();
+        let stress = Self::default();
         // The editor's Apply does not prune either.
-        options.prunes = false;
-        Self {
-            options: RwSignal::new(options),
-            input: RwSignal::default(),
-            results: RwSignal::default(),
-            progress: RwSignal::default(),
-            error: RwSignal::default(),
-            is_running: RwSignal::default(),
-            selected: RwSignal::default(),
-            edits: RwSignal::default(),
-            accepting: RwSignal::default(),
-            plan: RwSignal::default(),
-            watched: RwSignal::default(),
-            runner: StoredValue::new_local(Runner::default()),
-        }
+        stress.options.update(|options| options.prunes = false);
+        stress
     }
 
     fn tests_change(self) -> bool {
