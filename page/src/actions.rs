@@ -16,18 +16,12 @@ use crate::close_up::zoom_group;
 /// Converts action groups to menu groups.
 pub fn menu_groups(page: Page, groups: Vec<MenuGroup>) -> Vec<Group> {
     let item = move |action: actions::MenuItem| Item {
-        label: action.label,
         detail: action.command,
         harmful: action.harmful,
-        checked: false,
-        on_choose: Callback::new(move |()| page.act(action.act.clone())),
+        ..Item::new(&action.label, move || page.act(action.act.clone()))
     };
-    (groups.into_iter())
-        .map(|group| Group {
-            title: group.title,
-            items: group.hands.into_iter().map(item).collect(),
-        })
-        .collect()
+    let group = |it: MenuGroup| Group::new(&it.title, it.hands.into_iter().map(item).collect());
+    groups.into_iter().map(group).collect()
 }
 
 /// Returns the actions currently available for `subject`.
@@ -58,9 +52,5 @@ pub fn open_context_menu(page: Page, event: &MouseEvent, subject: &Subject, name
 
 /// Opens the action menu of `subject` below the element with this `id`.
 pub fn open_actions_at(page: Page, id: &str, subject: &Subject, name: &str) {
-    if let Some(element) = document().get_element_by_id(id) {
-        let label = page.lang.get_untracked().actions_of(name);
-        let anchor = dom::rect(&element);
-        page.menu.open(anchor, id.to_string(), label, actions_for(page, subject));
-    }
+    page.menu.open_at(id, page.lang.get_untracked().actions_of(name), actions_for(page, subject));
 }

@@ -40,11 +40,7 @@ pub fn Compare() -> impl IntoView {
         >
             <div class="compare__head">
                 <Summary/>
-                <IconButton
-                    icon="close"
-                    label=label(Lang::compare_end)
-                    on_click=move |_| end()
-                />
+                <IconButton icon="close" label=label(Lang::compare_end) on_click=move |_| end()/>
             </div>
             <Table/>
             <Maps/>

@@ -11,7 +11,7 @@ use crate::page::{Dialog, page};
 use crate::share::ShareDialog;
 use crate::stress::StressDialog;
 use crate::teaching::{check_dialog, grades_dialog, hand_in_dialog, scorm_dialog};
-use crate::text::t;
+use crate::text::{label, t};
 use crate::url;
 use crate::widgets::{Button, Modal};
 use crate::workspace::{NewClusterDialog, recent_dialog};
@@ -36,27 +36,24 @@ pub fn Dialogs() -> impl IntoView {
             Dialog::SetImage(id, current) => {
                 view! { <SetImageDialog id=id current=current/> }.into_any()
             }
-            // These need the engine, so they open once it has loaded.
-            Dialog::NewCluster => page
-                .workspace
-                .get()
-                .map(|workspace| view! { <NewClusterDialog workspace=workspace/> })?
-                .into_any(),
-            Dialog::ExportImport => {
-                page.workspace.get().map(|_| view! { <ExportImportDialog/> })?.into_any()
+            // The others need the engine, so they open once it has loaded.
+            _ if !page.workspace.is_started() => return None,
+            Dialog::Share | Dialog::HandIn if !can_share.get() => return None,
+            Dialog::NewCluster => {
+                let workspace = page.workspace.get()?;
+                view! { <NewClusterDialog workspace=workspace/> }.into_any()
             }
-            Dialog::Stress => page.workspace.get().map(|_| view! { <StressDialog/> })?.into_any(),
-            Dialog::CheckLesson => page.workspace.get().and_then(|_| check_dialog(page))?,
-            Dialog::HandIn => hand_in_dialog(page.workspace.get().filter(|_| can_share.get())?),
+            Dialog::ExportImport => view! { <ExportImportDialog/> }.into_any(),
+            Dialog::Stress => view! { <StressDialog/> }.into_any(),
+            Dialog::CheckLesson => check_dialog(page)?,
+            Dialog::HandIn => hand_in_dialog(page.workspace.get()?),
             Dialog::Recent => recent_dialog(page.workspace.get()?),
             Dialog::Grades => grades_dialog(page.workspace.get()?),
-            Dialog::Scorm => page.workspace.get().map(|_| scorm_dialog(page))?,
-            Dialog::Share => page
-                .workspace
-                .get()
-                .filter(|_| can_share.get())
-                .map(|workspace| view! { <ShareDialog workspace=workspace/> })?
-                .into_any(),
+            Dialog::Scorm => scorm_dialog(page),
+            Dialog::Share => {
+                let workspace = page.workspace.get()?;
+                view! { <ShareDialog workspace=workspace/> }.into_any()
+            }
         })
     }
 }
@@ -87,7 +84,7 @@ const SHORTCUTS: [Shortcut; 17] = [
 #[component]
 fn HelpDialog() -> impl IntoView {
     let page = page();
-    let title = t(Lang::keys_title);
+    let title = label(Lang::keys_title);
     let large = RwSignal::new(dom::root_is("data-text", LARGE));
     Effect::new(move || {
         let text = large.get().then_some(LARGE);
@@ -102,10 +99,7 @@ fn HelpDialog() -> impl IntoView {
         }
     };
     view! {
-        <Modal
-            title=Signal::derive(move || title().to_string())
-            on_close=move |()| page.dialog.set(None)
-        >
+        <Modal title=title>
             <Button on_click=move |_| crate::manual::open(page)>
                 {t(|lang| orrery_i18n::manual::OPEN[lang])}
             </Button>

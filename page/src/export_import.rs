@@ -4,7 +4,7 @@ use leptos::prelude::*;
 
 use crate::dom;
 use crate::page::page;
-use crate::text::t;
+use crate::text::{label, t};
 use crate::widgets::{Button, ButtonKind, Modal};
 use orrery_i18n::Lang;
 
@@ -15,14 +15,11 @@ const FILE: &str = "orrery.sh";
 #[component]
 pub fn ExportImportDialog() -> impl IntoView {
     let page = page();
-    let title = t(Lang::portable_title);
+    let title = label(Lang::portable_title);
     let script = RwSignal::new(None);
     page.fetch(|host| host.export(), Box::new(move |text| _ = script.try_set(Some(text))));
     view! {
-        <Modal
-            title=Signal::derive(move || title().to_string())
-            on_close=move |()| page.dialog.set(None)
-        >
+        <Modal title=title>
             {move || script.get().map(|script| view! { <ExportSection script=script/> })}
             <ImportSection/>
         </Modal>

@@ -60,27 +60,20 @@ pub fn SetImageDialog(
         }
     };
     view! {
-        <Modal title=title on_close=move |()| page.dialog.set(None)>
+        <Modal title=title>
             {current.into_iter().enumerate().map(field).collect_view()}
             <p class="keys__note">{t(Lang::set_image_hint)}</p>
-            {confirmation(page, command)}
+            <div>
+                <p class="keys__note">{t(Lang::runs_in_terminal)}</p>
+                <p class="dialog__command">{command}</p>
+            </div>
+            <div class="dialog__foot">
+                <Button on_click=move |_| page.dialog.set(None)>{t(Lang::cancel)}</Button>
+                <Button kind=ButtonKind::Primary on_click=move |_| run(page, command)>
+                    {t(Lang::set_image)}
+                </Button>
+            </div>
         </Modal>
-    }
-}
-
-/// Renders a dialog's command line, and the buttons that run it or cancel.
-fn confirmation(page: Page, command: Signal<String>) -> impl IntoView {
-    view! {
-        <div>
-            <p class="keys__note">{t(Lang::runs_in_terminal)}</p>
-            <p class="dialog__command">{command}</p>
-        </div>
-        <div class="dialog__foot">
-            <Button on_click=move |_| page.dialog.set(None)>{t(Lang::cancel)}</Button>
-            <Button kind=ButtonKind::Primary on_click=move |_| run(page, command)>
-                {t(Lang::set_image)}
-            </Button>
-        </div>
     }
 }
 

@@ -12,9 +12,7 @@ use super::page::page;
 pub type Message = fn(Lang) -> &'static str;
 
 /// Returns a closure that yields `message` in the page's current language.
-pub fn t(
-    message: fn(Lang) -> &'static str,
-) -> impl Fn() -> &'static str + Copy + Send + Sync + 'static {
+pub fn t(message: Message) -> impl Fn() -> &'static str + Copy + Send + Sync + 'static {
     let lang = page().lang;
     move || message(lang.get())
 }
@@ -27,16 +25,9 @@ pub fn label(message: Message) -> Signal<String> {
 
 /// A sentence in which the names of selectable subjects are buttons.
 #[component]
-pub fn RichText(
-    /// The localized sentence.
-    sentence: Sentence,
-) -> impl IntoView {
+pub fn RichText(sentence: Sentence) -> impl IntoView {
     let page = page();
     let bits = sentence.into_iter().map(move |bit| match bit {
-        TextSpan::Text(text) => text.to_string().into_any(),
-        TextSpan::Mono(text) => {
-            view! { <span class="sentence__mono">{text.to_string()}</span> }.into_any()
-        }
         TextSpan::Strong(text) => {
             view! { <strong class="sentence__strong">{text.to_string()}</strong> }.into_any()
         }
@@ -53,24 +44,25 @@ pub fn RichText(
             </button>
         }
         .into_any(),
+        bit => plain(bit),
     });
     bits.collect_view()
 }
 
 /// A sentence without buttons, for use inside a button.
 #[component]
-pub fn PlainText(
-    /// The localized sentence.
-    sentence: Sentence,
-) -> impl IntoView {
-    let bits = sentence.into_iter().map(|bit| match bit {
+pub fn PlainText(sentence: Sentence) -> impl IntoView {
+    sentence.into_iter().map(plain).collect_view()
+}
+
+fn plain(bit: TextSpan) -> AnyView {
+    match bit {
         TextSpan::Text(text) => text.to_string().into_any(),
         TextSpan::Strong(text) => view! { <strong>{text.to_string()}</strong> }.into_any(),
         TextSpan::Mono(text) | TextSpan::Link(text, _) => {
             view! { <span class="sentence__mono">{text.to_string()}</span> }.into_any()
         }
-    });
-    bits.collect_view()
+    }
 }
 
 /// The icon for a pod's display state.

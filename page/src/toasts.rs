@@ -7,7 +7,7 @@ use leptos::prelude::*;
 
 use crate::dom;
 use crate::page::{Centre, Page, page};
-use crate::text::t;
+use crate::text::{label, t};
 use crate::widgets::{Button, IconButton};
 use orrery_i18n::Lang;
 use orrery_protocol::host::Notice;
@@ -121,35 +121,6 @@ pub fn offer_play(page: Page) {
 #[component]
 pub fn Toasts() -> impl IntoView {
     let page = page();
-    let dismiss = t(Lang::dismiss);
-    let text = move |notice: &Notice| match notice {
-        Notice::Branched(branch) => {
-            let lang = page.lang.get();
-            let name = page
-                .store
-                .branches
-                .with(|all| Some(crate::centre::branch_name(all.get(branch.0 as usize)?, lang)));
-            lang.branch_started(&name.unwrap_or_default())
-        }
-        Notice::NothingAhead
-            if page.centre.get() == Centre::Raft
-                && page.store.raft.with_untracked(|it| it.folds && it.leader().is_some()) =>
-        {
-            page.lang.get().raft_only_heartbeats().to_string()
-        }
-        Notice::NothingAhead => page.lang.get().nothing_ahead().to_string(),
-        Notice::ContinuedFromSolution => page.lang.get().player_continued().to_string(),
-        Notice::AppliedWhilePaused => {
-            let lang = page.lang.get();
-            format!("{}. {}", lang.applied_paused(), lang.applied_paused_hint())
-        }
-        Notice::Imported(imported) => page.lang.get().imported(*imported),
-        Notice::MemoryIsLow => page.lang.get().memory_is_low().to_string(),
-        Notice::Replayed(before, after) => page.lang.get().replayed(*before, *after),
-
-        Notice::Message(texts) => page.lang.get().pick(texts).clone(),
-        Notice::Text(text) => text.to_string(),
-    };
     view! {
         <div class="toasts" role="status" aria-live="polite" aria-label=t(Lang::notices)>
             <For
@@ -157,7 +128,7 @@ pub fn Toasts() -> impl IntoView {
                 key=|toast| toast.id
                 children=move |Toast { id, notice, action, is_warning }| view! {
                     <div class="toasts__toast" class:toasts__toast--warning=is_warning>
-                        <span class="toasts__text">{move || text(&notice)}</span>
+                        <span class="toasts__text">{move || text(page, &notice)}</span>
                         {action.map(|(label, handler)| view! {
                             <Button on_click=move |_| {
                                 page.toasts.dismiss(id);
@@ -169,12 +140,39 @@ pub fn Toasts() -> impl IntoView {
                         <IconButton
                             icon="close"
                             class="icon-button--small"
-                            label=Signal::derive(move || dismiss().to_string())
+                            label=label(Lang::dismiss)
                             on_click=move |_| page.toasts.dismiss(id)
                         />
                     </div>
                 }
             />
         </div>
+    }
+}
+
+fn text(page: Page, notice: &Notice) -> String {
+    let lang = page.lang.get();
+    match notice {
+        Notice::Branched(branch) => {
+            let branch = page.store.branches.with(|all| all.get(branch.0 as usize).cloned());
+            let name = branch.map(|it| crate::centre::branch_name(&it, lang));
+            lang.branch_started(&name.unwrap_or_default())
+        }
+        Notice::NothingAhead
+            if page.centre.get() == Centre::Raft
+                && page.store.raft.with_untracked(|it| it.folds && it.leader().is_some()) =>
+        {
+            lang.raft_only_heartbeats().to_string()
+        }
+        Notice::NothingAhead => lang.nothing_ahead().to_string(),
+        Notice::ContinuedFromSolution => lang.player_continued().to_string(),
+        Notice::AppliedWhilePaused => {
+            format!("{}. {}", lang.applied_paused(), lang.applied_paused_hint())
+        }
+        Notice::Imported(imported) => lang.imported(*imported),
+        Notice::MemoryIsLow => lang.memory_is_low().to_string(),
+        Notice::Replayed(before, after) => lang.replayed(*before, *after),
+        Notice::Message(texts) => lang.pick(texts).clone(),
+        Notice::Text(text) => text.to_string(),
     }
 }

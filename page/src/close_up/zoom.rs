@@ -77,13 +77,7 @@ pub fn zoom_by_key(page: Page, event: &KeyboardEvent, pod: ObjectId) {
 pub fn zoom_group(page: Page, subject: &Subject) -> Option<Group> {
     let open = page.store.close_up.get_untracked().map(|it| it.pod.object());
     let pod = zoomable(subject).filter(|pod| Some(pod) != open.as_ref())?;
-    let item = Item {
-        label: texts::ZOOM[page.lang.get_untracked()].to_string(),
-        detail: String::new(),
-        harmful: false,
-        checked: false,
-        on_choose: Callback::new(move |()| zoom(page, pod.clone())),
-    };
+    let item = Item::new(texts::ZOOM[page.lang.get_untracked()], move || zoom(page, pod.clone()));
     Some(Group { title: String::new(), items: vec![item] })
 }
 

@@ -7,7 +7,7 @@ use crate::derived::memo;
 use crate::dom;
 use crate::icons::Icon;
 use crate::page::{Page, page};
-use crate::text::{PlainText, t};
+use crate::text::{Message, PlainText, label, t};
 use crate::widgets::menu::{Group, Item};
 use crate::widgets::{Button, Empty};
 use orrery_i18n::Lang;
@@ -72,6 +72,16 @@ pub fn ActivityLog(
     }
 }
 
+fn icon_and_name(kind: RecordKind) -> (&'static str, Message) {
+    match kind {
+        RecordKind::Command => ("kind-command", Lang::kind_command),
+        RecordKind::Message => ("kind-message", Lang::kind_message),
+        RecordKind::Raft => ("kind-raft", Lang::kind_raft),
+        RecordKind::Write => ("kind-write", Lang::kind_write),
+        RecordKind::Action => ("kind-action", Lang::kind_action),
+    }
+}
+
 /// Keeps the row for the current time scrolled into view.
 fn follow_current_row(
     page: Page,
@@ -101,17 +111,17 @@ fn Rows(
 ) -> impl IntoView {
     let stream = page().store.stream;
     let height = move || format!("height:{}px", total.get() as f64 * ROW_HEIGHT_PX);
-    let clear = t(Lang::record_clear);
-    let (title, hint) = (t(Lang::record_empty), t(Lang::record_empty_hint));
     let current = memo(move || stream.with(|stream| stream.current));
     view! {
         <Show when=move || total.get() == 0>
             <Empty
                 icon="record"
-                title=Signal::derive(move || title().to_string())
-                hint=Signal::derive(move || hint().to_string())
+                title=label(Lang::record_empty)
+                hint=label(Lang::record_empty_hint)
             >
-                <Button on_click=move |_| filter.set(StreamFilter::default())>{clear}</Button>
+                <Button on_click=move |_| filter.set(StreamFilter::default())>
+                    {t(Lang::record_clear)}
+                </Button>
             </Empty>
         </Show>
         <div class="record__sheet" style=height>
@@ -122,8 +132,7 @@ fn Rows(
                 }
                 key=|(index, row)| (*index, row.position)
                 children=move |(index, row)| {
-                    let on = Signal::derive(move || current.get() == Some(index));
-                    view! { <ActivityRow index=index row=row current=on/> }
+                    view! { <ActivityRow index=index row=row current=current/> }
                 }
             />
         </div>
@@ -135,19 +144,14 @@ fn ActivityRow(
     /// The row's index in the filtered list.
     index: usize,
     row: StreamRow,
-    /// Whether this is the row for the current time.
-    current: Signal<bool>,
+    /// The index of the row for the current time.
+    current: Memo<Option<usize>>,
 ) -> impl IntoView {
     let page = page();
+    let is_current = move || current.get() == Some(index);
     let event = StoredValue::new(row.deed.clone());
     let sentence = move || page.lang.get().event(&event.get_value());
-    let icon = match row.kind {
-        RecordKind::Command => "kind-command",
-        RecordKind::Message => "kind-message",
-        RecordKind::Raft => "kind-raft",
-        RecordKind::Write => "kind-write",
-        RecordKind::Action => "kind-action",
-    };
+    let (icon, _) = icon_and_name(row.kind);
     let go = move |_| {
         page.send(Intent::Seek(SeekTo::Position(row.position)));
         if let Some(subject) = row.subject.clone() {
@@ -158,8 +162,8 @@ fn ActivityRow(
         <button
             type="button"
             class=format!("record__row record__row--{}", row.kind.slug())
-            class:record__row--current=current
-            aria-current=move || current.get().then_some("true")
+            class:record__row--current=is_current
+            aria-current=move || is_current().then_some("true")
             style=format!("top:{}px", index as f64 * ROW_HEIGHT_PX)
             data-tip=move || plain(&sentence())
             on:click=go
@@ -202,13 +206,7 @@ fn Filters(filter: RwSignal<StreamFilter>) -> impl IntoView {
 
 #[component]
 fn KindToggle(kind: RecordKind, filter: RwSignal<StreamFilter>) -> impl IntoView {
-    let label: fn(Lang) -> &'static str = match kind {
-        RecordKind::Command => Lang::kind_command,
-        RecordKind::Message => Lang::kind_message,
-        RecordKind::Raft => Lang::kind_raft,
-        RecordKind::Write => Lang::kind_write,
-        RecordKind::Action => Lang::kind_action,
-    };
+    let (_, label) = icon_and_name(kind);
     let on = move || filter.with(|filter| filter.kinds.contains(&kind));
     let toggle = move |_| {
         filter.update(|filter| {
@@ -244,15 +242,13 @@ fn HostFilter(filter: RwSignal<StreamFilter>) -> impl IntoView {
         let hosts = page.store.stream.with_untracked(|stream| stream.hosts.clone());
         let title = if hosts.len() < HOSTS_MAX { "" } else { lang.record_first_hosts() };
         let all = std::iter::once(None).chain(hosts.into_iter().map(Some));
-        let items = all.map(|host| Item {
-            label: match &host {
-                Some(host) => host.to_string(),
-                None => lang.record_all_hosts().to_string(),
-            },
-            detail: String::new(),
-            harmful: false,
-            checked: host == now,
-            on_choose: Callback::new(move |()| filter.update(|f| f.host.clone_from(&host))),
+        let items = all.map(|host| {
+            let name = host.clone().unwrap_or(lang.record_all_hosts().into());
+            let checked = host == now;
+            Item {
+                checked,
+                ..Item::new(&name, move || filter.update(|f| f.host.clone_from(&host)))
+            }
         });
         let group = Group { title: title.to_owned(), items: items.collect() };
         page.menu.open_below(&event, lang.record().to_string(), vec![group]);

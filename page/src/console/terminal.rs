@@ -67,9 +67,7 @@ pub fn Terminal(shell: Shell, history: StoredValue<History>) -> impl IntoView {
     });
     let focus_input = move |_| {
         // Focusing the input would clear a text selection that this click just made.
-        let selected = window().get_selection().ok().flatten();
-        let selecting = selected.is_some_and(|selection| !selection.is_collapsed());
-        if let (false, Some(input)) = (selecting, input.get_untracked()) {
+        if let Some(input) = input.get_untracked().filter(|_| no_selection()) {
             let _ = input.focus();
         }
     };
@@ -145,17 +143,12 @@ fn OutputLine(line: Line) -> impl IntoView {
         }
         .into_any();
     }
-    let traceable = match (line.kind, line.pieces.first()) {
-        (LineKind::Prompt, Some(Piece { text, link: Some(subject) })) => {
-            Some((text.to_string(), subject.clone()))
-        }
-        _ => None,
-    };
-    if let Some((text, subject)) = traceable {
-        return view! {
-            <div class=class>{command_text(text)}<TraceButton subject=subject/></div>
-        }
-        .into_any();
+    if let (LineKind::Prompt, Some(Piece { text, link: Some(subject) })) =
+        (line.kind, line.pieces.first())
+    {
+        let text = command_text(text.to_string());
+        let subject = subject.clone();
+        return view! { <div class=class>{text}<TraceButton subject=subject/></div> }.into_any();
     }
     let whole = SmolStr::from(line.text());
     let mut end = 0;

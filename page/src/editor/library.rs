@@ -14,20 +14,15 @@ use orrery_view::library::SCRIPT;
 pub fn examples(page: Page) -> Vec<Group> {
     let item = move |example: &ExampleView, lang: Lang| {
         let ExampleView { id, file, text, .. } = example.clone();
-        Item {
-            label: example.title[lang].to_string(),
-            detail: if file.ends_with(SCRIPT) { String::new() } else { file.to_string() },
-            harmful: false,
-            checked: false,
-            on_choose: Callback::new(move |()| match file.ends_with(SCRIPT) {
-                // A lesson script replaces the cluster.
-                true => open_lesson(page, &id),
-                false => {
-                    page.editor.files.open(file.clone(), text.clone());
-                    page.show_panel(LayoutPanel::Editor);
-                }
-            }),
+        if file.ends_with(SCRIPT) {
+            // A lesson script replaces the cluster.
+            return Item::new(&example.title[lang], move || open_lesson(page, &id));
         }
+        let open = move || {
+            page.editor.files.open(file.clone(), text.clone());
+            page.show_panel(LayoutPanel::Editor);
+        };
+        Item { detail: example.file.to_string(), ..Item::new(&example.title[lang], open) }
     };
     let lang = page.lang.get_untracked();
     page.store.examples.with_untracked(|groups| {

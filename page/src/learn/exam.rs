@@ -8,7 +8,7 @@ use super::exam_work::finish_exam;
 use crate::derived::memo;
 use crate::page::Page;
 use crate::player::button;
-use crate::widgets::Modal;
+use crate::widgets::{Button, Modal};
 use orrery_i18n::exam as texts;
 use orrery_sessions::attempt_id;
 use orrery_view::exam::Style;
@@ -72,9 +72,7 @@ fn running(page: Page, exam: Exam) -> AnyView {
         <h4 class="learn__score">{move || lang.minutes_left(minutes())}</h4>
         <p>{move || texts::opened_of(opened(), all).text(lang)}</p>
         <ul>{links}</ul>
-        <button type="button" class="button" id="finish-exam" on:click=move |_| is_asking.set(true)>
-            {lang.exam_finish()}
-        </button>
+        <Button id="finish-exam" on_click=move |_| is_asking.set(true)>{lang.exam_finish()}</Button>
         {question}
     }
     .into_any()

@@ -6,7 +6,7 @@ use leptos::prelude::*;
 use web_sys::MouseEvent;
 
 use super::page::{Page, page};
-use super::text::{StateIcon, t};
+use super::text::{StateIcon, label, t};
 use super::widgets::treegrid::{Cells, RowDelegate};
 use super::widgets::{Empty, TreeGrid};
 use crate::actions::open_context_menu;
@@ -27,10 +27,6 @@ pub fn Objects() -> impl IntoView {
         let closed: Vec<NodeKey> = closed.get().into_iter().collect();
         leaves.with(|leaves| tree_rows(leaves, &closed))
     });
-    let text = |text: fn(Lang) -> &'static str| {
-        let text = t(text);
-        Signal::derive(move || text().to_string())
-    };
     let toggle = move |key: NodeKey| {
         closed.update(|closed| {
             if !closed.remove(&key) {
@@ -63,19 +59,19 @@ pub fn Objects() -> impl IntoView {
                 fallback=move || view! {
                     <Empty
                         icon="tree"
-                        title=text(Lang::objects_empty)
-                        hint=text(Lang::empty_cluster_hint)
+                        title=label(Lang::objects_empty)
+                        hint=label(Lang::empty_cluster_hint)
                     />
                 }
             >
                 <TreeGrid
-                    label=text(Lang::objects_tree)
+                    label=label(Lang::objects_tree)
                     headers=vec![
-                        text(Lang::column_name),
-                        text(Lang::column_ready),
-                        text(Lang::column_status),
-                        text(Lang::column_node),
-                        text(Lang::column_ip),
+                        label(Lang::column_name),
+                        label(Lang::column_ready),
+                        label(Lang::column_status),
+                        label(Lang::column_node),
+                        label(Lang::column_ip),
                     ]
                     rows=Signal::from(rows)
                     delegate=delegate

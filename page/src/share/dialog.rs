@@ -5,16 +5,14 @@ use std::time::Duration;
 use leptos::html;
 use leptos::prelude::*;
 
-use web_sys::KeyboardEvent;
-
 use crate::dom;
 use crate::embed::pane_of;
 use crate::icons::Icon;
 use crate::page::page;
-use crate::text::t;
-use crate::widgets::segmented::Choice;
+use crate::text::{Message, label, t};
+use crate::widgets::segmented::titled;
 use crate::widgets::tabs::{panel_id, tab_id};
-use crate::widgets::{Button, Modal, Segmented, Tab, Tabs};
+use crate::widgets::{Button, Modal, Tab, Tabs};
 use crate::workspace::{Workspace, save_script};
 use orrery_i18n::Lang;
 use orrery_ui_model::embed;
@@ -117,17 +115,13 @@ impl ShareOptions {
 
 #[component]
 pub fn ShareDialog(workspace: Workspace) -> impl IntoView {
-    let page = page();
     let options = ShareOptions::new(workspace);
     let is_lesson = options.lesson.with_value(Option::is_some);
-    let title = t(if is_lesson { Lang::share_lesson_title } else { Lang::share_title });
+    let title = label(if is_lesson { Lang::share_lesson_title } else { Lang::share_title });
     let link = Memo::new(move |_| options.link());
     let large = RwSignal::new(false);
     view! {
-        <Modal
-            title=Signal::derive(move || title().to_string())
-            on_close=move |()| page.dialog.set(None)
-        >
+        <Modal title=title>
             <div class="share">
                 <Link link=link options=options/>
                 <div class="share__row">
@@ -142,35 +136,37 @@ pub fn ShareDialog(workspace: Workspace) -> impl IntoView {
     }
 }
 
+/// Copies a text, and sets `copied` to whether the browser allowed it. A success fades.
+fn copy(text: &str, copied: RwSignal<Option<bool>>) {
+    let result = dom::copy(text);
+    leptos::task::spawn_local(async move {
+        let is_done = result.await;
+        copied.try_set(Some(is_done));
+        if is_done {
+            set_timeout(move || _ = copied.try_set(None), COPIED_TIMEOUT);
+        }
+    });
+}
+
 /// The link field and its copy button.
 #[component]
 fn Link(link: Memo<String>, options: ShareOptions) -> impl IntoView {
     let page = page();
     let field: NodeRef<html::Input> = NodeRef::new();
-    let copied = RwSignal::new(false);
-    let copy_failed = RwSignal::new(false);
+    let copied = RwSignal::new(None);
+    let is_copied = move || copied.get() == Some(true);
+    let copy_failed = Signal::derive(move || copied.get() == Some(false));
     let select = move || {
         if let Some(field) = field.get_untracked() {
             let _ = field.focus();
             field.select();
         }
     };
-    let on_copy = move |_| {
-        let text = link.get_untracked();
-        leptos::task::spawn_local(async move {
-            let done = dom::copy(&text).await;
-            copy_failed.set(!done);
-            if done {
-                copied.set(true);
-                set_timeout(move || copied.set(false), COPIED_TIMEOUT);
-            } else {
-                select();
-            }
-        });
-    };
+    Effect::new(move || _ = copy_failed.get().then(select));
+    let on_copy = move |_| copy(&link.get_untracked(), copied);
     let label = move || {
         let lang = page.lang.get();
-        if copied.get() { lang.copied() } else { lang.share_copy() }
+        if is_copied() { lang.copied() } else { lang.share_copy() }
     };
     view! {
         <div class="share__link">
@@ -189,7 +185,7 @@ fn Link(link: Memo<String>, options: ShareOptions) -> impl IntoView {
                 autofocus=true
                 on:click=on_copy
             >
-                <Icon name=Signal::derive(move || if copied.get() { "check" } else { "copy" })/>
+                <Icon name=Signal::derive(move || if is_copied() { "check" } else { "copy" })/>
                 {label}
             </button>
         </div>
@@ -203,7 +199,7 @@ fn Note(
     link: Memo<String>,
     options: ShareOptions,
     /// Whether the browser denied clipboard access.
-    copy_failed: RwSignal<bool>,
+    copy_failed: Signal<bool>,
 ) -> impl IntoView {
     let page = page();
     let is_long = move || link.with(|link| link.len() > SAFE_LINK_CHARS);
@@ -242,42 +238,20 @@ fn Note(
 fn Choices(options: ShareOptions) -> impl IntoView {
     let page = page();
     let moment = page.store.clock.with_untracked(|clock| instant(clock.time));
-    let message = |message: fn(Lang) -> &'static str| {
-        let message = t(message);
-        Signal::derive(move || message().to_string())
-    };
     let here = Signal::derive(move || page.lang.get().share_moment(&moment));
-    let row = move |name: &'static str,
-                    label: Signal<String>,
-                    labels: Vec<Signal<String>>,
-                    value: RwSignal<usize>| {
-        let choices = labels.into_iter().enumerate();
-        let choices = choices.map(|(value, label)| Choice {
-            value,
-            label,
-            hint: Signal::stored(String::new()),
-        });
-        view! {
-            <span class="share__label">{label}</span>
-            <Segmented
-                name=name
-                label=label
-                choices=choices.collect()
-                chosen=value
-                on_choose=move |choice| value.set(choice)
-            />
-        }
+    let row = |name: &'static str, title: Message, labels: Vec<Signal<String>>, chosen| {
+        titled(name, title, labels.into_iter().enumerate().collect(), chosen)
     };
-    let auto = message(Lang::share_auto);
+    let auto = label(Lang::share_auto);
     let literal = |text: &str| Signal::stored(text.to_string());
     let languages = vec![auto, literal("한국어"), literal("English")];
-    let themes = vec![auto, message(Lang::share_light), message(Lang::share_dark)];
-    let moments = vec![here, message(Lang::share_start)];
+    let themes = vec![auto, label(Lang::share_light), label(Lang::share_dark)];
+    let moments = vec![here, label(Lang::share_start)];
     view! {
         <div class="share__choices">
-            {row("share-from", message(Lang::share_opens_at), moments, options.from_start)}
-            {row("share-lang", message(Lang::share_language), languages, options.lang)}
-            {row("share-theme", message(Lang::share_theme), themes, options.theme)}
+            {row("share-from", Lang::share_opens_at, moments, options.from_start)}
+            {row("share-lang", Lang::share_language, languages, options.lang)}
+            {row("share-theme", Lang::share_theme, themes, options.theme)}
         </div>
     }
 }
@@ -319,14 +293,7 @@ fn EnlargedQrCode(
             let _ = button.focus();
         }
     });
-    let on_key = move |event: KeyboardEvent| {
-        if event.key() == "Escape" {
-            // Escape must not also close the dialog underneath.
-            event.prevent_default();
-            event.stop_propagation();
-            large.set(false);
-        }
-    };
+    let on_key = dom::on_escape(move || large.set(false));
     let code = link.with_untracked(|link| QrImage::new(link));
     let label = page.lang.get_untracked().share_code().to_string();
     view! {
@@ -360,19 +327,8 @@ fn Embed(options: ShareOptions) -> impl IntoView {
         let lang = appearance.lang.unwrap_or(page.lang.get());
         host.snippet(&base_url(), &appearance, &options.embedded(), lang)
     });
-    let (copied, copy_failed) = (RwSignal::new(false), RwSignal::new(false));
-    let on_copy = move |_| {
-        let text = snippet.get_untracked();
-        leptos::task::spawn_local(async move {
-            if dom::copy(&text).await {
-                copied.set(true);
-                set_timeout(move || copied.set(false), COPIED_TIMEOUT);
-            } else {
-                copy_failed.set(true);
-            }
-        });
-    };
-    let title = t(Lang::share_embed);
+    let copied = RwSignal::new(None);
+    let on_copy = move |_| copy(&snippet.get_untracked(), copied);
     view! {
         <section class="share__part">
             <h3 class="share__title">{t(Lang::share_embed)}</h3>
@@ -380,7 +336,7 @@ fn Embed(options: ShareOptions) -> impl IntoView {
             <div class="share__bar">
                 <Tabs
                     name=NAME
-                    label=Signal::derive(move || title().to_string())
+                    label=label(Lang::share_embed)
                     tabs=EmbedTarget::ALL.map(tab).into()
                     chosen=host
                     on_choose=move |id| host.set(id)
@@ -388,7 +344,7 @@ fn Embed(options: ShareOptions) -> impl IntoView {
                 <Button icon="copy" on_click=on_copy>
                     {move || {
                         let lang = page.lang.get();
-                        if copied.get() { lang.copied() } else { lang.copy() }
+                        if copied.get() == Some(true) { lang.copied() } else { lang.copy() }
                     }}
                 </Button>
             </div>
@@ -401,7 +357,7 @@ fn Embed(options: ShareOptions) -> impl IntoView {
             >
                 {move || snippet.get()}
             </pre>
-            <Show when=move || copy_failed.get()>
+            <Show when=move || copied.get() == Some(false)>
                 <p class="share__note" role="status">{t(Lang::copy_denied)}</p>
             </Show>
         </section>

@@ -74,15 +74,13 @@ pub(super) fn Actions(finding: Memo<Option<Finding>>, row: Memo<Option<Row>>) ->
                 <Button icon="play" on_click=watch>{t(Lang::stress_open_worst)}</Button>
             </Show>
             <Show when=move || is_open.get()>
-                <button type="button" id="stress-accept" class="button" on:click=accept>
-                    {word(labels::ACCEPT)}
-                </button>
+                <Button id="stress-accept" on_click=accept>{word(labels::ACCEPT)}</Button>
             </Show>
             <Show when=move || can_undo.get()><Button on_click=undo>{t(Lang::undo)}</Button></Show>
             <Show when=move || is_stale.get()>
-                <button type="button" id="stress-again" class="button button--primary" on:click=again>
+                <Button kind=ButtonKind::Primary id="stress-again" on_click=again>
                     {t(Lang::stress_test_again)}
-                </button>
+                </Button>
             </Show>
             <Show when=move || !is_stale.get() && step_count.get().is_some()>
                 <Button kind=ButtonKind::Primary on_click=take>{advice}</Button>

@@ -58,13 +58,12 @@ pub fn StressDialog() -> impl IntoView {
     });
     let shown = memo(move || with_report(page, |report| selection.get()?.position(report)));
     let has_rows = move || with_report(page, |it| Some(it.rows.is_empty())) == Some(false);
-    let close = move |()| page.dialog.set(None);
     let is_stale = memo(move || {
         with_report(page, |it| Some(has_other_options(page, it) || !is_unchanged(page)))
             == Some(true)
     });
     view! {
-        <Modal title=Signal::derive(move || title(page)) on_close=close attr:style=style>
+        <Modal title=Signal::derive(move || title(page)) attr:style=style>
             <div
                 class="stress"
                 data-stale=move || is_stale.get().then_some("")

@@ -7,7 +7,7 @@ use crate::dom;
 use crate::page::{Centre, Dialog, Page, page};
 use crate::panel::prose;
 use crate::text::label;
-use crate::widgets::IconButton;
+use crate::widgets::{Button, IconButton};
 use orrery_i18n::stress::actions as labels;
 use orrery_i18n::{Lang, stress as texts};
 use orrery_view::Bilingual;
@@ -82,9 +82,7 @@ pub fn RunBar() -> impl IntoView {
     view! {
         <div class="run-bar">
             <p role="status">{title}</p>
-            <button type="button" id="stress-report" class="button" on:click=report>
-                {word(labels::REPORT)}
-            </button>
+            <Button id="stress-report" on_click=report>{word(labels::REPORT)}</Button>
             <IconButton icon="close" label=label(Lang::back_to_mine) on_click=close/>
         </div>
     }

@@ -38,7 +38,7 @@ pub fn check_dialog(page: Page) -> Option<AnyView> {
             {details}
         </div>
     };
-    Some(modal(page, texts::check_title(&file).brief(lang), body.into_any()))
+    Some(modal(texts::check_title(&file).brief(lang), body.into_any()))
 }
 
 /// Lists the errors, the warnings and the answers, each with a button that goes to its line.

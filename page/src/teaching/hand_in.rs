@@ -74,5 +74,5 @@ pub fn hand_in_dialog(workspace: Workspace) -> AnyView {
             </div>
         </div>
     };
-    modal(page, texts::HAND_IN[lang].to_owned(), body.into_any())
+    modal(texts::HAND_IN[lang].to_owned(), body.into_any())
 }

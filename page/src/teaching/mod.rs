@@ -14,7 +14,6 @@ mod table;
 use leptos::prelude::*;
 use smol_str::SmolStr;
 
-use crate::page::Page;
 use crate::widgets::Modal;
 use orrery_view::grading::is_session;
 use orrery_view::library::{script_of, with_translations};
@@ -46,6 +45,6 @@ pub fn lessons_among(files: &[(SmolStr, String)]) -> Vec<OwnLesson> {
 }
 
 /// Renders a dialog of the page around `body`.
-fn modal(page: Page, title: String, body: AnyView) -> AnyView {
-    view! { <Modal title=title on_close=move |()| page.dialog.set(None)>{body}</Modal> }.into_any()
+fn modal(title: String, body: AnyView) -> AnyView {
+    view! { <Modal title=title>{body}</Modal> }.into_any()
 }

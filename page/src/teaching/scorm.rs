@@ -58,7 +58,7 @@ pub fn scorm_dialog(page: Page) -> AnyView {
             </div>
         </div>
     };
-    modal(page, texts::SCORM_TITLE[lang].to_owned(), body.into_any())
+    modal(texts::SCORM_TITLE[lang].to_owned(), body.into_any())
 }
 
 /// Renders a checkbox for each lesson's key and title.

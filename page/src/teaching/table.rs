@@ -63,7 +63,7 @@ pub fn grades_dialog(workspace: Workspace) -> AnyView {
             </div>
         </div>
     };
-    modal(page, texts::GRADE_TITLE[lang].to_owned(), body.into_any())
+    modal(texts::GRADE_TITLE[lang].to_owned(), body.into_any())
 }
 
 /// Renders the field for links, and the button that picks files.

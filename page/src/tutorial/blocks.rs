@@ -5,7 +5,6 @@ use std::sync::Arc;
 use leptos::prelude::*;
 
 use super::Tutorial;
-use crate::dom;
 use crate::widgets::menu::{Group, Item};
 use orrery_i18n::{dock as texts, shorten};
 use orrery_view::subject::Subject;
@@ -31,7 +30,7 @@ pub fn open_menu(tutorial: Tutorial) {
         Group::new(texts::REWIND[lang], earlier.map(|it| item(it, rewind)).collect()),
         Group::new(texts::REVEAL[lang], blocks.iter().map(|it| item(it, reveal)).collect()),
     ];
-    open(tutorial, texts::BLOCKS[lang], groups);
+    tutorial.page().menu.open_at(MENU_BUTTON, texts::BLOCKS[lang].into(), groups);
 }
 
 /// Opens the trace of a block's command, or a menu of them if it has several.
@@ -48,11 +47,6 @@ pub fn trace(tutorial: Tutorial, index: usize) {
         Item::new(&shorten(line, COMMAND_MAX), move || page.open_trace(command.clone()))
     };
     let title = page.lang.get().trace();
-    open(tutorial, title, vec![Group::new(title, block.commands.iter().map(item).collect())]);
-}
-
-fn open(tutorial: Tutorial, title: &str, groups: Vec<Group>) {
-    if let Some(button) = document().get_element_by_id(MENU_BUTTON) {
-        tutorial.page().menu.open(dom::rect(&button), MENU_BUTTON.into(), title.into(), groups);
-    }
+    let commands = Group::new(title, block.commands.iter().map(item).collect());
+    page.menu.open_at(MENU_BUTTON, title.into(), vec![commands]);
 }

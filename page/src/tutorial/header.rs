@@ -26,8 +26,8 @@ pub fn header(tutorial: Tutorial) -> AnyView {
         <header class="tutorial__head">
             <svg class="tutorial__logo" viewBox="0 0 24 24" aria-hidden="true" inner_html=LOGO>
             </svg>
-            <h1>{tutorial.text(&texts::TITLE)}</h1>
-            <p class="tutorial__about">{tutorial.text(&texts::SIMULATED)}</p>
+            <h1>{move || texts::TITLE[lang.get()]}</h1>
+            <p class="tutorial__about">{move || texts::SIMULATED[lang.get()]}</p>
             <button
                 type="button"
                 id=blocks::MENU_BUTTON
@@ -39,7 +39,7 @@ pub fn header(tutorial: Tutorial) -> AnyView {
                 <Icon name="chevron-down"/>
             </button>
             <Button kind=ButtonKind::Quiet on_click=move |_| tutorial.reset()>
-                {tutorial.text(&texts::RESET)}
+                {move || texts::RESET[lang.get()]}
             </Button>
             <IconButton
                 icon=Signal::derive(icon)

@@ -23,7 +23,6 @@ use crate::layout::TerminalSize;
 use crate::page::Page;
 use crate::store::set_if_changed;
 use crate::workspace::Workspace;
-use orrery_i18n::Texts;
 use orrery_protocol::host::Notice;
 use orrery_ui_model::intent::Intent;
 use orrery_ui_model::shells::ShellLayout;
@@ -86,11 +85,6 @@ pub fn start(workspace: Workspace) -> AnyView {
 impl Tutorial {
     fn page(self) -> Page {
         self.workspace.with_value(|workspace| workspace.page)
-    }
-
-    fn text(self, texts: &'static Texts) -> Signal<String> {
-        let lang = self.page().lang;
-        Signal::derive(move || lang.get().pick(texts).to_string())
     }
 
     /// Returns whether the reader waits for the simulation.

@@ -20,6 +20,7 @@ pub enum ButtonKind {
 #[component]
 pub fn Button(
     #[prop(optional)] kind: ButtonKind,
+    #[prop(optional)] id: Option<&'static str>,
     /// An icon before the label.
     #[prop(optional)]
     icon: Option<&'static str>,
@@ -36,6 +37,7 @@ pub fn Button(
     view! {
         <button
             type="button"
+            id=id
             class=class
             disabled=disabled
             on:click=move |event| on_click.run(event)

@@ -59,11 +59,7 @@ impl Item {
             let label = label.clone();
             let groups = groups.clone();
             // The first menu closes before the second opens.
-            request_animation_frame(move || {
-                if let Some(button) = document().get_element_by_id(opener) {
-                    page.menu.open(dom::rect(&button), opener.into(), label, groups());
-                }
-            });
+            request_animation_frame(move || page.menu.open_at(opener, label, groups()));
         })
     }
 }
@@ -102,6 +98,13 @@ impl MenuState {
     pub fn open_below(self, event: &MouseEvent, label: String, groups: Vec<Group>) {
         let target = event.current_target();
         if let Some(element) = target.and_then(|target| target.dyn_into::<Element>().ok()) {
+            self.open(dom::rect(&element), element.id(), label, groups);
+        }
+    }
+
+    /// Opens a menu below the element with this `id`.
+    pub fn open_at(self, id: &str, label: String, groups: Vec<Group>) {
+        if let Some(element) = document().get_element_by_id(id) {
             self.open(dom::rect(&element), element.id(), label, groups);
         }
     }

@@ -4,6 +4,7 @@ use leptos::prelude::*;
 use web_sys::KeyboardEvent;
 
 use crate::dom;
+use crate::text::{Message, label, t};
 
 /// An option of a segmented control.
 #[derive(Clone)]
@@ -12,6 +13,23 @@ pub struct Choice {
     pub label: Signal<String>,
     /// An explanation, shown as a tooltip or under a stacked option; may be empty.
     pub hint: Signal<String>,
+}
+
+/// Renders a title beside a control whose options, each a value and a label, set `chosen`.
+pub fn titled(
+    name: &'static str,
+    title: Message,
+    options: Vec<(usize, Signal<String>)>,
+    chosen: RwSignal<usize>,
+) -> AnyView {
+    let choice = |(value, label)| Choice { value, label, hint: Signal::default() };
+    let choices: Vec<Choice> = options.into_iter().map(choice).collect();
+    let choose = move |value: usize| chosen.set(value);
+    view! {
+        <span class="dialog__label">{t(title)}</span>
+        <Segmented name=name label=label(title) choices=choices chosen=chosen on_choose=choose/>
+    }
+    .into_any()
 }
 
 /// A radio group drawn as one control.

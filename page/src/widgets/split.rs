@@ -16,15 +16,6 @@ pub enum Axis {
 }
 
 impl Axis {
-    /// Returns the pixels that an arrow key moves the splitter by, or `None` for any other key.
-    fn step(self, key: &str) -> Option<f64> {
-        match (key, self) {
-            ("ArrowLeft", Self::Columns) | ("ArrowUp", Self::Rows) => Some(-16.0),
-            ("ArrowRight", Self::Columns) | ("ArrowDown", Self::Rows) => Some(16.0),
-            _ => None,
-        }
-    }
-
     /// Returns the pointer's coordinate along the axis.
     fn along(self, event: &PointerEvent) -> f64 {
         f64::from(match self {
@@ -32,24 +23,9 @@ impl Axis {
             Self::Rows => event.client_y(),
         })
     }
-
-    const fn class(self) -> &'static str {
-        match self {
-            Self::Columns => "split split--columns",
-            Self::Rows => "split split--rows",
-        }
-    }
-
-    /// Returns the `aria-orientation`, which is perpendicular to the movement.
-    const fn orientation(self) -> &'static str {
-        match self {
-            Self::Columns => "vertical",
-            Self::Rows => "horizontal",
-        }
-    }
 }
 
-/// A splitter that sets the size of the panel on one side of it.
+/// A splitter that sets the size of the column before it, or of the row below it.
 #[component]
 pub fn Split(
     /// The accessible name.
@@ -61,9 +37,6 @@ pub fn Split(
     min: f64,
     /// The largest size, which is at least `min`.
     max: Signal<f64>,
-    /// Whether the panel comes after the splitter instead of before it.
-    #[prop(optional)]
-    after: bool,
     #[prop(into)] on_resize: Callback<f64>,
     /// Called on Enter or a double click.
     #[prop(into)]
@@ -72,7 +45,10 @@ pub fn Split(
     let node: NodeRef<html::Div> = NodeRef::new();
     // The pointer's position and the panel's size at the start of the drag.
     let drag_start = RwSignal::new(None::<(f64, f64)>);
-    let sign = if after { -1.0 } else { 1.0 };
+    let (class, orientation, sign) = match axis {
+        Axis::Columns => ("split split--columns", "vertical", 1.0),
+        Axis::Rows => ("split split--rows", "horizontal", -1.0),
+    };
     let resize = move |to: f64| on_resize.run(to.clamp(min, max.get_untracked()));
     let on_down = move |event: PointerEvent| {
         event.prevent_default();
@@ -85,29 +61,26 @@ pub fn Split(
         }
     };
     let on_key = move |event: KeyboardEvent| {
-        let key = event.key();
-        if key == "Enter" {
-            on_reset.run(());
-        } else if key == "Home" {
-            resize(min);
-        } else if key == "End" {
-            resize(max.get_untracked());
-        } else if let Some(step) = axis.step(&key) {
-            resize(size.get_untracked() + sign * step);
-        } else {
-            return;
+        let step = |pixels: f64| resize(size.get_untracked() + sign * pixels);
+        match (event.key().as_str(), axis) {
+            ("Enter", _) => on_reset.run(()),
+            ("Home", _) => resize(min),
+            ("End", _) => resize(max.get_untracked()),
+            ("ArrowLeft", Axis::Columns) | ("ArrowUp", Axis::Rows) => step(-16.0),
+            ("ArrowRight", Axis::Columns) | ("ArrowDown", Axis::Rows) => step(16.0),
+            _ => return,
         }
         event.prevent_default();
     };
     view! {
         <div
             node_ref=node
-            class=axis.class()
+            class=class
             class:split--dragging=move || drag_start.get().is_some()
             role="separator"
             tabindex="0"
             aria-label=label
-            aria-orientation=axis.orientation()
+            aria-orientation=orientation
             aria-valuemin=min
             aria-valuemax=move || max.get()
             aria-valuenow=move || size.get().round()

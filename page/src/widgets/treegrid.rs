@@ -21,6 +21,7 @@ pub struct Cells {
 }
 
 /// The caller's functions for rendering rows and handling their events.
+#[derive(Clone)]
 pub struct RowDelegate<K: 'static> {
     /// Returns a unique string for the row's element ID.
     pub id: fn(&K) -> String,
@@ -38,13 +39,7 @@ pub struct RowDelegate<K: 'static> {
     pub on_menu: Callback<(K, MouseEvent)>,
 }
 
-impl<K> Clone for RowDelegate<K> {
-    fn clone(&self) -> Self {
-        *self
-    }
-}
-
-impl<K> Copy for RowDelegate<K> {}
+impl<K: Clone> Copy for RowDelegate<K> {}
 
 impl<K> RowDelegate<K> {
     fn dom_id(self, key: &K) -> String {
@@ -92,9 +87,11 @@ where
             }
         }
     };
+    let header = |header| view! { <th class="treegrid__head" scope="col">{header}</th> };
+    let headers = headers.into_iter().map(header);
     view! {
         <table class="treegrid" role="treegrid" aria-label=label on:keydown=keydown>
-            <HeaderRow headers=headers/>
+            <thead><tr>{headers.collect_view()}<td class="treegrid__head"></td></tr></thead>
             <tbody>
                 <For
                     each=move || rows.get()
@@ -107,39 +104,6 @@ where
                 />
             </tbody>
         </table>
-    }
-}
-
-#[component]
-fn HeaderRow(headers: Vec<Signal<String>>) -> impl IntoView {
-    let header = |header| view! { <th class="treegrid__head" scope="col">{header}</th> };
-    view! {
-        <thead>
-            <tr>
-                {headers.into_iter().map(header).collect_view()}
-                <td class="treegrid__head"></td>
-            </tr>
-        </thead>
-    }
-}
-
-/// The button that opens a row's action menu. Keyboard users open the menu on the row itself.
-#[component]
-fn More<K>(key: StoredValue<K>, delegate: RowDelegate<K>) -> impl IntoView
-where
-    K: Clone + Eq + Hash + Send + Sync + 'static,
-{
-    view! {
-        <button
-            type="button"
-            class="icon-button icon-button--small treegrid__dots"
-            id=format!("more-{}", delegate.dom_id(&key.get_value()))
-            tabindex="-1"
-            aria-label=t(Lang::more)
-            on:click=move |event| delegate.on_menu.run((key.get_value(), event))
-        >
-            <Icon name="more"/>
-        </button>
     }
 }
 
@@ -165,6 +129,21 @@ where
         event.stop_propagation();
         delegate.on_toggle.run(key.get_value());
     };
+    // Keyboard users open the menu on the row itself.
+    let more = (delegate.has_menu)(&row.key).then(|| {
+        view! {
+            <button
+                type="button"
+                class="icon-button icon-button--small treegrid__dots"
+                id=format!("more-{}", delegate.dom_id(&row.key))
+                tabindex="-1"
+                aria-label=t(Lang::more)
+                on:click=move |event| delegate.on_menu.run((key.get_value(), event))
+            >
+                <Icon name="more"/>
+            </button>
+        }
+    });
     view! {
         <tr
             id=delegate.dom_id(&row.key)
@@ -189,9 +168,7 @@ where
                 .into_iter()
                 .map(|cell| view! { <td class="treegrid__cell">{cell}</td> })
                 .collect_view()}
-            <td class="treegrid__cell treegrid__more">
-                {(delegate.has_menu)(&row.key).then(|| view! { <More key=key delegate=delegate/> })}
-            </td>
+            <td class="treegrid__cell treegrid__more">{more}</td>
         </tr>
     }
 }

@@ -7,8 +7,8 @@ use wasm_bindgen::{JsCast, JsValue};
 use super::Workspace;
 use crate::derived::memo;
 use crate::dom;
-use crate::text::t;
-use crate::widgets::segmented::Choice;
+use crate::text::{label, t};
+use crate::widgets::segmented::{Choice, titled};
 use crate::widgets::{Button, ButtonKind, Modal, Number, Segmented, number};
 use orrery_i18n::Lang;
 use orrery_view::document::{NewCluster, Provisioning};
@@ -65,29 +65,23 @@ pub fn NewClusterDialog(workspace: Workspace) -> impl IntoView {
         close();
         workspace.new_cluster(spec);
     };
-    let (title, workers_label) = (t(Lang::new_cluster_title), t(Lang::workers));
     let count = |number: u8| (usize::from(number), Signal::stored(number.to_string()));
     let sizes = (0..)
         .zip(SIZES)
         .map(|(at, (cpu, memory))| (at, Signal::stored(format!("{cpu} CPU, {memory} GiB"))));
     view! {
-        <Modal title=Signal::derive(move || title().to_string()) on_close=move |()| close()>
-            <Row
-                name="masters"
-                title=Lang::menu_masters
-                options=MASTERS.map(count).into()
-                chosen=masters
-            />
+        <Modal title=label(Lang::new_cluster_title)>
+            {line(titled("masters", Lang::menu_masters, MASTERS.map(count).into(), masters))}
             <Number
                 id="workers"
-                label=Signal::derive(move || workers_label().to_string())
+                label=label(Lang::workers)
                 value=workers
                 min=1
                 max=NewCluster::WORKERS_MAX.into()
                 on_enter=move |()| create()
             />
-            <Row name="size" title=Lang::worker_size options=sizes.collect() chosen=size/>
-            <Row name="zones" title=Lang::zones options=ZONES.map(count).into() chosen=zones/>
+            {line(titled("size", Lang::worker_size, sizes.collect(), size))}
+            {line(titled("zones", Lang::zones, ZONES.map(count).into(), zones))}
             <KubeletRows rows=[network, kind, runtime] has_stand_ins=has_stand_ins/>
             <p class="dialog__error" role="alert">{refusal}</p>
             <p class="keys__note">{t(Lang::new_cluster_note)}</p>
@@ -132,20 +126,29 @@ fn KubeletRows(
             rows.into_iter().zip([1, 0, 0]).for_each(|(row, default)| row.set(default));
         }
     });
-    let text = |text: fn(Lang) -> &'static str| {
-        let text = t(text);
-        Signal::derive(move || text().to_string())
-    };
+    let kinds: Vec<Choice> = (KINDS.into_iter().enumerate())
+        .map(|(value, (_, name, hint))| Choice { value, label: label(name), hint: label(hint) })
+        .collect();
     let runtimes =
         (0..).zip(NewCluster::RUNTIMES.map(|it| Signal::stored(it.to_owned()))).collect();
     let networks =
-        vec![(1, text(Lang::pod_network_installed)), (0, text(Lang::pod_network_missing))];
+        vec![(1, label(Lang::pod_network_installed)), (0, label(Lang::pod_network_missing))];
     view! {
         <div class="dialog__alternatives">
             <div aria-hidden=move || has_stand_ins.get().to_string()>
-                <Row name="network" title=Lang::pod_network options=networks chosen=network/>
-                <MachineKinds chosen=kind/>
-                <Row name="runtime" title=Lang::container_runtime options=runtimes chosen=runtime/>
+                {line(titled("network", Lang::pod_network, networks, network))}
+                <div class="dialog__stack">
+                    <span>{t(Lang::machines)}</span>
+                    <Segmented
+                        name="machines"
+                        label=label(Lang::machines)
+                        choices=kinds
+                        chosen=kind
+                        on_choose=move |value| kind.set(value)
+                        stacked=true
+                    />
+                </div>
+                {line(titled("runtime", Lang::container_runtime, runtimes, runtime))}
             </div>
             <p class="keys__note" aria-hidden=move || (!has_stand_ins.get()).to_string()>
                 {t(Lang::stand_ins_hint)}" "{t(Lang::new_cluster_stand_ins)}
@@ -154,59 +157,6 @@ fn KubeletRows(
     }
 }
 
-/// The kinds of machines, each with a line of help under it.
-#[component]
-fn MachineKinds(
-    /// The index of the chosen kind in `KINDS`.
-    chosen: RwSignal<usize>,
-) -> impl IntoView {
-    let text = |word: fn(Lang) -> &'static str| {
-        let word = t(word);
-        Signal::derive(move || word().to_string())
-    };
-    let label = text(Lang::machines);
-    let choices: Vec<Choice> = (KINDS.into_iter().enumerate())
-        .map(|(value, (_, name, hint))| Choice { value, label: text(name), hint: text(hint) })
-        .collect();
-    view! {
-        <div class="dialog__stack">
-            <span>{t(Lang::machines)}</span>
-            <Segmented
-                name="machines"
-                label=label
-                choices=choices
-                chosen=chosen
-                on_choose=move |value| chosen.set(value)
-                stacked=true
-            />
-        </div>
-    }
-}
-
-/// A labeled row of options.
-#[component]
-fn Row(
-    /// A unique prefix for element IDs.
-    name: &'static str,
-    /// The row's label.
-    title: fn(Lang) -> &'static str,
-    /// The value and label of each option.
-    options: Vec<(usize, Signal<String>)>,
-    /// The selected value.
-    chosen: RwSignal<usize>,
-) -> impl IntoView {
-    let label = t(title);
-    let choice = |(value, label)| Choice { value, label, hint: Signal::stored(String::new()) };
-    view! {
-        <div class="dialog__line">
-            <span class="dialog__label">{label}</span>
-            <Segmented
-                name=name
-                label=Signal::derive(move || label().to_string())
-                choices=options.into_iter().map(choice).collect()
-                chosen=chosen
-                on_choose=move |value| chosen.set(value)
-            />
-        </div>
-    }
+fn line(content: AnyView) -> AnyView {
+    view! { <div class="dialog__line">{content}</div> }.into_any()
 }

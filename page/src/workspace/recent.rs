@@ -59,10 +59,7 @@ pub fn recent_dialog(workspace: Workspace) -> AnyView {
         false => texts::NOTE[lang],
     };
     view! {
-        <Modal
-            title=texts::RECENT[lang].to_owned()
-            on_close=move |()| page.dialog.set(None)
-        >
+        <Modal title=texts::RECENT[lang].to_owned()>
             <p class="dialog__error" role="alert">{warning}</p>
             <p class="recent__note">{note}</p>
             <ul class="recent" id=LIST tabindex="-1">
