@@ -21,26 +21,27 @@ use orrery_view::stream::{HOSTS_MAX, RecordKind, StreamFilter, StreamQuery, Stre
 const DEFAULT_KINDS: [RecordKind; 3] = [RecordKind::Command, RecordKind::Action, RecordKind::Write];
 const ROW_HEIGHT_PX: f64 = 26.0;
 
-/// The activity log with its filters.
+/// The activity log. Only its filter lasts while it is hidden.
 #[component]
-pub fn ActivityLog(
-    /// Whether the log is visible. A hidden log requests no rows.
-    shown: Signal<bool>,
-) -> impl IntoView {
-    let page = page();
+pub fn ActivityLog() -> impl IntoView {
+    let is_shown = page().layout.shows_activity;
     let filter =
         RwSignal::new(StreamFilter { kinds: DEFAULT_KINDS.to_vec(), ..StreamFilter::default() });
+    view! { <Show when=move || is_shown.get()><Log filter=filter/></Show> }
+}
+
+#[component]
+fn Log(filter: RwSignal<StreamFilter>) -> impl IntoView {
+    let page = page();
     let viewport =
         RwSignal::new(Viewport { row_px: ROW_HEIGHT_PX, height_px: 0.0, scroll_px: 0.0 });
     let list: NodeRef<html::Div> = NodeRef::new();
     let total = memo(move || page.store.stream.with(|stream| stream.total));
     let rows = memo(move || viewport.get().rows(total.get().max(1)));
     Effect::new(move || {
-        if shown.get() {
-            let rows = rows.get();
-            let query = StreamQuery { filter: filter.get(), first: rows.start, count: rows.len() };
-            page.send(Intent::Stream(query));
-        }
+        let rows = rows.get();
+        let query = StreamQuery { filter: filter.get(), first: rows.start, count: rows.len() };
+        page.send(Intent::Stream(query));
     });
     Effect::new(move || {
         if let Some(element) = list.get() {
@@ -49,7 +50,7 @@ pub fn ActivityLog(
             });
         }
     });
-    follow_current_row(page, list, viewport, shown);
+    follow_current_row(page, list, viewport);
     view! {
         <div class="record">
             <Filters filter=filter/>
@@ -83,18 +84,13 @@ fn icon_and_name(kind: RecordKind) -> (&'static str, Message) {
 }
 
 /// Keeps the row for the current time scrolled into view.
-fn follow_current_row(
-    page: Page,
-    list: NodeRef<html::Div>,
-    viewport: RwSignal<Viewport>,
-    shown: Signal<bool>,
-) {
+fn follow_current_row(page: Page, list: NodeRef<html::Div>, viewport: RwSignal<Viewport>) {
     let current = memo(move || page.store.stream.with(|stream| stream.current));
     let height = memo(move || viewport.with(|viewport| viewport.height_px));
     Effect::new(move || {
         // Reading the memo subscribes this effect to it.
         height.get();
-        let (Some(row), true, Some(list)) = (current.get(), shown.get(), list.get()) else {
+        let Some((row, list)) = current.get().zip(list.get()) else {
             return;
         };
         if let Some(to) = viewport.get_untracked().reveal(row) {

@@ -25,7 +25,7 @@ pub fn Console() -> impl IntoView {
                 <shells::ShellPanes/>
             </div>
             <div class="console__panel" hidden=move || !shows_activity.get()>
-                <activity::ActivityLog shown=shows_activity.into()/>
+                <activity::ActivityLog/>
             </div>
         </div>
     }
