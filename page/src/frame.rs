@@ -12,6 +12,7 @@ use std::time::Duration;
 
 use super::dom;
 use super::page::Page;
+use super::store::set_if_changed;
 
 /// How long an open request waits for an animation frame. A browser gives none to an embed that is
 /// out of view.
@@ -56,12 +57,8 @@ fn tick(page: Page, is_unseen: bool) {
     let Some(mut state) = page.engine.frame.try_update_value(std::mem::take) else {
         return;
     };
-    if let Some(animation_frame) = state.animation_frame.take() {
-        animation_frame.cancel();
-    }
-    if let Some(timeout) = state.timeout.take() {
-        timeout.clear();
-    }
+    state.animation_frame.take().inspect(AnimationFrameRequestHandle::cancel);
+    state.timeout.take().inspect(TimeoutHandle::clear);
     let elapsed_ms = state.last_ms.map_or(0.0, |last| (start - last).max(0.0));
     let elapsed = Duration::from_micros((elapsed_ms * 1000.0) as u64);
     let speed = page.engine.with_host(|host| host.speed());
@@ -79,9 +76,7 @@ fn tick(page: Page, is_unseen: bool) {
     let keep_running = busy || is_playing && !untrack(|| crate::stress::holds_cluster(page));
     state.last_ms = keep_running.then_some(start);
     let reached = speed.and_then(|speed| state.pace.shortfall(speed));
-    if page.engine.actual_speed.get_untracked() != reached {
-        page.engine.actual_speed.set(reached);
-    }
+    set_if_changed(page.engine.actual_speed, reached);
     page.engine.frame.set_value(state);
     page.drain();
     if keep_running || page.engine.waits_for_worker() {

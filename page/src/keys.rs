@@ -3,10 +3,10 @@
 use leptos::prelude::*;
 use web_sys::KeyboardEvent;
 
-use super::dom;
 use orrery_ui_model::keys::{Area, KeyAction, Press, action, latin_key};
 use orrery_view::geometry::roving::Direction;
 
+use super::dom;
 use super::page::{Dialog, Page};
 use crate::close_up::leave_zoom;
 

@@ -17,7 +17,7 @@ pub use orrery_bundle::prose;
 pub const GUESS_MAX: usize = 100;
 
 /// The lesson that is being taken.
-#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct PlayerView {
     /// The lesson's name in the library; empty for any other lesson.
     pub id: SmolStr,
@@ -98,7 +98,7 @@ impl PlayerView {
 }
 
 /// The step that the player shows.
-#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct PlayerStep {
     pub phase: Phase,
     /// The texts in English and Korean.
@@ -133,11 +133,12 @@ pub struct PlayerStep {
 }
 
 /// What the player waits for.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub enum Phase {
     /// The learner's prediction. Time stands still.
     Predicting,
     /// The end of the step's own actions.
+    #[default]
     Playing,
     /// The learner's solution of the task.
     Working,

@@ -31,10 +31,7 @@ use orrery_view::embed::Pane;
 pub fn frame(workspace: Workspace, listed: Vec<Pane>, header: Option<AnyView>) -> AnyView {
     let page = workspace.page;
     let store = page.store;
-    application::provide(page);
-    crate::console::apply_output::show_map_after_apply(page);
-    crate::keys::listen(page);
-    layout::reveal_panel(page);
+    layout::start(page);
     super::release_focus_on_escape();
     show_first(page, &listed);
     let is_time_above = listed.first() == Some(&Pane::Time);

@@ -34,26 +34,16 @@ pub use details::{DetailsSheet, follow_selection};
 pub use state::{LayoutState, TerminalSize};
 pub use terminal::TerminalRow;
 
-/// The full (not embedded) page.
-#[component]
-pub fn Layout() -> impl IntoView {
-    application::provide(page());
-    crate::story::open_details_afterwards(page());
-    crate::console::apply_output::show_map_after_apply(page());
-    crate::keys::listen(page());
-    reveal_panel(page());
-    view! {
-        <IconSprite/>
-        <SkipLink/>
-        <Panels/>
-        <Dialogs/>
-        <TooltipHost/>
-        <LiveRegion/>
-    }
+/// Starts what the page and an embed have in common.
+pub fn start(page: Page) {
+    application::provide(page);
+    crate::console::apply_output::show_map_after_apply(page);
+    crate::keys::listen(page);
+    reveal_panel(page);
 }
 
 /// Opens or uncovers each panel that is asked for.
-pub fn reveal_panel(page: Page) {
+fn reveal_panel(page: Page) {
     let layout = page.layout;
     Effect::new(move |before: Option<()>| match page.layout.panel.get() {
         LayoutPanel::Editor => {
@@ -71,9 +61,12 @@ pub fn reveal_panel(page: Page) {
     });
 }
 
+/// The full (not embedded) page.
 #[component]
-fn Panels() -> impl IntoView {
+pub fn Layout() -> impl IntoView {
     let page = page();
+    start(page);
+    crate::story::open_details_afterwards(page);
     let layout = page.layout;
     let store = page.store;
     let has_walkthrough = memo(move || store.has_trace());
@@ -84,6 +77,8 @@ fn Panels() -> impl IntoView {
     let is_comparing =
         memo(move || store.comparison.with(Option::is_some) && page.centre.get() != Centre::Raft);
     view! {
+        <IconSprite/>
+        <SkipLink/>
         <div
             class="page"
             data-layout=move || if layout.is_phone.get() { "single" } else { "wide" }
@@ -112,6 +107,9 @@ fn Panels() -> impl IntoView {
             </main>
             <Show when=move || layout.is_phone.get()><PanelBar/></Show>
         </div>
+        <Dialogs/>
+        <TooltipHost/>
+        <LiveRegion/>
     }
 }
 

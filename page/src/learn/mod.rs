@@ -21,8 +21,7 @@ use orrery_i18n::Lang;
 use orrery_view::course::Path;
 use orrery_view::document::STORED_PREFIX;
 use orrery_view::editor::ExampleView;
-use orrery_view::focus::Focus;
-use orrery_view::player::{Outcome, Phase, PlayerStep, PlayerView, StepTexts};
+use orrery_view::player::{Outcome, PlayerStep, PlayerView, StepTexts};
 use orrery_view::progress::challenge_of_the_day;
 
 pub use download::follow_language;
@@ -66,35 +65,13 @@ pub fn preview_lesson(page: Page, document: &str) {
     let Some(entry) = entries(page, "").into_iter().find(|it| Some(it.id.as_str()) == name) else {
         return;
     };
-    let step = PlayerStep {
-        phase: Phase::Playing,
-        texts: entry.about.map(|text| StepTexts { text: text.into(), ..StepTexts::default() }),
-        shows: Vec::new(),
-        prediction: None,
-        checks: Vec::new(),
-        has_commands: false,
-        cites_output: false,
-        focus: Focus::default(),
-        is_action: false,
-        line_to_edit: None,
-        hints_left: 0,
-        outcome: None,
-        error: None,
-    };
-    let (id, title, headings) = (entry.id, entry.title.map(Into::into), Vec::new());
+    let texts = entry.about.map(|text| StepTexts { text: text.into(), ..StepTexts::default() });
     let view = PlayerView {
-        id,
-        title,
-        headings,
-        total: 0,
-        current: 0,
-        step,
-        outcome: None,
+        id: entry.id,
+        title: entry.title.map(Into::into),
+        step: PlayerStep { texts, ..PlayerStep::default() },
         hides_causes: true,
-        control: None,
-        is_graded: false,
-        is_exam: false,
-        learner: String::new(),
+        ..PlayerView::default()
     };
     page.store.player.set(Some(view.into()));
 }

@@ -256,13 +256,9 @@ fn Choices(options: ShareOptions) -> impl IntoView {
     }
 }
 
-/// The link's QR code as a thumbnail.
+/// The link's QR code as a thumbnail, with the button that makes it `large`.
 #[component]
-fn QrCode(
-    link: Memo<String>,
-    /// Whether the code is enlarged.
-    large: RwSignal<bool>,
-) -> impl IntoView {
+fn QrCode(link: Memo<String>, large: RwSignal<bool>) -> impl IntoView {
     let page = page();
     let code = Memo::new(move |_| link.with(|link| QrImage::new(link)));
     view! {
@@ -281,18 +277,9 @@ fn QrCode(
 
 /// The QR code at full window size, for a classroom. A click or Escape closes it.
 #[component]
-fn EnlargedQrCode(
-    link: Memo<String>,
-    /// Whether the code is enlarged.
-    large: RwSignal<bool>,
-) -> impl IntoView {
+fn EnlargedQrCode(link: Memo<String>, large: RwSignal<bool>) -> impl IntoView {
     let page = page();
-    let node: NodeRef<html::Button> = NodeRef::new();
-    Effect::new(move || {
-        if let Some(button) = node.get() {
-            let _ = button.focus();
-        }
-    });
+    dom::focus_soon("share-large");
     let on_key = dom::on_escape(move || large.set(false));
     let code = link.with_untracked(|link| QrImage::new(link));
     let label = page.lang.get_untracked().share_code().to_string();
@@ -300,7 +287,7 @@ fn EnlargedQrCode(
         <button
             type="button"
             class="share__large"
-            node_ref=node
+            id="share-large"
             on:keydown=on_key
             on:click=move |_| large.set(false)
         >
@@ -318,11 +305,8 @@ fn Embed(options: ShareOptions) -> impl IntoView {
     let page = page();
     let host = RwSignal::new(EmbedTarget::Html.slug());
     let snippet = Memo::new(move |_| {
-        let slug = host.get();
-        let host = EmbedTarget::ALL
-            .into_iter()
-            .find(|host| host.slug() == slug)
-            .unwrap_or(EmbedTarget::Html);
+        let chosen = EmbedTarget::ALL.into_iter().find(|it| it.slug() == host.get());
+        let host = chosen.unwrap_or(EmbedTarget::Html);
         let appearance = options.appearance();
         let lang = appearance.lang.unwrap_or(page.lang.get());
         host.snippet(&base_url(), &appearance, &options.embedded(), lang)

@@ -104,16 +104,13 @@ impl ViewStore {
             ConsoleChange::Completion(completion) => shell.completion.set(completion),
             ConsoleChange::Clear => shell.lines.update(Vec::clear),
             ConsoleChange::Lines(new) => {
-                let mut number = self.next_line.get_value();
+                let first = self.next_line.get_value();
+                self.next_line.set_value(first + new.len() as u64);
                 shell.lines.update(|lines| {
-                    for line in new {
-                        lines.push((number, line));
-                        number += 1;
-                    }
+                    lines.extend((first..).zip(new));
                     let excess = lines.len().saturating_sub(LINES_MAX);
                     lines.drain(..excess);
                 });
-                self.next_line.set_value(number);
             }
         }
     }

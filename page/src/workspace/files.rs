@@ -218,7 +218,7 @@ fn is_script(name: &str, text: &str) -> bool {
 }
 
 async fn read(file: &JsValue) -> Option<Vec<u8>> {
-    let buffer = await_promise(call(file, "arrayBuffer", &[])?).await?;
+    let buffer = dom::invoke(file, "arrayBuffer", &[]).await.ok()?;
     Some(Uint8Array::new(&buffer).to_vec())
 }
 
