@@ -79,7 +79,9 @@ pub fn add_page(module: &BindgenOutput, dir: &Path) -> Result<()> {
         rest = &rest[end..];
     }
     page.push_str(rest);
-    let page = page.replace("</body>", &format!("{}</body>", start_script(name)));
+    let wasm = dir.join(format!("{name}_bg.wasm"));
+    let size = fs::metadata(&wasm).map_err(with_path(&wasm))?.len();
+    let page = page.replace("</body>", &format!("{}</body>", start_script(name, size)));
     write(&dir.join("index.html"), page)
 }
 
@@ -157,9 +159,10 @@ fn data_url(svg: &str) -> String {
     format!("data:image/svg+xml,{}", escaped.collect::<String>())
 }
 
-/// Returns the script tag that starts the page.
-fn start_script(name: &str) -> String {
-    format!("<script type=\"module\">orrery.start(\"./{name}.js\",\"./{name}_bg.wasm\")</script>")
+/// Returns the script tag that starts the page, whose module has `size` bytes.
+fn start_script(name: &str, size: u64) -> String {
+    let arguments = format!("\"./{name}.js\",\"./{name}_bg.wasm\",{size}");
+    format!("<script type=\"module\">orrery.start({arguments})</script>")
 }
 
 #[cfg(test)]
