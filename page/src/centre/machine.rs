@@ -1,9 +1,9 @@
-//! The panels beside the views: the drill, and the machine that the user is logged in to.
+//! The panels of the drill, and of the machine that the user is logged in to.
 
 use leptos::prelude::*;
 
 use crate::derived::memo;
-use crate::page::page;
+use crate::page::{Page, page};
 use crate::panel::{blocks, panel_memo};
 use crate::text::t;
 use crate::widgets::IconButton;
@@ -11,8 +11,26 @@ use orrery_i18n::Lang;
 use orrery_ui_model::panel::Topic;
 use orrery_view::layout::WORK_HEIGHT;
 
+/// Where the panels stand.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Place {
+    /// Below the editor, so that the picture keeps its width.
+    LeftColumn,
+    /// With the picture, where a lesson fills that column or it is out of view.
+    Centre,
+}
+
+/// Renders the panels while `place` is theirs.
+pub fn at(page: Page, place: Place) -> AnyView {
+    let is_shown = memo(move || {
+        let has_column = !page.embed && !page.layout.is_phone.get() && !page.store.has_lesson();
+        page.workspace.is_started() && has_column == (place == Place::LeftColumn)
+    });
+    (move || is_shown.get().then(|| view! { <MachinePanels/> })).into_any()
+}
+
 #[component]
-pub fn MachinePanels() -> impl IntoView {
+fn MachinePanels() -> impl IntoView {
     let page = page();
     let drill = panel_memo(page, || Some(Topic::Drill));
     let machine = panel_memo(page, || Some(Topic::Machine));
@@ -22,6 +40,7 @@ pub fn MachinePanels() -> impl IntoView {
         Effect::new(move || {
             if is_on.get() && !untrack(|| page.store.has_lesson()) {
                 page.layout.fit_terminal(Some(WORK_HEIGHT));
+                page.layout.close_details();
             }
         });
     }

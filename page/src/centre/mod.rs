@@ -2,7 +2,7 @@
 
 mod branches;
 pub(crate) mod caption;
-mod machine;
+pub(crate) mod machine;
 
 use leptos::prelude::*;
 
@@ -70,7 +70,7 @@ pub fn CentrePanel() -> impl IntoView {
                 Centre::Network => has_engine().then(|| view! { <Network/> }).into_any(),
                 Centre::Objects => has_engine().then(|| view! { <Dashboard/> }).into_any(),
             }}
-            {move || has_engine().then(|| view! { <machine::MachinePanels/> })}
+            {machine::at(page, machine::Place::Centre)}
         </div>
     }
 }

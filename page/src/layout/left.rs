@@ -3,6 +3,7 @@
 use leptos::prelude::*;
 
 use super::LayoutState;
+use crate::centre::machine;
 use crate::editor::Editor;
 use crate::page::{Centre, Page, page};
 use crate::panel::application::problem_line;
@@ -42,6 +43,7 @@ pub fn LeftColumn(
                 <Editor/>
             </section>
             <div class="page__problems">{problem_line(is_covered)}</div>
+            {machine::at(page, machine::Place::LeftColumn)}
         </div>
     }
 }
