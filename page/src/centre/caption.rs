@@ -156,11 +156,11 @@ fn of_state(page: Page, situation: Situation) -> Sentence {
         return emphasized(&text);
     }
     // The API server knows nothing of a failure in kubectl itself.
-    if let Some(Marker { deed: deed @ ActivityEvent::Did(_), .. }) = &recent
+    if let Some(Marker { deed: event @ ActivityEvent::Did(_), .. }) = &recent
         && !store.clock.with(|clock| clock.is_rewound())
         && store.stored.command.with(|it| it.as_ref().is_none_or(|it| !it.is_refused()))
     {
-        return lang.event(deed);
+        return lang.event(event);
     }
     if let Some(overview) = store.overview.get() {
         return emphasized(&lang.overview_sentence(&overview));

@@ -20,10 +20,13 @@ pub(super) fn wire(
     is_active: Memo<bool>,
 ) -> AnyView {
     let message = memo(move || {
-        scene.messages.with(|all| all.iter().find(|it| it.0 == wire).map(|it| it.1.clone()))
+        scene.messages.with(|all| {
+            let mut own = all.iter().filter(|it| it.0 == wire);
+            Some((own.next()?.1.clone(), own.count()))
+        })
     });
     let is_lit = memo(move || is_active.get() || message.with(Option::is_some));
-    let pill = move || message.get().map(|it| pill(page, it));
+    let pill = move || message.get().map(|(first, others)| pill(page, first, others));
     view! {
         {line(slug, is_lit)}
         <span class=format!("map__message map__message--{slug}")>{pill}</span>
@@ -41,7 +44,8 @@ pub(super) fn line(slug: &'static str, is_lit: Memo<bool>) -> AnyView {
     .into_any()
 }
 
-fn pill(page: Page, flight: Flight) -> AnyView {
+/// Renders the first message of a wire, and counts the others.
+fn pill(page: Page, flight: Flight, others: usize) -> AnyView {
     let label: String = match flight.kind {
         FlightKind::Raft | FlightKind::Vote if !flight.label.contains('+') => {
             page.lang.get().raft_label(&flight.label)
@@ -66,6 +70,7 @@ fn pill(page: Page, flight: Flight) -> AnyView {
         >
             {(flight.kind == FlightKind::Response).then(|| view! { <Icon name="return"/> })}
             {label}
+            {(others > 0).then(|| format!(" (+{others})"))}
         </button>
     }
     .into_any()

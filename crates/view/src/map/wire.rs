@@ -19,8 +19,8 @@ pub enum Wire {
 }
 
 impl Wire {
-    /// Returns the wire of a message, if the map has one. `is_unfolded` says whether it draws each
-    /// master.
+    /// Returns the wire of a message, but none between the load balancer and an API server.
+    /// `is_unfolded` says whether the map draws each master.
     pub fn between(from: &Location, to: &Location, is_unfolded: bool) -> Option<Self> {
         let of = |end: &Location| match end {
             Location::Terminal => Some(Self::Kubectl),
@@ -31,8 +31,7 @@ impl Wire {
             Location::Part(host, _) => Some(Self::Host(host.clone())),
         };
         match (of(from), of(to)) {
-            (Some(Self::Etcd), Some(Self::Etcd)) => Some(Self::Raft),
-            // etcdctl bypasses the API server.
+            // Members and etcdctl bypass the API server.
             (Some(Self::Etcd), Some(_)) | (Some(_), Some(Self::Etcd)) => Some(Self::Raft),
             (sender, receiver) => receiver.or(sender),
         }
