@@ -51,7 +51,6 @@ texts! {
     throttled(name: &str) = "`{name}` is throttled by its CPU limit.",
         "`{name}`{이} CPU 제한에 걸려 스로틀링되고 있습니다.";
 
-    POD = "Pod", "파드";
     CREATED = "Pod created", "파드 생성";
     DELETING = "Termination began", "파드 종료 시작";
     started(name: &str) = "{name} started", "{name} 시작";

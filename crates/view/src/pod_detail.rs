@@ -141,7 +141,6 @@ pub struct Exit {
     pub code: i32,
     /// `Completed`, `Error`, `OOMKilled`, …
     pub reason: SmolStr,
-    pub started: Moment,
     pub at: Moment,
 }
 

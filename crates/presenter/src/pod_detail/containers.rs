@@ -103,12 +103,9 @@ fn state(source: &Source<'_>, status: &ContainerStatus) -> (SmolStr, ContainerSt
 }
 
 fn exit(source: &Source<'_>, state: &ContainerStateTerminated) -> Exit {
-    // A container that could not be started has the start time zero.
-    let started = state.started_at.filter(|it| it.0 > 0).or(state.finished_at);
     Exit {
         code: state.exit_code,
         reason: if state.reason.is_empty() { "Terminated".into() } else { state.reason.clone() },
-        started: source.moment_of(started),
         at: source.moment_of(state.finished_at),
     }
 }

@@ -80,7 +80,7 @@ fn crashing(name: &str) -> ContainerDetail {
         status: "CrashLoopBackOff".into(),
         state: ContainerState::Waiting { message: "".into() },
         restarts: 2,
-        previous: Some(Exit { code: 1, reason: "Error".into(), started: secs(90), at: secs(97) }),
+        previous: Some(Exit { code: 1, reason: "Error".into(), at: secs(97) }),
         back_off: Some(back_off),
         cpu: Gauge::default(),
         memory: Gauge::default(),
