@@ -8,8 +8,6 @@ use crate::Lang;
 crate::texts! {
     VALID_EXAMPLE = "Valid. Edit it, or paste your own.", "오류가 없습니다. 고치거나 내 YAML을 붙여 넣으세요.";
     APPLIED = "Applied, with no edits since", "적용한 뒤 고친 내용이 없습니다";
-    ONE_PROBLEM = "1 problem", "문제 1개";
-    problems(count: usize) = "{count} problems", "문제 {count}개";
     UNCERTAIN = "A webhook or a new quota may still refuse it",
         "웹훅이나 새 쿼터가 거부할 수도 있습니다";
     TOO_LARGE = "The file has too many objects to check them all",
@@ -37,7 +35,6 @@ crate::texts! {
     ORIGINAL = "Kubernetes' message", "쿠버네티스 메시지";
     FIX = "Fix", "수정";
     FIX_ALL = "Fix all", "모두 수정";
-    UNDO = "Undo", "실행 취소";
     fix_line(line: u32) = "Fix line {line}", "{line}번째 줄 수정";
     ONLY_CERTAIN = "These fixes are certain. Problems that need your choice stay in the list.",
         "확실한 것만 수정합니다. 직접 선택해야 하는 문제는 목록에 남습니다.";
@@ -64,10 +61,9 @@ pub fn summary(review: &Review, has_failed: bool, lang: Lang) -> String {
         Verdict::NoObjects => NO_OBJECTS[lang],
         Verdict::Refused | Verdict::NotApplicable => "",
     };
-    let count = match count {
-        0 => return verdict.to_owned(),
-        1 => ONE_PROBLEM[lang].to_owned(),
-        _ => problems(count).text(lang),
-    };
+    if count == 0 {
+        return verdict.to_owned();
+    }
+    let count = crate::application::count(count, lang);
     if verdict.is_empty() { count } else { format!("{count}. {verdict}") }
 }

@@ -61,7 +61,7 @@ pub fn Problems(
                     hidden=move || !history.can_undo(page)
                     on:click=move |_| history.undo(page)
                 >
-                    {t(|lang| texts::UNDO[lang])}
+                    {t(Lang::undo)}
                 </button>
                 <button
                     type="button"

@@ -22,7 +22,7 @@ pub(super) fn title(page: Page) -> String {
     let result = |count: usize| match count {
         _ if !is_change => lang.stress_result(count),
         0 => labels::CHANGE_IS_CLEAN[lang].to_owned(),
-        _ => labels::change_result(&texts::count(lang, count, labels::findings)).text(lang),
+        _ => labels::change_result(&texts::count(lang, count, texts::output::findings)).text(lang),
     };
     match with_report(page, |it| (!it.rows.is_empty()).then(|| it.open_findings())) {
         Some(count) if has_rows && is_partial => texts::partly_tested(&result(count)).text(lang),

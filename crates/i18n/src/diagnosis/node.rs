@@ -15,7 +15,6 @@ crate::texts! {
         "`{node}`에서 축출된 파드는 노드가 돌아올 때까지 Terminating으로 남습니다.";
     DRAIN_BLOCKED = "The drain waits: a PodDisruptionBudget allows no eviction now.",
         "PodDisruptionBudget이 지금은 축출을 허용하지 않아 drain이 대기 중입니다.";
-    SKIP_AHEAD = "Skip", "건너뛰기";
     start_node(node: &str) = "Start {node}", "{node} 시작";
     START_KUBELET = "Start the kubelet", "kubelet 시작";
     HEAL = "Repair everything", "모두 복구";

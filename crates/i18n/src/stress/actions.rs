@@ -28,7 +28,6 @@ crate::texts! {
     CHANGE_TEST = "Test of this change", "변경 테스트";
     CHANGE_IS_CLEAN = "This change: no new findings in these runs", "변경 테스트: 이 실행에서는 새 발견 사항 없음";
     change_result(findings: &str) = "This change: {findings}", "변경 테스트: {findings}";
-    findings(count: usize) = "{count} finding", "발견 사항 {count}건";
     NOTHING_RAN = "No workload was tested", "테스트한 워크로드가 없습니다";
     ALL_ACCEPTED = "Only findings that you have accepted remain", "허용한 발견 사항만 남았습니다";
     NOTHING_WORSE = "The change adds no finding, and makes none worse", "이 변경으로 새로 생기거나 나빠진 발견 사항은 없습니다";

@@ -49,7 +49,7 @@ pub(super) fn blocks(ctx: Context<'_>, subject: &Subject) -> Vec<Block> {
 pub(super) fn outlook(ctx: Context<'_>) -> Option<Block> {
     let Outlook { text, shortcut } = diagnosis::outlook::outlook(ctx)?;
     let button = shortcut.map(|shortcut| match shortcut {
-        Shortcut::Skip(wait) => (texts::SKIP_AHEAD, Intent::SkipAhead(wait)),
+        Shortcut::Skip(wait) => (orrery_i18n::caption::SKIP, Intent::SkipAhead(wait)),
         Shortcut::Interrupt(shell) => {
             (texts::INTERRUPT, Intent::Shell(shell, ShellInput::Interrupt))
         }
