@@ -121,7 +121,7 @@ impl Lang {
             Group::Old => ["old pods", "이전 버전 파드"],
             Group::Empty => ["no pods", "파드 없음"],
         };
-        format!("{} · {}", self.pick(&texts), grouped(count as u32))
+        format!("{} · {}", texts[self], grouped(count as u32))
     }
 
     /// Returns the icon and the text for the worst of what is wrong in a zone.

@@ -124,7 +124,7 @@ pub fn grade_error(error: &GradeError, lang: Lang) -> String {
         GradeError::Truncated => TRUNCATED.into(),
         GradeError::Damaged(error) => damaged(error),
         GradeError::NoLesson => NO_LESSON.into(),
-        GradeError::OtherLesson(title) => other_lesson(lang.pick::<String>(title)),
+        GradeError::OtherLesson(title) => other_lesson(&title[lang]),
         GradeError::OtherTasks(count) => other_tasks(*count),
         GradeError::Endless => ENDLESS.into(),
         GradeError::EngineFailed => ENGINE_FAILED.into(),

@@ -3,7 +3,7 @@
 use super::Player;
 use super::check_texts::{check_view, goal_names};
 use orrery_cluster::Command;
-use orrery_i18n::{Lang, player as texts};
+use orrery_i18n::{in_each, player as texts};
 use orrery_scenario::{ANSWER, Action, Check, CheckResult, FOUND, LessonStep, Question, Reading};
 use orrery_view::flight::StepView;
 use orrery_view::focus::{Focus, is_setting};
@@ -78,7 +78,7 @@ impl Player {
         view.is_broken = broken.is_some();
         let start = self.record().start.moment.time;
         let note = broken.map(|it| texts::broke_after(it.time.since(start).as_secs()));
-        let note = note.map(|it| [Lang::En, Lang::Ko].map(|lang| it.text(lang)));
+        let note = note.map(|it| in_each(|lang| it.text(lang)));
         for (language, words) in self.step().words.iter().enumerate() {
             let sentence = words.exercise.failures.get(&at).filter(|_| self.has_tried);
             let sentence = sentence.and_then(|it| with_found(it, result, &view.value[language]));

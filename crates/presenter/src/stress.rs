@@ -1,13 +1,11 @@
 //! The engine's side of a stress test in the page.
 
-use orrery_i18n::Lang;
+use orrery_i18n::in_each;
 use orrery_protocol::remote::{decode, encode};
 use orrery_protocol::stress::{Input, Request, Response, Results, Status, Trial};
 use orrery_scenario::user_file;
 use orrery_stress::pool::{OpenTrial, SharedTest};
 use orrery_stress::{Error, Options, Source, StressTest, output, with_acceptance};
-
-const LANGUAGES: [Lang; 2] = [Lang::En, Lang::Ko];
 
 /// Handles a request about the engine's one test.
 pub(crate) fn handle(shared: &mut Option<SharedTest>, request: Request) -> Response {
@@ -17,7 +15,7 @@ pub(crate) fn handle(shared: &mut Option<SharedTest>, request: Request) -> Respo
                 let shared = shared.insert(SharedTest::new(test));
                 Response::Worked(status(&shared.test, None), None)
             }
-            Err(error) => Response::Refused(LANGUAGES.map(|lang| error.message(lang).to_owned())),
+            Err(error) => Response::Refused(in_each(|lang| error.message(lang).to_owned())),
         },
         (Request::Work(outcomes, task), Some(shared)) => {
             outcomes.iter().for_each(|it| shared.receive(decode(it)));
@@ -60,7 +58,7 @@ fn status(test: &StressTest, open: Option<OpenTrial>) -> Status {
 }
 
 fn results(test: &StressTest) -> Response {
-    let reports = LANGUAGES.map(|lang| test.report(lang));
-    let texts = LANGUAGES.map(|lang| output::text(&reports[lang], lang, &|_| None));
+    let reports = in_each(|lang| test.report(lang));
+    let texts = in_each(|lang| output::text(&reports[lang], lang, &|_| None));
     Response::Results(test.progress(), Box::new(Results { reports, texts }))
 }

@@ -7,6 +7,7 @@ mod schedule;
 
 use serde::{Deserialize, Serialize};
 
+use orrery_i18n::Bilingual;
 use orrery_view::stress::{Options, Progress, Report, RunId, Source};
 
 pub use pool::{Pool, worker_count};
@@ -38,7 +39,7 @@ pub enum Request {
 #[derive(Debug, Serialize, Deserialize)]
 pub enum Response {
     /// The reason why the test cannot run, in English and in Korean.
-    Refused([String; 2]),
+    Refused(Bilingual),
     /// The response to `Start` and `Work`, with the outcome of the task. The pool keeps it.
     Worked(Status, Option<Outcome>),
     Results(Progress, Box<Results>),
@@ -81,7 +82,7 @@ pub struct Status {
 /// The results so far, in English and in Korean.
 #[derive(Debug, Serialize, Deserialize)]
 pub struct Results {
-    pub reports: [Report; 2],
+    pub reports: Bilingual<Report>,
     /// The reports as plain text.
-    pub texts: [String; 2],
+    pub texts: Bilingual,
 }

@@ -4,7 +4,7 @@ use super::driver::Driver;
 use super::input::{Input, Item, Notes, make_room};
 use super::words::{Error, Words, in_each};
 use orrery_api::{Object, Value};
-use orrery_i18n::{Lang, stress as texts};
+use orrery_i18n::stress as texts;
 
 /// The most lines of kubectl's output that an error repeats.
 const LINES_MAX: usize = 12;
@@ -33,8 +33,7 @@ pub(crate) fn check(input: &Input, booted: &Driver, notes: &mut Notes) -> Result
     }
     for item in &input.items {
         let object = Object::load(item.resource, &item.value);
-        let [english, korean] =
-            [Lang::En, Lang::Ko].map(|it| orrery_diagnosis::notes(driver.context(it), &object));
+        let [english, korean] = in_each(|it| orrery_diagnosis::notes(driver.context(it), &object));
         english.into_iter().zip(korean).for_each(|it| notes.leave_out_words(Words::from(it)));
     }
     Ok(())

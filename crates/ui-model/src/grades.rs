@@ -7,7 +7,7 @@ use orrery_view::grading::{Column, GradeRow, GradedLesson, Submission, TaskState
 
 /// Returns the heading of each task's column.
 pub fn task_headings(lesson: &GradedLesson, lang: Lang) -> Vec<String> {
-    let heading = |at: usize| match lang.pick(&lesson.tasks[at].heading).replace('`', "") {
+    let heading = |at: usize| match lesson.tasks[at].heading[lang].replace('`', "") {
         heading if heading.is_empty() => texts::task(at + 1).text(lang),
         heading => format!("{}: {heading}", texts::task(at + 1).text(lang)),
     };

@@ -102,7 +102,7 @@ impl PlayerView {
 pub struct PlayerStep {
     pub phase: Phase,
     /// The texts in English and Korean.
-    pub texts: [StepTexts; 2],
+    pub texts: Bilingual<StepTexts>,
     /// The views and panels that the step asks for, by their names in scripts.
     pub shows: Vec<SmolStr>,
     /// Whether the step has something to show in the terminal.

@@ -25,7 +25,7 @@ pub struct Terms {
 /// Downloads the glossary in the page's language.
 pub fn download(page: Page) {
     Effect::new(move || {
-        let language = page.lang.get() as usize;
+        let language = page.lang.get();
         let stored = page.learn.glossaries[language];
         if stored.with_untracked(|it| it.terms.is_empty()) {
             let files = [format!("{}.{}.md", glossary::NAME, LANGUAGES[language])];

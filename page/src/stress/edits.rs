@@ -12,8 +12,8 @@ use crate::page::{Page, page};
 use crate::panel::prose;
 use crate::text::t;
 use crate::widgets::Button;
-use orrery_i18n::Lang;
 use orrery_i18n::stress::actions as labels;
+use orrery_i18n::{Bilingual, Lang};
 use orrery_view::stress::{Finding, Report, Source};
 
 #[derive(Clone)]
@@ -21,7 +21,7 @@ pub(super) struct Edit {
     /// The name of the one finding that it deals with, until the next test.
     pub finding: Option<String>,
     /// The sentences that say what it does, in each language.
-    summaries: [Vec<String>; 2],
+    summaries: Bilingual<Vec<String>>,
     before: Vec<Source>,
     after: Vec<Source>,
 }
@@ -58,7 +58,7 @@ pub(super) fn has_edit(page: Page, finding: &Finding) -> bool {
 pub(super) fn make(
     page: Page,
     finding: Option<String>,
-    summaries: [Vec<String>; 2],
+    summaries: Bilingual<Vec<String>>,
     after: Vec<Source>,
 ) {
     let mut edits = untrack(|| current(page));
@@ -112,7 +112,7 @@ pub(super) fn apply_all(page: Page) {
 pub(super) fn Edits() -> impl IntoView {
     let page = page();
     let lines = memo(move || {
-        let lang = page.lang.get() as usize;
+        let lang = page.lang.get();
         current(page).iter().flat_map(|it| it.summaries[lang].clone()).collect::<Vec<_>>()
     });
     let items = move || lines.get().iter().map(|it| view! { <li>{prose(it)}</li> }).collect_view();

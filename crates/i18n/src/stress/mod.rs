@@ -80,7 +80,7 @@ pub const fn sigterm(behavior: Sigterm) -> Texts {
 
 /// Words a duration: `800 ms`, `2.5 s` or `5 min 52 s`.
 pub fn duration(lang: Lang, length: Duration) -> String {
-    let (minute, second) = *lang.pick(&[(" min", " s"), ("분", "초")]);
+    let (minute, second) = [(" min", " s"), ("분", "초")][lang];
     let (tenths, seconds) = ((length.as_millis() + 50) / 100, (length.as_millis() + 500) / 1000);
     match () {
         () if length < Duration::from_secs(1) => format!("{} ms", length.as_micros() as f64 / 1e3),

@@ -4,7 +4,7 @@ use smol_str::SmolStr;
 
 use orrery_app::{Call, Callee, Location, SourceKind, Workload};
 use orrery_cluster::{CallError, Session};
-use orrery_i18n::{Lang, app as texts};
+use orrery_i18n::{Lang, app as texts, in_each};
 use orrery_view::app::{CallNeed, CallView, Words};
 use orrery_view::source_line::SourceLine;
 
@@ -48,7 +48,7 @@ fn notes(caller: &Workload, call: &Call, error: Option<&CallError>) -> Vec<Words
         (_, Some(error)) => {
             let reason = error_texts(error);
             let note = |lang: Lang| texts::cannot_connect(&reason[lang]).text(lang).into();
-            notes.push([Lang::En, Lang::Ko].map(note));
+            notes.push(in_each(note));
         }
         (Callee::Outside { .. }, None) => notes.push(fixed(texts::IS_OUTSIDE)),
         (Callee::Loopback, None) => notes.push(fixed(texts::IS_LOOPBACK)),

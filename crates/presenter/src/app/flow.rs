@@ -7,7 +7,7 @@ use orrery_api::types::Pod;
 use orrery_app::{Graph, Workload, workload_of};
 use orrery_cluster::Cluster;
 use orrery_cluster::steady::{Cause, Failure, Rates, Stream, Way};
-use orrery_i18n::{Lang, Message, app as texts};
+use orrery_i18n::{Message, app as texts, in_each};
 use orrery_sim::{Duration, Time};
 use orrery_view::app::{AppView, CardView, EdgeKind};
 use orrery_view::pod::PodDisplayState;
@@ -215,7 +215,7 @@ pub(super) fn add(diagram: &mut Diagram, graph: &Graph, cluster: &Cluster, hides
     let cause = root.zip(latest).map(|(at, failure)| {
         stopped_node(cluster, failure).unwrap_or_else(|| cause(&diagram.view.cards[at]))
     });
-    diagram.view.caption = [Lang::En, Lang::Ko].map(|lang| match &cause {
+    diagram.view.caption = in_each(|lang| match &cause {
         Some(cause) => format_smolstr!("{} {}", outcome.brief(lang), cause.brief(lang)),
         None => SmolStr::from(outcome.brief(lang)),
     });

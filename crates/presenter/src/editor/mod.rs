@@ -9,7 +9,7 @@ mod server;
 
 use smol_str::{SmolStr, format_smolstr};
 
-use orrery_i18n::Lang;
+use orrery_i18n::in_each;
 use orrery_manifest as manifest;
 use orrery_repair::{Finding, Fix};
 use orrery_view::editor::{Caret, Diagnostic, Severity, Suggestion, Suggestions};
@@ -87,7 +87,7 @@ fn error(span: manifest::Span, sentence: &orrery_i18n::Message) -> Finding {
     Finding {
         span,
         severity: manifest::Severity::Error,
-        sentence: [Lang::En, Lang::Ko].map(|lang| sentence.text(lang)),
+        sentence: in_each(|lang| sentence.text(lang)),
         original: String::new(),
         fixes: Vec::new(),
     }

@@ -9,7 +9,7 @@ use crate::names::hop_location;
 use orrery_api::types::Service;
 use orrery_api::{Key, Resource};
 use orrery_cluster::{CallError, Cluster, Hop};
-use orrery_i18n::Lang;
+use orrery_i18n::in_each;
 use orrery_view::inspector::WalkthroughView;
 use orrery_view::network::RequestOutcome;
 use orrery_view::subject::ObjectId;
@@ -162,8 +162,8 @@ impl Call {
                 }
             }
         }
-        let title = [Lang::En, Lang::Ko]
-            .map(|lang| lang.request_endpoints(&self.caller_name(), &target.name).into());
+        let title =
+            in_each(|lang| lang.request_endpoints(&self.caller_name(), &target.name).into());
         WalkthroughView { title, steps, is_ongoing: !self.is_finished() }
     }
 }

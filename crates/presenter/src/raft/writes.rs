@@ -6,7 +6,7 @@ use orrery_apiserver::Stored;
 use orrery_cluster::{Cluster, EtcdWrite, WriteState};
 use orrery_etcd::mvcc::Op;
 use orrery_etcd::rpc::Request;
-use orrery_i18n::{Message, raft_labels as labels, raft_steps as texts, shorten};
+use orrery_i18n::{Message, Texts, raft_labels as labels, raft_steps as texts, shorten};
 use orrery_view::raft::{RaftWrite, WriteOutcome};
 
 /// Maximum number of characters shown of a key, and of a value.
@@ -23,7 +23,7 @@ fn view(write: &EtcdWrite) -> RaftWrite {
         WriteState::Refused(_) => WriteOutcome::Refused,
         WriteState::Lost => WriteOutcome::Lost,
     };
-    let fixed = |texts: [&'static str; 2]| texts.map(SmolStr::new_static);
+    let fixed = |texts: Texts| texts.map(SmolStr::new_static);
     let text = match write.state {
         WriteState::Pending if write.has_timed_out => fixed(labels::TIMED_OUT_PENDING),
         WriteState::Pending => fixed(labels::PENDING),

@@ -19,7 +19,7 @@ use orrery_cluster::{
 };
 use orrery_etcd::raft::{RawNode, Role};
 use orrery_etcd::{self as etcd, Proposal};
-use orrery_i18n::{Lang, Message, raft_steps as texts};
+use orrery_i18n::{Message, in_each, raft_steps as texts};
 use orrery_timeline as timeline;
 use orrery_view::Bilingual;
 use orrery_view::story::{ActivityEvent, WriteStage};
@@ -165,7 +165,7 @@ fn lost(cluster: &Cluster, message: &Summary) -> RaftStep {
     let is_down = cluster.etcd(message.to.host.0 as u8).is_none();
     let template = if is_down { texts::lost_to_stopped } else { texts::lost };
     let label = label(&message.said);
-    let text = [Lang::En, Lang::Ko].map(|lang| {
+    let text = in_each(|lang| {
         let kind = lang.spell_out_raft_label(&label).unwrap_or_else(|| label.to_string());
         template(to, from, &kind).brief(lang).into()
     });
@@ -287,7 +287,7 @@ fn timers(cluster: &Cluster) -> Option<RaftStep> {
     let mut timers: Vec<Bilingual<SmolStr>> = nodes.iter().take(LISTED_MAX).map(timer).collect();
     let unlisted = nodes.len() - timers.len();
     timers.extend((unlisted > 0).then(|| texts::more_timers(unlisted).brief_in_both()));
-    let text = [Lang::En, Lang::Ko].map(|lang| {
+    let text = in_each(|lang| {
         let list: Vec<&str> = timers.iter().map(|it| lang.pick(it).as_str()).collect();
         texts::timers(&list.join(", ")).brief(lang).into()
     });
