@@ -1,6 +1,6 @@
 //! Messages for the page's frame: header, panels, widgets, and empty and error states.
 
-use super::{counted, messages, phrases};
+use super::{counted, messages};
 use orrery_view::document::Imported;
 
 messages! {
@@ -127,9 +127,7 @@ messages! {
          always give the same result. Nothing leaves your browser.",
         "이 페이지는 쿠버네티스 클러스터 전체를 시뮬레이션합니다. 같은 순서로 조작하면 항상 같은 \
          결과가 나옵니다. 데이터는 브라우저 밖으로 나가지 않습니다.";
-}
 
-phrases! {
     /// The cluster's size and seed, in the page header.
     cluster_summary(masters: usize, workers: usize, seed: u64) =
         format!("{}, {}, seed {seed}", counted(masters as u64, "master"), counted(workers as u64, "worker")),

@@ -5,7 +5,7 @@ use smol_str::SmolStr;
 use orrery_view::compare::{DiffMark, SubjectState};
 use orrery_view::node::Duty;
 
-use super::{Lang, messages, phrases};
+use super::{Lang, messages};
 
 messages! {
     compare_with = "Compare with", "비교 대상";
@@ -23,7 +23,7 @@ crate::texts! {
         "Only {shown} workers are drawn", "워커 노드 {shown}개만 표시";
 }
 
-phrases! {
+messages! {
     /// The number of differences at a given time.
     compared(differing: usize, at: &str) =
         match differing {

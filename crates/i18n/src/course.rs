@@ -1,6 +1,6 @@
 //! Messages for the course: the Learn view, the lesson player and the exam.
 
-use super::{messages, phrases};
+use super::messages;
 
 messages! {
     view_learn = "Learn", "학습";
@@ -82,9 +82,7 @@ messages! {
     player_run = "Run in the terminal", "터미널에서 실행";
     make_lesson = "Make a lesson from this", "이 작업으로 레슨 만들기";
     try_lesson = "Try it", "실행해 보기";
-}
 
-phrases! {
     /// The state of a task's checks.
     checks_met(met: usize, all: usize) =
         format!("{met} of {all} checks"), format!("{all}개 중 {met}개 충족");

@@ -1,6 +1,6 @@
 //! Messages for the generic panels: machines, drills, tables, usage, logs and the cloud.
 
-use super::{counted, messages, phrases};
+use super::{counted, messages};
 
 messages! {
     dashboard_tree = "Tree", "트리";
@@ -140,9 +140,7 @@ messages! {
          load balancers, or use a NodePort.",
         "클라우드가 로드 밸런서 생성을 거부해 컨트롤러가 재시도하고 있습니다. 쓰지 않는 로드 \
          밸런서를 삭제하거나 NodePort를 사용하세요.";
-}
 
-phrases! {
     /// The action that logs in to a machine.
     action_log_in(name: &str) = format!("Log in to {name}"), format!("{name}에 접속");
     machine_logged_in(name: &str) = format!("You are logged in to {name}"), format!("{name}에 접속 중입니다");

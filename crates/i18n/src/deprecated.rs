@@ -1,15 +1,16 @@
 //! The names that messages had in earlier releases.
 
 use super::Lang;
-use orrery_view::raft::StabilityWarning;
+use orrery_view::raft::{MemberAction, MessageAction, SafetyInvariant, StabilityWarning};
 
+/// Defines methods that forward to their new names. `as const` makes one a `const fn`.
 macro_rules! aliases {
-    ($($old:ident($($arg:ident: $ty:ty),*) -> $output:ty = $new:ident;)*) => {
+    ($($old:ident($($arg:ident: $ty:ty),*) -> $output:ty = $new:ident $(as $kind:tt)?;)*) => {
         impl Lang {
             $(
                 #[doc(hidden)]
                 #[deprecated(note = "renamed; see docs/reference/upgrading.md")]
-                pub fn $old(self, $($arg: $ty),*) -> $output {
+                pub $($kind)? fn $old(self, $($arg: $ty),*) -> $output {
                     self.$new($($arg),*)
                 }
             )*
@@ -51,4 +52,8 @@ aliases! {
     raft_hands() -> &'static str = raft_actions;
     raft_unrest(warning: StabilityWarning) -> String = raft_stability_warning;
     raft_known(matched: u64, next: u64) -> String = raft_progress;
+    lamp(invariant: SafetyInvariant) -> &'static str = invariant as const;
+    lamp_reason(invariant: SafetyInvariant) -> &'static str = invariant_reason as const;
+    message_deed(action: MessageAction) -> &'static str = message_action as const;
+    member_deed(action: MemberAction) -> &'static str = member_action as const;
 }

@@ -185,45 +185,36 @@ pub const EDITOR_PHRASES: [Texts; 26] = [
     ["Esc, then Tab leaves the editor", "편집기에서 나가려면 Esc, Tab"],
 ];
 
-/// Defines released messages without arguments: `name = "English", "한국어";`.
+/// Defines released messages, as methods of `Lang`. `name = "English", "한국어";` is a literal,
+/// and `name(argument: Type) = English, Korean;` one of two expressions of type `String`.
 macro_rules! messages {
-    ($($name:ident = $en:literal, $ko:literal;)*) => {
+    (@one $(#[$doc:meta])* $name:ident = $en:expr, $ko:expr) => {
+        $(#[$doc])*
+        pub const fn $name(self) -> &'static str {
+            match self {
+                Self::En => $en,
+                Self::Ko => $ko,
+            }
+        }
+    };
+    (@one $(#[$doc:meta])* $name:ident($($args:tt)+) = $en:expr, $ko:expr) => {
+        $(#[$doc])*
+        pub fn $name(self, $($args)+) -> String {
+            match self {
+                Self::En => $en,
+                Self::Ko => $ko,
+            }
+        }
+    };
+    ($($(#[$doc:meta])* $name:ident $(($($args:tt)+))? = $en:expr, $ko:expr;)*) => {
         #[doc(hidden)]
         impl $crate::Lang {
-            $(
-                #[doc = concat!("“", $en, "”")]
-                pub const fn $name(self) -> &'static str {
-                    match self {
-                        Self::En => $en,
-                        Self::Ko => $ko,
-                    }
-                }
-            )*
+            $($crate::messages!(@one $(#[$doc])* $name $(($($args)+))? = $en, $ko);)*
         }
     };
 }
 
-/// Defines released messages with arguments: `name(argument: Type) = English, Korean;`, both
-/// expressions.
-macro_rules! phrases {
-    ($($(#[$doc:meta])* $name:ident($($arg:ident: $ty:ty),+) = $en:expr, $ko:expr;)*) => {
-        #[doc(hidden)]
-        impl $crate::Lang {
-            $(
-                #[doc = concat!("Formats the message `", stringify!($name), "`.")]
-                $(#[$doc])*
-                pub fn $name(self, $($arg: $ty),+) -> String {
-                    match self {
-                        Self::En => $en,
-                        Self::Ko => $ko,
-                    }
-                }
-            )*
-        }
-    };
-}
-
-use {messages, phrases};
+use messages;
 
 #[cfg(test)]
 mod tests {

@@ -1,6 +1,6 @@
 //! Messages for downloading manifests and for correcting pasted ones.
 
-use super::{messages, phrases};
+use super::messages;
 
 messages! {
     download_title = "Download this file?", "이 파일을 다운로드할까요?";
@@ -13,9 +13,7 @@ messages! {
     download_confirm = "Download", "다운로드";
     downloading = "Downloading…", "다운로드 중…";
     replace_pasted = "Replace", "바꾸기";
-}
 
-phrases! {
     /// The offer to replace lookalike characters.
     pasted_characters(count: usize) =
         match count {

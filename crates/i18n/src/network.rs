@@ -1,6 +1,6 @@
 //! Messages for the close-up of a Service.
 
-use super::{Lang, messages, phrases, traffic};
+use super::{Lang, messages, traffic};
 use orrery_view::format::span;
 use orrery_view::network::{
     Column, NoEndpoints, REQUEST_COUNT, RequestOutcome, RequestRow, RuleMatch, RulesSync,
@@ -51,7 +51,7 @@ crate::texts! {
     ready_of(ready: usize, all: usize) = "{ready} of {all} ready", "{all}개 중 {ready}개 준비됨";
 }
 
-phrases! {
+messages! {
     /// An Ingress and its address, which may be empty.
     ingress_at(name: &str, address: &str) =
         format!("Ingress {name}: {}", if address.is_empty() { "no address" } else { address }),

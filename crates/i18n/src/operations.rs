@@ -1,6 +1,6 @@
 //! Messages for the operations on workloads and nodes.
 
-use super::{messages, phrases};
+use super::messages;
 
 messages! {
     action_rollout_restart = "Restart", "재시작";
@@ -12,9 +12,7 @@ messages! {
     set_image = "Update the image", "이미지 업데이트";
     set_image_hint = "Any tag of your own image is assumed to exist. To see a pull fail, enter nginx:nope.",
         "직접 만든 이미지는 어떤 태그든 있다고 가정합니다. 이미지 풀 실패를 보려면 nginx:nope를 입력하세요.";
-}
 
-phrases! {
     /// The error of a number field.
     whole_number(min: u32, max: u32) =
         format!("Enter a whole number from {min} to {max}."),

@@ -1,6 +1,6 @@
 //! Messages for the large map, and for creating a large cluster.
 
-use super::{Lang, Texts, messages, phrases};
+use super::{Lang, Texts, messages};
 use orrery_view::format::grouped;
 use orrery_view::overview::grid::Group;
 use orrery_view::overview::{Cell, Overview, PodState, Totals};
@@ -45,9 +45,7 @@ messages! {
     memory_is_low = "Playback is paused, because this tab is running out of memory. Save the \
         session, or delete some pods before you go on.",
         "탭의 메모리가 부족해 재생을 멈췄습니다. 세션을 저장하거나 파드를 줄인 뒤 계속하세요.";
-}
 
-phrases! {
     nodes_in_state(nodes: u32, state: &str) =
         format!("{} {} {state}", grouped(nodes), if nodes == 1 { "node" } else { "nodes" }),
         format!("노드 {}대 {state}", grouped(nodes));

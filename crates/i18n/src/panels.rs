@@ -1,6 +1,6 @@
 //! Messages for the panels around the stage: editor, terminal, Activity, Details and Objects.
 
-use super::{Lang, counted, messages, phrases};
+use super::{Lang, counted, messages};
 use orrery_view::inspector::StageView;
 
 messages! {
@@ -89,9 +89,7 @@ messages! {
     cluster_scope = "Cluster", "클러스터";
     objects_empty = "No objects yet", "아직 오브젝트 없음";
     copy_yaml = "Copy YAML", "YAML 복사";
-}
 
-phrases! {
     messages_count(count: usize) =
         counted(count as u64, "message"),
         format!("메시지 {count}개");

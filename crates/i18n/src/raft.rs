@@ -1,6 +1,6 @@
 //! Messages for the Raft sandbox.
 
-use super::{counted, messages, phrases};
+use super::{counted, messages};
 use orrery_view::raft::{MemberAction, MessageAction, SafetyInvariant, StabilityWarning};
 use orrery_view::story::WriteStage;
 
@@ -87,9 +87,7 @@ messages! {
     raft_pick = "Select a member or a paused message for more actions.",
         "멤버나 멈춰 있는 메시지를 선택하면 다른 작업이 나옵니다.";
     raft_heal = "Repair everything", "모두 복구";
-}
 
-phrases! {
     /// The button that unfolds the entries up to index `last`.
     raft_startup(last: u64) =
         format!("Start-up entries 1–{last}"), format!("시작할 때 생긴 항목 1–{last}");
@@ -217,12 +215,6 @@ impl super::Lang {
         texts[self as usize]
     }
 
-    #[doc(hidden)]
-    #[deprecated(note = "renamed to `invariant`")]
-    pub const fn lamp(self, invariant: SafetyInvariant) -> &'static str {
-        self.invariant(invariant)
-    }
-
     /// Returns a one-sentence reason that the invariant holds.
     pub const fn invariant_reason(self, invariant: SafetyInvariant) -> &'static str {
         let texts = match invariant {
@@ -254,12 +246,6 @@ impl super::Lang {
         texts[self as usize]
     }
 
-    #[doc(hidden)]
-    #[deprecated(note = "renamed to `invariant_reason`")]
-    pub const fn lamp_reason(self, invariant: SafetyInvariant) -> &'static str {
-        self.invariant_reason(invariant)
-    }
-
     /// Returns the label of an action on a message.
     pub const fn message_action(self, action: MessageAction) -> &'static str {
         match action {
@@ -269,12 +255,6 @@ impl super::Lang {
             MessageAction::Duplicate => self.raft_duplicate(),
             MessageAction::Delay => self.raft_delay_message(),
         }
-    }
-
-    #[doc(hidden)]
-    #[deprecated(note = "renamed to `message_action`")]
-    pub const fn message_deed(self, action: MessageAction) -> &'static str {
-        self.message_action(action)
     }
 
     /// Returns the label of an action on a member.
@@ -292,11 +272,5 @@ impl super::Lang {
             MemberAction::CorruptSnapshot => self.raft_corrupt(),
             MemberAction::Wipe => self.raft_wipe(),
         }
-    }
-
-    #[doc(hidden)]
-    #[deprecated(note = "renamed to `member_action`")]
-    pub const fn member_deed(self, action: MemberAction) -> &'static str {
-        self.member_action(action)
     }
 }

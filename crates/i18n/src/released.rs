@@ -27,7 +27,7 @@ fn methods(source: &str) -> BTreeSet<&str> {
             block = line;
             continue;
         };
-        if ["messages! {", "phrases! {", "aliases! {"].iter().any(|it| block.ends_with(it)) {
+        if ["messages! {", "aliases! {"].iter().any(|it| block.ends_with(it)) {
             names.extend(identifier(item));
         } else if block.ends_with("Lang {") && item.starts_with("pub ") {
             names.extend(item.split_once("fn ").and_then(|(_, rest)| identifier(rest)));

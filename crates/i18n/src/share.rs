@@ -1,6 +1,6 @@
 //! Messages for the Share dialog: links, embeds and images.
 
-use super::{messages, phrases};
+use super::messages;
 
 messages! {
     share = "Share", "공유";
@@ -34,9 +34,7 @@ messages! {
     share_from = "from (s)", "시작(초)";
     share_to = "to (s)", "끝(초)";
     share_rendering = "Rendering…", "만드는 중…";
-}
 
-phrases! {
     /// The option to open the link at the current moment.
     share_moment(moment: &str) = format!("Now, {moment}"), format!("지금, {moment}");
     /// The link's length and contents.

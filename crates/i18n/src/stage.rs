@@ -3,7 +3,7 @@
 use orrery_view::node::{ComponentState, Power, RaftRole};
 
 use super::josa::Josa;
-use super::{Lang, counted, messages, phrases};
+use super::{Lang, counted, messages};
 
 messages! {
     cluster_map = "cluster map", "클러스터 맵";
@@ -61,9 +61,7 @@ messages! {
     scale_replicas = "Replicas", "레플리카";
     scale_apply = "Scale", "스케일";
     runs_in_terminal = "This runs in the terminal:", "터미널에서 실행되는 명령";
-}
 
-phrases! {
     /// The caption while nothing happens.
     ready_pods(ready: u32, all: u32) =
         format!("Ready pods: {ready} of {all}"), format!("파드 {all}개 중 {ready}개 준비됨");

@@ -1,6 +1,6 @@
 //! Messages for the time bar: playback controls, lanes, branches and speed.
 
-use super::{counted, messages, phrases};
+use super::{counted, messages};
 
 messages! {
     time_bar = "Time", "시간";
@@ -63,9 +63,7 @@ messages! {
     engine_missing = "The cluster could not be loaded", "클러스터를 불러오지 못했습니다";
     rewound_hint = "A change here starts a new branch; the existing history is kept.",
         "여기서 변경하면 새 브랜치가 시작되고, 기존 이력은 그대로 남습니다.";
-}
 
-phrases! {
     /// The position in the history, for assistive technology.
     position_of(at: u64, of: u64) =
         format!("Event {at} of {of}"),

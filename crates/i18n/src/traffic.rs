@@ -2,7 +2,7 @@
 
 use orrery_view::traffic::failure::{Party, seconds};
 
-use super::{Lang, counted, messages, phrases};
+use super::{Lang, counted, messages};
 
 messages! {
     users = "Users", "사용자 요청";
@@ -102,7 +102,7 @@ pub fn rules_title(lang: Lang, node: &str) -> String {
     if node.is_empty() { (*lang.pick(&PROXY_RULES)).to_owned() } else { lang.rules_on(node) }
 }
 
-phrases! {
+messages! {
     requests_per_second(rate: u32) =
         format!("{}/s", counted(rate.into(), "request")), format!("초당 {rate}건");
     ready_endpoints(count: usize) =

@@ -1,6 +1,6 @@
 //! Messages for saving, opening and creating clusters.
 
-use super::{messages, phrases};
+use super::messages;
 
 messages! {
     new_cluster_menu = "New cluster…", "새 클러스터…";
@@ -31,9 +31,7 @@ messages! {
          전에 파일로 저장하세요.";
     saved_in_other_tab = "The cluster at this URL is stored only in the tab that created it.",
         "이 URL의 클러스터는 처음 만든 탭에만 저장되어 있어 열 수 없습니다.";
-}
 
-phrases! {
     /// The toast that lists the files that were not opened.
     files_rejected(names: &[String]) =
         format!("You can open up to 300 text files of 5 MB each. Skipped: {}", first_few(names)),

@@ -32,9 +32,7 @@ crate::messages! {
     stress_to = "to", "~";
     stress_seconds = "s", "초";
     stress_run_opened = "A run of the test is open.", "테스트의 실행 하나를 열었습니다.";
-}
 
-crate::phrases! {
     stress_progress(it: Progress) = format!("{} of {} runs", it.done, it.total), format!("{}회 중 {}회", it.total, it.done);
     stress_finding(number: usize) = format!("Finding {number}"), format!("발견 사항 {number}");
     /// The state of a test that has ended, with the number of things that it does not cover.
