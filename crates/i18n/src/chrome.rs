@@ -6,10 +6,8 @@ use orrery_view::document::Imported;
 messages! {
     open_full = "Open full", "전체 보기";
     app_name = "Orrery", "Orrery";
-    show_workloads = "See your pods on the map", "맵에서 파드 보기";
     skip_to_map = "Skip to the cluster", "클러스터로 바로 가기";
     views = "Views", "보기";
-    view_placement = "Placement", "파드 배치";
     view_objects = "Objects", "오브젝트";
     break_something = "Break something", "장애 주입";
     switch_language = "한국어로 보기", "View in English";
@@ -17,26 +15,9 @@ messages! {
     theme_to_dark = "Dark theme", "다크 모드";
     theme_to_light = "Light theme", "라이트 모드";
     help = "Keyboard and help", "단축키와 도움말";
-    toggle_left = "Editor panel", "편집기 패널";
-    toggle_right = "Details panel", "상세 패널";
-    toggle_dock = "Terminal below the map", "터미널을 아래에 배치";
-    maximize_dock = "Fill the window", "창 전체로 확대";
-    resize_dock = "Height of the bottom panel", "하단 패널 높이";
     file_menu = "File", "파일";
     kubernetes_version = "Kubernetes v1.36", "쿠버네티스 v1.36";
-    welcome = "A whole Kubernetes cluster, simulated in this page.",
-        "쿠버네티스 클러스터 전체를 이 페이지에서 시뮬레이션합니다.";
-    start_yaml = "Run your YAML", "내 YAML 실행";
-    start_yaml_hint = "Paste a Deployment and watch its pods spread.",
-        "디플로이먼트를 붙여 넣고 파드가 배치되는 과정을 봅니다.";
-    start_raft = "Step through Raft", "Raft 따라가기";
-    start_raft_hint = "Follow etcd’s heartbeats and elections, message by message.",
-        "etcd의 하트비트와 리더 선출을 메시지 단위로 봅니다.";
-    start_lesson = "Take a lesson", "레슨 보기";
-    start_lesson_hint = "See a node fail, a rollout stall or a leader crash.",
-        "노드 장애, 멈춘 롤아웃, 리더 장애를 단계별로 배웁니다.";
     apply_failed = "kubectl could not apply this manifest", "매니페스트를 적용하지 못했습니다";
-    apply_without_pods = "This manifest creates no pods", "이 매니페스트는 파드를 만들지 않습니다";
     trace = "Trace", "과정 보기";
     vi_save = "Save and close", "저장하고 닫기";
     vi_discard = "Discard", "변경 취소";
@@ -48,13 +29,10 @@ messages! {
     vi_not_simulated = "Not simulated. The commands are :wq, :x, :q and :q!",
         "시뮬레이션하지 않는 명령입니다. :wq, :x, :q, :q!만 쓸 수 있습니다.";
     key_terminal = "From anywhere: go to the terminal", "어디서나 터미널로 이동";
-    panel_files = "Files", "파일";
     panels = "Panels", "패널";
     panel_stage = "Cluster", "클러스터";
-    panel_editor = "YAML", "YAML";
     panel_terminal = "Terminal", "터미널";
     panel_record = "Activity", "동작 로그";
-    panel_inspector = "Details", "상세";
     close = "Close", "닫기";
     cancel = "Cancel", "취소";
     more = "More actions", "작업 더 보기";
@@ -80,7 +58,6 @@ messages! {
     portable_import = "Import", "가져오기";
     completions = "Completions", "자동 완성 후보";
     resize_left = "Width of the editor panel", "편집기 패널 너비";
-    resize_right = "Width of the details panel", "상세 패널 너비";
     resize_console = "Height of the terminal", "터미널 높이";
     notices = "Notifications", "알림";
     dismiss = "Dismiss", "닫기";
@@ -101,8 +78,6 @@ messages! {
     keys_scope = "Stepping, K and ? work anywhere outside a text field. The others need the cluster or the timeline to have focus.",
         "단계 이동과 K, ?는 입력란 밖이면 어디서나 동작합니다. 나머지는 클러스터나 타임라인에 포커스가 있어야 합니다.";
     key_apply = "Apply the file, from the editor", "편집기에서 파일 적용";
-    skip_to_start = "Skip to the ways to start", "시작 방법으로 건너뛰기";
-    more_menu = "More", "더 보기";
     menu_search = "Search", "검색";
     compare_branches = "Compare", "비교";
     copy_denied = "The browser blocked copying. Select the text and press Ctrl+C.",

@@ -51,7 +51,6 @@ messages! {
     exam_start_cka = "Start in CKA style", "CKA 유형으로 시작";
     exam_start_ckad = "Start in CKAD style", "CKAD 유형으로 시작";
     exam_finish = "Finish the exam", "시험 종료";
-    exam_review = "Take these lessons again:", "다시 볼 레슨:";
     exam_back = "Back to the exam", "시험으로 돌아가기";
     player = "Lesson", "레슨";
     player_predict = "Play and find out", "재생해서 확인";

@@ -12,13 +12,4 @@ messages! {
         "쿠키와 리퍼러는 보내지 않습니다. 받은 파일은 이 세션과 공유 링크에 포함됩니다.";
     download_confirm = "Download", "다운로드";
     downloading = "Downloading…", "다운로드 중…";
-    replace_pasted = "Replace", "바꾸기";
-
-    /// The offer to replace lookalike characters.
-    pasted_characters(count: usize) =
-        match count {
-            1 => "1 pasted character needs replacing.".to_owned(),
-            _ => format!("{count} pasted characters need replacing."),
-        },
-        format!("붙여 넣은 특수 문자 {count}개를 바꿔야 합니다.");
 }

@@ -59,7 +59,6 @@ messages! {
     trace_command = "Trace this command", "이 명령의 과정 보기";
     step_before = "Back", "이전";
     step_next = "Next", "다음";
-    created_so_far = "Created so far", "지금까지 생성된 오브젝트";
     queues = "Queues", "큐";
     queues_empty = "All queues are empty", "대기 중인 항목 없음";
     recent_activity = "Recent activity", "최근 작업";

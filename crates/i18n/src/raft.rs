@@ -8,20 +8,12 @@ messages! {
     view_raft = "Raft", "Raft";
     raft_ring = "Members and their messages", "멤버와 메시지";
     raft_logs = "Logs", "로그";
-    raft_logs_hint = "fill: term; border: dashed in memory, blue on disk, plain applied; thick bar: commit index",
-        "색: 임기, 점선: 메모리에만 있음, 파란 테두리: 디스크에 저장됨, 일반 테두리: 적용됨, 굵은 선: 여기까지 커밋됨";
     raft_write = "Write a value", "값 쓰기";
     raft_crash_leader = "Crash the leader", "리더 강제 종료";
-    raft_split_hint = "Splits the network, with the leader on the smaller side. Five members split 2 against 3.",
-        "리더가 소수 쪽에 남도록 네트워크를 나눕니다. 멤버가 5개이면 2 대 3으로 나뉩니다.";
     raft_split_label = "Split the network", "네트워크 분할";
-    raft_next = "Next step", "다음 단계";
     raft_members = "Members", "멤버";
-    raft_last_command = "Last command", "마지막 명령";
     raft_no_response = "no response yet", "응답 대기 중";
     raft_stages = "Stages of a write", "쓰기 단계";
-    raft_guide = "Press Next step to follow the messages one by one. Write a value or break something, then step on.",
-        "‘다음 단계’를 눌러 메시지를 하나씩 따라가세요. 값을 쓰거나 장애를 일으킨 뒤에도 한 단계씩 볼 수 있습니다.";
     raft_only_heartbeats = "Only heartbeats follow. Write a value, or turn off Skip heartbeats.",
         "앞으로는 하트비트뿐입니다. 값을 쓰거나 ‘하트비트 건너뛰기’를 끄세요.";
     raft_lessons = "Lessons", "레슨";
@@ -50,13 +42,7 @@ messages! {
     raft_heartbeat = "Heartbeat", "하트비트";
     raft_election = "Election", "선출 타임아웃";
     raft_timer_jitter = "Timer jitter", "타이머 지터";
-    raft_sandbox_members = "Sandbox members", "샌드박스 멤버";
-    raft_cluster = "This cluster", "이 클러스터";
-    raft_cluster_hint = "The etcd members of your Kubernetes cluster",
-        "현재 쿠버네티스 클러스터의 etcd 멤버";
     raft_fold = "Skip heartbeats", "하트비트 건너뛰기";
-    raft_fold_hint = "Stepping by message skips heartbeats, their responses and ticks.",
-        "메시지 단위로 이동할 때 하트비트와 그 응답, 틱을 건너뜁니다.";
     raft_removed = "removed", "제거됨";
     raft_groups = "Can reach", "통신할 수 있는 멤버";
     raft_apart = "No other members", "다른 멤버 없음";
@@ -86,7 +72,6 @@ messages! {
     raft_actions = "Actions", "작업";
     raft_pick = "Select a member or a paused message for more actions.",
         "멤버나 멈춰 있는 메시지를 선택하면 다른 작업이 나옵니다.";
-    raft_heal = "Repair everything", "모두 복구";
 
     /// The button that unfolds the entries up to index `last`.
     raft_startup(last: u64) =
@@ -95,13 +80,6 @@ messages! {
     raft_summary(members: usize, quorum: usize) =
         format!("{}, quorum {quorum}", counted(members as u64, "member")),
         format!("멤버 {members}개, 쿼럼 {quorum}");
-    /// The hint for a set of standalone members.
-    raft_alone(members: u8) =
-        format!(
-            "A sandbox of {}; your cluster is paused meanwhile",
-            counted(members.into(), "etcd member")
-        ),
-        format!("etcd 멤버 {members}개의 샌드박스, 그동안 내 클러스터는 일시 중지");
     /// A partition that a member can be moved to.
     raft_with(names: &str) = format!("{names}"), format!("{names}");
     /// The action that blocks messages in one direction.

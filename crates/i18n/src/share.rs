@@ -30,7 +30,6 @@ messages! {
     share_time = "Time", "시간";
     share_slides = "Slides", "슬라이드";
     share_image = "Save as image", "이미지로 저장";
-    share_animation = "Animation", "애니메이션";
     share_from = "from (s)", "시작(초)";
     share_to = "to (s)", "끝(초)";
     share_rendering = "Rendering…", "만드는 중…";

@@ -9,9 +9,6 @@ messages! {
     cluster_map = "cluster map", "클러스터 맵";
     control_plane = "Control plane", "컨트롤 플레인";
     workers = "Workers", "워커";
-    map_view = "Map", "맵";
-    table_view = "Table", "표";
-    map_or_table = "Show as", "표시 방식";
     role_leader = "leader", "리더";
     role_follower = "follower", "팔로워";
     role_candidate = "candidate", "후보";
@@ -24,7 +21,6 @@ messages! {
     part_no_cri = "no CRI", "CRI 없음";
     part_no_pod = "no pod", "파드 없음";
     part_hidden = "hidden", "숨김";
-    system_pods = "System pods", "시스템 파드";
     system_pods_hint = "Show system pods, such as CoreDNS, the CNI plugin and add-ons",
         "CoreDNS, CNI 플러그인, 애드온 같은 시스템 파드 표시";
     power_on = "powered on", "전원 켜짐";
@@ -33,11 +29,9 @@ messages! {
     power_starting = "starting", "시작 중";
     cordoned = "cordoned", "스케줄 불가";
     balancer = "load balancer", "로드 밸런서";
-    you = "kubectl", "kubectl";
     unscheduled = "Unscheduled", "스케줄링 대기";
     not_created = "Not created", "생성 실패";
     unscheduled_none = "No unscheduled pods", "스케줄링 대기 중인 파드 없음";
-    cut = "cut", "끊김";
     term = "term", "임기";
     commit = "commit", "커밋";
     rev = "rev", "리비전";
@@ -57,14 +51,9 @@ messages! {
     menu_masters = "Masters", "마스터";
     menu_components = "Components", "컴포넌트";
     menu_links = "Links", "링크";
-    scale_title = "Scale", "스케일";
     scale_replicas = "Replicas", "레플리카";
-    scale_apply = "Scale", "스케일";
     runs_in_terminal = "This runs in the terminal:", "터미널에서 실행되는 명령";
 
-    /// The caption while nothing happens.
-    ready_pods(ready: u32, all: u32) =
-        format!("Ready pods: {ready} of {all}"), format!("파드 {all}개 중 {ready}개 준비됨");
     /// The accessible name of a pod.
     pod_name(name: &str, status: &str, owner: &str) =
         format!("Pod {name}, {status}, owned by {owner}"),
@@ -78,8 +67,6 @@ messages! {
         format!("Master {name}, {power}"),
         format!("마스터 {name}, {power}");
     pods_count(pods: usize) = counted(pods as u64, "pod"), format!("파드 {pods}개");
-    /// The number of pods that are not shown.
-    pods_more(more: usize) = format!("+{more}"), format!("+{more}");
     /// A node's requests against its allocatable amount.
     requested(pair: &str) = format!("{pair} requested"), format!("요청량 {pair}");
     map_title(masters: usize, workers: usize, pods: usize) =

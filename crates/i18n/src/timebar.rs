@@ -4,12 +4,9 @@ use super::{counted, messages};
 
 messages! {
     time_bar = "Time", "시간";
-    time_bar_unfold = "Expand the time bar", "타임라인 펼치기";
-    time_bar_fold = "Collapse the time bar", "타임라인 접기";
     play = "Play", "재생";
     pause = "Pause", "일시 중지";
     to_start = "Jump to start", "처음으로";
-    to_now = "Jump to now", "현재로";
     back_to_now = "Back to now", "현재로 돌아가기";
     step_back = "Step back", "한 단계 뒤로";
     step_forward = "Step forward", "한 단계 앞으로";
@@ -32,42 +29,24 @@ messages! {
     step_walkthrough_hint = "One step of the lesson or command trace", "레슨이나 과정 보기의 장면 1개";
     speed = "Speed", "속도";
     lane_steps = "Steps", "장면";
-    scale_by_time = "Scale by time", "실제 시간 간격으로";
-    scale_by_step = "Space steps evenly", "장면마다 같은 간격으로";
-    lane_term = "Raft term", "임기(term)";
-    lane_writes = "Writes", "쓰기";
-    lane_scheduler = "Scheduler", "스케줄러";
-    lane_ready = "Pods ready", "준비된 파드";
-    lane_elections = "Elections", "리더 선출";
-    lane_upheavals = "Crashes, snapshots", "크래시, 스냅샷";
     step_commit = "commit", "커밋";
     step_commit_hint = "The next log entry that is committed and applied",
         "로그 항목 1개가 커밋되고 적용될 때까지";
-    lane_events = "Events", "이벤트";
     timeline = "Timeline", "타임라인";
     electing = "no leader", "리더 없음";
-    old_future = "previous branch", "이전 브랜치";
     branch = "Branch", "브랜치";
     branch_main = "Original history", "원래 이력";
     zoom_in = "Zoom in", "확대";
     zoom_out = "Zoom out", "축소";
-    zoom_fit = "Zoom to fit", "전체 보기";
     marker_command = "command", "명령";
     marker_fault = "fault", "장애";
     marker_leader = "new leader", "새 리더";
     marker_unschedulable = "unschedulable", "스케줄링 실패";
-    state_playing = "Playing", "재생 중";
-    state_paused = "Paused", "일시 중지됨";
     state_booting = "The cluster is starting", "클러스터 시작 중";
     commands_queued = "Waiting for the cluster to start…", "클러스터가 시작되면 실행됩니다…";
-    engine_missing = "The cluster could not be loaded", "클러스터를 불러오지 못했습니다";
     rewound_hint = "A change here starts a new branch; the existing history is kept.",
         "여기서 변경하면 새 브랜치가 시작되고, 기존 이력은 그대로 남습니다.";
 
-    /// The position in the history, for assistive technology.
-    position_of(at: u64, of: u64) =
-        format!("Event {at} of {of}"),
-        format!("이벤트 {of}개 중 {at}번째");
     /// The accessible value of the timeline's slider.
     timeline_value(at: u64, time: &str, leader: Option<&str>) =
         match leader {
@@ -78,22 +57,12 @@ messages! {
             Some(leader) => format!("이벤트 {at}, {time}, 리더 {leader}"),
             None => format!("이벤트 {at}, {time}, 리더 없음"),
         };
-    /// The distance from the position shown to now.
-    rewound_by(events: u64) =
-        format!("{} before now", counted(events, "event")),
-        format!("현재보다 이벤트 {events}개 전");
     /// The speed actually reached.
     speed_reached(speed: &str) = format!("this device reaches {speed}"), format!("이 기기에서는 {speed}");
-    /// The progress of a long seek.
-    seeking(percent: u8) = format!("Seeking, {percent} %"), format!("이동 중, {percent} %");
     /// A term and its leader.
     term_of(term: u64, leader: &str) =
         format!("etcd term {term}, leader {leader}"),
         format!("etcd 임기 {term}, 리더 {leader}");
-    /// A Raft term that a later one has followed, or whose leader is gone.
-    past_term_of(term: u64, leader: &str) =
-        format!("etcd term {term}, won by {leader}"),
-        format!("etcd 임기 {term}, {leader} 당선");
     /// The ready and desired pod counts.
     ready_of(ready: u32, wanted: u32) =
         format!("{ready} of {} ready", counted(wanted.into(), "pod")),

@@ -6,11 +6,8 @@ use super::{Lang, counted, messages};
 
 messages! {
     users = "Users", "사용자 요청";
-    users_hint = "Send steady requests, and see which of them fail",
-        "요청을 계속 보내면서 어떤 요청이 실패하는지 봅니다";
     users_target = "Send requests to", "요청 대상";
     users_need_service = "Create a Service and send requests to", "서비스를 만들고 요청 보내기";
-    users_rate = "Request rate", "요청 빈도";
     users_connections = "Connections", "연결 방식";
     new_connections = "New connections", "매번 새 연결";
     keep_alive = "Keep-alive", "Keep-alive";
@@ -19,9 +16,6 @@ messages! {
     show_last_failure = "Show the latest failure", "마지막 실패 보기";
     previous_failure = "Previous failure", "이전 실패";
     next_failure = "Next failure", "다음 실패";
-    traffic_picture = "Requests and the pods that answer them", "요청과 응답하는 파드";
-    plane_expand = "Expand", "펼치기";
-    plane_fold = "Show requests", "요청 보기";
     no_etcd_leader = "no leader", "리더 없음";
     rules_in_sync = "in sync", "반영됨";
     rules_differ = "stale", "반영 전";
@@ -29,7 +23,6 @@ messages! {
     out_of_endpoints = "Out of endpoints", "엔드포인트 제외";
     revision_old = "old", "이전";
     revision_new = "new", "신규";
-    lane_requests = "Requests", "요청";
     lane_failures = "Failures", "실패";
     failure_pending = "Replaying the moments around this request.",
         "이 요청의 앞뒤를 다시 재생하는 중입니다.";
@@ -108,22 +101,12 @@ messages! {
     ready_endpoints(count: usize) =
         counted(count as u64, "ready endpoint"), format!("준비된 엔드포인트 {count}개");
     rules_on(node: &str) = format!("Rules on {node}"), format!("{node}의 규칙");
-    masters_up(up: usize, all: usize) =
-        format!("{up} of {} up", counted(all as u64, "master")),
-        format!("마스터 {all}대 중 {up}대 가동");
-    etcd_leader_is(name: &str, term: u64) =
-        format!("leader {name}, term {term}"), format!("리더 {name}, 임기 {term}");
     pods_without_node(count: usize) =
         format!("{} without a node", counted(count as u64, "pod")),
         format!("노드가 없는 파드 {count}개");
     pod_answered(count: &str) = format!("{count} answered"), format!("{count}건 응답");
     revision_number(number: u64) = format!("revision {number}"), format!("리비전 {number}");
-    rollout_progress(name: &str, ready: u32, wanted: u32) =
-        format!("Rollout of {name}: {ready} of {} ready", counted(wanted.into(), "new pod")),
-        format!("{name} 롤아웃: 새 파드 {wanted}개 중 {ready}개 준비됨");
     request_number(number: u64) = format!("Request {number}"), format!("요청 {number}");
-    failure_of(number: u64, all: u64) =
-        format!("Failure {number} of {all}"), format!("실패 {all}건 중 {number}번째");
     /// A time in a diagram.
     offset(millis: i32) =
         format!("{}{} s", if millis > 0 { "+" } else { "" }, seconds(millis)),

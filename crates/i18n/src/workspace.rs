@@ -18,7 +18,6 @@ messages! {
     leave_lesson = "Leave lesson", "레슨 나가기";
     open_files = "Open…", "열기…";
     save_file = "Save as file", "파일로 저장";
-    save_lesson_draft = "Save as lesson draft", "레슨 초안으로 저장";
     file_opened = "Opened the cluster from the file.", "파일의 클러스터를 열었습니다.";
     lesson_opened = "This lesson runs in its own cluster. Yours is kept.",
         "이 레슨은 별도 클러스터에서 진행됩니다. 내 클러스터는 보관됩니다.";
