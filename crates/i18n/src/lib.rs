@@ -13,17 +13,14 @@ pub mod app;
 pub mod app_faults;
 pub mod application;
 pub mod behavior;
-#[doc(hidden)]
 pub mod blocks;
 pub mod caption;
 mod chrome;
-#[doc(hidden)]
 pub mod compare;
 mod course;
 mod dashboards;
 mod deprecated;
 pub mod diagnosis;
-#[doc(hidden)]
 pub mod dock;
 pub mod document;
 pub mod editor;
@@ -37,7 +34,6 @@ pub mod layout;
 pub mod machine;
 mod manifests;
 pub mod manual;
-#[doc(hidden)]
 pub mod map;
 mod message;
 #[cfg(test)]
@@ -61,7 +57,6 @@ pub mod sessions;
 mod share;
 pub mod shells;
 mod stage;
-#[doc(hidden)]
 pub mod stored;
 mod story;
 pub mod stress;

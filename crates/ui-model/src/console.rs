@@ -69,14 +69,12 @@ impl Line {
     }
 
     /// Creates a hint with a button that runs a command line.
-    #[doc(hidden)]
     pub fn with_button(lang: Lang, text: &str, label: &str, command: &str) -> Self {
         let pieces = [text, label, command].map(|it| Piece { text: it.into(), link: None });
         Self { kind: LineKind::Hint(lang), pieces: pieces.into() }
     }
 
     /// Returns the label and the command line of a hint's button.
-    #[doc(hidden)]
     pub fn button(&self) -> Option<(&str, &str)> {
         match (self.kind, &self.pieces[..]) {
             (LineKind::Hint(_), [_, label, command]) => Some((&label.text, &command.text)),
@@ -183,12 +181,9 @@ pub enum ConsoleChange {
     /// The file that a program such as `vi` waits for the user to edit, if any.
     Editing(Option<FileView>),
     /// A change to the shell with this number. Without it, a change concerns the first shell.
-    #[doc(hidden)]
     InShell(u8, Box<ConsoleChange>),
-    #[doc(hidden)]
     Shells(ShellList),
     /// The output of the `Intent::Exec` with this ID, or the reason why there is none.
-    #[doc(hidden)]
     Executed(u64, Result<Vec<Line>, String>),
 }
 

@@ -81,10 +81,8 @@ pub enum Intent {
     Type(String),
     /// Acts in the shell with this number. `Type`, `Complete` and `Interrupt` act in the shell that
     /// was last typed in.
-    #[doc(hidden)]
     Shell(u8, ShellInput),
     /// Runs a command line for the embed API, and asks for its output under this ID.
-    #[doc(hidden)]
     Exec(u64, String),
     /// Runs the command that sets an object's behavior overrides, by key. An empty value removes
     /// one.
@@ -116,7 +114,6 @@ pub enum Intent {
     /// Sets whether a Service's close-up is visible.
     Network(bool),
     /// Chooses the Service of the close-up; `None` leaves the choice to the engine.
-    #[doc(hidden)]
     Service(Option<ObjectId>),
     /// Chooses the node whose kube-proxy rules the close-up shows, if any.
     Rules(Option<SmolStr>),
@@ -126,21 +123,17 @@ pub enum Intent {
         back: bool,
     },
     /// Starts or ends the story of a command.
-    #[doc(hidden)]
     Story(StoryAction),
     /// Sets whether stepping by message skips heartbeats and ticks.
     Fold(bool),
     /// Sets whether steps in the Raft view stop at heartbeats that only repeat until a timeout.
-    #[doc(hidden)]
     ShowRepeats(bool),
     /// Replaces the members of the Raft sandbox.
     Troupe(SandboxMembers),
     /// Starts a Raft sandbox, unless there is one, a lesson is open, or the user last left the Raft
     /// view on their own cluster.
-    #[doc(hidden)]
     PreferSandbox,
     /// Sets whether `Play` advances by captioned steps in the Raft view, or in real time.
-    #[doc(hidden)]
     PlayBySteps(bool),
     /// Performs an action in the Raft sandbox.
     Raft(RaftAction),
@@ -151,33 +144,26 @@ pub enum Intent {
     /// Changes the settings of the large map.
     Overview(OverviewQuery),
     /// Sets whether the map's pod cards are large enough to need details.
-    #[doc(hidden)]
     PodDetails(bool),
     /// Sets whether the details of pods include their environment variables.
-    #[doc(hidden)]
     PodEnv(bool),
     /// Opens or closes the close-up of a pod.
-    #[doc(hidden)]
     Zoom(Option<ObjectId>),
     /// Replays the branch with the fix of the selected failure, as a new branch. The editor's
     /// files get the fix too.
     ReplayWithFix(Vec<FileView>),
     /// Gives an image the pull policy `IfNotPresent` in these files of the editor.
-    #[doc(hidden)]
     SetPullPolicy(String, Vec<FileView>),
     /// Writes these manifests of the example library for the terminal, and runs a command line.
     Install(Vec<SmolStr>, String),
     /// Simulates this much time as fast as possible.
     SkipAhead(Duration),
     /// Sets whether the App view is visible, and what it needs.
-    #[doc(hidden)]
     App(AppQuery),
     /// Replays the branch with a call declared in the caller's manifest, as a new branch. The
     /// editor's files get the declaration too.
-    #[doc(hidden)]
     SetCall(CallChoice, Vec<FileView>),
     /// Performs an action in a tutorial.
-    #[doc(hidden)]
     Tutorial(TutorialAction),
 }
 

@@ -17,7 +17,6 @@ pub mod app_faults;
 pub mod caption;
 pub mod component_status;
 pub mod console;
-#[doc(hidden)]
 pub mod embed;
 pub mod grades;
 pub mod intent;

@@ -20,7 +20,6 @@
 
 pub mod app;
 pub mod app_layout;
-#[doc(hidden)]
 pub mod citation;
 pub mod clock;
 pub mod compare;
@@ -32,7 +31,6 @@ pub mod embed;
 pub mod exam;
 pub mod flight;
 pub mod float;
-#[doc(hidden)]
 pub mod focus;
 pub mod format;
 pub mod geometry;
@@ -43,7 +41,6 @@ pub mod inspector;
 pub mod interned;
 pub mod layout;
 pub mod library;
-#[doc(hidden)]
 pub mod map;
 pub mod network;
 pub mod node;
@@ -54,9 +51,7 @@ pub mod owners;
 pub mod picture;
 pub mod player;
 pub mod pod;
-#[doc(hidden)]
 pub mod pod_card;
-#[doc(hidden)]
 pub mod pod_detail;
 pub mod progress;
 pub mod raft;
@@ -64,7 +59,6 @@ pub mod review;
 pub mod rollout;
 pub mod sample;
 pub mod source_line;
-#[doc(hidden)]
 pub mod stored;
 pub mod story;
 pub mod stream;
@@ -73,7 +67,6 @@ pub mod subject;
 pub mod timebar;
 pub mod traffic;
 pub mod treegrid;
-#[doc(hidden)]
 pub mod tutorial;
 pub mod vi;
 pub mod walkthrough;

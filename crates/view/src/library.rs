@@ -152,7 +152,6 @@ pub fn script_of(name: &str, text: &str) -> Option<String> {
 
 /// Returns whether a file is Markdown other than a lesson. Pasted text has no name to go by, so a
 /// fence counts too, unless it is indented as far as a value in a manifest.
-#[doc(hidden)]
 pub fn is_tutorial(name: &str, text: &str) -> bool {
     let is_fence = |line: &str| {
         let start = line.trim_start();

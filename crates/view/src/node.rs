@@ -231,7 +231,6 @@ pub struct MasterView {
     pub power: Power,
     pub condition: NodeCondition,
     /// Whether it has a Node. Without one, `condition` means nothing.
-    #[doc(hidden)]
     pub has_node: bool,
     pub etcd: Option<EtcdView>,
     /// The latest revision that the apiserver has seen.

@@ -82,7 +82,6 @@ fn namespace_rank(namespace: &str) -> usize {
 
 /// Returns the namespace that lists and suggested commands start with: the one with the most of the
 /// user's workloads, or else one with a pod of theirs. `default` wins a tie.
-#[doc(hidden)]
 pub fn app_namespace(objects: &mut dyn Iterator<Item = &ObjectId>) -> SmolStr {
     let mut counts: Vec<(&str, i32)> = Vec::new();
     for id in objects.filter(|id| !id.is_system()) {

@@ -108,21 +108,17 @@ pub struct PlayerStep {
     /// Whether the step has something to show in the terminal.
     pub has_commands: bool,
     /// Whether the step cites output, which `focus` withholds until the learner has predicted.
-    #[doc(hidden)]
     pub cites_output: bool,
     /// What the picture shows.
-    #[doc(hidden)]
     pub focus: Focus,
     /// The prediction and the answer, once the step has played.
     pub prediction: Option<Prediction>,
     /// The state of each check of a task; `None` until it has been evaluated.
     pub checks: Vec<Option<CheckView>>,
     /// Whether the task is a small action, which is not graded.
-    #[doc(hidden)]
     #[serde(default)]
     pub is_action: bool,
     /// The line at which the task's file opens.
-    #[doc(hidden)]
     pub line_to_edit: Option<u32>,
     /// The number of hints that the learner has not seen.
     pub hints_left: usize,
@@ -162,7 +158,6 @@ pub struct StepTexts {
     /// The value and the label of each choice.
     pub choices: Vec<(String, String)>,
     /// What stands above each choice's label; empty if its value means nothing to the learner.
-    #[doc(hidden)]
     #[serde(default)]
     pub headlines: Vec<String>,
     /// The name of each check.
@@ -191,7 +186,6 @@ pub struct CheckView {
     /// What the check found, in English and Korean.
     pub value: Bilingual,
     /// Why it fails, in English and Korean; may be empty.
-    #[doc(hidden)]
     #[serde(default)]
     pub reason: Bilingual,
 }

@@ -120,10 +120,8 @@ pub struct PodView {
     /// Memory requests in bytes.
     pub memory_bytes: u64,
     /// Whether it has the annotation that *Crash a workload* sets.
-    #[doc(hidden)]
     pub is_made_to_crash: bool,
     /// Whether its node is silent, so that the status may be out of date.
-    #[doc(hidden)]
     pub is_last_reported: bool,
 }
 
