@@ -91,8 +91,8 @@ fn no_crate_uses_what_it_must_not_know() {
         ("cluster", "bundle"),
         ("kubectl", "raft"),
         ("presenter", "bench"),
-        ("diagnosis", "widgets"),
-        ("player", "widgets"),
+        ("diagnosis", "ui-model"),
+        ("player", "ui-model"),
         ("cluster", "view"),
         ("page", "cluster"),
     ] {
