@@ -2,8 +2,8 @@
 
 use smol_str::{SmolStr, format_smolstr};
 
-use orrery_api::types::{Pod, Service};
-use orrery_api::{Key, Object, Resource};
+use orrery_api::types::Service;
+use orrery_api::{Key, Resource};
 use orrery_app::{Call, Callee, Entry, EntryKind, Graph, ObjectRef, Objects, SourceKind, Workload};
 use orrery_cluster::Cluster;
 use orrery_i18n::{Lang, app as texts};
@@ -11,7 +11,7 @@ use orrery_sim::{SharedSort, VecMap};
 use orrery_view::app::{AppView, CardKind, CardView, EdgeKind, EdgeView};
 
 use super::tiles::LostNodes;
-use super::{chips, id_of, services, tiles};
+use super::{chips, controllers, id_of, services, tiles};
 use crate::picture::PictureTracker;
 use crate::traffic::likeliest_front;
 
@@ -50,23 +50,6 @@ fn called_service(caller: &Workload, call: &Call) -> Option<Key> {
         }
         _ => None,
     }
-}
-
-/// Returns the pods of the controller that serves entries of a kind.
-fn controller_pods(objects: &dyn Objects, kind: EntryKind) -> Vec<Object> {
-    let image = match kind {
-        EntryKind::Ingress => "ingress-nginx/controller",
-        _ => "nginx-gateway-fabric",
-    };
-    let runs = |pod: &Pod| pod.spec.containers.iter().any(|it| it.image.contains(image));
-    let pods = objects.collection(Resource::PODS).into_iter().flat_map(|all| all.iter());
-    pods.filter(|it| it.get().is_some_and(runs)).cloned().collect()
-}
-
-/// Returns whether an Ingress names a class that does not exist, so that no controller serves it.
-fn names_missing_class(entry: &Entry, objects: &dyn Objects) -> bool {
-    let class = entry.object.part("spec").at("ingressClassName").text();
-    !class.is_empty() && objects.get(Resource::INGRESSCLASSES, &Key::new("", class)).is_none()
 }
 
 fn add_name(edge: &mut EdgeView, name: SmolStr) {
@@ -213,10 +196,8 @@ impl Diagram {
             for entry in graph.entries.iter().filter(|it| it.kind == kind) {
                 let Some(at) = self.add_card(&entry.id, CardKind::Entry) else { continue };
                 let card = &mut self.view.cards[at];
-                let pods = controller.get_or_insert_with(|| controller_pods(objects, kind));
-                if !names_missing_class(entry, objects) {
-                    tiles::add(card, pods, lost, pictures);
-                }
+                let pods = controller.get_or_insert_with(|| controllers::pods(objects, kind));
+                tiles::add(card, &controllers::serving(entry, pods, objects), lost, pictures);
                 card.without_pods = texts::NO_CONTROLLER.map(SmolStr::new_static);
             }
         }

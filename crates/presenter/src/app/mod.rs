@@ -8,6 +8,7 @@
 mod calls;
 mod chips;
 pub(crate) mod choice;
+mod controllers;
 mod diagram;
 mod flow;
 mod services;

@@ -303,3 +303,24 @@ $ traffic start ingress/door\nwait 3s";
     assert_eq!(detail[0], format!("{node} is off"));
     assert!(!page.app.edge("door", "api").unwrap().is_active);
 }
+
+#[test]
+fn an_ingress_has_a_controller_exactly_if_one_takes_it() {
+    let class = "apiVersion: networking.k8s.io/v1\nkind: IngressClass\nmetadata: {name: alb}\n\
+                 spec: {controller: example.com/alb}\n";
+    let script = "$ new() { kubectl create ingress $1 --rule=$1.test/=api:80 $2; }
+$ new own --class=nginx; new other --class=alb; new typo --class=ngnix; new bare
+$ new old --annotation=kubernetes.io/ingress.class=nginx\naddon ingress-nginx";
+    let patch = r#"kubectl patch deploy ingress-nginx-controller -n ingress-nginx --type=json \
+        -p '[{"op": "add", "path": "/spec/template/spec/containers/0/args/-",
+              "value": "--watch-ingress-without-class"}]'"#;
+    let mut page = open(&(class.to_owned() + &tier("api", 80, "")), script);
+    for (line, taken) in [("true", "own old"), (patch, "own old bare")] {
+        run(&mut page, line, 150);
+        for name in ["own", "other", "typo", "bare", "old"] {
+            let address = &page.picture.objects[&ObjectId::new("Ingress", "default", name)].note;
+            assert_eq!(!address.is_empty(), taken.contains(name), "{name}");
+            assert_eq!(page.app.card(name).tiles.is_empty(), address.is_empty(), "{name}");
+        }
+    }
+}
