@@ -50,7 +50,14 @@ pub(crate) fn pod_view(object: &Object, pod: &Pod, keys: &Keys, owners: &mut Own
             .get(CRASH_KEY)
             .is_some_and(|it| it == CRASH_CODE),
         is_last_reported: false,
+        has_generated_name: has_generated_name(object),
     }
+}
+
+fn has_generated_name(object: &Object) -> bool {
+    let prefix = &object.meta().generate_name;
+    // The API server cuts the prefix, so that the name has at most 63 characters.
+    !prefix.is_empty() && object.name().len() == (prefix.len() + 5).min(63)
 }
 
 /// Returns the display state and the STATUS column of a pod.

@@ -375,3 +375,17 @@ fn compared_branch_follows_the_displayed_time() {
     page.send(Intent::CreateCluster(Default::default()));
     assert!(page.comparison.is_none(), "another cluster has no such branch");
 }
+
+#[test]
+fn only_a_generated_name_is_shortened_whoever_owns_the_pod() {
+    let mut page = Page::new();
+    page.run("kubectl run adopted-by-web --image=nginx --labels=app=web");
+    let set = app::tier("web", 80, "").replace("Deployment", "ReplicaSet");
+    page.apply_text("web.yaml", &set);
+    page.run("kubectl scale rs web --replicas=2");
+    page.play(5);
+    assert_eq!(page.own_pods().filter(|pod| pod.controller.is_some()).count(), 2);
+    for pod in page.own_pods() {
+        assert_eq!(pod.short_name(), pod.name.trim_start_matches("web-"));
+    }
+}

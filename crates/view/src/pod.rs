@@ -123,6 +123,9 @@ pub struct PodView {
     pub is_made_to_crash: bool,
     /// Whether its node is silent, so that the status may be out of date.
     pub is_last_reported: bool,
+    /// Whether the name is its `generateName` and five random characters.
+    #[doc(hidden)]
+    pub has_generated_name: bool,
 }
 
 impl PodView {
@@ -138,12 +141,8 @@ impl PodView {
 
     /// Returns the random end of a generated name, and any other name whole.
     pub fn short_name(&self) -> &str {
-        let is_generated = self
-            .controller
-            .as_ref()
-            .is_some_and(|it| it.kind != "StatefulSet" && it.kind != "Node");
         let end = self.name.get(self.name.len().saturating_sub(5)..);
-        end.filter(|_| is_generated).unwrap_or(&self.name)
+        end.filter(|_| self.has_generated_name).unwrap_or(&self.name)
     }
 
     /// Returns the subject that a click selects.

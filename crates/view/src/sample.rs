@@ -103,6 +103,7 @@ fn pod(suffix: &str, node: Option<&str>, status: &str, is_ready: bool) -> PodVie
         memory_bytes: 256 << 20,
         is_made_to_crash: false,
         is_last_reported: false,
+        has_generated_name: true,
     }
 }
 

@@ -61,7 +61,7 @@ fn pod(page: Page, row: Row, position: (usize, usize), shown: Memo<GridPod>) -> 
     // Clients belong to various workloads, which the end of a name does not tell apart.
     let name = move || match row {
         Row::Clients => pod.with(|pod| pod.name.to_string()),
-        Row::Endpoints => shown.with(|it| it.short_name.to_string()),
+        Row::Endpoints => shown.with(|it| it.pod.short_name().to_string()),
     };
     let note = move || {
         shown.with(|it| match (&it.blocked_client, it.pod.look) {
@@ -84,7 +84,7 @@ fn pod(page: Page, row: Row, position: (usize, usize), shown: Memo<GridPod>) -> 
                 {received}
             </div>
             <strong aria-hidden="true">{name}</strong>
-            <span class="net__ip">{move || shown.with(|it| it.ip.to_string())}</span>
+            <span class="net__ip">{move || shown.with(|it| it.pod.ip.to_string())}</span>
             <span class="net__note">{note}</span>
         </div>
     }

@@ -19,7 +19,7 @@ use orrery_view::walkthrough::{StepContent, TraceStep};
 use super::call_view::CallTarget;
 use super::calls::{Call, Calls};
 use super::rules::{self, MatchedRules};
-use super::services::{PodWithIp, ServiceBackends, with_ip};
+use super::services::ServiceBackends;
 
 /// Maximum number of pods drawn per cell.
 const PODS_MAX: usize = 3;
@@ -37,7 +37,7 @@ pub(super) struct GridBuilder<'a> {
     pub selected: Option<(RecordId, &'a Call)>,
     pub service: Option<&'a ServiceBackends>,
     pub backends: &'a [ServiceBackends],
-    pub idle_clients: &'a [PodWithIp],
+    pub idle_clients: &'a [PodView],
 }
 
 /// The calls that one run of a program made to the same target.
@@ -96,7 +96,7 @@ impl<'a> GridBuilder<'a> {
     }
 
     /// Returns the idle client pods, and the others that have made calls and are no endpoints.
-    fn callers(self, bursts: &[Burst<'_>]) -> Vec<PodWithIp> {
+    fn callers(self, bursts: &[Burst<'_>]) -> Vec<PodView> {
         let mut callers = self.idle_clients.to_vec();
         let past_callers: VecSet<&Key> = bursts
             .iter()
@@ -104,29 +104,29 @@ impl<'a> GridBuilder<'a> {
             .filter_map(|it| it.1.caller.as_ref())
             .collect();
         let endpoints = self.service.map_or(&[][..], |service| &service.pods[..]);
-        for pod in self.picture.pods.values() {
+        for pod in self.picture.pods.values().filter(|pod| !pod.ip.is_empty()) {
             if past_callers.contains(&Key::new(&pod.namespace, &pod.name))
-                && callers.iter().chain(endpoints).all(|(other, _)| other.id != pod.id)
+                && callers.iter().chain(endpoints).all(|other| other.id != pod.id)
             {
-                callers.extend(with_ip(self.session.cluster(), pod));
+                callers.push(pod.clone());
             }
         }
         callers
     }
 
     /// Returns the Service's pods, or without a Service the user's pods that are no `callers`.
-    fn endpoints(self, callers: &[PodWithIp]) -> Vec<PodWithIp> {
+    fn endpoints(self, callers: &[PodView]) -> Vec<PodView> {
         if let Some(service) = self.service {
             return service.pods.clone();
         }
         let pods = self.picture.pods.values().filter(|pod| !pod.is_system());
-        let others = pods.filter(|pod| callers.iter().all(|(caller, _)| caller.id != pod.id));
-        others.filter_map(|pod| with_ip(self.session.cluster(), pod)).collect()
+        let others = pods.filter(|pod| callers.iter().all(|caller| caller.id != pod.id));
+        others.filter(|pod| !pod.ip.is_empty()).cloned().collect()
     }
 
-    fn columns(self, callers: &[PodWithIp], endpoints: &[PodWithIp]) -> Vec<Column> {
+    fn columns(self, callers: &[PodView], endpoints: &[PodView]) -> Vec<Column> {
         let pods = endpoints.iter().chain(callers);
-        let used: Vec<SmolStr> = pods.filter_map(|(pod, _)| pod.node.clone()).collect();
+        let used: Vec<SmolStr> = pods.filter_map(|pod| pod.node.clone()).collect();
         let nodes: VecSet<SmolStr> =
             used.iter().chain(self.picture.workers.keys()).cloned().collect();
         let mut nodes: Vec<SmolStr> = nodes.into_iter().collect();
@@ -165,13 +165,13 @@ impl<'a> GridBuilder<'a> {
     /// count and the client that a NetworkPolicy blocked.
     fn cells(
         self,
-        pods: &[PodWithIp],
+        pods: &[PodView],
         wanted: Option<SmolStr>,
         columns: &[Column],
         received: &VecMap<SmolStr, (u32, Option<SmolStr>)>,
     ) -> Vec<Cell> {
         let mut cells = vec![Cell::default(); columns.len()];
-        for (pod, ip) in pods {
+        for pod in pods {
             let node_column =
                 columns.iter().position(|column| Some(&column.name) == pod.node.as_ref());
             let Some(index) =
@@ -191,8 +191,6 @@ impl<'a> GridBuilder<'a> {
             cell.pods.push(GridPod {
                 // A pod's look also changes without a write, as when its node stops.
                 pod: self.picture.pods.get(&pod.id).unwrap_or(pod).clone(),
-                short_name: short_name(pod),
-                ip: ip.clone(),
                 received,
                 blocked_client,
             });
@@ -245,7 +243,7 @@ impl<'a> GridBuilder<'a> {
             (pod.namespace.as_str(), pod.name.as_str()) == (key.namespace(), key.name())
         };
         let idle_clients: Vec<ObjectId> =
-            self.idle_clients.iter().map(|(pod, _)| pod.object()).collect();
+            self.idle_clients.iter().map(|pod| pod.object()).collect();
         let past_callers = bursts.iter().filter_map(|burst| burst.calls[0].1.caller.as_ref());
         let last =
             { past_callers }.find_map(|key| idle_clients.iter().find(|pod| is_match(pod, key)));
@@ -291,7 +289,7 @@ impl<'a> GridBuilder<'a> {
         };
         let destination = position(&view.endpoints, destination(call).as_ref());
         let caller = position(&view.clients, self.caller().as_ref());
-        let picked = destination.map(|(column, index)| &view.endpoints[column].pods[index].ip);
+        let picked = destination.map(|(column, index)| &view.endpoints[column].pods[index].pod.ip);
         let rules = step(|content| matches!(content, TraceStep::Forwarded(..)));
         let stopped = matches!(call.outcome(), RequestOutcome::Failed(_)).then(|| {
             match (destination, rules) {
@@ -377,13 +375,4 @@ fn position(cells: &[Cell], name: Option<&SmolStr>) -> Option<(usize, usize)> {
     cells.iter().enumerate().find_map(|(column, cell)| {
         Some((column, cell.pods.iter().position(|it| Some(&it.pod.name) == name)?))
     })
-}
-
-/// Returns the random end of the name of a Deployment's pod, and any other pod's whole name.
-fn short_name(pod: &PodView) -> SmolStr {
-    let rest = pod.name.strip_prefix(pod.owner.id.name.as_str());
-    match rest.and_then(|rest| rest.rsplit_once('-')) {
-        Some((hash, suffix)) if !hash.is_empty() => suffix.into(),
-        _ => pod.name.clone(),
-    }
 }

@@ -21,6 +21,7 @@ use orrery_sim::Duration;
 use orrery_view::network::{Column, NetworkView, NoEndpoints, RequestOutcome, RulesSync};
 use orrery_view::node::NodeCondition;
 use orrery_view::picture::Picture;
+use orrery_view::pod::PodView;
 use orrery_view::subject::ObjectId;
 
 use super::context::Context;
@@ -28,7 +29,7 @@ use super::inspector::{HIDDEN_REASON, Inspector};
 use super::names::id_from_store_key;
 use calls::{Call, Calls};
 use grid::GridBuilder;
-use services::{InputVersions, PodWithIp, ServiceBackends};
+use services::{InputVersions, ServiceBackends};
 
 /// Maximum number of writes scanned for the oldest one that a node's kube-proxy has missed.
 const WRITES_MAX: usize = 2000;
@@ -44,7 +45,7 @@ pub(crate) struct NetworkState {
     pub rules_of: Option<SmolStr>,
     versions: InputVersions,
     backends: Vec<ServiceBackends>,
-    idle_clients: Vec<PodWithIp>,
+    idle_clients: Vec<PodView>,
 }
 
 impl NetworkState {
@@ -102,7 +103,7 @@ impl NetworkState {
             None => {
                 let name = grid::destination(call)?;
                 let mut candidates = self.chosen.iter().filter_map(find).chain(&self.backends);
-                candidates.find(|it| it.pods.iter().any(|(pod, _)| pod.name == name))
+                candidates.find(|it| it.pods.iter().any(|pod| pod.name == name))
             }
         };
         let last_called = || {

@@ -22,7 +22,7 @@ pub(super) struct ServiceBackends {
     /// The first port.
     pub port: u16,
     /// The backend pods, sorted by name.
-    pub pods: Vec<PodWithIp>,
+    pub pods: Vec<PodView>,
 }
 
 impl ServiceBackends {
@@ -35,9 +35,6 @@ impl ServiceBackends {
 fn is_users(id: &ObjectId) -> bool {
     id.namespace != "kube-system" && (id.namespace != "default" || id.name != "kubernetes")
 }
-
-/// A pod and its IP.
-pub(super) type PodWithIp = (PodView, SmolStr);
 
 /// The versions of the `INPUT_RESOURCES` collections.
 pub(super) type InputVersions = [u64; 5];
@@ -71,10 +68,10 @@ pub(super) fn all(cluster: &Cluster, picture: &Picture) -> Vec<ServiceBackends> 
         let service = object.get::<Service>()?;
         let id = ObjectId::new("Service", object.namespace(), object.name());
         let slices = slices.get(&object.key()).map_or(&[][..], Vec::as_slice);
-        let mut pods: Vec<PodWithIp> = slices.iter().flat_map(|it| pods_of(it, picture)).collect();
-        pods.shared_sort_by(|one, other| one.0.name.cmp(&other.0.name));
-        pods.dedup_by(|one, other| one.0.id == other.0.id);
-        let first = pods.first().map(|(pod, _)| Key::new(&pod.namespace, &pod.name));
+        let mut pods: Vec<PodView> = slices.iter().flat_map(|it| pods_of(it, picture)).collect();
+        pods.shared_sort_by(|one, other| one.name.cmp(&other.name));
+        pods.dedup_by(|one, other| one.id == other.id);
+        let first = pods.first().map(|pod| Key::new(&pod.namespace, &pod.name));
         let first = first.and_then(|key| of(Resource::PODS).get(&key));
         let (ready, endpoints) = count_endpoints(slices);
         let is_alias = service.spec.kind == "ExternalName";
@@ -91,7 +88,7 @@ pub(super) fn all(cluster: &Cluster, picture: &Picture) -> Vec<ServiceBackends> 
             selector: selector_text(service),
             endpoints,
             ready,
-            slot: pods.first().map(|(pod, _)| pod.owner.slot),
+            slot: pods.first().map(|pod| pod.owner.slot),
             no_endpoints: (endpoints == 0 && !is_alias)
                 .then(|| no_endpoints_reason(object, service, of(Resource::PODS))),
             policies: first.map(|pod| ingress_policies(&view, pod)).unwrap_or_default(),
@@ -134,47 +131,34 @@ fn selector_text(service: &Service) -> SmolStr {
     labels.collect::<Vec<_>>().join(",").into()
 }
 
-/// Returns a pod with its IP, if it has one.
-pub(super) fn with_ip(cluster: &Cluster, pod: &PodView) -> Option<PodWithIp> {
-    let object = cluster.collection(Resource::PODS)?.get(&Key::new(&pod.namespace, &pod.name))?;
-    let ip = &object.get::<types::Pod>()?.status.pod_ip;
-    (!ip.is_empty()).then(|| (pod.clone(), ip.clone()))
-}
-
 /// Returns the ready user pods that back no Service and have busybox's programs, including `wget`.
 pub(super) fn idle_clients(
     cluster: &Cluster,
     picture: &Picture,
     backends: &[ServiceBackends],
-) -> Vec<PodWithIp> {
+) -> Vec<PodView> {
     let is_backend = |pod: &PodView| {
-        backends.iter().flat_map(|service| &service.pods).any(|(other, _)| other.id == pod.id)
+        backends.iter().flat_map(|service| &service.pods).any(|other| other.id == pod.id)
     };
-    let mut clients: Vec<PodWithIp> = { picture.pods.values() }
+    let mut clients: Vec<PodView> = { picture.pods.values() }
         .filter(|pod| pod.look == PodDisplayState::Ready && !pod.is_system() && !is_backend(pod))
-        .filter_map(|pod| with_wget(cluster, pod))
+        .filter(|pod| has_wget(cluster, pod) == Some(true))
+        .cloned()
         .collect();
-    clients.shared_sort_by(|one, other| one.0.name.cmp(&other.0.name));
+    clients.shared_sort_by(|one, other| one.name.cmp(&other.name));
     clients
 }
 
-/// Returns a pod with its IP if its first container has `wget`.
-fn with_wget(cluster: &Cluster, pod: &PodView) -> Option<PodWithIp> {
+fn has_wget(cluster: &Cluster, pod: &PodView) -> Option<bool> {
     let object = cluster.collection(Resource::PODS)?.get(&Key::new(&pod.namespace, &pod.name))?;
-    let typed = object.get::<types::Pod>()?;
-    let image = &typed.spec.containers.first()?.image;
-    let has_wget = images::flavour(image) == images::flavour("busybox");
-    has_wget.then(|| (pod.clone(), typed.status.pod_ip.clone()))
+    let image = &object.get::<types::Pod>()?.spec.containers.first()?.image;
+    Some(images::flavour(image) == images::flavour("busybox"))
 }
 
-/// Returns the pods of an EndpointSlice with their IPs.
-fn pods_of(slice: &Object, picture: &Picture) -> Vec<PodWithIp> {
+fn pods_of(slice: &Object, picture: &Picture) -> Vec<PodView> {
     let Some(slice) = slice.get::<EndpointSlice>() else { return Vec::new() };
-    let pods = slice.body.endpoints.iter().filter_map(|endpoint| {
-        let uid = PodId(endpoint.target_ref.as_ref()?.uid.to_smolstr());
-        Some((picture.pods.get(&uid)?.clone(), endpoint.addresses.first()?.clone()))
-    });
-    pods.collect()
+    let targets = slice.body.endpoints.iter().filter_map(|it| it.target_ref.as_ref());
+    targets.filter_map(|it| picture.pods.get(&PodId(it.uid.to_smolstr()))).cloned().collect()
 }
 
 fn no_endpoints_reason(object: &Object, service: &Service, pods: &Collection) -> NoEndpoints {

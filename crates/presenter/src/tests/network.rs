@@ -75,7 +75,7 @@ fn request_steps_hop_by_hop_and_marks_its_rule() {
     let path = page.network.path.clone().unwrap();
     assert!(path.client.is_some() && path.stopped_at.is_none(), "{path:?}");
     let (column, index) = path.target.unwrap();
-    let pod = &page.network.endpoints[column].pods[index];
+    let pod = &page.network.endpoints[column].pods[index].pod;
     assert_eq!(pod.ip, path.chosen_address);
     let [services, choices] = &page.network.rules[0].chains[..] else {
         panic!("{:#?}", page.network.rules)
@@ -184,7 +184,8 @@ fn requests_and_rules_are_shown_without_a_service() {
     page.run("kubectl delete service web");
     page.play(2);
     assert_eq!(page.network.service, None);
-    let ip = page.network.endpoints.iter().flat_map(|cell| &cell.pods).next().unwrap().ip.clone();
+    let ip =
+        page.network.endpoints.iter().flat_map(|cell| &cell.pods).next().unwrap().pod.ip.clone();
     page.run(&format!("kubectl exec shop -- wget -qO- {ip}"));
     page.send(Intent::Select(Some(Subject::Request(page.network.requests[0].id))));
     let path = page.network.path.clone().unwrap();

@@ -78,9 +78,6 @@ pub struct Cell {
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct GridPod {
     pub pod: PodView,
-    /// The name, or its random end if a workload chose it: `m8d2q`.
-    pub short_name: SmolStr,
-    pub ip: SmolStr,
     /// The number of the Service's recent requests that this pod received.
     pub received: u32,
     /// The client that a NetworkPolicy blocked from reaching this pod.
