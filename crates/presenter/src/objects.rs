@@ -16,6 +16,10 @@ use super::names::object_id;
 use super::picture::{Keys, objects_with_prefix};
 use super::pods::owner_id;
 
+/// The workloads that roll out a new template.
+const ROLLED_OUT: [Resource; 3] =
+    [Resource::DEPLOYMENTS, Resource::STATEFULSETS, Resource::DAEMONSETS];
+
 /// Returns whether a resource gets an `ObjectView`. Pods and nodes have their own views; Leases and
 /// Events are too numerous and appear with the objects they concern.
 pub(crate) fn is_shown(resource: Resource) -> bool {
@@ -43,10 +47,7 @@ pub(crate) fn object_view(object: &Object, owners: &mut Owners) -> ObjectView {
 }
 
 fn containers(object: &Object) -> Vec<(SmolStr, SmolStr)> {
-    if !matches!(
-        object.resource(),
-        Resource::DEPLOYMENTS | Resource::STATEFULSETS | Resource::DAEMONSETS
-    ) {
+    if !ROLLED_OUT.contains(&object.resource()) {
         return Vec::new();
     }
     let value = object.to_value();
@@ -110,9 +111,8 @@ fn note(object: &Object) -> SmolStr {
 
 /// Colors the workloads in the order of their creation, as for someone who watched them appear.
 pub(crate) fn assign_colors(keys: &Keys, owners: &mut Owners) {
-    let kinds = [Resource::DEPLOYMENTS, Resource::STATEFULSETS, Resource::DAEMONSETS];
     let mut workloads: Vec<Object> =
-        kinds.into_iter().flat_map(|kind| objects_with_prefix(keys, kind, "")).collect();
+        ROLLED_OUT.into_iter().flat_map(|kind| objects_with_prefix(keys, kind, "")).collect();
     workloads.shared_sort_by_key(|it| {
         keys.get(&key_of(it.resource(), &it.key())).map(|kv| kv.create_revision)
     });

@@ -18,6 +18,18 @@ pub struct ObjectId {
     pub name: SmolStr,
 }
 
+/// The kinds that own pods, directly or not.
+#[doc(hidden)]
+pub const WORKLOAD_KINDS: [&str; 7] = [
+    "ReplicaSet",
+    "Job",
+    "StatefulSet",
+    "DaemonSet",
+    "ReplicationController",
+    "Deployment",
+    "CronJob",
+];
+
 impl ObjectId {
     /// Creates an ID. `namespace` is empty for cluster-scoped kinds.
     pub fn new(kind: &str, namespace: &str, name: &str) -> Self {
@@ -40,6 +52,12 @@ impl ObjectId {
     /// Returns whether the object is part of the cluster itself, as CoreDNS and the CNI plugin are.
     pub fn is_system(&self) -> bool {
         is_system_namespace(&self.namespace)
+    }
+
+    /// Returns whether the object keeps a number of pods running.
+    #[doc(hidden)]
+    pub fn keeps_pods(&self) -> bool {
+        WORKLOAD_KINDS.contains(&&*self.kind) && !matches!(&*self.kind, "Job" | "CronJob")
     }
 
     /// Returns ` -n NAMESPACE` if a command line needs it, otherwise an empty string.

@@ -19,6 +19,7 @@ use orrery_view::embed::Pane;
 use orrery_view::format::columns;
 use orrery_view::stored::CommandEffects;
 use orrery_view::story::{ActivityEvent, Sentence, plain};
+use orrery_view::subject::ObjectId;
 use orrery_view::timebar::{Marker, MarkerKind};
 use orrery_view::walkthrough::{Step, StepContent};
 
@@ -184,11 +185,9 @@ fn of_state(page: Page, situation: Situation) -> Sentence {
 }
 
 fn changes_pods(command: &CommandEffects) -> bool {
-    let runs_pods = |kind: &str| {
-        matches!(kind, "Pod" | "Deployment" | "ReplicaSet" | "StatefulSet" | "DaemonSet" | "Job")
-    };
+    let runs_pods = |id: &ObjectId| id.keeps_pods() || matches!(&*id.kind, "Pod" | "Job");
     !command.is_refused()
-        && command.objects.iter().any(|(id, effect)| effect.is_write() && runs_pods(&id.kind))
+        && command.objects.iter().any(|(id, effect)| effect.is_write() && runs_pods(id))
 }
 
 fn of_event(page: Page, event: &ActivityEvent) -> Sentence {

@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 
-use super::{inspected, is_workload, readiness};
+use super::{inspected, readiness};
 use crate::actions::open_context_menu;
 use crate::derived::memo;
 use crate::dom;
@@ -128,7 +128,7 @@ fn reserved(page: Page, subject: &Subject) -> Option<AnyView> {
 /// Renders the operations of a node or a component. A workload's are among its suggestions.
 fn buttons(page: Page, subject: Memo<Option<Subject>>) -> AnyView {
     let items = memo(move || {
-        let subject = subject.get().filter(|it| !it.object().is_some_and(is_workload));
+        let subject = subject.get().filter(|it| !it.object().is_some_and(|id| id.keeps_pods()));
         let Some(subject) = subject else { return Vec::new() };
         page.store.revision.track();
         page.store.picture.with_value(|picture| operations::of(picture, &subject, page.lang.get()))

@@ -32,7 +32,7 @@ use orrery_view::inspector::InspectorView;
 use orrery_view::subject::{ObjectId, Subject};
 
 pub use header::close_button;
-pub use workload::{is_workload, readiness};
+pub use workload::readiness;
 
 /// The element ID prefix of the tabs.
 const NAME: &str = "inspect";
@@ -53,7 +53,7 @@ impl InspectorState {
 }
 
 pub fn show_why(page: Page, id: ObjectId) {
-    page.inspector.tab.set(is_workload(&id).then_some(WHY));
+    page.inspector.tab.set(id.keeps_pods().then_some(WHY));
     page.select(id.into());
     dom::focus_soon(application::ID);
 }
@@ -114,7 +114,7 @@ fn inspected(page: Page) -> Option<Arc<InspectorView>> {
 fn Details(subject: Memo<Option<Subject>>) -> impl IntoView {
     let page = page();
     let workload = memo(move || {
-        let id = subject.get()?.object().cloned().filter(is_workload)?;
+        let id = subject.get()?.object().cloned().filter(|id| id.keeps_pods())?;
         inspected(page).is_none_or(|it| !it.gone).then_some(id)
     });
     let first = memo(move || if workload.with(Option::is_some) { OVERVIEW } else { WHY });

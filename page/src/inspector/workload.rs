@@ -11,14 +11,6 @@ use orrery_i18n::inspector as texts;
 use orrery_ui_model::panel::{Block, Panel, Topic};
 use orrery_view::subject::ObjectId;
 
-/// Returns whether an object keeps a number of pods running.
-pub fn is_workload(id: &ObjectId) -> bool {
-    matches!(
-        id.kind.as_str(),
-        "Deployment" | "StatefulSet" | "DaemonSet" | "ReplicaSet" | "ReplicationController"
-    )
-}
-
 /// Renders how many of a workload's pods are ready.
 pub fn readiness(page: Page, id: &ObjectId) -> Option<AnyView> {
     page.store.objects.track_keys();

@@ -6,7 +6,7 @@ use super::{blocks, panel_memo, prose};
 use crate::derived::memo;
 use crate::dom;
 use crate::icons::Icon;
-use crate::inspector::{close_button, is_workload, readiness};
+use crate::inspector::{close_button, readiness};
 use crate::page::{Centre, Page, page};
 use orrery_i18n::{application as texts, inspector};
 use orrery_ui_model::intent::Intent;
@@ -46,7 +46,9 @@ pub fn provide(page: Page) {
     let only_workload = memo(move || {
         panel.with(|panel| {
             panel.blocks.iter().find_map(|block| match block {
-                Block::Workloads(ids) if ids.len() == 1 => ids.first().cloned().filter(is_workload),
+                Block::Workloads(ids) if ids.len() == 1 => {
+                    ids.first().cloned().filter(|id| id.keeps_pods())
+                }
                 _ => None,
             })
         })
@@ -86,7 +88,7 @@ pub fn overview() -> AnyView {
 /// Renders the list of workloads, each of which opens its details.
 pub(super) fn workloads(page: Page, ids: Vec<ObjectId>) -> AnyView {
     let lang = page.lang.get();
-    let advice = ids.iter().any(is_workload).then_some(inspector::SELECT_WORKLOAD[lang]);
+    let advice = ids.iter().any(|id| id.keeps_pods()).then_some(inspector::SELECT_WORKLOAD[lang]);
     let row = |id: ObjectId| {
         let slot = page.store.objects.cell(&id).and_then(|it| it.with_untracked(|it| it.slot));
         let style = slot.map(|slot| format!("--owner:var(--owner-{slot})"));

@@ -10,7 +10,7 @@ use orrery_scheduler as scheduler;
 use orrery_scheduler::explain::{Decided, Decision};
 use orrery_sim::RecordId;
 use orrery_view::story::{Actor, StateChange};
-use orrery_view::subject::ObjectId;
+use orrery_view::subject::{ObjectId, WORKLOAD_KINDS};
 
 use super::causes::Entry;
 use super::{InspectContext, updates};
@@ -19,16 +19,6 @@ use crate::names::{id_from_store_key, object_id, store_key};
 
 /// The controllers that act on a pod because of its node.
 const NODE_WATCHERS: [&str; 3] = ["node-lifecycle", "taint-eviction", "pod-garbage-collector"];
-/// The kinds that own pods, directly or not.
-const OWNERS: [&str; 7] = [
-    "ReplicaSet",
-    "Job",
-    "StatefulSet",
-    "DaemonSet",
-    "ReplicationController",
-    "Deployment",
-    "CronJob",
-];
 /// Maximum number of triggers followed from a scheduling decision.
 const TRIGGERS_MAX: usize = 40;
 
@@ -84,7 +74,7 @@ impl Earlier<'_> {
                 self.owner_write(object, &|writer| !matches!(writer, Actor::Controller(_)))
             }
             (kind, Actor::Controller(name))
-                if (kind == "Pod" || OWNERS.contains(&kind))
+                if (kind == "Pod" || WORKLOAD_KINDS.contains(&kind))
                     && !about.is_some_and(|about| is_related(&about, object, &name)) =>
             {
                 match is_creation(write) {
@@ -166,7 +156,7 @@ impl Earlier<'_> {
         object: &ObjectId,
         is_wanted: &dyn Fn(&Actor) -> bool,
     ) -> Option<RecordId> {
-        let owners = OWNERS.map(|kind| {
+        let owners = WORKLOAD_KINDS.map(|kind| {
             store_key(
                 self.ctx.pictures.keys(),
                 &ObjectId::new(kind, &object.namespace, stem(object)),
@@ -291,7 +281,7 @@ fn is_related(other: &ObjectId, object: &ObjectId, controller: &str) -> bool {
         "Namespace" => other.name == object.namespace,
         _ if other.namespace != object.namespace => false,
         "Pod" if object.kind == "Pod" => stem(other) == stem(object),
-        kind if kind == "Pod" || OWNERS.contains(&kind) => {
+        kind if kind == "Pod" || WORKLOAD_KINDS.contains(&kind) => {
             let (other_stem, stem) = (stem(other), stem(object));
             other.name.starts_with(object.name.as_str())
                 || object.name.starts_with(other.name.as_str())
