@@ -54,7 +54,7 @@ pub(crate) struct Context<'a> {
     pub refresh: Refresh,
     /// Whether a lesson with predictions or tasks is open.
     pub has_player: bool,
-    /// Whether its step is a task, which a warning would give away.
+    /// Whether an open task is this step or the next, which a warning would give away.
     pub poses_task: bool,
     /// Whether a challenge is open, whose cause the page must not name.
     pub hides_causes: bool,

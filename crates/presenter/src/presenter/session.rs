@@ -6,7 +6,7 @@ use orrery_protocol::host::{Change, Notice};
 use orrery_protocol::worker::Handover;
 use orrery_ui_model::intent::Intent;
 use orrery_view::document::{NewCluster, OpenError};
-use orrery_view::picture::PictureChange;
+use orrery_view::picture::{self, Picture};
 use orrery_view::player::PlayerAction;
 use orrery_view::raft::SandboxMembers;
 use orrery_view::subject::Subject;
@@ -231,15 +231,9 @@ impl Presenter {
     /// Returns the changes that remove this engine's cluster from the page, and the intents that
     /// give another engine its view settings.
     pub(crate) fn stop(mut self) -> (Vec<Change>, Vec<Intent>) {
-        let picture = self.pictures.current();
         // Queued removals are no longer in the picture.
         let mut removals = self.throttle.take_all();
-        removals.extend(picture.pods.keys().cloned().map(PictureChange::PodGone));
-        removals.extend(picture.objects.keys().cloned().map(PictureChange::ObjectGone));
-        removals.extend(picture.workers.keys().cloned().map(PictureChange::WorkerGone));
-        removals.extend(picture.masters.keys().cloned().map(PictureChange::MasterGone));
-        removals.push(PictureChange::Balancer(Default::default()));
-        removals.push(PictureChange::Cuts(Vec::new()));
+        removals.extend(picture::diff(self.pictures.current(), &Picture::default()));
         let mut changes: Vec<Change> = self.derived.removals().collect();
         changes.extend([Change::Download(None), Change::Overview(None)]);
         changes.extend(self.pod_details.reset());
