@@ -12,8 +12,8 @@ use orrery_timeline::Moment;
 use orrery_view::clock;
 use orrery_view::compare::Comparison;
 
+use super::map::picture::PictureTracker;
 use super::names::instant;
-use super::picture::PictureTracker;
 use super::work::Work;
 use crate::context::{Context, UPDATE_CYCLE};
 

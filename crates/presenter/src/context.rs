@@ -8,7 +8,7 @@ use orrery_i18n::{Lang, Message};
 use orrery_protocol::host::{Change, Notice};
 use orrery_view::clock::Speed;
 
-use crate::picture::PictureTracker;
+use crate::map::picture::PictureTracker;
 use crate::work::Work;
 
 /// Number of frames between updates of the text-heavy views while playing.

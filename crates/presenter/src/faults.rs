@@ -8,8 +8,8 @@ use orrery_view::node::ComponentState;
 use orrery_view::story::Fault;
 use orrery_view::subject::{Location, Part};
 
+use super::map::nodes;
 use super::names::component_at;
-use super::nodes;
 
 /// Returns the commands that inject or clear a fault.
 pub(crate) fn commands(cluster: &Cluster, fault: &Fault) -> Vec<Command> {

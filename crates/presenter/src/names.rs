@@ -9,7 +9,7 @@ use orrery_cluster::{Cluster, Component, Hop, Topology};
 use orrery_sim::{Address, Duration, HostId, Time};
 use orrery_view::subject::{Location, ObjectId, Part, Subject};
 
-use super::picture::{Keys, objects_with_prefix};
+use super::map::picture::{Keys, objects_with_prefix};
 
 pub(crate) use orrery_diagnosis::resource_of;
 

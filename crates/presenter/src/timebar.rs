@@ -21,8 +21,8 @@ use orrery_view::timebar::{LanesView, Marker, MarkerKind, ReadyPoint, TermBand};
 
 use super::command_events::{command_event, is_code_query, run_event};
 use super::events;
+use super::map::picture::{PictureTracker, is_large};
 use super::names::instant;
-use super::picture::{PictureTracker, is_large};
 
 /// The summaries of all branches displayed so far.
 #[derive(Default)]

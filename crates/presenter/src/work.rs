@@ -12,8 +12,8 @@ use orrery_sim::{Duration, Time};
 use orrery_timeline as timeline;
 use orrery_view::clock::StepSize;
 
-use super::nodes;
-use super::picture::{Keys, objects_with_prefix};
+use super::map::nodes;
+use super::map::picture::{Keys, objects_with_prefix};
 use super::raft::steps::requested_key;
 use super::stepping::Skip;
 

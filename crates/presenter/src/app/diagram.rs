@@ -12,7 +12,7 @@ use orrery_view::app::{AppView, CardKind, CardView, EdgeKind, EdgeView};
 
 use super::tiles::LostNodes;
 use super::{chips, controllers, id_of, services, tiles};
-use crate::picture::PictureTracker;
+use crate::map::picture::PictureTracker;
 use crate::traffic::likeliest_front;
 
 const WORKLOADS_MAX: usize = 100;

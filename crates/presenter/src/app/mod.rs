@@ -26,8 +26,8 @@ use orrery_view::app::{AppQuery, AppView, Words};
 use orrery_view::subject::{ObjectId, is_system_namespace};
 
 use crate::context::{Context, UPDATE_CYCLE, UpdateSlot};
+use crate::map::picture::PictureTracker;
 use crate::names::object_id;
-use crate::picture::PictureTracker;
 use crate::work::Work;
 use calls::Quotes;
 use diagram::Diagram;

@@ -14,8 +14,8 @@ use orrery_view::owners::{Owners, SYSTEM_COLOUR};
 use orrery_view::pod::PodDisplayState as State;
 
 use super::untranslated;
-use crate::picture::PictureTracker;
-use crate::pods::{pod_view, status};
+use crate::map::picture::PictureTracker;
+use crate::map::pods::{pod_view, status};
 
 const TILES_MAX: usize = 3;
 /// The states that get words, worst first.

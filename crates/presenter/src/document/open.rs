@@ -21,7 +21,7 @@ use orrery_view::library::{Library, SCRIPT, example_name};
 
 use crate::document;
 use crate::lesson::Lesson;
-use crate::picture::is_large;
+use crate::map::picture::is_large;
 use crate::timebar::History;
 use orrery_player::{Origin, Player};
 

@@ -3,9 +3,9 @@
 use smol_str::SmolStr;
 
 use crate::events::{Records, describe};
+use crate::map::nodes;
+use crate::map::picture::PictureTracker;
 use crate::names::{component_at, instant};
-use crate::nodes;
-use crate::picture::PictureTracker;
 use orrery_cluster::{Component, Record};
 use orrery_sim::RecordId;
 use orrery_view::inspector::{Field, InspectorView, Section};

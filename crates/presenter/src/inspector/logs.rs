@@ -1,6 +1,6 @@
 //! A pod's container logs, as `kubectl logs` prints them.
 
-use crate::picture::PictureTracker;
+use crate::map::picture::PictureTracker;
 use orrery_api::{Body, Key};
 use orrery_cluster::Cluster;
 use orrery_view::subject::{Location, Subject};

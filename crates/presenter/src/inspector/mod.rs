@@ -30,9 +30,9 @@ use orrery_view::walkthrough::{Step, StepContent, TraceStep};
 
 use super::flight;
 use super::lesson::Lesson;
+use super::map::picture::PictureTracker;
 use super::names::instant;
 use super::network::calls::Calls;
-use super::picture::PictureTracker;
 use super::timebar::History;
 use trace::CommandTrace;
 

@@ -2,9 +2,9 @@
 
 use std::sync::Arc;
 
+use crate::map::nodes;
+use crate::map::pods;
 use crate::names::resource_in;
-use crate::nodes;
-use crate::pods;
 use orrery_api::{Body, Key, Object, Resource};
 use orrery_apiserver::Stored;
 use orrery_cluster::Record;

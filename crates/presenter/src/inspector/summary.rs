@@ -3,8 +3,8 @@
 
 use smol_str::{SmolStr, format_smolstr};
 
+use crate::map::pods::owner_id;
 use crate::names::{backend_label, object_id};
-use crate::pods::owner_id;
 use orrery_api::types::{Container, ContainerStatus, Node, Pod, ResourceList};
 use orrery_api::{Body, Object, Resource, StrMap};
 use orrery_apiserver::printers;

@@ -10,8 +10,8 @@ use orrery_ui_model::panel::{PodGroup, RolloutBar, RolloutBounds};
 use orrery_view::rollout::Revision;
 use orrery_view::subject::ObjectId;
 
+use crate::map::rollouts::revisions_of;
 use crate::names::resource_of;
-use crate::rollouts::revisions_of;
 
 /// Returns the bar of a workload that has pods of an old revision.
 pub(super) fn bar(cluster: &Cluster, id: &ObjectId, lang: Lang) -> Option<RolloutBar> {

@@ -14,8 +14,8 @@ use orrery_view::pod::{PodDisplayState, PodView};
 use orrery_view::subject::{ObjectId, Subject, is_system_namespace};
 use orrery_view::traffic::{Target, TrafficView};
 
+use crate::map::rollouts::revisions_of;
 use crate::names::resource_of;
-use crate::rollouts::revisions_of;
 
 /// Maximum number of pods, and of commands, that are searched.
 const SEARCHED_MAX: usize = 200;

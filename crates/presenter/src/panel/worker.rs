@@ -7,7 +7,7 @@ use orrery_ui_model::panel::{Block, Headline, run_button};
 use orrery_view::node::ComponentState;
 use orrery_view::subject::{Location, Part, Subject};
 
-use crate::nodes;
+use crate::map::nodes;
 
 /// The texts about one component.
 struct Description {

@@ -17,8 +17,8 @@ use orrery_view::subject::ObjectId;
 use super::headline::{self, both};
 use super::milestones::Milestones;
 use super::source::{Source, stored_pod};
-use crate::picture::{Keys, PictureTracker, objects_with_prefix};
-use crate::{nodes, pods};
+use crate::map::picture::{Keys, PictureTracker, objects_with_prefix};
+use crate::map::{nodes, pods};
 
 /// The most pods that are read to find a successor.
 const CANDIDATES_MAX: usize = 200;

@@ -12,7 +12,7 @@ use orrery_view::pod_detail::{
 
 use super::source::Source;
 use super::{env, probes, volumes};
-use crate::nodes;
+use crate::map::nodes;
 
 /// The state of a container for which the API gives no reason.
 const WAITING: &str = "Waiting";

@@ -7,7 +7,7 @@ use orrery_api::{Codec, Object, Resource, Timestamp};
 use orrery_view::pod_detail::{Membership, Moment};
 
 use super::source::Source;
-use crate::picture::objects_with_prefix;
+use crate::map::picture::objects_with_prefix;
 
 /// Returns the memberships of a pod that may have begun to stop at `stop_began`.
 pub(super) fn memberships(source: &Source<'_>, stop_began: Option<Moment>) -> Vec<Membership> {

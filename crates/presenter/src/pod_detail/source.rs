@@ -13,9 +13,9 @@ use orrery_view::pod_detail::{Moment, PodDetail, Termination};
 use orrery_view::subject::ObjectId;
 
 use super::{containers, endpoints, volumes};
+use crate::map::picture::Keys;
+use crate::map::{nodes, pods};
 use crate::names::instant;
-use crate::picture::Keys;
-use crate::{nodes, pods};
 
 pub(super) struct Source<'a> {
     pub cluster: &'a Cluster,

@@ -31,7 +31,7 @@ use orrery_view::raft::{
 };
 
 use crate::context::Context;
-use crate::nodes;
+use crate::map::nodes;
 use crate::stepping::Skip;
 use crate::work::Work;
 use etcd_log::EtcdLogTail;

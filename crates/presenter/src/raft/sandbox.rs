@@ -10,7 +10,7 @@ use orrery_scenario::Script;
 use orrery_view::raft::SandboxMembers;
 
 use crate::document;
-use crate::picture::is_large;
+use crate::map::picture::is_large;
 use crate::timebar::History;
 
 /// The seed of standalone etcd clusters, chosen so that the first election succeeds immediately.

@@ -15,7 +15,7 @@ use orrery_view::stored::{
 use orrery_view::subject::{ObjectId, is_system_namespace};
 
 use super::details;
-use crate::picture::PictureTracker;
+use crate::map::picture::PictureTracker;
 
 struct Builder<'a> {
     pictures: &'a PictureTracker,

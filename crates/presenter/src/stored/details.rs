@@ -9,7 +9,7 @@ use orrery_view::object::ObjectView;
 use orrery_view::stored::{Detail, Gauge};
 use orrery_view::subject::ObjectId;
 
-use crate::picture::{Keys, objects_with_prefix};
+use crate::map::picture::{Keys, objects_with_prefix};
 
 /// Counts the ready endpoints of each Service.
 pub(super) fn ready_endpoints(keys: &Keys) -> VecMap<ObjectId, u32> {

@@ -16,7 +16,7 @@ use orrery_protocol::host::Change;
 use orrery_view::stored::{CommandEffects, Contents};
 
 use crate::console::Console;
-use crate::picture::{Keys, PictureTracker};
+use crate::map::picture::{Keys, PictureTracker};
 use command::CommandReader;
 
 /// What the page has, and what it was built from.

@@ -11,8 +11,8 @@ use orrery_view::walkthrough::Step;
 use super::pod::FollowedPod;
 use super::{handle_event, is_line, steps};
 use crate::inspector::trace::{CommandTrace, TracedWrite};
+use crate::map::picture::objects_with_prefix;
 use crate::names::resource_of;
-use crate::picture::objects_with_prefix;
 
 /// Maximum number of events in one slice, and in all.
 const SLICE: u64 = 128;

@@ -185,7 +185,7 @@ fn fast_playback_updates_a_map_of_many_hosts_half_as_often() {
         page.send(Intent::Play);
         let due = (0..24).filter(|_| {
             page.drain();
-            crate::overview::LargeMap::is_picture_due(crate::context::context!(page.host))
+            crate::map::overview::LargeMap::is_picture_due(crate::context::context!(page.host))
         });
         due.count()
     };

@@ -216,13 +216,13 @@ fn the_sentence_on_the_state_counts_the_ready_pods() {
         let mut page = Page::of(Config::teaching(seed));
         page.run("kubectl create deployment web --image=nginx --replicas=5");
         let text = |page: &Page| {
-            let rollouts = crate::rollouts::view(page.host.session.cluster(), &page.picture);
+            let rollouts = crate::map::rollouts::view(page.host.session.cluster(), &page.picture);
             pods_state(&page.picture, &rollouts, Lang::En).unwrap().replace('`', "")
         };
         for _ in 0..15 {
             page.play(1);
             let keys = page.host.session.cluster().store().unwrap().keys();
-            let pods = crate::picture::objects_with_prefix(keys, Resource::PODS, "default/");
+            let pods = crate::map::picture::objects_with_prefix(keys, Resource::PODS, "default/");
             let expected = match pods.filter(|it| it.get::<Pod>().unwrap().is_ready()).count() {
                 0 => "No pod of yours".to_owned(),
                 5 => "All 5 pods of web".to_owned(),

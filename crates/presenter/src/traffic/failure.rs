@@ -138,7 +138,7 @@ pub(super) fn view(
         action: action.map(str::to_owned),
     });
     let view = FailureView {
-        pod: findings.pod.as_ref().map(crate::pods::pod_id),
+        pod: findings.pod.as_ref().map(crate::map::pods::pod_id),
         cause,
         hops: hops::waterfall(findings),
         root_cause: hops::root_cause(session, findings, &explanation.root, met),

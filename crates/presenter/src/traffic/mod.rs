@@ -32,7 +32,7 @@ pub(crate) use replay::{Edit, ReplayResult, Replays};
 pub(crate) use targets::lacks_http;
 
 use super::context::Context;
-use super::rollouts;
+use super::map::rollouts;
 use super::work::Work;
 
 /// The frames between two updates of the backends and the revisions while playing.

@@ -18,9 +18,9 @@ use orrery_view::traffic::{BackendView, Dot, NodeRate, RequestsView, StreamView}
 
 use super::targets::start_command;
 use super::{autoscalers, entry};
+use crate::map::picture::PictureTracker;
+use crate::map::pods::{pod_id, pod_view};
 use crate::names::{instant, object_id};
-use crate::picture::PictureTracker;
-use crate::pods::{pod_id, pod_view};
 
 /// The simulated time for which a request is drawn after it has ended. The request itself is too
 /// short to see.

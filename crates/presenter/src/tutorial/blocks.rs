@@ -12,8 +12,8 @@ use orrery_view::tutorial::{BlockState, BlockView, TutorialChange};
 
 use super::Tutorial;
 use crate::activity;
+use crate::console::hints::korean_hint;
 use crate::context::Context;
-use crate::hints::korean_hint;
 use crate::inspector::InspectContext;
 use crate::timebar::History;
 

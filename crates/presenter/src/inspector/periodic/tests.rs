@@ -9,7 +9,7 @@ use orrery_view::story::plain;
 use orrery_view::subject::ObjectId;
 
 use crate::inspector::{InspectContext, object};
-use crate::picture::PictureTracker;
+use crate::map::picture::PictureTracker;
 use crate::timebar::History;
 
 /// One pod per node, and a restart of node-3 that is the last thing to happen before the fault.

@@ -11,10 +11,10 @@ use orrery_terminal::{Run, RunState};
 use orrery_ui_model::console::ConsoleChange;
 use orrery_view::story::ActivityEvent;
 
-use super::command_events::{applied_file, brief_line, run_event};
-use super::console;
-use super::work::Work;
+use crate::command_events::{applied_file, brief_line, run_event};
+use crate::console;
 use crate::context::{Context, notice};
+use crate::work::Work;
 
 /// A command line whose result has not been reported.
 struct Press {
@@ -86,7 +86,7 @@ impl Presses {
     }
 
     /// Reports the presses that have ended or are held up.
-    pub(super) fn report(
+    pub(crate) fn report(
         &mut self,
         cx: Context<'_>,
         has_story: bool,

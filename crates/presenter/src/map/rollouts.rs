@@ -8,7 +8,7 @@ use orrery_view::pod::{PodDisplayState, PodView};
 use orrery_view::rollout::{Revision, Rollout, Rollouts};
 use orrery_view::subject::ObjectId;
 
-use super::names::resource_of;
+use crate::names::resource_of;
 
 /// The resources whose changes can change the view.
 pub(crate) const INPUTS: [Resource; 3] =

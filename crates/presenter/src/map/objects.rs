@@ -12,9 +12,9 @@ use orrery_view::object::UncreatedPods;
 use orrery_view::owners::Owners;
 use orrery_view::subject::ObjectId;
 
-use super::names::object_id;
 use super::picture::{Keys, objects_with_prefix};
 use super::pods::owner_id;
+use crate::names::object_id;
 
 /// The workloads that roll out a new template.
 const ROLLED_OUT: [Resource; 3] =

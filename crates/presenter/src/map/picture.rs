@@ -29,9 +29,9 @@ use orrery_view::picture::{self, Picture, PictureChange};
 use orrery_view::pod::{OwnerSlot, PodDisplayState, PodId, PodView};
 use orrery_view::subject::ObjectId;
 
-use super::names::{object_id, referenced_id};
 use super::node_loads::NodeLoads;
 use super::{nodes, objects, pods};
+use crate::names::{object_id, referenced_id};
 
 /// The key space of the etcd store.
 pub(crate) type Keys = Map<mvcc::Key, Arc<KeyValue<Stored>>>;
@@ -112,7 +112,7 @@ impl PictureTracker {
 
     /// Returns the stored object `id` and its etcd entry, which has its revisions.
     pub(crate) fn stored(&self, id: &ObjectId) -> Option<(&Arc<KeyValue<Stored>>, Object)> {
-        let kv = self.keys.get(&super::names::store_key(&self.keys, id)?)?;
+        let kv = self.keys.get(&crate::names::store_key(&self.keys, id)?)?;
         Some((kv, kv.value.object()?.at_revision(kv.mod_revision)))
     }
 

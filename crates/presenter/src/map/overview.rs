@@ -41,7 +41,7 @@ pub(crate) struct LargeMap {
 }
 
 impl LargeMap {
-    pub(super) fn set_query(&mut self, cx: Context<'_>, query: OverviewQuery) {
+    pub(crate) fn set_query(&mut self, cx: Context<'_>, query: OverviewQuery) {
         if query.search != self.query.search {
             self.matches = search(cx.pictures, cx.session.cluster(), &query.search);
         }
@@ -49,7 +49,7 @@ impl LargeMap {
     }
 
     /// Returns whether this frame updates the picture. A large one is updated less often.
-    pub(super) fn is_picture_due(cx: Context<'_>) -> bool {
+    pub(crate) fn is_picture_due(cx: Context<'_>) -> bool {
         let Some(loads) = cx.pictures.loads() else { return true };
         let is_costly = loads.nodes.len() >= MANY_HOSTS && cx.speed > Speed::REAL;
         let frames = if is_costly { 2 * UPDATE_FRAMES } else { UPDATE_FRAMES };
@@ -57,7 +57,7 @@ impl LargeMap {
     }
 
     /// Emits the large map if it has changed.
-    pub(super) fn emit(
+    pub(crate) fn emit(
         &mut self,
         cx: Context<'_>,
         selected: Option<&ObjectId>,

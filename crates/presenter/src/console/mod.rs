@@ -3,12 +3,15 @@
 //! Screen line numbers only grow, which separates new lines from those already sent. A seek may
 //! replace the screen, which is then resent from its start.
 
+pub(crate) mod hints;
+pub(crate) mod presses;
+
 use std::collections::VecDeque;
 
 use smol_str::SmolStr;
 
 use orrery_cluster::{Cluster, Command, Session};
-use orrery_diagnosis::hints::{self, RunHint};
+use orrery_diagnosis::hints::{RunHint, of_command};
 use orrery_i18n::Lang;
 use orrery_protocol::host::Change;
 use orrery_terminal::{
@@ -21,8 +24,8 @@ use orrery_view::subject::Subject;
 
 use super::activity;
 use super::command_events::{applied_file, brief_line};
-use super::hints::korean_hint;
 use super::names::object_id;
+use hints::korean_hint;
 
 /// Maximum lines emitted per frame: a full screen at once would block the page for half a second.
 const LINES_PER_FRAME: usize = 50;
@@ -263,7 +266,7 @@ impl ShellScreen {
         let Some(command) = shell.screen().commands_end().checked_sub(1) else { return };
         if command >= self.hidden && self.examined != Some(command) && !shell.is_busy() {
             self.examined = Some(command);
-            let mut hints = hints::of_command(session.cluster(), shell, command);
+            let mut hints = of_command(session.cluster(), shell, command);
             // The list is about to show what an applied file needs.
             let typed = shell.screen().command(command).map_or("", |it| it.typed.as_str());
             if wanted == Hints::Unlisted || applied_file(typed).is_some() {
