@@ -54,7 +54,7 @@ pub(crate) fn pod_view(object: &Object, pod: &Pod, keys: &Keys, owners: &mut Own
     }
 }
 
-fn has_generated_name(object: &Object) -> bool {
+pub(crate) fn has_generated_name(object: &Object) -> bool {
     let prefix = &object.meta().generate_name;
     // The API server cuts the prefix, so that the name has at most 63 characters.
     !prefix.is_empty() && object.name().len() == (prefix.len() + 5).min(63)

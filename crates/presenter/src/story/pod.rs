@@ -135,7 +135,7 @@ impl FollowedPod {
         } else {
             return;
         };
-        let label = format!("{} {news}", steps::short_name(&self.id));
+        let label = format!("{} {news}", steps::short_name(&self.object));
         self.add(steps::with_write(steps::now(session, content), request, &label));
     }
 

@@ -12,13 +12,13 @@ use orrery_view::story::{Actor, StoryStep};
 use orrery_view::subject::{Location, MessageId, ObjectId, Part};
 use orrery_view::walkthrough::{Step, StepContent, StepMessage};
 
+use super::lookahead::stored;
 use crate::inspector::trace::TracedWrite;
+use crate::map::pods::has_generated_name;
 use crate::names::{instant, object_id};
 use crate::source_line;
 
 const LANGS: [Lang; 2] = [Lang::En, Lang::Ko];
-/// The length of the random end of a generated name.
-const SUFFIX_LENGTH: usize = 5;
 /// The most characters of a name in a message's label.
 const NAME_MAX: usize = 8;
 
@@ -114,8 +114,8 @@ pub(super) fn written(session: &Session, write: &TracedWrite, workload: &Object)
     };
     let line = source_line::find(session, workload, &keys(path));
     let step = after(session, write, StoryStep { line, ..content })?;
-    let label =
-        if kind == "Pod" { format!("Pod {}", short_name(object)) } else { kind.to_string() };
+    let pod = stored(session.cluster(), object).filter(|_| kind == "Pod");
+    let label = pod.map_or(kind.to_string(), |pod| format!("Pod {}", short_name(&pod)));
     Some(with_write(step, Some(write.request.clone()), &label))
 }
 
@@ -175,10 +175,11 @@ fn keys(path: &[&str]) -> Vec<api::Step> {
 }
 
 /// Returns the part of a pod's name that sets it apart.
-pub(super) fn short_name(pod: &ObjectId) -> String {
-    match pod.name.rsplit_once('-') {
-        Some((_, suffix)) if suffix.len() == SUFFIX_LENGTH => suffix.to_owned(),
-        Some((_, suffix)) if pod.name.len() > NAME_MAX => format!("…-{suffix:.NAME_MAX$}"),
-        _ => shorten(&pod.name, NAME_MAX),
+pub(super) fn short_name(pod: &Object) -> String {
+    let name = pod.name();
+    match name.rsplit_once('-') {
+        _ if has_generated_name(pod) => name[name.len() - 5..].to_owned(),
+        Some((_, suffix)) if name.len() > NAME_MAX => format!("…-{suffix:.NAME_MAX$}"),
+        _ => shorten(name, NAME_MAX),
     }
 }
