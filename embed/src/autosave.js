@@ -15,7 +15,7 @@ export class Autosave {
   #restart;
   #timer = 0;
   #hasUnsavedWork = false;
-  /** @type {Problem} */
+  /** @type {Problem | "damaged"} */
   #problem = "";
   #isDismissed = false;
 
@@ -69,10 +69,10 @@ export class Autosave {
     this.#timer = 0;
     const problem = this.#store.save(this.progress);
     this.#hasUnsavedWork = problem !== "";
-    this.#report(problem);
+    this.#report(problem || (this.#store.hasSetAside ? "damaged" : ""));
   }
 
-  /** @param {Problem} problem */
+  /** @param {Problem | "damaged"} problem */
   #report(problem) {
     if (problem !== this.#problem) this.#isDismissed = false;
     this.#problem = problem;
@@ -106,6 +106,7 @@ export class Autosave {
   }
 
   #dismiss() {
+    if (this.#problem === "damaged") this.#store.hasSetAside = false;
     this.#isDismissed = true;
     this.notice.remove();
   }

@@ -39,18 +39,46 @@ function readStored() {
 }
 
 /**
+ * Returns the stored text, if it holds more than these tutorials.
+ * @param {unknown[]} readable
+ */
+function damagedText(readable) {
+  let text;
+  try {
+    text = localStorage.getItem(STORAGE_KEY);
+    const parsed = JSON.parse(text || "[]");
+    return Array.isArray(parsed) && parsed.length === readable.length ? undefined : text;
+  } catch {
+    return text;
+  }
+}
+
+/**
  * @param {unknown[]} tutorials
  * @returns {Problem}
  */
 function writeStored(tutorials) {
   const text = JSON.stringify(tutorials);
-  if (text.length > STORED_MAX) return "full";
+  return text.length > STORED_MAX ? "full" : writeItem(STORAGE_KEY, text);
+}
+
+/**
+ * @param {string} key
+ * @param {string} text
+ * @returns {Problem}
+ */
+function writeItem(key, text) {
   try {
-    localStorage.setItem(STORAGE_KEY, text);
+    localStorage.setItem(key, text);
     return "";
   } catch (error) {
     return /** @type {Error} */ (error).name === "QuotaExceededError" ? "full" : "blocked";
   }
+}
+
+/** @param {Progress} [progress] */
+function isProgress(progress) {
+  return Boolean(progress?.views && progress.edits);
 }
 
 /** @param {Progress} [progress] */
@@ -64,6 +92,8 @@ export class ProgressStore {
   #writer = Math.random();
   /** The revision that this tab last loaded or saved. */
   #revision = "";
+  /** Whether a damaged value was set aside, until the reader acknowledges it. */
+  hasSetAside = false;
 
   /** @param {string} name */
   constructor(name) {
@@ -72,7 +102,21 @@ export class ProgressStore {
 
   #read() {
     const progress = new Map(readStored()).get(this.#name);
-    return progress?.views && progress.edits ? progress : undefined;
+    return isProgress(progress) ? progress : undefined;
+  }
+
+  /**
+   * Copies a damaged value to another key, and leaves its readable part.
+   * @returns {Problem}
+   */
+  #setDamagedAside() {
+    const readable = readStored().filter(([name, it]) => name !== this.#name || isProgress(it));
+    const text = damagedText(readable);
+    if (!text) return "";
+    const problem = writeItem(`${STORAGE_KEY}.damaged.${Date.now()}`, text);
+    if (problem) return problem;
+    this.hasSetAside = true;
+    return writeItem(STORAGE_KEY, JSON.stringify(readable));
   }
 
   others() {
@@ -100,14 +144,14 @@ export class ProgressStore {
   }
 
   /**
-   * Stores `progress`, or changes nothing and returns why.
+   * Stores `progress`, or loses nothing and returns why.
    * @param {Progress} progress
    * @returns {Problem}
    */
   save(progress) {
     if (this.isBehind()) return "conflict";
     const own = { ...progress, writer: this.#writer };
-    const problem = writeStored([[this.#name, own], ...this.others()]);
+    const problem = this.#setDamagedAside() || writeStored([[this.#name, own], ...this.others()]);
     if (!problem) this.#revision = revisionOf(own);
     return problem;
   }

@@ -35,6 +35,10 @@ const TEXTS = {
     "Another tab has continued this tutorial, so this tab is not saved. Choose which progress to keep.",
     "다른 탭에서 튜토리얼을 진행해서 이 탭의 진도가 저장되지 않습니다. 남길 진도를 선택하세요.",
   ],
+  damaged: [
+    "The stored progress was damaged, and has been set aside. Your new progress is saved.",
+    "저장된 진도가 손상되어 따로 보관했습니다. 새 진도는 정상적으로 저장됩니다.",
+  ],
   useOther: ["Keep only the other tab's", "다른 탭의 진도만 남기기"],
   useOwn: ["Keep only this tab's", "이 탭의 진도만 남기기"],
   download: ["Save cluster as file", "클러스터를 파일로 저장"],

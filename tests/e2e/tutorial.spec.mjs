@@ -222,7 +222,7 @@ test("a course needs its set-up, keeps its cluster on the next page, and a separ
 
 test("on a slide, a block survives its replacement and a reload, and the remote reaches the deck", () => {
   const slide = `<section>${code("echo begun; sleep 12; echo ended")}${"<p>Text</p>".repeat(8)}</section>`;
-  return visit({ content: `<div class="marpit">${slide}</div>` }, async (page) => {
+  return visit({ content: `<div class="marpit">${slide}</div>`, realTime: false }, async (page) => {
     await button(page, "Run").evaluate((run) => {
       run.click();
       const pre = document.querySelector("pre");
@@ -243,16 +243,31 @@ test("on a slide, a block survives its replacement and a reload, and the remote 
   });
 });
 
-test("a course that 0.9.0 stored resumes with its output and its cluster", async () => {
+test("a course that 0.9.0 stored resumes, and damaged progress is set aside with a notice", async () => {
   const content = code("kubectl create namespace shop") + code("kubectl get namespace shop");
-  const attributes = 'data-course="basics"';
   const stored = await read("../tutorials/stored-0.9.0.json");
-  const prepare = (page) =>
-    page.addInitScript((text) => localStorage.setItem("orrery.tutorials", text), stored);
-  await visit({ content, attributes, prepare }, async (page) => {
+  await visit({ content, attributes: 'data-course="basics"', realTime: false }, async (page) => {
+    const store = (text) => page.evaluate((text) => localStorage.setItem("orrery.tutorials", text), text);
+    const copies = () =>
+      page.evaluate(() => Object.keys(localStorage).filter((key) => key.includes(".damaged.")).sort().map((key) => localStorage[key]));
+    await store(stored);
+    await page.reload();
     await seeOutput(block(page, 1), "namespace/shop created");
-    await button(block(page, 2), "Run").click();
-    await seeOutput(block(page, 2), /shop +Active/);
+    await run(block(page, 2), /shop +Active/);
+    assert.deepEqual(await copies(), []);
+
+    const damaged = [stored.slice(0, 100), "{}", JSON.stringify([[JSON.parse(stored)[0][0], { state: "s1.x" }]])];
+    for (const text of damaged) {
+      await store(text);
+      await run(block(page, 2), /shop +Active/);
+      await seeWarning(page, "set aside");
+      await button(page, "Close").click();
+    }
+    await run(block(page, 1), "already exists");
+    assert.equal(await page.getByRole("alert").count(), 0);
+    assert.deepEqual(await copies(), damaged);
+    await page.reload();
+    await seeOutput(block(page, 1), "already exists");
   });
 });
 
