@@ -56,6 +56,7 @@ async function zoomedBox(tab, selector) {
 async function assertPlayheadFollowsClick(tab) {
   const track = await zoomedBox(tab, ".scrubber");
   const head = await zoomedBox(tab, ".scrubber__head");
+  assert.ok(head.x - track.x > 50, "there is a past to go back to");
   const x = (track.x + head.x) / 2;
   await tab.clickAt({ x, y: track.y + track.height / 2 });
   await eventually(async () => {
@@ -81,8 +82,12 @@ test("a tutorial runs, a link replays as natively, large text follows the pointe
     await tab.goto(`${playground.server.url}?lang=en&text=large`);
     await find(tab, ".page:not([data-booting]) .cm-content");
     await assertRecordHash(tab, "pod-and-node");
+    await click(tab, "#apply");
+    await click(tab, "#story-skip");
+    await find(tab, '.pod-card[data-state="ready"]');
+    await click(tab, ".time-bar[data-playing] #time-play");
+    await find(tab, ".time-bar:not([data-playing])");
     await assertPlayheadFollowsClick(tab);
     await assertMenuOpensAtButton(tab);
-    await click(tab, "#apply");
     await eventually(async () => assert.match((await storedEntries(tab)).join(), /^command kubectl apply/m));
   }));
