@@ -148,7 +148,7 @@ wait 2s
   });
 });
 
-test("three tiers lose their database, and neither the failure nor a selection moves a card", () =>
+test("three tiers lose their database without moving a card, and their calls are changed by keyboard", () =>
   playground.visit({ size: sizes.laptop, hash: session(THREE_TIERS, "$ traffic start api\nwait 2s") }, async (page) => {
     await see(page, ".caption", "Requests are being answered");
     await see(page, ".app-tile", /node-\d/);
@@ -160,13 +160,9 @@ test("three tiers lose their database, and neither the failure nor a selection m
     await press(page.locator(".app-card--cause"), "Why");
     await see(page, ".failure__cause", "db");
     assert.deepEqual(await places(page), before);
-    await pods(page).first().dblclick();
-    await page.locator(".close-up").waitFor();
-  }));
 
-test("by keyboard, a call becomes optional and another is added", () =>
-  playground.visit({ hash: session(THREE_TIERS, OUTAGE) }, async (page) => {
-    await see(page, ".caption", "Every request fails");
+    await page.locator("#details-back").click();
+    await playUntil(page, page.locator(".caption", { hasText: "Every request fails" }));
     await page.locator(".app-card__name", { hasText: "api" }).press("ArrowRight");
     await see(page, ".app-card__name:focus", "db");
     await page.getByRole("button", { name: "Call from api to db" }).press("Enter");
@@ -183,6 +179,9 @@ test("by keyboard, a call becomes optional and another is added", () =>
     await page.keyboard.press("Escape");
     await chooseFrom(page, "#main-menu", /table/i);
     await see(page, ".app__table td", /db · Declared · Optional · \d+\/s · all fail/);
+    await press(page, "Show as a picture");
+    await pods(page).first().dblclick();
+    await page.locator(".close-up").waitFor();
   }));
 
 test("a phone scrolls to the cause of a failure, with the engine in a worker (ko, dark)", () => {

@@ -6,10 +6,19 @@ import { link } from "./lib/link.mjs";
 import { sizes } from "./lib/playground.mjs";
 import { nodes, openView, pods, see } from "./lib/screen.mjs";
 import { playground, test } from "./lib/test.mjs";
+import { idle } from "./lib/wait.mjs";
 
-test("a pod zooms to its close-up, and Escape returns to its cube", () => {
-  const hash = link("cluster teaching\n$ kubectl create deployment web --image=nginx\nwait 20s\n");
-  return playground.visit({ size: sizes.laptop, hash }, async (page) => {
+test("a workload's close-up follows its pod in time, and a pod zooms in and out by keyboard and pointer", () => {
+  const script = "cluster teaching\n$ kubectl create deployment web --image=nginx:1.28\nwait 60s\n$ kubectl set image deployment/web nginx=nginx:1.29\nwait 15s\n";
+  return playground.visit({ size: sizes.laptop, query: { zoom: "web" }, hash: link(script) }, async (page) => {
+    await see(page, ".close-up", "nginx:1.29");
+    await page.locator(".scrubber").click();
+    await see(page, ".close-up", "nginx:1.28");
+    await page.locator(".scrubber").press("End");
+    await see(page, ".close-up", "nginx:1.29");
+    await idle(page);
+    await page.locator("#close-up-back").click();
+
     const pod = pods(nodes(page), "ready");
     const closeUp = page.getByRole("region", { name: `Inside pod ${await pod.getAttribute("data-pod")}` });
     await pod.locator(".pod__face").press("z");
@@ -33,16 +42,5 @@ test("an embed opens on the close-up that its URL chooses", () => {
     const closeUp = page.getByRole("region", { name: /^Inside pod/ });
     await closeUp.getByText("200 OK").waitFor();
     assert.equal(await closeUp.locator(".pod-address, .pod-usage").count(), 0);
-  });
-});
-
-test("the close-up of a workload follows its pod back and forth in time", () => {
-  const script = "cluster bare\nnodes 1\n$ kubectl create deployment web --image=nginx:1.28\nwait 60s\n$ kubectl set image deployment/web nginx=nginx:1.29\nwait 15s\n";
-  return playground.visit({ size: sizes.desktop, query: { zoom: "web" }, hash: link(script) }, async (page) => {
-    await see(page, ".close-up", "nginx:1.29");
-    await page.locator(".scrubber").click();
-    await see(page, ".close-up", "nginx:1.28");
-    await page.locator(".scrubber").press("End");
-    await see(page, ".close-up", "nginx:1.29");
   });
 });

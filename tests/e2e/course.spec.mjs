@@ -1,12 +1,13 @@
-// The course: Learn, the progress, the exam, and a lesson that a teacher makes.
+// The course: Learn, the progress and the exam.
 
 import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import { assertAccessible } from "./lib/accessibility.mjs";
 import { TEST_DATE, fixDate } from "./lib/clock.mjs";
+import { openFiles, savedFile } from "./lib/files.mjs";
 import { advance, foot, solved, stored, uiText } from "./lib/player.mjs";
 import { sizes } from "./lib/playground.mjs";
-import { button, chooseFromMenu, press, printed, run, see } from "./lib/screen.mjs";
+import { button, press, printed, run, see } from "./lib/screen.mjs";
 import { playground, test } from "./lib/test.mjs";
 import { ready } from "./lib/wait.mjs";
 
@@ -40,17 +41,28 @@ test("Learn downloads only the lesson that is opened, which hints solve, and a r
     await see(page, ".player__head", "파드란");
   }));
 
-test("an exam has twelve challenges without help, asks before it ends, and then grades them", () =>
+test("an exam sets damaged progress aside, has twelve challenges without help, and is graded", () =>
   playground.visit({ size: sizes.laptop, query: { learn: "practice" }, prepare: fixDate }, async (page) => {
     const ui = uiText.en;
     const exam = page.locator("#exam");
     await ready(page);
+    const address = page.url();
+    await page.evaluate(() => localStorage.setItem("orrery.progress", "solved ???"));
     await press(exam, ui.exam);
+    await see(page, ".toasts", "set aside");
+    assert.ok((await page.evaluate(() => Object.values(localStorage))).includes("solved ???"));
     await exam.getByRole("link").nth(11).waitFor();
     assert.equal(await exam.getByRole("link").count(), 12);
+
+    const file = await savedFile(page, () => press(page, "Save as file"));
+    assert.equal(file.text, await stored(page));
+    await openFiles(page, { "progress.txt": "orrery-progress 1\r\nsolved roles\r\n" }, () => press(page, "Open…"));
+    await page.locator(".learn__other", { hasText: "1 of 37 solved" }).click();
+    await page.locator(".learn__link--solved").waitFor();
+
     const shorterExam = `orrery-progress 1\nexam ${TEST_DATE + 3_600_000} image-pull no-names\n`;
     await page.evaluate((text) => localStorage.setItem("orrery.progress", text), shorterExam);
-    await page.reload();
+    await page.goto(address);
     await exam.getByRole("link").first().click();
     await page.locator(".player__note").waitFor();
     await see(page, ".terminal__line", "ImagePullBackOff");
@@ -66,39 +78,4 @@ test("an exam has twelve challenges without help, asks before it ends, and then 
     await page.locator(".exam__task:not(.exam__task--solved) summary").click();
     await see(page, ".exam__task[open] .exam__solution", "kubectl");
     assert.match(String(await stored(page)), /^solved image-pull\nexam \d+ image-pull=solved no-names$/m);
-  }));
-
-test("damaged progress is set aside, and progress is saved as a file", () =>
-  playground.visit({ query: { learn: "practice" }, prepare: fixDate }, async (page) => {
-    await ready(page);
-    await page.evaluate(() => localStorage.setItem("orrery.progress", "solved ???"));
-    await button(page, uiText.en.exam).click();
-    await page.locator(".toasts", { hasText: "set aside" }).waitFor();
-    assert.ok((await page.evaluate(() => Object.values(localStorage))).includes("solved ???"));
-    const download = page.waitForEvent("download");
-    await button(page, "Save as file").click();
-    assert.equal(await readFile(await (await download).path(), "utf8"), await stored(page));
-
-    const chooser = page.waitForEvent("filechooser");
-    await button(page, "Open…").click();
-    const buffer = Buffer.from("orrery-progress 1\r\nsolved roles\r\n");
-    await (await chooser).setFiles({ name: "progress.txt", mimeType: "text/plain", buffer });
-    await page.locator(".learn__other", { hasText: "1 of 37 solved" }).click();
-    await page.locator(".learn__link--solved").waitFor();
-  }));
-
-test("a teacher makes a lesson from what they did, and its text never becomes HTML", () =>
-  playground.visit({ size: sizes.laptop }, async (page) => {
-    await ready(page);
-    await run(page, "kubectl create namespace dev", "namespace/dev created");
-    await chooseFromMenu(page, "Make a lesson from this");
-    await see(page, ".cm-focused .cm-content", "# Title");
-    await page.keyboard.press("End");
-    await page.keyboard.insertText(" <img src=x>");
-    await see(page, ".problems__one", "a lesson shows HTML as plain text");
-    await press(page, "Try it");
-    await see(page, ".player__head", "Title <img src=x>");
-    await advance(page, uiText.en);
-    await run(page, "kubectl create ns dev");
-    await solved(page).waitFor();
   }));

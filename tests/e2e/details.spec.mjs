@@ -5,29 +5,30 @@ import { readFileSync } from "node:fs";
 import { assertAccessible } from "./lib/accessibility.mjs";
 import { link } from "./lib/link.mjs";
 import { sizes } from "./lib/playground.mjs";
-import { apply, button, chooseFrom, openDetails, output, pause, pods, press, printed, run, see } from "./lib/screen.mjs";
+import { apply, button, chooseFrom, openDetails, output, pause, pods, press, printed, run, see, setSpeed } from "./lib/screen.mjs";
 import { playground, test } from "./lib/test.mjs";
 import { ready } from "./lib/wait.mjs";
 
 /** @import { Locator, Page } from "playwright-core" */
 
 const WEB = "$ kubectl create deployment web --image=nginx --replicas=4\nwait 30s\n";
+const UNKNOWN = "$ kubectl run shop --image=acme/shop:1 --port=80\n";
 
 /**
- * Opens a kubeadm cluster at the end of a script.
+ * Opens a kubeadm cluster at the end of a script, to be played at five times the speed.
  * @param {string} script
  * @param {(page: Page, details: Locator) => Promise<void>} body
- * @param {{ lang?: string, theme?: string }} [variant]
  */
-function visit(script, body, variant) {
+function visit(script, body) {
   const hash = link(`cluster kubeadm\nnodes 3\n${script}`);
-  return playground.visit({ size: sizes.laptop, paused: false, hash, ...variant }, async (/** @type {Page} */ page) => {
+  return playground.visit({ size: sizes.laptop, paused: false, hash }, async (/** @type {Page} */ page) => {
     await ready(page);
+    await setSpeed(page, 5);
     await body(page, page.locator(".inspector"));
   });
 }
 
-test("the slider scales once for a drag or a burst of keys, and follows the cluster", () =>
+test("the slider scales once for a drag or a burst of keys, and follows commands and an autoscaler", () =>
   visit(WEB, async (page, details) => {
     await page.locator("#show-details").click();
     const slider = page.locator("#replicas");
@@ -43,11 +44,8 @@ test("the slider scales once for a drag or a burst of keys, and follows the clus
     await run(page, "kubectl scale deployment/web --replicas=2");
     await see(details, ".replicas code", "--replicas=2");
     assert.equal(await slider.inputValue(), "2");
-  }));
 
-test("a typed count is checked, and an autoscaler overrides it as announced", () =>
-  visit(`${WEB}$ kubectl autoscale deployment web --min=2 --max=5\nwait 10s\n`, async (page, details) => {
-    await page.locator("#show-details").click();
+    await run(page, "kubectl autoscale deployment web --min=2 --max=5", "autoscaled");
     await see(details, ".replicas__note", "keeps it within 2–5");
     const field = details.getByLabel("Number of replicas");
     await field.fill("many");
@@ -55,11 +53,11 @@ test("a typed count is checked, and an autoscaler overrides it as announced", ()
     await see(page, ".toasts", "from 0 to 1000");
     await field.fill("7");
     await field.press("Enter");
-    await printed(page, "scaled");
+    await output(page, "web scaled").nth(3).waitFor({ state: "attached" });
     await see(details, ".replicas code", "--replicas=5");
   }));
 
-test("a bad update stands at its bounds, is explained, and is rolled back", () =>
+test("a bad update and then a crash are explained and repaired while time goes on", () =>
   visit(WEB, async (page, details) => {
     await page.locator("#show-details").click();
     await press(details, "Update the image");
@@ -74,6 +72,19 @@ test("a bad update stands at its bounds, is explained, and is rolled back", () =
     await details.getByRole("tab", { name: "Overview" }).click();
     await press(details.locator(".application__next"), "Roll back");
     await details.locator(".update").waitFor({ state: "detached" });
+
+    await run(page, "kubectl expose deployment web --port=80", "exposed");
+    await setSpeed(page, 2);
+    await press(details, "Send users");
+    await chooseFrom(page, "#break-menu", "Crash web");
+    await see(details, ".application__problem", "You crashed web");
+    await press(details.locator(".application__problem", { hasText: "no endpoint" }), "Why");
+    await see(details, ".root-cause", "You crashed web");
+    await button(page.locator(".time-bar"), "Pause").waitFor();
+    await press(details, "Repair");
+    await printed(page, "deleted");
+    await pods(page, "ready").nth(3).waitFor();
+    assert.equal(await page.locator("#branch-menu").count(), 0);
   }));
 
 test("one button provides all that a company's file lacks, its image included", () =>
@@ -87,24 +98,9 @@ test("one button provides all that a company's file lacks, its image included", 
     await run(page, "cat *.yaml | grep image:", "registry.internal/");
   }));
 
-test("a crash is explained and repaired while time goes on", () =>
-  visit(`${WEB}$ kubectl expose deployment web --port=80\nwait 3s\n`, async (page, details) => {
-    await page.locator("#show-details").click();
-    await press(details, "Send users");
-    await chooseFrom(page, "#break-menu", "Crash web");
-    await see(details, ".application__problem", "You crashed web");
-    await press(details.locator(".application__problem", { hasText: "no endpoint" }), "Why");
-    await see(details, ".root-cause", "You crashed web");
-    await button(page.locator(".time-bar"), "Pause").waitFor();
-    await press(details, "Repair");
-    await printed(page, "deleted");
-    await pods(page, "ready").nth(3).waitFor();
-    assert.equal(await page.locator("#branch-menu").count(), 0);
-  }));
-
-test("a crashing pod leads with its exit code and its log as text", () =>
-  visit(`$ kubectl run job --image=busybox -- sh -c 'echo "<b>no db</b>"; exit 3'\nwait 40s\n`, async (page, details) => {
-    await openDetails(page, page.locator(".pod__face"));
+test("a crashing pod leads with its exit code and its log, and an unknown image is made to crash by keyboard", () =>
+  visit(`$ kubectl run job --image=busybox -- sh -c 'echo "<b>no db</b>"; exit 3'\n${UNKNOWN}wait 40s\n`, async (page, details) => {
+    await openDetails(page, page.locator('[data-pod="job"] .pod__face'));
     await see(details, ".diagnosis", "exited with code 3");
     await see(details, ".diagnosis", "Last log line: <b>no db</b>");
     await details.locator(".scores").waitFor({ state: "hidden" });
@@ -112,24 +108,19 @@ test("a crashing pod leads with its exit code and its log as text", () =>
     await details.locator(".scores__row--chosen").waitFor();
     await details.getByRole("tab", { name: "Logs" }).click();
     await see(details, ".logs", "<b>no db</b>");
-  }));
 
-test("an unknown image is made to crash by keyboard (ko, dark)", () =>
-  visit(
-    "$ kubectl run shop --image=acme/shop:1 --port=80\nwait 40s\n",
-    async (page, details) => {
-      await openDetails(page, page.locator(".pod__face"));
-      await details.getByText("동작 바꾸기").press("Enter");
-      await details.getByLabel("종료 코드").fill("7");
-      await page.keyboard.press("Enter");
-      await see(details, ".diagnosis", "종료 코드 7");
-      assert.equal(await details.getByLabel("종료 코드").inputValue(), "7", "the form stays open");
-      await assertAccessible(page);
-      await button(details, "초기화").press("Enter");
-      await pods(page, "ready").waitFor();
-    },
-    { lang: "ko", theme: "dark" },
-  ));
+    await press(page, "한국어");
+    await openDetails(page, page.locator('[data-pod="shop"] .pod__face'));
+    await details.getByRole("tab").first().click();
+    await details.getByText("동작 바꾸기").press("Enter");
+    await details.getByLabel("종료 코드").fill("7");
+    await page.keyboard.press("Enter");
+    await see(details, ".diagnosis", "종료 코드 7");
+    assert.equal(await details.getByLabel("종료 코드").inputValue(), "7", "the form stays open");
+    await assertAccessible(page);
+    await button(details, "초기화").press("Enter");
+    await page.locator('.pod-card[data-pod="shop"][data-state="ready"]').waitFor();
+  }));
 
 test("a node shows what is reserved, and is drained, stopped and started again", () =>
   visit(WEB, async (page, details) => {

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { openFiles } from "./lib/input.mjs";
-import { press, printed, run, see } from "./lib/screen.mjs";
+import { output, press, printed, run, see } from "./lib/screen.mjs";
 import { playground, test } from "./lib/test.mjs";
 import { eventually, ready } from "./lib/wait.mjs";
 
@@ -39,8 +39,8 @@ async function intercept(page) {
   return requests;
 }
 
-test("a host is confirmed once and gets no credentials, and neither a reload nor a lesson asks it", () =>
-  playground.visit({}, async (page) => {
+test("a host is confirmed once and gets no credentials, failures are named, and no reload or lesson asks it", () =>
+  playground.visit({ failedLoads: [/files\.example/] }, async (page) => {
     const requests = await intercept(page);
     await page.context().addCookies([{ name: "login", value: "1", url: ADDRESS, sameSite: "None", secure: true }]);
     await ready(page);
@@ -57,20 +57,6 @@ test("a host is confirmed once and gets no credentials, and neither a reload nor
     await page.keyboard.press("Escape");
     await printed(page, /You canceled.*paste its text into the editor/);
 
-    await page.reload();
-    await printed(page, "namespace/b created");
-    await openFiles(page, { "lesson.case": Buffer.from(`cluster bare\nbeat Apply\n$ ${APPLY}\n`) });
-    await printed(page, "only for a command that you type");
-    assert.equal(requests.length, 2);
-  }));
-
-test("a failed download names its reason, and one that stalls can be canceled", () =>
-  playground.visit({ failedLoads: [/files\.example/] }, async (page) => {
-    const requests = await intercept(page);
-    await ready(page);
-    await run(page, APPLY);
-    await confirm(page);
-    await printed(page, "created");
     const reasons = { missing: /responded with 404/, offline: /offline.*CORS/, moved: /redirects/, binary: /not text/, large: /limit of 3 MiB/ };
     for (const [name, reason] of Object.entries(reasons)) {
       const address = `https://files.example/${name}.yaml`;
@@ -78,9 +64,15 @@ test("a failed download names its reason, and one that stalls can be canceled", 
       await see(page, ".terminal__line--hint:last-child", reason);
     }
     await run(page, "kubectl apply -f https://files.example/stalled.yaml");
-    await eventually(() => assert.equal(requests.length, 7));
+    await eventually(() => assert.equal(requests.length, 8));
     await press(page, "Cancel");
-    await printed(page, "You canceled");
+    await output(page, "You canceled").nth(1).waitFor({ state: "attached" });
+
+    await page.reload();
+    await printed(page, "namespace/b created");
+    await openFiles(page, { "lesson.case": Buffer.from(`cluster bare\nbeat Apply\n$ ${APPLY}\n`) });
+    await printed(page, "only for a command that you type");
+    assert.equal(requests.length, 8);
   }));
 
 test("the API of an embed requests nothing, even from a host that its reader confirmed", () =>

@@ -20,8 +20,34 @@ const namespace = (name) => `apiVersion: v1\nkind: Namespace\nmetadata:\n  name:
 /** @param {Page} page */
 const text = async (page) => (await page.locator(".cm-line").allTextContents()).join("\n");
 
-test("the editor indents, completes, composes Hangul and applies, and never traps the keyboard", () =>
+test("the editor fixes a paste, indents, completes, composes Hangul and applies, and never traps the keyboard", () =>
   playground.visit(laptop, async (page) => {
+    await page.locator(".cm-content").press("Control+a");
+    await pasteFromClipboard(page, PASTED + "# more\n".repeat(60));
+    await see(page, ".problems__one", "no-break space");
+    await eventually(async () => assert.deepEqual(await hidden(page, ".cm-lintRange"), []));
+    assert.deepEqual(await page.locator(".button--primary:visible").allInnerTexts(), ["Fix all"]);
+    await page.locator("#fix-all").press("Enter");
+    await see(page, '.fix [data-sign="+"]', 'name: "blog"');
+    await assertAccessible(page);
+    await page.keyboard.press("Enter");
+    await page.locator(".cm-focused").waitFor();
+    assert.ok((await text(page)).startsWith(CORRECTED));
+    await page.locator("#apply.button--primary").waitFor();
+
+    await paste(page, namespace("{{ .Values.team }}"));
+    await press(page, "Fix line 4");
+    await page.locator(".fix__field input").fill("blue");
+    await see(page, '.fix [data-sign="+"]', "name: blue");
+    await page.keyboard.press("Enter");
+    await see(page, ".problems__head", "The YAML is valid");
+
+    await paste(page, [..."ABCDEF"].map(namespace).join("---\n"));
+    await see(page, ".problems__head", "6 problems");
+    assert.ok(await page.locator(".editor__field").evaluate((it) => it.clientHeight >= 15 * 19));
+    await press(page, "Apply");
+    await see(page, ".terminal__line--error", "is invalid");
+
     await paste(page, namespace("dev"));
     await page.keyboard.press("Tab");
     await page.keyboard.insertText("lab");
@@ -49,35 +75,6 @@ test("the editor indents, completes, composes Hangul and applies, and never trap
     await page.getByRole("textbox", { name: "찾기" }).waitFor();
   }));
 
-test("a paste shows its first problem, Fix all is primary, and a failed Apply opens the terminal", () =>
-  playground.visit(laptop, async (page) => {
-    await page.locator(".cm-content").press("Control+a");
-    await pasteFromClipboard(page, PASTED + "# more\n".repeat(60));
-    await see(page, ".problems__one", "no-break space");
-    await eventually(async () => assert.deepEqual(await hidden(page, ".cm-lintRange"), []));
-    assert.deepEqual(await page.locator(".button--primary:visible").allInnerTexts(), ["Fix all"]);
-    await page.locator("#fix-all").press("Enter");
-    await see(page, '.fix [data-sign="+"]', 'name: "blog"');
-    await assertAccessible(page);
-    await page.keyboard.press("Enter");
-    await page.locator(".cm-focused").waitFor();
-    assert.ok((await text(page)).startsWith(CORRECTED));
-    await page.locator("#apply.button--primary").waitFor();
-
-    await paste(page, namespace("{{ .Values.team }}"));
-    await press(page, "Fix line 4");
-    await page.locator(".fix__field input").fill("blue");
-    await see(page, '.fix [data-sign="+"]', "name: blue");
-    await page.keyboard.press("Enter");
-    await see(page, ".problems__head", "The YAML is valid");
-
-    await paste(page, [..."ABCDEF"].map(namespace).join("---\n"));
-    await see(page, ".problems__head", "6 problems");
-    assert.ok(await page.locator(".editor__field").evaluate((it) => it.clientHeight >= 15 * 19));
-    await press(page, "Apply");
-    await see(page, ".terminal__line--error", "is invalid");
-  }));
-
 test("the plain text area offers the same fix, and both ways to undo it", () => {
   /** @param {Page} page */
   const prepare = (page) => page.route(/\/lazy\/editor\.js/, (route) => route.abort());
@@ -96,7 +93,7 @@ test("the plain text area offers the same fix, and both ways to undo it", () => 
   });
 });
 
-test("the drop-down opens files in Windows encodings, and switches, closes and creates files", () =>
+test("files in Windows encodings are opened, switched and closed, and a real cluster's export is imported", () =>
   playground.visit(laptop, async (page) => {
     await openFiles(page, {
       "a.yaml": Buffer.from(`\ufeff${namespace("a").replaceAll("\n", "\r\n")}`, "utf16le"),
@@ -117,10 +114,7 @@ test("the drop-down opens files in Windows encodings, and switches, closes and c
     await page.locator("#menu-search").fill("ingress two");
     await page.keyboard.press("Enter");
     await see(page, "#file-menu", "ingress.yaml");
-  }));
 
-test("a real cluster's export is imported", () =>
-  playground.visit(laptop, async (page) => {
     await chooseFromMenu(page, "Export or import");
     await see(page, ".dialog", "kind create cluster --config kind.yaml");
     const items = [

@@ -5,7 +5,7 @@ import { assertAccessible } from "./lib/accessibility.mjs";
 import { hidden, resize } from "./lib/fit.mjs";
 import { link } from "./lib/link.mjs";
 import { sizes } from "./lib/playground.mjs";
-import { apply, chooseFrom, chooseFromMenu, openDetails, openView, output, pods, press, printed, run, see } from "./lib/screen.mjs";
+import { apply, chooseFrom, chooseFromMenu, openDetails, openView, output, playUntil, pods, press, printed, run, see } from "./lib/screen.mjs";
 import { playground, test } from "./lib/test.mjs";
 import { idle, ready } from "./lib/wait.mjs";
 
@@ -29,8 +29,17 @@ function smallTexts() {
   return small;
 }
 
-test("a laptop has 23 lines, 100 columns, at most 25 controls, one primary and no small text", () =>
-  playground.visit(laptop, async (page) => {
+/**
+ * Stores the layout of an older version, which must do no harm.
+ * @param {Page} page
+ */
+const storeOldLayout = (page) =>
+  page.addInitScript(() => {
+    if (location.protocol === "http:") sessionStorage["orrery.layout"] ??= "1 1 0 0 0 640 344 248 256 2";
+  });
+
+test("a laptop has 23 lines, 100 columns, at most 25 controls, no small text, and dividers that survive a reload", () =>
+  playground.visit({ ...laptop, prepare: storeOldLayout }, async (page) => {
     await see(page, ".problems__head", "Valid. Edit it");
     const controls = page.locator(":is(button, a, input, select, [role=slider], .split, .cm-content):not(.map *):visible");
     assert.ok((await controls.count()) <= 25, String(await controls.count()));
@@ -49,9 +58,28 @@ test("a laptop has 23 lines, 100 columns, at most 25 controls, one primary and n
     await output(page, /^x{100}$/).waitFor();
     assert.equal((await output(page, /^x{100}$/).boundingBox())?.height, 16);
     assert.deepEqual(await page.evaluate(smallTexts), []);
+
+    await page.locator("#terminal-toggle").click();
+    await page.locator('[data-terminal="closed"]').waitFor();
+    assert.deepEqual(await picture(page), { x: 400, y: 44, width: 966, height: 538 });
+    await page.locator(".split--columns").press("ArrowRight");
+    await page.mouse.move(800, 619);
+    await page.mouse.down();
+    await page.mouse.move(800, 419);
+    await page.mouse.up();
+    await page.locator('[data-terminal="open"]').waitFor();
+    await page.reload();
+    await ready(page);
+    assert.deepEqual(await picture(page), { x: 416, y: 44, width: 950, height: 338 });
+    await press(page, "Use the whole height");
+    assert.equal((await page.locator(".page__console").boundingBox())?.height, 570);
+    await openView(page, "Cluster");
+    await page.locator("#stage").waitFor();
+    await page.locator(".split--rows").press("Home");
+    await page.locator('[data-terminal="closed"] #terminal-input').waitFor();
   }));
 
-test("Details covers the text and leads back to it, and a selection moves nothing", () =>
+test("Details covers the text and moves nothing, and the menu and large text fit a laptop", () =>
   playground.visit({ ...laptop, hash: web }, async (page) => {
     for (const view of ["Cluster", "App"]) {
       await openView(page, view);
@@ -69,37 +97,10 @@ test("Details covers the text and leads back to it, and a selection moves nothin
     await page.locator("#show-details:focus").waitFor();
     await page.locator(".pod__face").first().dblclick();
     await page.locator(".close-up").waitFor();
-  }));
 
-test("dividers move by pointer and keyboard and survive a reload, and older settings do no harm", () => {
-  /** @param {Page} page */
-  const prepare = (page) =>
-    page.addInitScript(() => {
-      if (location.protocol === "http:") sessionStorage["orrery.layout"] ??= "1 1 0 0 0 640 344 248 256 2";
-    });
-  return playground.visit({ ...laptop, prepare }, async (page) => {
-    assert.deepEqual(await picture(page), { x: 400, y: 44, width: 966, height: 538 });
-    await page.locator(".split--columns").press("ArrowRight");
-    await page.mouse.move(800, 619);
-    await page.mouse.down();
-    await page.mouse.move(800, 419);
-    await page.mouse.up();
-    await page.locator('[data-terminal="open"]').waitFor();
-    await page.reload();
-    await ready(page);
-    assert.deepEqual(await picture(page), { x: 416, y: 44, width: 950, height: 338 });
-    await press(page, "Use the whole height");
-    assert.equal((await page.locator(".page__console").boundingBox())?.height, 570);
+    await page.locator("#close-up-back").click();
+    await page.locator("#details-back").click();
     await openView(page, "Cluster");
-    await page.locator("#stage").waitFor();
-    await page.locator(".split--rows").press("Home");
-    await page.locator('[data-terminal="closed"] #terminal-input').waitFor();
-  });
-});
-
-test("the menu fits a laptop and can be searched, and large text keeps every control in view", () =>
-  playground.visit({ ...laptop, hash: web }, async (page) => {
-    await pods(page, "ready").nth(1).waitFor();
     await press(page, "Menu");
     await page.locator("#menu-search:focus").waitFor();
     assert.deepEqual(await hidden(page, ".menu__item", 25), []);
@@ -122,9 +123,13 @@ test("the menu fits a laptop and can be searched, and large text keeps every con
     assert.deepEqual(await hidden(page, ":is(.header, .time-bar, .editor, .console-tools) button:visible", 15), []);
   }));
 
-test("a phone has three tabs and shows the map after Apply, and a tablet shows every part", () =>
-  playground.visit({ lang: "ko", theme: "dark", size: sizes.phone, hash: web }, async (page) => {
-    await pods(page, "ready").nth(1).waitFor();
+test("a phone starts with one press, has three tabs and a limit on workers, and a tablet shows every part", () =>
+  playground.visit({ lang: "ko", theme: "dark", size: sizes.phone, waitFor: ".page:not([data-booting])" }, async (page) => {
+    assert.deepEqual(await page.locator(".button--primary:visible").allInnerTexts(), ["적용"]);
+    await press(page, "적용");
+    await printed(page, "storefront created");
+    await page.locator(".page__start").waitFor({ state: "detached" });
+    await playUntil(page, pods(page).nth(2));
     assert.deepEqual(await hidden(page, ":is(.header, .panel-bar) button:visible", 7), []);
     for (const control of await page.locator(":is(.header, .panel-bar) button:visible").all()) {
       const box = await control.boundingBox();
@@ -144,21 +149,16 @@ test("a phone has three tabs and shows the map after Apply, and a tablet shows e
     await assertAccessible(page);
     await page.locator("#details-back").click();
 
+    await chooseFrom(page, "#view-menu", "오브젝트");
+    await page.locator(".dashboard").waitFor();
+
     for (const size of [sizes.tablet, { width: 1024, height: 700 }]) {
       await resize(page, size);
       assert.deepEqual(await hidden(page, "#stage, #apply, #terminal-input, #main-menu", 4), []);
     }
-  }));
 
-test("a phone starts from the map with one press, and is not offered more workers than it can run", () =>
-  playground.visit({ size: sizes.phone, waitFor: ".page:not([data-booting])" }, async (page) => {
-    assert.deepEqual(await page.locator(".button--primary:visible").allInnerTexts(), ["Apply"]);
-    await press(page, "Apply");
-    await printed(page, "storefront created");
-    await page.locator(".page__start").waitFor({ state: "detached" });
-    await chooseFrom(page, "#view-menu", "Objects");
-    await page.locator(".dashboard").waitFor();
-
+    await press(page, "English");
+    await resize(page, sizes.phone);
     await page.evaluate(() => Reflect.deleteProperty(Navigator.prototype, "deviceMemory"));
     const browser = await page.context().newCDPSession(page);
     await browser.send("Emulation.setTouchEmulationEnabled", { enabled: true });

@@ -5,7 +5,7 @@ import { assertAccessible } from "./lib/accessibility.mjs";
 import { failures, files, hold, outage } from "./lib/network.mjs";
 import { variants } from "./lib/playground.mjs";
 import { cases, isExhaustive, twins } from "./lib/scope.mjs";
-import { chooseFrom, nodes, output, paste, pods, printed, run, see } from "./lib/screen.mjs";
+import { chooseFrom, nodes, output, paste, printed, run, see } from "./lib/screen.mjs";
 import { playground, test } from "./lib/test.mjs";
 import { elapse, idle, ready } from "./lib/wait.mjs";
 
@@ -107,20 +107,6 @@ test("the map comes before the engine, work waits for it, and a crash keeps the 
     assert.ok((await page.locator("#rescue-yaml").inputValue()).includes(MANIFEST));
     assert.match(await page.locator("#rescue-report").inputValue(), /unreachable/);
     assert.ok(await downloadError(page).isHidden());
-  });
-});
-
-test("a first visit downloads the engine once, and its story can be skipped before the engine arrives", () => {
-  const engine = hold(files.engineWasm);
-  const requested = requestCounter();
-  return playground.visit({ prepare: engine.prepare, paused: false, cold: true }, async (page) => {
-    await page.locator("#apply").click();
-    await page.locator("#story-skip").click();
-    engine.release();
-    await pods(page, "ready").nth(2).waitFor();
-    await ready(page);
-    assert.ok((await editorLines(page)).includes("kind: Deployment"));
-    assert.equal(requested(files.engineWasm), 1);
   });
 });
 

@@ -35,7 +35,7 @@ kubectl get pod missing
     \`\`\`
 `;
 
-test("on a phone, the search finds Korean words with a particle, and the first tutorial runs", () =>
+test("on a phone, the manual is searched in Korean, runs its examples, and keeps its released addresses", () =>
   playground.visit({ path: "docs/index.ko.html", size: sizes.phone, paused: false }, async (page) => {
     await page.getByRole("searchbox").fill("노드를 축출");
     await page.getByRole("link", { name: "첫 튜토리얼 › 노드 비우기" }).click();
@@ -45,11 +45,9 @@ test("on a phone, the search finds Korean words with a particle, and the first t
     await assertAccessible(page);
     await press(page, "실행");
     await page.getByText(/node-3 +Ready/).waitFor();
-  }));
 
-test("released addresses lead to their sections, and an example script opens in the playground", () =>
-  playground.visit({ path: "docs/guide.html", hash: "control-time" }, async (page) => {
     const go = (address) => page.goto(new URL(address, page.url()).href);
+    await go("guide.html#control-time");
     await page.locator("h2:target", { hasText: "Control time" }).waitFor();
     await go("guide.html#several-shells");
     await page.locator("h2:target", { hasText: "Several shells" }).waitFor();

@@ -7,7 +7,7 @@ import { apart, inside, inView, uncut, violations } from "./lib/layout.mjs";
 import { link } from "./lib/link.mjs";
 import { sizes } from "./lib/playground.mjs";
 import { isExhaustive } from "./lib/scope.mjs";
-import { apply, chooseFromMenu, nodes, openDetails, play, playUntil, pods, press, run, see } from "./lib/screen.mjs";
+import { apply, chooseFromMenu, nodes, openDetails, play, playUntil, pods, press, run, see, setSpeed } from "./lib/screen.mjs";
 import { playground, test } from "./lib/test.mjs";
 import { idle, ready } from "./lib/wait.mjs";
 
@@ -63,7 +63,7 @@ test("no node and no resting pod moves in any frame of an Apply of 100 replicas 
     await play(page);
     await pods(nodes(page)).nth(99).waitFor();
     // Each kubelet pulls the image for one pod after another, which is slow in real time.
-    for (const key of "ll") await page.locator(".scrubber").press(key);
+    await setSpeed(page, 5);
     await pods(nodes(page), "ready").nth(99).waitFor();
     await openDetails(page, pods(nodes(page)));
     await run(page, "kubectl set image deploy/web web=nginx:1.29; kubectl rollout status deploy/web", "successfully rolled out");
@@ -73,8 +73,8 @@ test("no node and no resting pod moves in any frame of an Apply of 100 replicas 
     assert.ok(Object.keys(places).filter((id) => id.startsWith("map-pod-")).length > 175, "old and new pods were seen");
   }));
 
-test("a worker's programs stop by keyboard and by menu, stay stopped after a reload, and start", () =>
-  visit("wait 1s", {}, async (page) => {
+test("a worker's programs stop and start across a reload, and the masters unfold while the workers stay", () =>
+  visit(deploy(1), {}, async (page) => {
     const down = page.locator(".map__part--down");
     await page.locator('#map-host-node-1[tabindex="0"]').press("ArrowRight");
     await page.keyboard.press("Enter");
@@ -94,11 +94,10 @@ test("a worker's programs stop by keyboard and by menu, stay stopped after a rel
       const details = await openDetails(page, page.locator(`#map-${id}`, { hasText: "down" }));
       await press(details, new RegExp(`Start ${name}`));
     }
+    await setSpeed(page, 5);
     await playUntil(page, page.locator(".map__part--running").nth(8));
-  }));
 
-test("the masters unfold on request and when one is unwell, and the workers stay", () =>
-  visit(deploy(1), { lang: "ko", theme: "dark" }, async (page) => {
+    await press(page, "한국어");
     const masters = page.locator(".map__master");
     const before = await nodes(page, "node-1").boundingBox();
     assert.equal(await page.locator(".map__mark .icon").count(), 1, "one crown");

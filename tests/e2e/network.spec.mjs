@@ -19,7 +19,7 @@ import { idle, ready } from "./lib/wait.mjs";
 const running = (name) =>
   link(`cluster kubeadm\nnodes 3\nfile app.yaml <<EOF\n${example(name)}EOF\n$ kubectl apply -f app.yaml\nwait 20s\n`);
 
-test("a Service opens from the map, and a request is followed hop by hop", () =>
+test("a Service opens from the map, and a request is followed hop by hop, also to where a wrong selector stops it", () =>
   playground.visit({ size: sizes.laptop, hash: running("caller") }, async (/** @type {Page} */ page) => {
     await ready(page);
     await page.locator('.stored [data-kind="Service"][data-name="web"]').dblclick();
@@ -40,25 +40,21 @@ test("a Service opens from the map, and a request is followed hop by hop", () =>
       await see(page, ".caption__text", hop);
     }
     assert.equal(await page.locator(".net__proxy[data-hop]").count(), 0);
+
+    await run(page, "kubectl set selector service web app=wbe; sleep 2; echo changed", /^changed$/);
+    await press(page, "한국어");
+    await see(page, ".net__deserted", "셀렉터(app=wbe)와 일치하는 파드가 없습니다.");
+    await press(page, "요청 20개 보내기");
+    await see(page, ".ask", "요청 20개: 서비스 web의 셀렉터(app=wbe)");
+    await pause(page);
+    await page.locator(".ask", { hasText: "app=wbe" }).click();
+    await page.locator('.net__proxy[data-hop="stopped"]').waitFor();
+    await assertAccessible(page);
+    await run(page, "kubectl set selector service web app=web; sleep 2");
+    await page.locator(".net__pods--endpoints .pod-card").nth(2).waitFor();
     await page.locator("#network-back").press("Escape");
     await page.locator(".map").waitFor();
   }));
-
-test("a Service with a wrong selector says why its requests stop", () =>
-  playground.visit(
-    { lang: "ko", theme: "dark", size: sizes.laptop, query: { view: "network" }, hash: running("service-selector") },
-    async (/** @type {Page} */ page) => {
-      await see(page, ".net__deserted", "셀렉터(app=wbe)와 일치하는 파드가 없습니다.");
-      await press(page, "요청 20개 보내기");
-      await see(page, ".ask", "요청 20개: 서비스 web의 셀렉터(app=wbe)");
-      await pause(page);
-      await page.locator(".ask").click();
-      await page.locator('.net__proxy[data-hop="stopped"]').waitFor();
-      await assertAccessible(page);
-      await run(page, "kubectl set selector service web app=web; sleep 2");
-      await page.locator(".net__pods--endpoints .pod-card").nth(2).waitFor();
-    },
-  ));
 
 test("without a Service, a phone shows a node's rules, the cluster's DNS and an example", () =>
   playground.visit({ size: sizes.phone, query: { view: "network" } }, async (/** @type {Page} */ page) => {

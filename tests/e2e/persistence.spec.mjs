@@ -10,7 +10,7 @@ import { variants } from "./lib/playground.mjs";
 import { isExhaustive, twins } from "./lib/scope.mjs";
 import {
   apply, button, chooseFrom, chooseFromFile, nodes, openDetails, openView, output, paste, pause, playUntil, pods,
-  press, printed, run, see, toast,
+  press, printed, run, see, setSpeed, toast,
 } from "./lib/screen.mjs";
 import { playground, test } from "./lib/test.mjs";
 import { elapse, eventually, idle, ready } from "./lib/wait.mjs";
@@ -54,6 +54,7 @@ async function updatedHash(page) {
 
 async function startPods(page) {
   await apply(page);
+  await setSpeed(page, 5);
   await playUntil(page, pods(page, "ready").nth(2));
 }
 
@@ -97,7 +98,7 @@ test("reload and Back restore the screen, even before the address is written", (
     await see(page, ".cm-line", /^\s*na$/);
   }));
 
-test("the address follows typing after a pause, and a slow reload keeps the last key", () =>
+test("the address follows typing after a pause, a slow reload keeps the last key, and two tabs keep their long texts", () =>
   visit({}, async (page) => {
     const entries = await page.evaluate(() => history.length);
     assert.equal(await updatedHash(page), "", "nothing has been done");
@@ -112,7 +113,7 @@ test("the address follows typing after a pause, and a slow reload keeps the last
     const keys = await log.jsonValue();
     const stall = keys.findIndex(({ at }, index) => index > 0 && at - keys[index - 1].at > 450);
     for (const { hash } of stall < 0 ? keys : keys.slice(0, stall)) assert.equal(hash, "");
-    assert.match(await updatedHash(page), /^#s1\./);
+    await page.waitForURL(/#s1\./);
     assert.equal(await page.evaluate(() => history.length), entries);
 
     const assertKept = async (act, line) => {
@@ -125,6 +126,20 @@ test("the address follows typing after a pause, and a slow reload keeps the last
     await assertKept(() => page.reload(), "kubectl get node");
     await updatedHash(page);
     await assertKept(() => prompt(page).evaluate(typeDuringReload), "kubectl get nodes");
+
+    await page.unrouteAll();
+    await paste(page, longText(1));
+    await page.waitForURL(/#saved\./);
+    const second = await page.context().newPage();
+    await second.addInitScript(installClock);
+    await second.goto(page.url().split("#")[0]);
+    await ready(second);
+    await paste(second, longText(2));
+    await second.waitForURL(/#saved\./);
+    for (const [index, tab] of [page, second].entries()) {
+      await tab.reload();
+      await see(tab, ".cm-line", new RegExp(`^# ${index + 1}$`));
+    }
   }));
 
 /** Runs in the page. */
@@ -230,22 +245,6 @@ for (const variant of twins(variants)) {
       await assertRestored(page, changed);
     }));
 }
-
-test("two tabs with long texts do not overwrite each other", () =>
-  visit({}, async (first) => {
-    await paste(first, longText(1));
-    assert.match(await updatedHash(first), /^#saved\./);
-    const second = await first.context().newPage();
-    await second.addInitScript(installClock);
-    await second.goto(first.url().split("#")[0]);
-    await ready(second);
-    await paste(second, longText(2));
-    await updatedHash(second);
-    for (const [index, tab] of [first, second].entries()) {
-      await tab.reload();
-      await see(tab, ".cm-line", new RegExp(`^# ${index + 1}$`));
-    }
-  }));
 
 test("dropped folders, charts, scripts and lessons open, and a chart's bytes survive a reload", () =>
   visit({}, async (page) => {

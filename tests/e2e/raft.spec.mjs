@@ -51,8 +51,11 @@ const legible = [
   apart(".member", ".member, .logs__table, .raft-client__screen"),
 ];
 
-test("Next follows a heartbeat, and then a write from the client to its answer", () =>
-  visit({}, async (page) => {
+test("the tab opens a sandbox beside the user's cluster, where Next follows a heartbeat and a write", () =>
+  visit({ query: {}, waitFor: ".map" }, async (page) => {
+    await openView(page, "Raft");
+    await see(page, ".member--leader", "m3");
+    await idle(page);
     const controls = page.locator(":is(button, select, summary, input):not(.raft *):visible");
     assert.ok((await controls.count()) <= 25, String(await controls.allInnerTexts()));
     await page.locator(".button--primary:visible").click();
@@ -75,6 +78,27 @@ test("Next follows a heartbeat, and then a write from the client to its answer",
     await assertAccessible(page);
     await page.locator(".raft__command button").click();
     await page.locator(".caption__step").waitFor();
+
+    await page.locator("#story-skip").click();
+    const members = page.getByRole("combobox", { name: "Members" });
+    await members.selectOption("9");
+    await page.locator("#raft-member-8").waitFor();
+    await idle(page);
+    await press(page, /^Split the network/);
+    await press(page, /^Write a value/);
+    await see(page, ".raft__writes li", "x=1 pending");
+    await openView(page, "Cluster");
+    await see(page, ".map__node", "node-1");
+    await page.goBack();
+    await see(page, ".raft__writes li", "x=1 pending");
+    await resize(page, sizes.laptop);
+    assert.equal(await page.locator(".member__side", { hasText: "minority" }).count(), 4);
+    assert.deepEqual(await violations(page, legible), []);
+    await members.selectOption("");
+    await see(page, ".member", "master-1");
+    await page.locator(".raft__fold > summary", { hasText: "Lessons" }).click();
+    await page.locator('[data-scene="leader-crash"]').click();
+    await see(page, ".raft--lesson .member--down", "m3");
   }));
 
 test("Play tells an election step by step, and can also run in real time", () =>
@@ -101,32 +125,7 @@ test("Play tells an election step by step, and can also run in real time", () =>
     await page.locator(".member--down").waitFor({ state: "detached" });
   }));
 
-test("the tab opens a sandbox, which is kept beside the user's cluster", () =>
-  visit({ query: {}, waitFor: ".map" }, async (page) => {
-    await openView(page, "Raft");
-    await see(page, ".member--leader", "m3");
-    const members = page.getByRole("combobox", { name: "Members" });
-    await members.selectOption("9");
-    await page.locator("#raft-member-8").waitFor();
-    await idle(page);
-    await press(page, /^Split the network/);
-    await press(page, /^Write a value/);
-    await see(page, ".raft__writes li", "x=1 pending");
-    await openView(page, "Cluster");
-    await see(page, ".map__node", "node-1");
-    await page.goBack();
-    await see(page, ".raft__writes li", "x=1 pending");
-    await resize(page, sizes.laptop);
-    assert.equal(await page.locator(".member__side", { hasText: "minority" }).count(), 4);
-    assert.deepEqual(await violations(page, legible), []);
-    await members.selectOption("");
-    await see(page, ".member", "master-1");
-    await page.locator(".raft__fold > summary", { hasText: "Lessons" }).click();
-    await page.locator('[data-scene="leader-crash"]').click();
-    await see(page, ".raft--lesson .member--down", "m3");
-  }));
-
-test("a message is held, and a member is cut off by dragging and reconnected by keyboard", () =>
+test("five members suffer faults by pointer and keyboard, and a phone has the actions below the picture", () =>
   visit({ query: { view: "raft", members: 5 } }, async (page) => {
     await stepUntil(page, /sends heartbeats/);
     const member = page.locator("#raft-member-1");
@@ -147,10 +146,9 @@ test("a message is held, and a member is cut off by dragging and reconnected by 
     await member.locator(".member__side").waitFor({ state: "detached" });
     await page.locator(".raft__fold > summary", { hasText: "Invariants" }).click();
     await page.locator(".lamp:not(.lamp--broken)").nth(5).waitFor();
-  }));
 
-test("on a phone, the actions and the settings are below the picture", () =>
-  visit({ size: sizes.phone, query: { view: "raft", members: 5 } }, async (page) => {
+    await member.press("Escape");
+    await resize(page, sizes.phone);
     await press(page, "Split the network");
     await see(page, ".member__side", "majority");
     const rules = [...legible, apart(".member__side", ".member__name, .member__term, .raft__tools")];

@@ -193,9 +193,21 @@ for (const [index, [name, place]] of Object.entries(places).entries()) {
   }
 }
 
-test("a failed write offers a file, and is made up for when there is room", () =>
-  onDevice({}, async (device) => {
+test("only the oldest unedited sessions are evicted, and a failed write offers a file and is made up for", () => {
+  const entries = {};
+  for (const [kind, field] of Object.entries({ viewed: "", task: "exam", edited: "version 1:1" })) {
+    for (let time = 1; time <= 21; time += 1) {
+      entries[`${kind}-${time}`] = `orrery-session 1\nid ${kind}-${time}\nsaved ${time}\n${field}`;
+    }
+  }
+  return onDevice({ tables: { entries, documents: {} } }, async (device) => {
     const tab = await device.open();
+    await eventually(async () => {
+      const kept = await storedEntries(tab);
+      const evicted = Object.keys(entries).filter((id) => !kept.includes(entries[id]));
+      assert.deepEqual(evicted, ["viewed-1", "task-1"]);
+    });
+
     await create(tab, "early");
     await device.fill();
     await create(tab, "late");
@@ -213,7 +225,8 @@ test("a failed write offers a file, and is made up for when there is room", () =
     await device.makeRoom();
     await showRecent(tab);
     await eventually(async () => assert.match((await storedEntries(tab)).join(), /configmap late/));
-  }));
+  });
+});
 
 test("an older tab catches up, and after a conflict the candidate chooses what is graded", () =>
   onDevice(places["the exam"], async (device) => {
@@ -309,23 +322,6 @@ test("Recent opens, renames and deletes sessions by keyboard, and clears the dev
     assert.deepEqual(await storedEntries(tab), []);
     assert.equal(await output(tab, "configmap").count(), 0);
   }));
-
-test("only sessions without an edit are evicted, the oldest first", () => {
-  const entries = {};
-  for (const [kind, field] of Object.entries({ viewed: "", task: "exam", edited: "version 1:1" })) {
-    for (let time = 1; time <= 21; time += 1) {
-      entries[`${kind}-${time}`] = `orrery-session 1\nid ${kind}-${time}\nsaved ${time}\n${field}`;
-    }
-  }
-  return onDevice({ tables: { entries, documents: {} } }, async (device) => {
-    const tab = await device.open();
-    await eventually(async () => {
-      const kept = await storedEntries(tab);
-      const evicted = Object.keys(entries).filter((id) => !kept.includes(entries[id]));
-      assert.deepEqual(evicted, ["viewed-1", "task-1"]);
-    });
-  });
-});
 
 /** The Unix time at which 0.9.2 stored its samples. */
 const SAMPLED = 1_798_879_076_700;

@@ -30,7 +30,7 @@ async function saved(page, name) {
 /** Returns the text that an SVG draws, without white space. */
 const drawnText = (svg) => String(svg).replace(/<title>.*?<\/title>|<[^>]*>|\s/g, "");
 
-test("a copied link opens the same moment, and the options change it and the snippets", async () => {
+test("a copied link has options and opens the same moment, whose views are saved as self-contained pictures", async () => {
   const sent = await playground.visit({ hash }, async (page) => {
     await page.context().grantPermissions(["clipboard-read", "clipboard-write"]);
     await pods(page, "ready").nth(1).waitFor();
@@ -62,16 +62,11 @@ test("a copied link opens the same moment, and the options change it and the sni
     await page.locator("#share-button:focus").waitFor();
     return { address, time: await page.locator(".time-bar__clock").innerText() };
   });
-  await playground.visit({ hash: new URL(sent.address).hash }, async (page) => {
+  await playground.visit({ hash: new URL(sent.address).hash, size: sizes.laptop }, async (page) => {
     await see(page, ".time-bar__clock", sent.time);
     await pods(page, "ready").nth(1).waitFor();
-  });
-});
 
-test("a picture has the words of its view, is self-contained, and can be copied", () =>
-  playground.visit({ hash, size: sizes.laptop }, async (page) => {
     await page.context().grantPermissions(["clipboard-read", "clipboard-write"]);
-    await pods(page, "ready").nth(1).waitFor();
     const views = { Cluster: ["Scheduler", "ReplicaSet", "node-3"], Objects: ["Deployment"], Raft: ["leader"] };
     for (const [view, words] of Object.entries(views)) {
       await openView(page, view);
@@ -92,7 +87,8 @@ test("a picture has the words of its view, is self-contained, and can be copied"
     await press(dialog, "Copy image");
     await dialog.getByText("Copied").waitFor();
     assert.deepEqual(await page.evaluate(async () => (await navigator.clipboard.read())[0].types), ["image/png"]);
-  }));
+  });
+});
 
 test("a lesson is saved as steps, an animation and a video, and stays where it was", () =>
   playground.visit({ hash: "example=lost-node", realTime: true }, async (page) => {

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { assertAccessible } from "./lib/accessibility.mjs";
 import { link } from "./lib/link.mjs";
 import { sizes } from "./lib/playground.mjs";
-import { openDetails, run, see } from "./lib/screen.mjs";
+import { openDetails, play, run, see, setSpeed } from "./lib/screen.mjs";
 import { playground, test } from "./lib/test.mjs";
 import { idle, ready } from "./lib/wait.mjs";
 
@@ -40,7 +40,7 @@ test("etcd shows what each command reads, stores, deletes or is refused", () =>
     assert.equal(await sheet(page, "Node").count(), 0);
   }));
 
-test("the keyboard goes from a Deployment to its pods, and a selection moves nothing", () =>
+test("the keyboard goes from a Deployment to its pods, and etcd says why further pods have no node or are not created", () =>
   playground.visit({ size: sizes.laptop, hash: cluster(WEB) }, async (page) => {
     await page.locator('.stored__record[data-state="ready"]').nth(2).waitFor();
     await idle(page);
@@ -56,17 +56,17 @@ test("the keyboard goes from a Deployment to its pods, and a selection moves not
     await assertAccessible(page);
     await sheet(page, "Deployment").click({ button: "right" });
     await see(page, ".menu__item", "Scale");
-  }));
 
-test("etcd says why pods have no node, or are not created", () => {
-  const script = `$ kubectl cordon node-1 node-2 node-3\n${WEB}$ kubectl create quota small --hard=pods=3\nwait 5s\n`;
-  return playground.visit({ size: sizes.laptop, hash: cluster(script), paused: false }, async (page) => {
+    await page.locator(".menu :focus").press("Escape");
+    await setSpeed(page, 5);
+    await play(page);
+    await run(page, "kubectl cordon node-1 node-2 node-3; kubectl create quota small --hard=pods=6", "small created");
+    await run(page, "sleep 5; kubectl scale deployment web --replicas=6; sleep 2; echo settled", /^settled$/);
     await see(page, ".stored", "3 without a node: node(s) were unschedulable");
     await openDetails(page, page.locator('.stored__record[data-state="unscheduled"]'));
-    await run(page, "kubectl scale deployment web --replicas=5; sleep 2");
+    await run(page, "kubectl scale deployment web --replicas=8; sleep 2");
     await see(page, ".stored", /2 not created: .*small/);
-  });
-});
+  }));
 
 test("on a phone, many objects stay inside etcd, and their count opens Objects", () => {
   const hash = cluster(`${WEB}$ for i in $(seq 30); do kubectl create configmap settings-$i; done\n`);

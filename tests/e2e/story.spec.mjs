@@ -5,7 +5,7 @@ import { assertAccessible } from "./lib/accessibility.mjs";
 import { hidden } from "./lib/fit.mjs";
 import { files, hold } from "./lib/network.mjs";
 import { sizes } from "./lib/playground.mjs";
-import { nodes, paste, pods, press, printed, run, see } from "./lib/screen.mjs";
+import { nodes, paste, pause, pods, press, printed, run, see } from "./lib/screen.mjs";
 import { playground, test } from "./lib/test.mjs";
 import { idle, ready } from "./lib/wait.mjs";
 
@@ -24,8 +24,10 @@ async function applyUntil(page, step) {
   await page.locator(".steps__go").nth(step).click();
 }
 
-test("the page works before its engine has loaded, and the story can be skipped then", () => {
+test("the page works before its engine has loaded, which it downloads once, and the story can be skipped then", () => {
   const { prepare, release } = hold(files.engineWasm);
+  const { requests } = playground.server;
+  const requestsBefore = requests.length;
   return playground.visit({ ...fresh, prepare, cold: true, realTime: true }, async (/** @type {Page} */ page) => {
     await see(page, ".caption", "press Apply to watch it work");
     assert.deepEqual(await page.locator("h1:not(#rescue-title)").allTextContents(), ["Orrery"]);
@@ -37,12 +39,18 @@ test("the page works before its engine has loaded, and the story can be skipped 
     release();
     await printed(page, "control-plane");
     await see(page, ".caption", "All 3 pods of storefront are ready.");
+
+    await pods(page, "ready").nth(2).waitFor();
+    await page.locator(".cm-line", { hasText: "kind: Deployment" }).waitFor({ state: "attached" });
+    assert.equal(requests.slice(requestsBefore).filter((path) => files.engineWasm.test(path)).length, 1);
   });
 });
 
-test("the first Apply follows one pod by keyboard, and leads to the slider", () =>
+test("the first Apply follows one pod by keyboard and leads to the slider, and Trace tells it again", () =>
   playground.visit(fresh, async (/** @type {Page} */ page) => {
     await ready(page);
+    await idle(page);
+    assert.equal((await page.locator(".time-bar__clock").innerText()).trim(), "");
     await page.locator("#apply").press("Enter");
     await see(page, ".caption__step", "2 of 8");
     const labels = await page.locator(".steps__word").allTextContents();
@@ -60,12 +68,7 @@ test("the first Apply follows one pod by keyboard, and leads to the slider", () 
     await page.keyboard.press("Enter");
     await see(page, ".caption", "All 3 pods of storefront are ready.");
     await page.locator(".inspector").getByRole("slider").waitFor();
-  }));
 
-test("Trace opens the story again at its first step, and Skip returns to the present", () =>
-  playground.visit(fresh, async (/** @type {Page} */ page) => {
-    await applyUntil(page, 7);
-    await page.locator("#story-skip").click();
     await press(page.locator(".inspector"), /^Trace/);
     await see(page, ".caption", /1 of 8\s*kubectl sends the Deployment storefront/);
     await pods(page).first().waitFor({ state: "detached" });
@@ -76,7 +79,7 @@ test("Trace opens the story again at its first step, and Skip returns to the pre
     await see(page, ".caption", "All 3 pods of storefront are ready.");
   }));
 
-test("a command ends the story without a branch, and the next Apply has none", () =>
+test("a command ends the story without a branch, the next Apply has none, and the page unmounts", () =>
   playground.visit(fresh, async (/** @type {Page} */ page) => {
     await applyUntil(page, 7);
     await page.locator("#step-0").click();
@@ -85,6 +88,14 @@ test("a command ends the story without a branch, and the next Apply has none", (
     await printed(page, "unchanged");
     assert.equal(await page.locator("#story-skip, #branch-menu").count(), 0);
     await page.locator(".time-bar[data-playing]").waitFor();
+
+    await pause(page);
+    await page.evaluate(() => {
+      // The page's timers expect it to be there.
+      for (let id = Number(setTimeout(() => {})); id > 0; id -= 1) clearTimeout(id);
+      Reflect.get(globalThis, "orrery").unmount();
+    });
+    assert.equal(await page.locator(".page").count(), 0);
   }));
 
 test("a story that fails ends at the cause, which Why explains", () =>
@@ -109,17 +120,4 @@ test("on a phone, the story plays on the map and leads to the slider", () =>
     await see(page, ".caption", "파드 3개가 모두 준비되었습니다");
     await nodes(page).first().waitFor();
     await assertAccessible(page);
-  }));
-
-test("the first screen shows no time, and unmounting removes it", () =>
-  playground.visit(fresh, async (/** @type {Page} */ page) => {
-    await ready(page);
-    await idle(page);
-    assert.equal((await page.locator(".time-bar__clock").innerText()).trim(), "");
-    await page.evaluate(() => {
-      // The page's timers expect it to be there.
-      for (let id = Number(setTimeout(() => {})); id > 0; id -= 1) clearTimeout(id);
-      Reflect.get(globalThis, "orrery").unmount();
-    });
-    assert.equal(await page.locator(".page").count(), 0);
   }));

@@ -3,10 +3,10 @@
 import assert from "node:assert/strict";
 import { assertAccessible } from "./lib/accessibility.mjs";
 import { sizes } from "./lib/playground.mjs";
-import { apply, button, chooseFromFile, openView, paste, play, playUntil, pods, press, printed, run, see } from "./lib/screen.mjs";
+import { apply, button, chooseFromFile, openView, paste, pause, playUntil, pods, press, printed, run, see, setSpeed } from "./lib/screen.mjs";
 import { assertNoSidewaysScroll, ended, FRAGILE, rerunWith, rows, startTest } from "./lib/stress.mjs";
 import { playground, test } from "./lib/test.mjs";
-import { ready } from "./lib/wait.mjs";
+import { eventually, ready } from "./lib/wait.mjs";
 
 const withPreStop = (seconds) =>
   FRAGILE.replace("        ports:", `        lifecycle: {preStop: {sleep: {seconds: ${seconds}}}}\n$&`);
@@ -75,7 +75,7 @@ test("a test outlives a worker, shows its worst run, and its fixes can be applie
     const { started, panicked } = await page.evaluate(() => globalThis.counts);
     assert.equal(started, 4, "two for the canceled test, and two for the next");
     assert.ok(panicked > 0);
-    assert.equal(page.workers().length, 1);
+    await eventually(() => assert.equal(page.workers().length, 1));
 
     await page.locator("#stress-row-1").click();
     await see(page, ".results__row--on", "Down until rolled back in 2 of 2 runs");
@@ -206,6 +206,7 @@ test("a change of port fails its test, and the advice releases it without a fail
   playground.visit({}, async (page) => {
     await ready(page);
     await apply(page, SHOP);
+    await setSpeed(page, 5);
     await run(page, "kubectl rollout status deployment shop && sleep 3 && traffic start shop --rate 4");
     await openView(page, "App");
     await playUntil(page, page.locator(".users__count--failed"));
@@ -228,15 +229,16 @@ test("a change of port fails its test, and the advice releases it without a fail
     await press(page, "Start with step 1");
     await see(page, "#step-guide:focus", "Step 1 of 2");
     await assertWorkers(page, 3);
+    await pause(page);
+    await setSpeed(page, 10);
     await apply(page);
-    await play(page);
     await see(page, ".step-guide", "Wait for the rollout");
-    await see(page, ".step-guide", "Go on once all pods are ready");
+    await playUntil(page, page.locator(".step-guide", { hasText: "Go on once all pods are ready" }));
     await press(page, "Load the next step");
     await see(page, "#step-guide:focus", "Step 2 of 2");
     await apply(page);
     await see(page, ".step-guide", "Wait for the rollout");
-    await see(page, ".step-guide", "You have applied every step");
+    await playUntil(page, page.locator(".step-guide", { hasText: "You have applied every step" }));
     await run(page, "kubectl get endpointslices", /IPv4\s+9090/);
     assert.equal(await page.locator(".users__count--failed b").innerText(), "0");
   }));

@@ -6,11 +6,13 @@ import { assertAccessible } from "./lib/accessibility.mjs";
 import { openFiles, savedFile } from "./lib/files.mjs";
 import { advance, solved, stored, uiText } from "./lib/player.mjs";
 import { sizes } from "./lib/playground.mjs";
-import { button, chooseFromMenu, press, run, see } from "./lib/screen.mjs";
+import { button, chooseFromMenu, press, run, see, setSpeed } from "./lib/screen.mjs";
 import { playground, test } from "./lib/test.mjs";
 import { ready } from "./lib/wait.mjs";
 
 /** @typedef {import("playwright-core").Page} Page */
+
+const SOLUTION = "kubectl expose deploy web --port=80; kubectl scale deploy web --replicas=4";
 
 /** Presses a button that saves a file, and returns the file's text. */
 const saved = async (page, name) => (await savedFile(page, () => press(page, name))).text;
@@ -34,23 +36,36 @@ function attempt(lesson, { name, command, met }, finish) {
   });
 }
 
-test("a teacher writes a lesson and embeds it, and reads a right and a wrong hand-in in one table", async () => {
+test("a teacher writes, tries and embeds a lesson, and reads a right and a wrong hand-in in one table", async () => {
   const lesson = await playground.visit({ size: sizes.laptop, paused: false }, async (page) => {
     await ready(page);
+    await setSpeed(page, 5);
     await run(page, "kubectl create deployment web --image=nginx --replicas=2; kubectl rollout status deployment web");
     await see(page, ".terminal__line", "successfully rolled out");
     await run(page, "clear");
     await run(page, "kubectl scale deployment web --replicas=4; kubectl expose deployment web --port=80");
     await see(page, ".terminal__line", "service/web exposed");
     await chooseFromMenu(page, "Make a lesson from this");
+    await see(page, ".cm-focused .cm-content", "# Title");
     await page.locator("#check-lesson").click();
     await see(page, "#check-verdict", "The lesson passes");
     await page.keyboard.press("Escape");
-    return saved(page, "Download");
+    const text = await saved(page, "Download");
+
+    await page.locator(".cm-line", { hasText: "# Title" }).click();
+    await page.keyboard.press("End");
+    await page.keyboard.insertText(" <img src=x>");
+    await see(page, ".problems__one", "a lesson shows HTML as plain text");
+    await press(page, "Try it");
+    await see(page, ".player__head", "Title <img src=x>");
+    await advance(page, uiText.en);
+    await run(page, SOLUTION);
+    await solved(page).waitFor();
+    return text;
   });
   assert.ok(!lesson.includes("deployment.yaml"), lesson);
 
-  const right = { name: "김민준", command: "kubectl expose deploy web --port=80; kubectl scale deploy web --replicas=4", met: 2 };
+  const right = { name: "김민준", command: SOLUTION, met: 2 };
   const file = await attempt(lesson, right, (page) => saved(page, "Save as file"));
   const wrong = { name: "=Lee <b>", command: "kubectl scale deploy web --replicas=4; kubectl create service clusterip web --tcp=9:9", met: 1 };
   const link = await attempt(lesson, wrong, async (page) => {

@@ -5,7 +5,7 @@ import { assertAccessible } from "./lib/accessibility.mjs";
 import { hidden } from "./lib/fit.mjs";
 import { composeHangul, pasteFromClipboard } from "./lib/input.mjs";
 import { sizes } from "./lib/playground.mjs";
-import { apply, press, printed, run, see } from "./lib/screen.mjs";
+import { apply, press, printed, run, see, setSpeed } from "./lib/screen.mjs";
 import { playground, test } from "./lib/test.mjs";
 import { eventually, idle, ready } from "./lib/wait.mjs";
 
@@ -14,7 +14,7 @@ const laptop = { size: sizes.laptop, waitFor: ".page:not([data-booting]) .cm-con
 /** @param {number} number */
 const shell = (number) => `.shells__pane[aria-label="Shell ${number}"]`;
 
-test("the input line completes, edits like readline, and runs a pasted block", () =>
+test("the input line edits like readline, and a shell, kubectl edit and vi work by keyboard, also across a reload", () =>
   playground.visit({ ...laptop, lang: "ko" }, async (page) => {
     const input = page.locator("#terminal-input");
     await input.fill("kubectl describe node node-");
@@ -41,8 +41,37 @@ test("the input line completes, edits like readline, and runs a pasted block", (
     await printed(page, "namespace/shop created");
     await printed(page, /^here$/);
     assert.equal(await input.inputValue(), "echo 끝");
+
+    await input.blur();
+    const editor = page.locator(".cm-content:focus");
+    const focused = page.locator("#terminal-input:focus");
+    await page.keyboard.press("Control+Backquote");
+    await focused.waitFor();
+    await run(page, "kubectl run box -it --restart=Never --image=busybox -- sh");
+    await see(page, ".terminal__sign", "#");
+    await run(page, "hostname", /^box$/);
+    await focused.press("Control+d");
+    await see(page, ".terminal__prompt:not(.terminal__prompt--busy)", "$");
+
+    await run(page, "kubectl create configmap app && kubectl edit configmap app");
+    await editor.press("Control+End");
+    await page.keyboard.insertText("immutable: true");
+    await editor.press("Control+s");
+    await printed(page, "configmap/app edited");
+    await focused.waitFor();
+
+    await run(page, "ssh node-1");
+    await page.locator(".machine__details").waitFor();
+    await run(page, "vi /etc/hosts");
+    await editor.pressSequentially("# mine ");
     await page.reload();
     await ready(page);
+    await editor.waitFor();
+    await page.keyboard.type(":q\n");
+    await see(page, ".vi__hint", "E37");
+    await page.keyboard.type(":x\n");
+    await focused.waitFor();
+    await run(page, "head -1 /etc/hosts", /^# mine /);
     await input.fill("namespace");
     await input.press("Control+r");
     assert.equal(await input.inputValue(), "kubectl create namespace \\");
@@ -50,6 +79,7 @@ test("the input line completes, edits like readline, and runs a pasted block", (
 
 test("Apply runs beside a watch, output can be scrolled and selected, and Activity takes its place", () =>
   playground.visit({ ...laptop, paused: false }, async (page) => {
+    await setSpeed(page, 5);
     await run(page, "kubectl get pods -w");
     await apply(page);
     await see(page, shell(2), "created");
@@ -79,37 +109,4 @@ test("Apply runs beside a watch, output can be scrolled and selected, and Activi
     await see(page, ".record__row", "cordon");
     await page.locator("#terminal-toggle").click();
     await page.locator('[data-terminal="closed"] #terminal-input').waitFor();
-  }));
-
-test("a container's shell, kubectl edit and vi over ssh work by keyboard, also across a reload", () =>
-  playground.visit(laptop, async (page) => {
-    const editor = page.locator(".cm-content:focus");
-    const input = page.locator("#terminal-input:focus");
-    await page.keyboard.press("Control+Backquote");
-    await input.waitFor();
-    await run(page, "kubectl run box -it --restart=Never --image=busybox -- sh");
-    await see(page, ".terminal__sign", "#");
-    await run(page, "hostname", /^box$/);
-    await input.press("Control+d");
-    await see(page, ".terminal__prompt:not(.terminal__prompt--busy)", "$");
-
-    await run(page, "kubectl create configmap app && kubectl edit configmap app");
-    await editor.press("Control+End");
-    await page.keyboard.insertText("immutable: true");
-    await editor.press("Control+s");
-    await printed(page, "configmap/app edited");
-    await input.waitFor();
-
-    await run(page, "ssh node-1");
-    await page.locator(".machine__details").waitFor();
-    await run(page, "vi /etc/hosts");
-    await editor.pressSequentially("# mine ");
-    await page.reload();
-    await ready(page);
-    await editor.waitFor();
-    await page.keyboard.type(":q\n");
-    await see(page, ".vi__hint", "E37");
-    await page.keyboard.type(":x\n");
-    await input.waitFor();
-    await run(page, "head -1 /etc/hosts", /^# mine /);
   }));

@@ -5,9 +5,9 @@ import { assertAccessible } from "./lib/accessibility.mjs";
 import { hidden, overlapping, resize } from "./lib/fit.mjs";
 import { link } from "./lib/link.mjs";
 import { sizes } from "./lib/playground.mjs";
-import { chooseFrom, chooseFromMenu, openView, play, press, see } from "./lib/screen.mjs";
+import { chooseFrom, chooseFromMenu, openView, pause, play, playUntil, press, run, see, setSpeed } from "./lib/screen.mjs";
 import { playground, test } from "./lib/test.mjs";
-import { ready } from "./lib/wait.mjs";
+import { idle, ready } from "./lib/wait.mjs";
 
 /** @import { Page } from "playwright-core" */
 
@@ -27,7 +27,7 @@ function visit(lines, body) {
   });
 }
 
-test("the scrubber names commands and rewinds, and a step names its pod", () =>
+test("the scrubber names commands, rewinds and marks failed requests, and a step names its pod", () =>
   visit(["$ kubectl scale deployment web --replicas=2", "wait 20s"], async (page) => {
     await see(page, ".scrubber__label", "scale");
     await page.locator(".scrubber").click({ position: { x: 250, y: 24 } });
@@ -35,27 +35,28 @@ test("the scrubber names commands and rewinds, and a step names its pod", () =>
     await chooseFromMenu(page, "Step by");
     await page.locator(".menu__item", { hasText: "One action" }).click();
     const decision = page.locator(".caption", { hasText: /The scheduler .*\(pod web-/ });
-    for (let step = 0; step < 30 && !(await decision.count()); step += 1) await page.locator("#time-next").click();
+    for (let step = 0; step < 30 && !(await decision.count()); step += 1) {
+      await page.locator("#time-next").click();
+      await idle(page);
+    }
     await decision.waitFor();
     await press(page, "Back to now");
     await see(page, ".caption", "All 2 pods of web are ready.");
-    await resize(page, sizes.phone);
-    assert.deepEqual(await hidden(page, ".time-bar > *", 6), []);
-  }));
 
-test("failed requests have a mark, and the caption does not only count ready pods", () => {
-  const lines = ["$ kubectl expose deployment web --port=80 --target-port=81", "wait 9s", "$ traffic start web", "wait 1s"];
-  return visit(lines, async (page) => {
+    await run(page, "kubectl expose deployment web --port=80 --target-port=81; sleep 9; traffic start web");
+    await playUntil(page, page.locator(".scrubber__failure"));
     await openView(page, "Cluster");
     await see(page, ".caption", "Requests have just failed.");
     assert.deepEqual(await overlapping(page, ".scrubber__head, .scrubber__label", ".scrubber__failure"), []);
     await assertAccessible(page);
     await page.locator(".scrubber__failure").first().press("Enter");
     await see(page, ".inspector", "81");
-  });
-});
+    await page.locator("#details-back").click();
+    await resize(page, sizes.phone);
+    assert.deepEqual(await hidden(page, ".time-bar > *", 6), []);
+  }));
 
-test("a pod's row, logs and age follow the clock at the chosen speed", () =>
+test("a pod's age follows the clock at the chosen speed, and Skip leads to the next deadline of its stopped node", () =>
   visit([], async (page) => {
     await openView(page, "Objects");
     const row = page.locator(".centre tr", { hasText: /web-\w+-\w+.*node-\d\s*10\.244\./ });
@@ -65,20 +66,19 @@ test("a pod's row, logs and age follow the clock at the chosen speed", () =>
     await page.getByRole("tab", { name: "Summary" }).click();
     const age = page.locator("dt:text-is('Age') + dd");
     const before = await age.innerText();
-    await chooseFrom(page, "#time-speed", /^\s*10×/);
+    await setSpeed(page, 10);
     await play(page);
     await see(page, ".time-bar__clock", /^\d:\d\d$/);
     await age.filter({ hasNotText: before }).waitFor();
-  }));
 
-test("the caption counts down for a stopped node, and Skip leads to the next deadline", () => {
-  const script = "cluster teaching\n$ kubectl create deployment web --image=nginx --replicas=3\nwait 20s\n";
-  return playground.visit({ hash: link(script) }, async (page) => {
-    await ready(page);
-    await chooseFrom(page, "#break-menu", "Stop node-2");
+    await pause(page);
+    await setSpeed(page, 1);
+    const [node] = (await row.innerText()).match(/node-\d/);
+    await page.locator("#details-back").click();
+    await openView(page, "Cluster");
+    await chooseFrom(page, "#break-menu", `Stop ${node}`);
     await play(page);
     await see(page, ".caption", "NotReady in about");
     await press(page.locator(".caption"), "Skip");
     await see(page, ".caption", "Eviction starts in");
-  });
-});
+  }));

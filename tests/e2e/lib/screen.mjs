@@ -141,6 +141,13 @@ export async function pause(page) {
 }
 
 /**
+ * Chooses the speed of playback. A journey that waits only for lasting states needs fewer frames.
+ * @param {Page} page
+ * @param {number} times
+ */
+export const setSpeed = (page, times) => chooseFrom(page, "#time-speed", new RegExp(`^\\s*${times}×`));
+
+/**
  * Plays until `locator` is on the page, then pauses.
  * @param {Page} page
  * @param {Locator} locator
