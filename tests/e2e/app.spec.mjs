@@ -2,9 +2,10 @@
 
 import assert from "node:assert/strict";
 import { assertAccessible } from "./lib/accessibility.mjs";
+import { overlapping, resize } from "./lib/fit.mjs";
 import { link } from "./lib/link.mjs";
 import { sizes } from "./lib/playground.mjs";
-import { button, chooseFrom, openView, playUntil, pods, press, run, see } from "./lib/screen.mjs";
+import { button, chooseFrom, openView, pause, play, playUntil, pods, press, run, see } from "./lib/screen.mjs";
 import { playground, test } from "./lib/test.mjs";
 import { eventually, idle } from "./lib/wait.mjs";
 
@@ -72,6 +73,24 @@ const cutOff = (page, selector) =>
     return [...app.querySelectorAll(wanted)].filter((it) => isCut(it.getBoundingClientRect())).map((it) => it.textContent);
   }, selector);
 
+/**
+ * Plays until more requests are answered. The pods' counts must follow without being drawn anew.
+ * @param {Page} page
+ */
+async function assertOnlyCountsChange(page) {
+  const changed = await page.locator(".pod-card__service").first().evaluateHandle((counts) => {
+    const names = [];
+    const observer = new MutationObserver((all) => names.push(...all.map((it) => it.attributeName)));
+    observer.observe(counts, { attributes: true });
+    return names;
+  });
+  const before = await counted(page, "answered");
+  await play(page);
+  await eventually(async () => assert.ok((await counted(page, "answered")) > before + 20));
+  await pause(page);
+  assert.deepEqual(await changed.jsonValue(), []);
+}
+
 test("Send users gives a ReplicaSet a Service, and a node port lets them in from outside", () => {
   const manifest = PROBED.slice(0, PROBED.lastIndexOf("---")).replace("Deployment", "ReplicaSet");
   return playground.visit({ query: { view: "app" }, hash: session(manifest, "") }, async (page) => {
@@ -81,16 +100,17 @@ test("Send users gives a ReplicaSet a Service, and a node port lets them in from
     await see(page, ".app-card--users", "inside");
     await see(page, ".app-card", "3 ready endpoints");
     assert.equal((await page.locator(".app-wires__endpoints").getAttribute("d"))?.match(/M/g)?.length, 3);
+    await assertOnlyCountsChange(page);
     await chooseFrom(page, "#users-rate", /^5 requests/);
     await see(page, "#users-rate", /^5 requests/);
-    await press(page.locator(".app"), "Stop users");
+    await page.locator(".app").getByRole("button", { name: "Send users", pressed: true }).click();
     await run(page, `kubectl patch service shop -p '{"spec":{"type":"NodePort"}}'`);
     await see(page, ".app-card--users", "outside");
     await see(page, ".app-node", /node port 3\d{4}/);
   });
 });
 
-test("a link with users opens App, where a rollout's failures are explained and fixed", () => {
+test("a link with users opens App, where a rollout's failures are fixed, and one shared from Cluster opens Cluster", () => {
   const script = "$ traffic start shop\nwait 2s\n$ kubectl rollout restart deployment shop\nwait 12s";
   return playground.visit({ size: sizes.laptop, hash: session(PROBED, script) }, async (page) => {
     await see(page, ".app-node .pod-probe", "Readiness");
@@ -106,6 +126,17 @@ test("a link with users opens App, where a rollout's failures are explained and 
     await openView(page, "Cluster");
     await page.locator(".map").waitFor();
     assert.equal(await page.locator(".users").count(), 0);
+
+    await page.locator("#share-button").click();
+    await page.context().grantPermissions(["clipboard-read", "clipboard-write"]);
+    await press(page, "Copy link");
+    await button(page, "Copied").waitFor();
+    const address = await page.evaluate(() => navigator.clipboard.readText());
+    await page.goto("about:blank");
+    await page.goto(address);
+    await pods(page, "ready").nth(2).waitFor();
+    await idle(page);
+    assert.equal(await page.locator(".header__view[aria-current]").innerText(), "Cluster");
   });
 });
 
@@ -118,6 +149,8 @@ test("an embed of Placement shows the requests to a node that is off, and the lo
     await see(page, ".app__note", "etcd has no leader");
     await eventually(async () => assert.deepEqual(await cutOff(page, ".app-node, .app-card, .users__count"), []));
     await assertAccessible(page);
+    await resize(page, sizes.phone);
+    assert.deepEqual(await overlapping(page, ".app-pill", ".app-card__calls"), []);
   });
 });
 
@@ -166,7 +199,7 @@ test("three tiers lose their database without moving a card, and their calls are
     await page.locator(".app-card__name", { hasText: "api" }).press("ArrowRight");
     await see(page, ".app-card__name:focus", "db");
     await page.getByRole("button", { name: "Call from api to db" }).press("Enter");
-    await see(page, ".app-calls:focus", "shop.yaml, line 15");
+    await see(page, ".app-calls:focus .quoted-line", "shop.yaml · Deployment api 15");
     await button(page, "Optional").press("Enter");
     await see(page, ".caption", "some of their calls fail");
     await see(page, ".cm-content", "db:5432 optional");
@@ -191,6 +224,7 @@ test("a phone scrolls to the cause of a failure, with the engine in a worker (ko
     await see(page, "[data-form=phone] .app-card--cause", "원인 보기");
     assert.equal(page.workers().length, 1);
     await eventually(async () => assert.deepEqual(await cutOff(page, ".app-card--cause, .users__count"), []));
+    assert.deepEqual(await overlapping(page, ".app-pill", ".app-card__calls"), []);
     await assertAccessible(page);
   });
 });

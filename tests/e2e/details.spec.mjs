@@ -28,7 +28,7 @@ function visit(script, body) {
   });
 }
 
-test("the slider scales once for a drag or a burst of keys, and follows commands and an autoscaler", () =>
+test("the slider scales once for a drag or a burst of keys, follows the cluster, and stays in place above a problem", () =>
   visit(WEB, async (page, details) => {
     await page.locator("#show-details").click();
     const slider = page.locator("#replicas");
@@ -55,6 +55,13 @@ test("the slider scales once for a drag or a burst of keys, and follows commands
     await field.press("Enter");
     await output(page, "web scaled").nth(3).waitFor({ state: "attached" });
     await see(details, ".replicas code", "--replicas=5");
+
+    await run(page, "kubectl delete hpa web; kubectl create quota small --hard=pods=5", "small created");
+    await details.getByText("keeps it within").waitFor({ state: "detached" });
+    const before = await slider.boundingBox();
+    await run(page, "sleep 5; kubectl scale deployment/web --replicas=9");
+    await see(details, ".application__problem", "small");
+    assert.equal((await slider.boundingBox())?.y, before?.y);
   }));
 
 test("a bad update and then a crash are explained and repaired while time goes on", () =>

@@ -130,13 +130,16 @@ test("a phone starts with one press, has three tabs and a limit on workers, and 
     await printed(page, "storefront created");
     await page.locator(".page__start").waitFor({ state: "detached" });
     await playUntil(page, pods(page).nth(2));
-    assert.deepEqual(await hidden(page, ":is(.header, .panel-bar) button:visible", 7), []);
+    assert.deepEqual(await hidden(page, ":is(.header, .panel-bar) button:visible", 8), []);
     for (const control of await page.locator(":is(.header, .panel-bar) button:visible").all()) {
       const box = await control.boundingBox();
       assert.ok(box && Math.min(box.width, box.height) >= 44, await control.innerText());
     }
     await chooseFromMenu(page, "장애 주입");
     await page.locator(".menu:not(.menu--columns) :focus").press("Escape");
+    await page.locator("#break-tab").click();
+    await see(page, ".menu__item", "node-2");
+    await page.locator(".menu :focus").press("Escape");
     await press(page, "편집기");
     await apply(page, "apiVersion: v1\nkind: Pot\nmetadata: {name: a}");
     await see(page, ".apply-report", 'no matches for kind "Pot"');

@@ -6,7 +6,7 @@ import { embedded, lessons, misfits, resize, walk } from "./lib/fit.mjs";
 import { apart, inView, uncut, violations } from "./lib/layout.mjs";
 import { sizes } from "./lib/playground.mjs";
 import { isExhaustive } from "./lib/scope.mjs";
-import { openView, pause, play, press, see } from "./lib/screen.mjs";
+import { openView, pause, press, see } from "./lib/screen.mjs";
 import { playground, test } from "./lib/test.mjs";
 import { idle, ready } from "./lib/wait.mjs";
 
@@ -101,17 +101,16 @@ test("the tab opens a sandbox beside the user's cluster, where Next follows a he
     await see(page, ".raft--lesson .member--down", "m3");
   }));
 
-test("Play tells an election step by step, and can also run in real time", () =>
+test("a crash of the leader plays an election step by step, and the repair plays in real time", () =>
   visit({ lang: "ko", theme: "dark" }, async (page) => {
-    await press(page, /^리더 크래시/);
-    await page.locator(".member--down").waitFor();
     const shown = await page.locator(".caption__text").evaluateHandle((caption) => {
       const texts = new Set();
       const observer = new MutationObserver(() => texts.add(caption.textContent));
       observer.observe(caption, { subtree: true, childList: true, characterData: true });
       return texts;
     });
-    await play(page);
+    await press(page, /^리더 강제 종료/);
+    await page.locator(".member--down").waitFor();
     await see(page, ".member--leader", "m1");
     await pause(page);
     const captions = await shown.evaluate((texts) => [...texts].join("\n"));
@@ -120,7 +119,6 @@ test("Play tells an election step by step, and can also run in real time", () =>
     await assertAccessible(page);
     await page.getByLabel("실시간으로 재생").check();
     await press(page, /^복구/);
-    await play(page);
     await page.locator(".ring__message--flies").first().waitFor({ state: "attached" });
     await page.locator(".member--down").waitFor({ state: "detached" });
   }));
@@ -217,7 +215,7 @@ for (const [at, name] of (isExhaustive ? await lessons("raft") : ["partition"]).
     }));
 }
 
-test("an old scene link opens its lesson, whose logs are those of the paper", () =>
+test("an old scene link opens its lesson with the logs of the paper, and a long log keeps its labels", () =>
   visit({ query: { view: "raft", scene: "figure-7" }, waitFor: ".raft--lesson" }, async (page) => {
     await page.locator(".player__steps button").nth(8).click();
     await idle(page);
@@ -226,4 +224,10 @@ test("an old scene link opens its lesson, whose logs are those of the paper", ()
     const lengths = await Promise.all(rows.map((row) => row.locator(".entry").count()));
     assert.deepEqual(lengths, [10, 9, 4, 11, 12, 7, 11]);
     assert.deepEqual(await violations(page, legible), []);
+
+    await page.evaluate(() => (location.hash = "example=snapshot"));
+    await see(page, ".player__head", /snapshot/i);
+    await page.locator(".player__steps button").nth(3).click();
+    await idle(page);
+    assert.deepEqual(await violations(page, [uncut(".entry")]), []);
   }));

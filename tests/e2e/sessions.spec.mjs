@@ -9,7 +9,7 @@ import { TEST_DATE, fixDate, installClock } from "./lib/clock.mjs";
 import { openFiles, savedFile } from "./lib/files.mjs";
 import { advance, uiText } from "./lib/player.mjs";
 import { isExhaustive } from "./lib/scope.mjs";
-import { button, chooseFromMenu, nodes, output, printed, run, toast } from "./lib/screen.mjs";
+import { button, chooseFromMenu, nodes, output, press, printed, run, see, toast } from "./lib/screen.mjs";
 import { fillStorage, quotaSetter, restoreTables, storedEntries } from "./lib/storage.mjs";
 import { playground, test } from "./lib/test.mjs";
 import { elapse, eventually, ready } from "./lib/wait.mjs";
@@ -222,6 +222,11 @@ test("only the oldest unedited sessions are evicted, and a failed write offers a
     const file = await savedFile(tab, () => button(warning, "Save as file").click());
     assert.match(file.text, /configmap early[^]*configmap late/);
 
+    await tab.locator("#learn-button").click();
+    await tab.locator(".learn__other", { hasText: /exam/i }).first().click();
+    await press(tab, uiText.en.exam);
+    await toast(tab, "exam could not be saved").waitFor();
+
     await device.makeRoom();
     await showRecent(tab);
     await eventually(async () => assert.match((await storedEntries(tab)).join(), /configmap late/));
@@ -254,7 +259,7 @@ test("an older tab catches up, and after a conflict the candidate chooses what i
     await rows(first).filter({ hasText: /delete deployment shop.*Copy/ }).waitFor();
   }));
 
-test("without a database the exam still works, and a look at the past costs no credit", () =>
+test("without a database the exam works, a look at the past costs no credit, and Recent says what it could not do", () =>
   onDevice(places["the exam"], async (device) => {
     const block = (tab) => tab.addInitScript(() => Object.defineProperty(globalThis, "indexedDB", { value: undefined }));
     const tab = await device.open("#example=image-pull", block);
@@ -264,6 +269,14 @@ test("without a database the exam still works, and a look at the past costs no c
     await tab.locator(".time-bar").getByRole("slider").first().press("Home");
     await output(tab, "image updated").waitFor({ state: "detached" });
     assert.match(await finishExam(tab), /^50%/);
+
+    await showRecent(tab);
+    await press(rows(tab), "Rename");
+    await tab.locator("#recent-answer:focus").press("Enter");
+    await see(tab, ".dialog__error", "did not store");
+    await press(tab, "Clear all…");
+    await press(tab, "Clear all");
+    await toast(tab, "may remain").waitFor();
   }));
 
 test("Recent opens, renames and deletes sessions by keyboard, and clears the device", () =>

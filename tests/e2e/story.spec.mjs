@@ -50,7 +50,7 @@ test("the first Apply follows one pod by keyboard and leads to the slider, and T
   playground.visit(fresh, async (/** @type {Page} */ page) => {
     await ready(page);
     await idle(page);
-    assert.equal((await page.locator(".time-bar__clock").innerText()).trim(), "");
+    assert.equal((await page.locator(".time-bar__age").innerText()).trim(), "");
     await page.locator("#apply").press("Enter");
     await see(page, ".caption__step", "2 of 8");
     const labels = await page.locator(".steps__word").allTextContents();
@@ -68,6 +68,7 @@ test("the first Apply follows one pod by keyboard and leads to the slider, and T
     await page.keyboard.press("Enter");
     await see(page, ".caption", "All 3 pods of storefront are ready.");
     await page.locator(".inspector").getByRole("slider").waitFor();
+    await see(page, ".time-bar__age", "Cluster age");
 
     await press(page.locator(".inspector"), /^Trace/);
     await see(page, ".caption", /1 of 8\s*kubectl sends the Deployment storefront/);
