@@ -107,6 +107,14 @@ test("Send users gives a ReplicaSet a Service, and a node port lets them in from
     await run(page, `kubectl patch service shop -p '{"spec":{"type":"NodePort"}}'`);
     await see(page, ".app-card--users", "outside");
     await see(page, ".app-node", /node port 3\d{4}/);
+
+    await run(page, "kubectl cordon node-1 node-2 node-3; kubectl scale replicaset shop --replicas=4");
+    await playUntil(page, page.locator("button.app-pill"));
+    await resize(page, sizes.phone);
+    await page.locator("#tab-stage").click();
+    await page.locator(".app-card__calls").first().waitFor();
+    await idle(page);
+    assert.deepEqual(await overlapping(page, ".app-pill", ".app-card__calls"), []);
   });
 });
 
@@ -149,8 +157,6 @@ test("an embed of Placement shows the requests to a node that is off, and the lo
     await see(page, ".app__note", "etcd has no leader");
     await eventually(async () => assert.deepEqual(await cutOff(page, ".app-node, .app-card, .users__count"), []));
     await assertAccessible(page);
-    await resize(page, sizes.phone);
-    assert.deepEqual(await overlapping(page, ".app-pill", ".app-card__calls"), []);
   });
 });
 
@@ -224,7 +230,6 @@ test("a phone scrolls to the cause of a failure, with the engine in a worker (ko
     await see(page, "[data-form=phone] .app-card--cause", "원인 보기");
     assert.equal(page.workers().length, 1);
     await eventually(async () => assert.deepEqual(await cutOff(page, ".app-card--cause, .users__count"), []));
-    assert.deepEqual(await overlapping(page, ".app-pill", ".app-card__calls"), []);
     await assertAccessible(page);
   });
 });

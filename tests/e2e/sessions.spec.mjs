@@ -223,7 +223,7 @@ test("only the oldest unedited sessions are evicted, and a failed write offers a
     assert.match(file.text, /configmap early[^]*configmap late/);
 
     await tab.locator("#learn-button").click();
-    await tab.locator(".learn__other", { hasText: /exam/i }).first().click();
+    await tab.locator('.learn__other[href$="practice"]').click();
     await press(tab, uiText.en.exam);
     await toast(tab, "exam could not be saved").waitFor();
 
