@@ -315,7 +315,10 @@ $ new old --annotation=kubernetes.io/ingress.class=nginx\naddon ingress-nginx";
         -p '[{"op": "add", "path": "/spec/template/spec/containers/0/args/-",
               "value": "--watch-ingress-without-class"}]'"#;
     let mut page = open(&(class.to_owned() + &tier("api", 80, "")), script);
-    for (line, taken) in [("true", "own old"), (patch, "own old bare")] {
+    // The controller writes its Service's address into the Ingresses that it takes.
+    let publish = r#"kubectl patch service ingress-nginx-controller -n ingress-nginx \
+        -p '{"spec": {"type": "NodePort"}}'"#;
+    for (line, taken) in [(publish, "own old"), (patch, "own old bare")] {
         run(&mut page, line, 150);
         for name in ["own", "other", "typo", "bare", "old"] {
             let address = &page.picture.objects[&ObjectId::new("Ingress", "default", name)].note;

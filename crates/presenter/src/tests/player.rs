@@ -165,7 +165,7 @@ fn a_challenge_hides_why_a_request_failed() {
 
 #[test]
 fn a_drill_that_a_script_starts_opens_in_the_player() {
-    let mut page = Page::opened("cluster kubeadm\nnodes 1\ndrill kubelet-stopped\nwait 5s\n");
+    let page = Page::opened("cluster kubeadm\nnodes 1\ndrill kubelet-stopped\nwait 5s\n");
     assert_eq!(page.step().phase, Phase::Working);
 }
 

@@ -59,7 +59,7 @@ fn lesson_starts_at_its_first_step_and_is_saved() {
     let workspace = Workspace { selected: Some(Subject::Script), ..Workspace::default() };
     let saved = page.host.save(&workspace, OpenAt::Current);
     let (steps, position) = (walkthrough(&page).steps, page.clock.position);
-    let mut other = Page::opened(saved.hash);
+    let other = Page::opened(saved.hash);
     assert_eq!((walkthrough(&other).steps, other.clock.position), (steps, position));
 }
 

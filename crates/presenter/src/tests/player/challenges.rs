@@ -49,8 +49,8 @@ fn every_challenge_is_one_task_with_its_message_and_its_evidence() {
 
 #[test]
 fn a_challenge_shows_its_evidence_and_hides_its_setup_also_after_a_reload() {
-    let mut page = Page::opened("example=image-pull");
-    let mut reloaded = Page::opened(link(&page.host));
+    let page = Page::opened("example=image-pull");
+    let reloaded = Page::opened(link(&page.host));
     for output in [page.output.join("\n"), reloaded.output.join("\n")] {
         assert!(output.contains("ImagePullBackOff"), "{output}");
         assert!(!output.contains("shop.yaml") && !output.contains("created"), "{output}");

@@ -178,7 +178,7 @@ fn a_link_opens_a_markdown_lesson_and_check_plays_its_attempts() {
     let markdown = "# 제목\n\n```orrery\ncluster bare\n```\n\n## A\n\n```orrery\ntask\n\
         $ kubectl create ns a\ngoal namespace/a\nalso $ kubectl create namespace a\n\
         wrong $ kubectl create ns a; kubectl delete events --all\n```\n\n### Goals\n\n- B\n";
-    let mut page = Page::opened(format!("#lesson={}", orrery_scenario::escape_token(markdown)));
+    let page = Page::opened(format!("#lesson={}", orrery_scenario::escape_token(markdown)));
     assert_eq!(page.player.as_ref().unwrap().title[0], "제목");
     let errors = check(&orrery_scenario::from_markdown("a.md", markdown).unwrap()).errors;
     let [error] = &errors[..] else { panic!("{errors:?}") };
