@@ -10,6 +10,8 @@ use crate::subject::ObjectId;
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Revision {
     pub number: u64,
+    /// What [`color`] takes. Unlike the number, it stays when a Deployment rolls back to it.
+    pub shade: u64,
     /// Whether the workload has a later one.
     pub is_old: bool,
 }
@@ -37,10 +39,39 @@ impl Rollouts {
     }
 }
 
-/// Returns the color of the pods of a revision. Revisions take turns between their workload's color
-/// and two that other workloads get late. There are three, because a rollback skips a number.
-pub const fn color(slot: OwnerSlot, revision: u64) -> OwnerSlot {
-    match (revision.saturating_sub(1) % 3, slot) {
+/// The number of colors between which the revisions of a workload take turns.
+const SHADES: u64 = 3;
+
+/// Returns a shade for each pod template, given all the revision numbers that it has had. A new
+/// template takes the next shade that differs from the one that it replaces.
+pub fn shades(templates: &[Vec<u64>]) -> Vec<u64> {
+    let mut rollouts = Vec::new();
+    for (template, numbers) in templates.iter().enumerate() {
+        rollouts.extend(numbers.iter().map(|number| (*number, template)));
+    }
+    crate::order::sort_by_key(&mut rollouts, |it| *it);
+    let mut shades = vec![0; templates.len()];
+    let mut newest = 0;
+    let mut replaced = 0;
+    let mut last_number = 0;
+    for (number, template) in rollouts {
+        // Templates that are no longer kept have had their turns.
+        let missing = (number - last_number).saturating_sub(1);
+        newest += missing % SHADES;
+        if shades[template] == 0 {
+            let collides = missing == 0 && (newest + 1) % SHADES == replaced % SHADES;
+            newest += if collides { 2 } else { 1 };
+            shades[template] = (newest - 1) % SHADES + 1;
+        }
+        replaced = shades[template];
+        last_number = number;
+    }
+    shades
+}
+
+/// Returns the color of a shade: the workload's own, or one of two that other workloads get late.
+pub const fn color(slot: OwnerSlot, shade: u64) -> OwnerSlot {
+    match (shade.saturating_sub(1) % SHADES, slot) {
         (0, _) => slot,
         (shade, OWNER_COLOURS..) => slot.saturating_add(shade as u8),
         (1, 1 | 6) | (2, 2 | 4) => 5,
@@ -54,6 +85,13 @@ pub const fn color(slot: OwnerSlot, revision: u64) -> OwnerSlot {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_rollback_keeps_its_shade_and_the_next_update_gets_another() {
+        assert_eq!(shades(&[vec![1, 3], vec![2]]), [1, 2]);
+        assert_eq!(shades(&[vec![1, 3, 5], vec![2], vec![4], vec![6]]), [1, 2, 3, 2]);
+        assert_eq!(shades(&[vec![3], vec![4], vec![u64::MAX]]), [3, 1, 3]);
+    }
 
     #[test]
     fn the_first_two_workloads_never_share_a_color() {

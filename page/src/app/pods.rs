@@ -81,7 +81,7 @@ pub(super) fn revisions(page: Page, card: &CardView) -> Option<AnyView> {
             (true, false) => texts::new_pods(count),
             (false, _) => texts::pods_of_revision(revision.number, count),
         };
-        let color = rollout::color(card.color.unwrap_or(0), revision.number);
+        let color = rollout::color(card.color.unwrap_or(0), revision.shade);
         let style = format!("--owner:var(--owner-{color})");
         let tip = lang.revision_number(revision.number);
         view! { <span class="app-card__revision" style=style data-tip=tip>{text.text(lang)}</span> }

@@ -34,7 +34,7 @@ pub fn CloseUp() -> impl IntoView {
     let color = memo(move || {
         let Some(view) = shown.get() else { return String::new() };
         let revision = page.store.rollouts.with(|it| it.revision(&view.pod.id));
-        let slot = rollout::color(view.pod.owner.slot, revision.map_or(0, |it| it.number));
+        let slot = rollout::color(view.pod.owner.slot, revision.map_or(0, |it| it.shade));
         format!("--owner:var(--owner-{slot})")
     });
     let successor = memo(move || shown.get()?.successor.clone());

@@ -58,7 +58,7 @@ fn rollout_colors(store: ViewStore) -> Option<(OwnerSlot, OwnerSlot)> {
     for (id, revision) in &rollouts.pods {
         let owner = store.pods.cell(id).map(|it| it.with_untracked(|pod| pod.owner.clone()));
         let Some(owner) = owner.filter(|it| it.id == only.workload) else { continue };
-        let color = rollout::color(owner.slot, revision.number);
+        let color = rollout::color(owner.slot, revision.shade);
         if revision.is_old { old.push(color) } else { new = Some(color) }
     }
     let new = new.filter(|it| !old.contains(it))?;

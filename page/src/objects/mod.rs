@@ -191,8 +191,8 @@ fn pod_cells(page: Page, id: &PodId) -> Cells {
     let status = move || cell.with(|pod| pod.status.to_string());
     let id = id.clone();
     let style = move || {
-        let revision = page.store.rollouts.with(|it| it.revision(&id)).map_or(0, |it| it.number);
-        format!("--owner:var(--owner-{})", color(slot, revision))
+        let shade = page.store.rollouts.with(|it| it.revision(&id)).map_or(0, |it| it.shade);
+        format!("--owner:var(--owner-{})", color(slot, shade))
     };
     Cells {
         name: view! {

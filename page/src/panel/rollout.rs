@@ -18,7 +18,7 @@ pub fn bar(page: Page, bar: RolloutBar) -> AnyView {
     let pods: u32 = groups.iter().map(|it| it.count).sum();
     let length = pods.max(bounds.map_or(1, |it| it.pods_max)).max(1);
     let cell = |group: &PodGroup, pods: u32| {
-        let owner = color(slot, group.revision.number);
+        let owner = color(slot, group.revision.shade);
         let style = format!("--owner:var(--owner-{owner});--pods:{pods}");
         let is_unready = !group.is_ready;
         view! { <i class="update__cell" class:update__cell--unready=is_unready style=style></i> }

@@ -148,8 +148,8 @@ impl Card {
     fn style(self) -> String {
         let containers = self.pod.with(|pod| pod.ready.1.into());
         let needs = Needs { containers, has_traffic: self.has_traffic.get() };
-        let revision = self.revision.get().map_or(0, |it| it.number);
-        let slot = rollout::color(self.pod.with(|pod| pod.owner.slot), revision);
+        let shade = self.revision.get().map_or(0, |it| it.shade);
+        let slot = rollout::color(self.pod.with(|pod| pod.owner.slot), shade);
         format!("--owner:var(--owner-{slot});--least-height:{:.0}", self.size.get().height(needs))
     }
 
@@ -164,7 +164,7 @@ impl Card {
             lang.pod_name(&pod.name, &status, &pod.owner.id.slash())
         });
         match self.revision.get() {
-            Some(Revision { number, is_old: true }) => {
+            Some(Revision { number, is_old: true, .. }) => {
                 format!("{name}, {} {}", lang.revision_old(), lang.revision_number(number))
             }
             _ => name,

@@ -5,7 +5,7 @@ use orrery_cluster::Cluster;
 use orrery_sim::{SharedSort, VecMap};
 use orrery_view::picture::Picture;
 use orrery_view::pod::{PodDisplayState, PodView};
-use orrery_view::rollout::{Revision, Rollout, Rollouts};
+use orrery_view::rollout::{Revision, Rollout, Rollouts, shades};
 use orrery_view::subject::ObjectId;
 
 use crate::names::resource_of;
@@ -16,10 +16,21 @@ pub(crate) const INPUTS: [Resource; 3] =
 
 /// The revisions of one workload.
 pub(crate) struct Revisions {
-    /// Each number by the name of its ReplicaSet or ControllerRevision.
-    pub numbers: Vec<(String, u64)>,
+    /// Each by the name of its ReplicaSet or ControllerRevision.
+    pub kept: Vec<(String, Revision)>,
     rollout: Rollout,
     has_old_pods: bool,
+}
+
+/// Returns the numbers that a ReplicaSet or ControllerRevision has had; the present one is last.
+pub(crate) fn numbers(object: &Object) -> Vec<u64> {
+    let meta = object.meta();
+    let present = match meta.annotation("deployment.kubernetes.io/revision") {
+        Some(text) => text.parse().ok(),
+        None => object.part("revision").as_int().and_then(|it| it.try_into().ok()),
+    };
+    let history = meta.annotation("deployment.kubernetes.io/revision-history").unwrap_or_default();
+    history.split(',').filter_map(|it| it.parse().ok()).chain(present).collect()
 }
 
 pub(crate) fn revisions_of(cluster: &Cluster, id: &ObjectId) -> Option<Revisions> {
@@ -30,38 +41,39 @@ pub(crate) fn revisions_of(cluster: &Cluster, id: &ObjectId) -> Option<Revisions
     };
     let workload =
         cluster.collection(resource_of(&id.kind)?)?.get(&Key::new(&id.namespace, &id.name))?;
-    let number = |object: &Object| {
-        object.meta().controller().filter(|it| it.kind == id.kind && it.name == id.name)?;
-        let number = match object.meta().annotation("deployment.kubernetes.io/revision") {
-            Some(text) => text.parse().ok()?,
-            None => object.to_value().at("revision").as_int()?.try_into().ok()?,
-        };
-        Some((object.name().to_owned(), number))
+    let is_owned = |object: &&Object| {
+        object.meta().controller().is_some_and(|it| it.kind == id.kind && it.name == id.name)
     };
-    let numbers = cluster.collection(kept_in)?.in_namespace(&id.namespace).filter_map(number);
+    let owned: Vec<&Object> =
+        cluster.collection(kept_in)?.in_namespace(&id.namespace).filter(is_owned).collect();
+    let templates: Vec<Vec<u64>> = owned.iter().map(|it| numbers(it)).collect();
+    let latest = templates.iter().filter_map(|it| it.last().copied()).max().unwrap_or(0);
+    let kept = shades(&templates).into_iter().enumerate().filter_map(|(at, shade)| {
+        let number = *templates[at].last()?;
+        Some((owned[at].name().to_owned(), Revision { number, shade, is_old: number < latest }))
+    });
     let value = workload.to_value();
     let wanted = value.at_path(&["spec", "replicas"]).as_int();
     let wanted = wanted.or(value.at_path(&["status", "desiredNumberScheduled"]).as_int());
     let rollout = Rollout { workload: id.clone(), ready: 0, wanted: wanted?.try_into().ok()? };
-    Some(Revisions { numbers: numbers.collect(), rollout, has_old_pods: false })
+    Some(Revisions { kept: kept.collect(), rollout, has_old_pods: false })
 }
 
 impl Revisions {
     pub(crate) fn of(&self, pod: &Object) -> Option<Revision> {
         let label = |name| pod.meta().label(name);
         let hash = label("pod-template-hash").or(label("controller-revision-hash"))?;
-        let number = self.numbers.iter().find(|(name, _)| name.ends_with(hash))?.1;
-        Some(Revision { number, is_old: self.numbers.iter().any(|(_, other)| *other > number) })
+        Some(self.kept.iter().find(|(name, _)| name.ends_with(hash))?.1)
     }
 
     /// Counts a pod of the workload, and returns its revision.
     fn add(&mut self, cluster: &Cluster, pod: &PodView) -> Option<Revision> {
         let object =
             cluster.collection(Resource::PODS)?.get(&Key::new(&pod.namespace, &pod.name))?;
-        let Revision { number, is_old } = self.of(object)?;
-        self.has_old_pods |= is_old && pod.look != PodDisplayState::Failed;
-        self.rollout.ready += u32::from(!is_old && pod.look == PodDisplayState::Ready);
-        Some(Revision { number, is_old })
+        let revision = self.of(object)?;
+        self.has_old_pods |= revision.is_old && pod.look != PodDisplayState::Failed;
+        self.rollout.ready += u32::from(!revision.is_old && pod.look == PodDisplayState::Ready);
+        Some(revision)
     }
 }
 

@@ -15,13 +15,13 @@ use crate::names::resource_of;
 
 /// Returns the bar of a workload that has pods of an old revision.
 pub(super) fn bar(cluster: &Cluster, id: &ObjectId, lang: Lang) -> Option<RolloutBar> {
-    let revisions = revisions_of(cluster, id).filter(|it| it.numbers.len() > 1)?;
+    let revisions = revisions_of(cluster, id).filter(|it| it.kept.len() > 1)?;
     let key = Key::new(&id.namespace, &id.name);
     let workload = cluster.collection(resource_of(&id.kind)?)?.get(&key)?;
     let is_owned = |pod: &&Object| {
         pod.meta().controller().is_some_and(|owner| {
             owner.uid == workload.uid()
-                || revisions.numbers.iter().any(|(name, _)| name == owner.name.as_str())
+                || revisions.kept.iter().any(|(name, _)| name == owner.name.as_str())
         })
     };
     let owned = cluster.collection(Resource::PODS)?.in_namespace(&id.namespace).filter(is_owned);
@@ -35,8 +35,7 @@ pub(super) fn bar(cluster: &Cluster, id: &ObjectId, lang: Lang) -> Option<Rollou
     let changed = pairs.position(|(old, new)| old.image != new.image).unwrap_or(0);
 
     // The new revision always has both groups, so that the rows below the bar stay in place.
-    let number = revisions.numbers.iter().map(|(_, number)| *number).max()?;
-    let latest = Revision { number, is_old: false };
+    let latest = revisions.kept.iter().find(|(_, revision)| !revision.is_old)?.1;
     let image = &template.spec.containers.get(changed)?.image;
     let empty =
         |revision, is_ready| PodGroup { revision, is_ready, count: 0, image: image.clone() };

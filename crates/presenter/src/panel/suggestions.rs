@@ -95,7 +95,7 @@ impl Suggester<'_> {
     /// Returns a workload's operations, but for Scale, which is a slider.
     fn operations(&self, id: &ObjectId) -> Vec<(String, ButtonAction)> {
         let revisions = revisions_of(self.session.cluster(), id);
-        let has_history = revisions.is_some_and(|it| it.numbers.len() > 1);
+        let has_history = revisions.is_some_and(|it| it.kept.len() > 1);
         let button = |MenuItem { label, act, .. }| match act {
             _ if !has_history && label == self.lang.action_rollout_undo() => None,
             MenuAction::AskReplicas(..) => None,

@@ -16,6 +16,7 @@ use orrery_view::subject::{ObjectId, is_system_namespace};
 
 use super::details;
 use crate::map::picture::PictureTracker;
+use crate::map::rollouts::numbers;
 
 struct Builder<'a> {
     pictures: &'a PictureTracker,
@@ -166,7 +167,7 @@ impl<'a> Builder<'a> {
         }
     }
 
-    /// Builds an object with all that it controls. `inherited` is the color of its owner.
+    /// Builds an object with all that it controls. `inherited` is the color that its owner gives it.
     fn object(&self, id: &ObjectId, inherited: Option<OwnerSlot>) -> Option<StoredObject> {
         let (_, stored) = self.pictures.stored(id)?;
         // An object may have come back under the name of a deleted one.
@@ -178,16 +179,23 @@ impl<'a> Builder<'a> {
         }
         let view = self.view(id);
         let detail = details::detail(&stored, view, self.endpoints.get(id).copied().unwrap_or(0));
-        let color = match (inherited, revision(&stored)) {
-            (Some(color), Some(revision)) if !id.is_system() => rollout::color(color, revision),
+        let color = match inherited {
+            Some(color) if id.kind == "ReplicaSet" && !id.is_system() => color,
             _ => view.and_then(|view| view.slot).unwrap_or(SYSTEM_COLOUR),
         };
         let mut ids = self.children.get(id).cloned().unwrap_or_default();
+        let revisions = |child: &ObjectId| match child.kind.as_str() {
+            "ReplicaSet" => {
+                self.pictures.stored(child).map(|it| numbers(&it.1)).unwrap_or_default()
+            }
+            _ => Vec::new(),
+        };
         orrery_view::order::sort_by_key(&mut ids, |child| {
-            let (entry, child) = self.pictures.stored(child)?;
-            Some((revision(&child), entry.create_revision))
+            Some((revisions(child).pop(), self.pictures.stored(child)?.0.create_revision))
         });
-        let children = ids.iter().filter_map(|child| self.object(child, Some(color))).collect();
+        let shades = rollout::shades(&Vec::from_iter(ids.iter().map(revisions)));
+        let child = |(child, shade)| self.object(child, Some(rollout::color(color, shade)));
+        let children = ids.iter().zip(shades).filter_map(child).collect();
         let plain = StoredObject::new(id.clone(), detail);
         let mut object = StoredObject { color, effect, children, ..plain };
         object.trouble = match view.and_then(|view| view.uncreated.clone()) {
@@ -216,11 +224,6 @@ impl<'a> Builder<'a> {
         let color = if owner.kind == "Deployment" { inherited } else { of_revision() };
         color.filter(|_| !pod.is_system()).unwrap_or(pod.owner.slot)
     }
-}
-
-/// Returns the revision of a Deployment's ReplicaSet.
-fn revision(object: &Object) -> Option<u64> {
-    object.meta().annotation("deployment.kubernetes.io/revision")?.parse().ok()
 }
 
 fn record(pod: &PodView, hides_causes: bool) -> StoredObject {
