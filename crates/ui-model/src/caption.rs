@@ -15,6 +15,10 @@ pub fn pods_state(picture: &Picture, rollouts: &Rollouts, lang: Lang) -> Option<
     };
     let own = picture.pods.values().filter(|pod| !pod.is_system());
     let (ended, pods): (Vec<&PodView>, Vec<&PodView>) = own.partition(has_ended);
+    // A count would call a pod ready that may be dead.
+    if let Some(pod) = pods.iter().find(|pod| pod.is_last_reported) {
+        return Some(texts::is_silent(&pod.name).brief(lang));
+    }
     let total = pods.len().max(wanted(picture, &pods));
     let problem = problem(picture, &pods);
     if total == 0 {
@@ -62,9 +66,6 @@ fn rolling_out(rollout: &Rollout, rollouts: &Rollouts, pods: &[&PodView]) -> Mes
 
 /// Names one pod or workload that the count alone would not explain.
 fn problem(picture: &Picture, pods: &[&PodView]) -> Option<Message> {
-    if let Some(pod) = pods.iter().find(|pod| pod.is_last_reported) {
-        return Some(texts::is_silent(&pod.name));
-    }
     if let Some(pod) = pods.iter().find(|pod| pod.look == PodDisplayState::Failed) {
         return Some(texts::has_status(&pod.name, &pod.status));
     }
@@ -82,4 +83,17 @@ pub fn emphasized(text: &str) -> Sentence {
         _ => TextSpan::Strong(part.into()),
     };
     text.split('`').enumerate().map(span).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_pods_of_a_silent_node_are_not_called_ready() {
+        let mut picture = orrery_view::sample::teaching();
+        picture.pods.values_mut().for_each(|pod| pod.is_last_reported = true);
+        let text = pods_state(&picture, &Rollouts::default(), Lang::En).unwrap();
+        assert!(text.contains("out of date") && !text.contains("ready"), "{text}");
+    }
 }

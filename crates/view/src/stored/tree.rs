@@ -121,8 +121,8 @@ fn row_sheet(cx: Context, workload: &StoredObject, row: &[&StoredObject], rect: 
     let is_latest = workload.children.last().is_some_and(|last| last.id == newest.id);
     let suffix = newest.id.name.strip_prefix(workload.id.name.as_str());
     let name = match suffix {
-        _ if is_revision => cx.say(if is_latest { Phrase::New } else { Phrase::Old }),
         _ if row.len() > 1 => String::new(),
+        _ if is_revision => cx.say(if is_latest { Phrase::New } else { Phrase::Old }),
         Some(suffix) => format!("…{}", suffix.trim_start_matches('-')),
         None => newest.id.name.to_string(),
     };
