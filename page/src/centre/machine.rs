@@ -32,7 +32,8 @@ pub fn at(page: Page, place: Place) -> AnyView {
 #[component]
 fn MachinePanels() -> impl IntoView {
     let page = page();
-    let drill = panel_memo(page, || Some(Topic::Drill));
+    // A lesson has its own hints and its own end.
+    let drill = panel_memo(page, move || (!page.store.has_lesson()).then_some(Topic::Drill));
     let machine = panel_memo(page, || Some(Topic::Machine));
     let has_drill = memo(move || drill.with(|panel| !panel.blocks.is_empty()));
     let is_logged_in = memo(move || page.store.shells.is_logged_in());
