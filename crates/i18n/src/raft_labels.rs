@@ -14,7 +14,7 @@ crate::texts! {
         "타임아웃까지 반복되는 하트비트를 한 단계로 묶기";
     TITLE = "How etcd agrees: Raft", "etcd가 합의하는 방법, Raft";
     ABOUT = "etcd stores a cluster’s objects on several members. They elect one leader, which commits a write only after a majority has it on disk.",
-        "etcd는 클러스터의 오브젝트를 여러 멤버에 저장합니다. 멤버들은 리더 하나를 선출하고, 리더는 과반의 디스크에 저장된 쓰기만 커밋합니다.";
+        "etcd는 클러스터의 오브젝트를 여러 멤버에 저장합니다. 멤버들은 리더 하나를 선출하고, 리더는 멤버 과반이 값을 디스크에 저장한 뒤에 커밋합니다.";
     GUIDE = "Press Next to take one step, or Play to watch.",
         "‘다음’으로 한 단계씩 보거나 ‘재생’으로 지켜보세요.";
     TRY = "Things to try", "해 볼 것";

@@ -13,10 +13,10 @@ crate::texts! {
         "리더가 없습니다. 당선되려면 {voters}표 중 {quorum}표가 필요합니다.";
     timers(list: &str) =
         "Time passes. Election timers, in ticks: {list}.",
-        "시간이 흐릅니다. 선출 타이머(틱): {list}";
+        "시간이 흐릅니다. 선출 타이머: {list}";
     timer(member: &str, elapsed: u64, timeout: u64) =
         "{member} at {elapsed} of {timeout}",
-        "{member} {elapsed}/{timeout}";
+        "{member}{은} {timeout}틱 중 {elapsed}틱 경과";
     more_timers(count: usize) = "and {count} more", "그 외 {count}개";
     heartbeats_cut(member: &str, peers: &str) =
         "{member} sends heartbeats, but they cannot reach {peers}.",
@@ -114,8 +114,8 @@ crate::texts! {
         "{member} is no longer the leader, so it ignores {sender}’s response.",
         "{member}{은} 더 이상 리더가 아니므로 {sender}의 응답을 무시합니다.";
     stores_vote(member: &str) =
-        "{member} writes its vote to disk before it tells anyone, so that a restart cannot make it vote twice.",
-        "{member}{이} 투표 내용을 알리기 전에 디스크에 기록합니다. 재시작해도 두 번 투표하지 않기 위해서입니다.";
+        "{member} has written its vote to disk, and only now tells others, so that a restart cannot make it vote twice.",
+        "{member}{이} 투표 내용을 디스크에 기록한 뒤에야 알립니다. 재시작해도 두 번 투표하지 않기 위해서입니다.";
     stores_term(member: &str, term: u64) =
         "{member} writes term {term} to disk.",
         "{member}{이} 임기 {term}{을} 디스크에 기록합니다.";
