@@ -104,8 +104,8 @@ impl Presenter {
         if self.work != Work::Idle {
             return None;
         }
-        let position = self.session.cluster().moment().position;
-        let (due, simulated) = self.derived.raft_playback.advance(budget, position)?;
+        let (due, simulated) =
+            self.derived.raft_playback.advance(budget, self.session.cluster())?;
         match due {
             Due::Wait => {}
             Due::Step => self.step(self.step_size, false),

@@ -2,6 +2,7 @@
 //!
 //! Invariant: it stops at the same positions as the Next button.
 
+use orrery_cluster::Cluster;
 use orrery_sim::Duration;
 use orrery_ui_model::intent::Intent;
 
@@ -9,6 +10,8 @@ use crate::work::Work;
 
 /// How long a step is shown at normal speed.
 const STEP_DURATION: Duration = Duration::from_millis(1200);
+/// How long the step is shown in which a member wins an election.
+const WIN_DURATION: Duration = Duration::from_millis(4800);
 
 #[derive(Default)]
 pub(crate) struct StepPlayback {
@@ -18,6 +21,8 @@ pub(crate) struct StepPlayback {
     from: Option<u64>,
     /// How long the present caption stays when playback starts.
     delay: Duration,
+    /// The leader's term in the last frame.
+    leader_term: Option<u64>,
 }
 
 /// What playback asks for next.
@@ -43,7 +48,7 @@ impl StepPlayback {
             | Intent::Branch(_) => *self = Self::default(),
             _ if intent.is_command() => {
                 let remaining = self.remaining.and(Some(STEP_DURATION));
-                *self = Self { remaining, from: None, delay: STEP_DURATION };
+                *self = Self { remaining, delay: STEP_DURATION, ..Self::default() };
             }
             _ => {}
         }
@@ -60,9 +65,19 @@ impl StepPlayback {
         }
     }
 
-    /// Spends up to `budget` on the step at `position`. Returns what is due, and the time spent.
-    pub(crate) fn advance(&mut self, budget: Duration, position: u64) -> Option<(Due, Duration)> {
-        let remaining = self.remaining?;
+    /// Spends up to `budget` on the cluster's last step. Returns what is due, and the time spent.
+    pub(crate) fn advance(
+        &mut self,
+        budget: Duration,
+        cluster: &Cluster,
+    ) -> Option<(Due, Duration)> {
+        let mut remaining = self.remaining?;
+        let position = cluster.moment().position;
+        let leader_term = super::leader(cluster).map(|it| it.node().term());
+        if self.from.is_some() && leader_term > self.leader_term {
+            remaining = WIN_DURATION;
+        }
+        self.leader_term = leader_term;
         if self.from == Some(position) {
             *self = Self::default();
             return Some((Due::End, Duration::ZERO));
@@ -71,7 +86,8 @@ impl StepPlayback {
             self.remaining = Some(remaining - budget);
             return Some((Due::Wait, budget));
         }
-        *self = Self { remaining: Some(STEP_DURATION), from: Some(position), ..Self::default() };
+        self.remaining = Some(STEP_DURATION);
+        self.from = Some(position);
         Some((Due::Step, remaining))
     }
 }

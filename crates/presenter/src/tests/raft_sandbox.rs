@@ -115,7 +115,8 @@ fn play_shows_each_step_of_an_election_for_about_a_second() {
     played.send(Intent::Play);
     assert!(watch(&mut played, 1).is_empty() && played.caption().starts_with("You crashed"));
     let captions = watch(&mut played, 30);
-    assert!(played.clock.playing && captions.len() == 25, "{captions:#?}");
+    // The win takes the time of four steps.
+    assert!(played.clock.playing && captions.len() == 22, "{captions:#?}");
     assert!(captions.iter().any(|it| it.contains("wins term 3")), "{captions:#?}");
     for caption in captions {
         assert_eq!(caption, stepped.next_step());
