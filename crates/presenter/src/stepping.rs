@@ -247,6 +247,9 @@ impl Stepping {
             }
             _ => Some(raft::steps::leadership(cx.session.cluster())),
         };
+        if explained.as_ref().is_some_and(|it| it.is_idle) {
+            step.parts.clear();
+        }
         step.deed = explained.map(RaftStep::into_event).or(step.deed);
         step
     }

@@ -201,3 +201,13 @@ fn export_gives_the_cluster_behind_the_sandbox_also_after_a_reload() {
     assert_eq!(page.raft.troupe, SandboxMembers::Alone(3));
     assert_eq!(page.host.export(), script);
 }
+
+#[test]
+fn no_member_is_highlighted_while_only_timers_advance() {
+    let mut page = sandbox(1, 3);
+    page.perform(Intent::Raft(RaftAction::Member("m3".into(), MemberAction::Crash)));
+    step_until(&mut page, "Time passes");
+    assert!(page.step.parts.is_empty());
+    step_until(&mut page, "runs out");
+    assert_eq!(page.step.parts.len(), 1);
+}

@@ -31,12 +31,14 @@ type Node = RawNode<Proposal<Stored>>;
 pub(crate) struct RaftStep {
     /// The stage of the user's write, and the last log index that has reached it; 0 if it has none.
     pub stage: Option<(WriteStage, u64)>,
+    /// Whether only the timers advance, so that no member is highlighted.
+    pub is_idle: bool,
     text: Bilingual<SmolStr>,
 }
 
 impl RaftStep {
     pub(crate) fn new(message: impl Into<Message>) -> Self {
-        Self { stage: None, text: message.into().brief_in_both() }
+        Self { stage: None, is_idle: false, text: message.into().brief_in_both() }
     }
 
     /// Appends another sentence.
@@ -169,7 +171,7 @@ fn lost(cluster: &Cluster, message: &Summary) -> RaftStep {
         let kind = lang.spell_out_raft_label(&label).unwrap_or_else(|| label.to_string());
         template(to, from, &kind).brief(lang).into()
     });
-    RaftStep { stage: None, text }
+    RaftStep { stage: None, is_idle: false, text }
 }
 
 /// Explains the record that ends a write of etcdctl: its response, or its failure.
@@ -291,5 +293,5 @@ fn timers(cluster: &Cluster) -> Option<RaftStep> {
         let list: Vec<&str> = timers.iter().map(|it| lang.pick(it).as_str()).collect();
         texts::timers(&list.join(", ")).brief(lang).into()
     });
-    (!nodes.is_empty()).then_some(RaftStep { stage: None, text })
+    (!nodes.is_empty()).then_some(RaftStep { stage: None, is_idle: true, text })
 }
