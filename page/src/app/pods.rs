@@ -2,7 +2,6 @@
 
 use leptos::prelude::*;
 
-use crate::actions::open_actions_at;
 use crate::derived::{distinct, memo};
 use crate::map::keyboard;
 use crate::page::Page;
