@@ -4,6 +4,7 @@ use js_sys::futures::JsFuture;
 use js_sys::{Array, Function, Object, Reflect, Uint8Array};
 use leptos::attr::Attribute;
 use leptos::attr::custom::custom_attribute;
+use leptos::html::Div;
 use leptos::prelude::*;
 use wasm_bindgen::prelude::Closure;
 use wasm_bindgen::{JsCast, JsValue};
@@ -142,12 +143,15 @@ pub fn prefers_reduced_motion() -> bool {
 
 /// Calls `callback` with the inner width and height of `element`, initially, on every resize and
 /// for printing, until the calling component is unmounted.
-pub fn on_resize(element: &Element, callback: impl Fn(f64, f64) + 'static) {
-    let watched = element.clone();
-    let report = Closure::<dyn Fn()>::new(move || {
-        callback(f64::from(watched.client_width()), f64::from(watched.client_height()));
+pub fn on_resize(element: NodeRef<Div>, callback: impl Fn(f64, f64) + Copy + 'static) {
+    Effect::new(move || {
+        let Some(element) = element.get().map(Element::from) else { return };
+        let watched = element.clone();
+        let report = Closure::<dyn Fn()>::new(move || {
+            callback(f64::from(watched.client_width()), f64::from(watched.client_height()));
+        });
+        observe_size(element, report);
     });
-    observe_size(element.clone(), report);
 }
 
 fn observe_size(element: Element, report: Closure<dyn Fn()>) {

@@ -213,9 +213,9 @@ fn measure(frame: NodeRef<Div>) -> RwSignal<(f64, f64)> {
     Effect::new(move || {
         if let Some(frame) = frame.get() {
             resize(frame.client_width().into(), frame.client_height().into());
-            dom::on_resize(&frame, resize);
         }
     });
+    dom::on_resize(frame, resize);
     size
 }
 

@@ -43,12 +43,8 @@ fn Log(filter: RwSignal<StreamFilter>) -> impl IntoView {
         let query = StreamQuery { filter: filter.get(), first: rows.start, count: rows.len() };
         page.send(Intent::Stream(query));
     });
-    Effect::new(move || {
-        if let Some(element) = list.get() {
-            dom::on_resize(&element, move |_, height| {
-                viewport.update(|viewport| viewport.height_px = height);
-            });
-        }
+    dom::on_resize(list, move |_, height| {
+        viewport.update(|viewport| viewport.height_px = height);
     });
     follow_current_row(page, list, viewport);
     view! {

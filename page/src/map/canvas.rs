@@ -19,11 +19,7 @@ pub(super) fn canvas(page: Page, is_still: bool) -> AnyView {
     let store = page.store;
     let viewport: NodeRef<html::Div> = NodeRef::new();
     let size = RwSignal::new(dom::window_size());
-    Effect::new(move || {
-        if let Some(element) = viewport.get() {
-            dom::on_resize(&element, move |width, height| set_if_changed(size, (width, height)));
-        }
-    });
+    dom::on_resize(viewport, move |width, height| set_if_changed(size, (width, height)));
     let scene = Scene::new(store, size, is_still);
     if !is_still {
         keyboard::keep_tab_stop(page, scene);

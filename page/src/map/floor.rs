@@ -23,11 +23,7 @@ pub(super) fn floor(
 ) -> AnyView {
     let element: NodeRef<html::Div> = NodeRef::new();
     let area = RwSignal::new(Rect::default());
-    Effect::new(move || {
-        if let Some(element) = element.get() {
-            dom::on_resize(&element, move |w, h| set_if_changed(area, Rect::new(0.0, 0.0, w, h)));
-        }
-    });
+    dom::on_resize(element, move |w, h| set_if_changed(area, Rect::new(0.0, 0.0, w, h)));
     let seats = Memo::new(move |before: Option<&Vec<Option<PodId>>>| {
         seats::assign(before.map_or(&[][..], Vec::as_slice), &pods.get(), count.get())
     });

@@ -25,11 +25,7 @@ pub fn Ring() -> impl IntoView {
     provide_context(RwSignal::new(None::<Drag>));
     let node = NodeRef::<html::Div>::new();
     let size = RwSignal::new(RING);
-    Effect::new(move || {
-        if let Some(element) = node.get() {
-            dom::on_resize(&element, move |width, height| size.set((width, height)));
-        }
-    });
+    dom::on_resize(node, move |width, height| size.set((width, height)));
     let layout = memo(move || {
         let (count, name_chars) = members.get();
         RingLayout::beside_client(count, name_chars, size.get())

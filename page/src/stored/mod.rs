@@ -65,11 +65,7 @@ pub fn Stored() -> impl IntoView {
     let page = page();
     let root = NodeRef::<leptos::html::Div>::new();
     let size = RwSignal::new((0.0, 0.0));
-    Effect::new(move || {
-        if let Some(root) = root.get() {
-            dom::on_resize(&root, move |width, height| set_if_changed(size, (width, height)));
-        }
-    });
+    dom::on_resize(root, move |width, height| set_if_changed(size, (width, height)));
     let marked = distinct(move || page.store.step.with(|step| step.changed.clone()));
     let outlines_app = memo(move || page.store.focus.with(|it| it.shows(Part::ControlPlane)));
     let picture = Picture::new(memo(move || {

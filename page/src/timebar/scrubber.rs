@@ -108,11 +108,7 @@ pub fn Scrubber(start: ReadSignal<Duration>) -> impl IntoView {
 fn scale(page: Page, node: NodeRef<html::Div>, start: ReadSignal<Duration>) -> Memo<Scale> {
     let lanes = page.store.lanes;
     let width = RwSignal::new(700.0);
-    Effect::new(move || {
-        if let Some(element) = node.get() {
-            dom::on_resize(&element, move |new, _| _ = width.try_set(new));
-        }
-    });
+    dom::on_resize(node, move |new, _| _ = width.try_set(new));
     Effect::new(move || {
         let now = page.store.clock.with(|clock| clock.time);
         let extent = lanes.with_untracked(|lanes| lanes.extent());

@@ -113,11 +113,7 @@ pub fn LargeMap() -> impl IntoView {
 fn Zones(map: MapState) -> impl IntoView {
     let viewport: NodeRef<html::Div> = NodeRef::new();
     let size = RwSignal::new((700, 500));
-    Effect::new(move || {
-        if let Some(element) = viewport.get() {
-            dom::on_resize(&element, move |width, height| size.set((width as u32, height as u32)));
-        }
-    });
+    dom::on_resize(viewport, move |width, height| size.set((width as u32, height as u32)));
     let names = distinct(move || match map.zone.get() {
         Some(zone) => vec![zone],
         None => map.overview().zones.iter().map(|zone| zone.name.clone()).collect(),
