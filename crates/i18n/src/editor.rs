@@ -43,7 +43,6 @@ crate::texts! {
     DOES_NOT_FIT = "The editor cannot make this change to the text.",
         "현재 내용에는 이 수정을 반영할 수 없습니다.";
     CHANGE_FILE = "Change the file", "파일에 반영";
-    CANCEL = "Cancel", "취소";
 }
 
 /// Returns the number of problems, and what the list does not say about the verdict. `has_failed`

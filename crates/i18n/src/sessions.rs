@@ -18,7 +18,6 @@ crate::texts! {
     NAME = "Name", "이름";
     RENAME = "Rename", "이름 변경";
     DELETE = "Delete", "삭제";
-    CANCEL = "Cancel", "취소";
     delete_question(title: &str) = "Delete “{title}”?", "‘{title}’ 작업을 삭제할까요?";
     CLEAR_MENU = "Clear all…", "모두 지우기…";
     CLEAR = "Clear all", "모두 지우기";

@@ -24,7 +24,6 @@ crate::texts! {
         lesson. Nothing is sent: give one of them to your teacher.",
         "링크와 파일에는 이름과 이 레슨에서 한 작업이 모두 담깁니다. 자동으로 전송되지 않으니 둘 중 \
          하나를 강사에게 전달하세요.";
-    COPY_LINK = "Copy link", "링크 복사";
     LINK = "Link to your work", "제출 링크";
     link_is_long(length: usize) =
         "The link has {length} characters. If a chat or a form cuts it, use the file.",

@@ -67,7 +67,7 @@ pub fn dialog(page: Page, open: RwSignal<Option<Fixing>>, history: FixHistory) -
                 {move || page.store.fix_preview.get().map(|it| preview(&it, lang))}
             </div>
             <div class="dialog__foot">
-                <Button on_click=move |_| open.set(None)>{texts::CANCEL[lang]}</Button>
+                <Button on_click=move |_| open.set(None)>{lang.cancel()}</Button>
                 <button
                     type="button"
                     class="button button--primary"

@@ -43,7 +43,7 @@ fn labels(lang: Lang) -> JsValue {
         ("steps", texts::STEPS[lang]),
         ("video", texts::VIDEO[lang]),
         ("animation", texts::ANIMATION[lang]),
-        ("cancel", texts::CANCEL[lang]),
+        ("cancel", lang.cancel()),
         ("canceled", texts::CANCELED[lang]),
         ("saved", texts::SAVED[lang]),
         ("webm", texts::WEBM[lang]),

@@ -67,7 +67,7 @@ pub fn hand_in_dialog(workspace: Workspace) -> AnyView {
             />
             <p role="status">{status}</p>
             <div class="dialog__foot">
-                <Button disabled=is_unnamed on_click=copy>{texts::COPY_LINK[lang]}</Button>
+                <Button disabled=is_unnamed on_click=copy>{lang.share_copy()}</Button>
                 <Button kind=ButtonKind::Primary disabled=is_unnamed on_click=save>
                     {lang.save_file()}
                 </Button>

@@ -165,7 +165,7 @@ impl Recent {
                     on:input=move |event| name.set(event_target_value(&event))
                     on:focus=dom::select_text
                 />
-                {button(texts::CANCEL[lang], false, cancel)}
+                {button(lang.cancel(), false, cancel)}
                 <button type="submit" class="button button--primary">{texts::RENAME[lang]}</button>
             </form>
         }
@@ -223,7 +223,7 @@ impl Recent {
             <div class="recent__question" role="group" aria-labelledby="recent-question">
                 <p id="recent-question">{text}</p>
                 <button type="button" class="button" id=ANSWER on:click=move |_| self.close_question(opener.clone())>
-                    {texts::CANCEL[self.lang]}
+                    {self.lang.cancel()}
                 </button>
                 <button type="button" class="button button--danger" on:click=move |_| on_confirm()>
                     {verb[self.lang]}
