@@ -57,7 +57,7 @@ impl Message {
 
     /// Returns the brief text in English and in Korean.
     pub fn brief_in_both(self) -> Bilingual<SmolStr> {
-        [Lang::En, Lang::Ko].map(|lang| self.brief(lang).into())
+        crate::in_each(|lang| self.brief(lang).into())
     }
 
     /// Returns the text as spans: backticks enclose code, asterisks the key phrase, and brackets a

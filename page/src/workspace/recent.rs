@@ -12,7 +12,7 @@ use crate::player::button;
 use crate::storage::StorageError;
 use crate::widgets::Modal;
 use crate::{learn, url};
-use orrery_i18n::{Lang, sessions as texts};
+use orrery_i18n::{Lang, Texts, sessions as texts};
 use orrery_sessions::Entry;
 
 /// The `id` of the element that takes the focus when a question appears.
@@ -104,7 +104,7 @@ impl Recent {
             page.dialog.set(None);
             learn::open_stored(page, id);
         };
-        let action = move |text: [&'static str; 2], question: fn(String) -> Question| {
+        let action = move |text: Texts, question: fn(String) -> Question| {
             view! {
                 <button
                     type="button"
@@ -216,7 +216,7 @@ impl Recent {
         self,
         text: String,
         opener: String,
-        verb: [&'static str; 2],
+        verb: Texts,
         on_confirm: Box<dyn Fn()>,
     ) -> AnyView {
         view! {

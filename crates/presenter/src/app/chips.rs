@@ -5,7 +5,7 @@
 use orrery_api::{Object, Resource, Step, Value};
 use orrery_apiserver::printers;
 use orrery_app::{Attachment, Breakage, BrokenReference, Callee, ObjectRef, Objects, Workload};
-use orrery_i18n::{Lang, Message, app as texts};
+use orrery_i18n::{Message, app as texts, in_each};
 use orrery_sim::Time;
 use orrery_view::app::{Chip, ChipKind, Words};
 
@@ -19,7 +19,7 @@ fn with_kind(resource: Resource, text: &dyn Fn(&str) -> Message) -> Words {
         Resource::PERSISTENTVOLUMECLAIMS => "PVC",
         other => other.info().kind,
     };
-    [Lang::En, Lang::Ko].map(|lang| text(lang.kind_name(kind)).brief(lang).into())
+    in_each(|lang| text(lang.kind_name(kind)).brief(lang).into())
 }
 
 fn plain(value: &Value) -> String {

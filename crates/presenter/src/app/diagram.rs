@@ -6,7 +6,7 @@ use orrery_api::types::Service;
 use orrery_api::{Key, Resource};
 use orrery_app::{Call, Callee, Entry, EntryKind, Graph, ObjectRef, Objects, SourceKind, Workload};
 use orrery_cluster::Cluster;
-use orrery_i18n::{Lang, app as texts};
+use orrery_i18n::{Lang, app as texts, in_each};
 use orrery_sim::{SharedSort, VecMap};
 use orrery_view::app::{AppView, CardKind, CardView, EdgeKind, EdgeView};
 
@@ -177,7 +177,7 @@ impl Diagram {
             kind,
             name: id.name.clone(),
             namespace: id.namespace.clone(),
-            subtitle: [Lang::En, Lang::Ko].map(|lang| lang.kind_name(&id.kind).to_owned()),
+            subtitle: in_each(|lang| lang.kind_name(&id.kind).to_owned()),
             object: (!is_missing).then_some(id),
             ..CardView::default()
         });
@@ -322,7 +322,7 @@ impl Diagram {
         let has_namespaces = cards.windows(2).any(|pair| pair[0].namespace != pair[1].namespace);
         for card in cards {
             card.chips.shared_sort_by_key(|chip| chip.kind);
-            card.subtitle = [Lang::En, Lang::Ko].map(|lang| subtitle(card, has_namespaces, lang));
+            card.subtitle = in_each(|lang| subtitle(card, has_namespaces, lang));
         }
     }
 }

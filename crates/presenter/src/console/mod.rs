@@ -12,7 +12,7 @@ use smol_str::SmolStr;
 
 use orrery_cluster::{Cluster, Command, Session};
 use orrery_diagnosis::hints::{RunHint, of_command};
-use orrery_i18n::Lang;
+use orrery_i18n::{Lang, in_each};
 use orrery_protocol::host::Change;
 use orrery_terminal::{
     self as terminal, Run, RunStart, RunState, ShellAction, ShellView, Stream, Terminal,
@@ -342,10 +342,9 @@ fn line_views(
 
 /// Returns a hint with its button, in each language.
 fn hint_lines(hint: &RunHint) -> [Line; 2] {
-    [Lang::En, Lang::Ko].map(|lang| {
-        let at = lang as usize;
-        let text = [orrery_i18n::hints::PREFIX[at], &hint.text[at]].concat();
-        Line::with_button(lang, &text, &hint.label[at], &hint.line)
+    in_each(|lang| {
+        let text = [orrery_i18n::hints::PREFIX[lang], &hint.text[lang]].concat();
+        Line::with_button(lang, &text, &hint.label[lang], &hint.line)
     })
 }
 
