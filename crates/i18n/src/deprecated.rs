@@ -180,4 +180,8 @@ messages! {
     failure_of(number: u64, all: u64) =
         format!("Failure {number} of {all}"), format!("실패 {all}건 중 {number}번째");
     save_lesson_draft = "Save as lesson draft", "레슨 초안으로 저장";
+    view_network = "Network", "네트워크";
+    network_rules_hint = "written by kube-proxy", "kube-proxy가 작성";
+    network_filter = "Find a Service", "서비스 찾기";
+    gets_no_requests = "gets no traffic", "트래픽을 받지 않음";
 }

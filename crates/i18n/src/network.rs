@@ -10,10 +10,8 @@ use orrery_view::network::{
 const REASONS_MAX: usize = 4;
 
 messages! {
-    view_network = "Network", "네트워크";
     network_clients = "Clients", "클라이언트";
     network_rules = "Node rules", "노드의 규칙";
-    network_rules_hint = "written by kube-proxy", "kube-proxy가 작성";
     network_requests = "Requests", "요청";
     network_empty = "No Services yet", "아직 서비스 없음";
     network_empty_hint =
@@ -22,11 +20,9 @@ messages! {
         "서비스는 여러 파드에 DNS 이름과 IP 하나를 제공합니다. 이 예제는 서비스와 클라이언트 \
          파드를 만듭니다.";
     network_no_requests = "No requests yet.", "아직 보낸 요청이 없습니다.";
-    network_filter = "Find a Service", "서비스 찾기";
     all_allowed = "all allowed", "모두 허용";
     all_others = "all others", "그 외 모두";
     all_denied = "all denied", "모두 차단";
-    gets_no_requests = "gets no traffic", "트래픽을 받지 않음";
     rule_matched = "matched", "일치";
     matched_rules = "Matched rules", "일치한 규칙 원문";
     rules_none = "no rules", "규칙 없음";
