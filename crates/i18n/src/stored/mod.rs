@@ -87,7 +87,7 @@ fn plural(kind: &str) -> String {
     }
 }
 
-fn count_of(count: usize, noun: &str, lang: Lang) -> String {
+pub(crate) fn count_of(count: usize, noun: &str, lang: Lang) -> String {
     match (lang, count) {
         (Lang::Ko, _) => format!("{noun} {count}개"),
         (Lang::En, 1) => format!("1 {noun}"),

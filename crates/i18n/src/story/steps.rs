@@ -205,18 +205,9 @@ const fn verb(verb: Verb) -> Texts {
 /// Returns the objects of a write: `ReplicaSet web-1`, `3 Pods`.
 fn objects(ObjectWrites { count, first, .. }: &ObjectWrites, lang: Lang) -> Sentence {
     let kind = lang.kind_name(&first.kind);
-    match lang {
-        _ if *count == 1 => object(kind, &first.name).sentence(lang, &[first.clone().into()]),
-        Lang::En => verbatim(&format!("{count} {}", plural(kind))),
-        Lang::Ko => verbatim(&format!("{kind} {count}개")),
-    }
-}
-
-fn plural(kind: &str) -> String {
-    match kind.strip_suffix('y') {
-        Some(stem) if !stem.ends_with('a') => format!("{stem}ies"),
-        _ if kind.ends_with('s') => kind.to_owned(),
-        _ => format!("{kind}s"),
+    match count {
+        1 => object(kind, &first.name).sentence(lang, &[first.clone().into()]),
+        _ => verbatim(&crate::stored::count_of(*count as usize, kind, lang)),
     }
 }
 
