@@ -8,10 +8,10 @@ use crate::dom;
 use crate::page::{Page, page};
 use crate::text::t;
 use crate::widgets::{Button, ButtonKind, Modal, number};
-use orrery_i18n::{Lang, application};
+use orrery_i18n::{Lang, Message, application, inspector};
 use orrery_ui_model::actions::MenuAction;
 use orrery_ui_model::intent::Intent;
-use orrery_ui_model::operations::set_image_command;
+use orrery_ui_model::operations::{images_to_try, set_image_command};
 use orrery_view::subject::ObjectId;
 
 #[component]
@@ -59,10 +59,30 @@ pub fn SetImageDialog(
             </label>
         }
     };
+    let offer = move |text: fn(&str) -> Message, image: SmolStr| {
+        let text = text(&image).text(page.lang.get_untracked());
+        let choose = move |_| {
+            images.update(|all| all[0].1 = image.clone());
+            if let Some(field) = first.get_untracked() {
+                field.set_value(&image);
+            }
+        };
+        view! { <button type="button" class="button" on:click=choose>{text}</button> }
+    };
+    let hint = match current.first().and_then(|(_, image)| images_to_try(image)) {
+        Some([working, missing]) => view! {
+            <div class="info-panel__buttons">
+                {offer(inspector::working_image, working)}
+                {offer(inspector::missing_image, missing)}
+            </div>
+        }
+        .into_any(),
+        None => view! { <p class="keys__note">{t(Lang::set_image_hint)}</p> }.into_any(),
+    };
     view! {
         <Modal title=title>
             {current.into_iter().enumerate().map(field).collect_view()}
-            <p class="keys__note">{t(Lang::set_image_hint)}</p>
+            {hint}
             <div>
                 <p class="keys__note">{t(Lang::runs_in_terminal)}</p>
                 <p class="dialog__command">{command}</p>

@@ -15,6 +15,9 @@ crate::texts! {
     RESERVED_CPU = "Reserved CPU", "예약된 CPU";
     RESERVED_MEMORY = "Reserved memory", "예약된 메모리";
 
+    IMAGE = "Image", "이미지";
+    working_image(image: &str) = "Another version: {image}", "다른 버전: {image}";
+    missing_image(image: &str) = "A tag that fails: {image}", "없는 태그: {image}";
     ROLLING_UPDATE = "Rolling update", "롤링 업데이트";
     strategy(name: &str) = "Update strategy: {name}", "업데이트 전략: {name}";
     pods_now(count: u32) = "Pods: {count}", "파드 {count}개";

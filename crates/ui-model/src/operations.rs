@@ -32,6 +32,18 @@ fn of_host(picture: &Picture, name: &SmolStr, lang: Lang) -> Vec<MenuItem> {
     items
 }
 
+/// Returns another version of a web server of the examples, and one that does not exist.
+pub fn images_to_try(image: &str) -> Option<[SmolStr; 2]> {
+    let name = image.split(':').next()?;
+    let versions = match name {
+        "httpd" => ["httpd:2.4.62-alpine", "httpd:2.4.63-alpine"],
+        "nginx" => ["nginx:1.28", "nginx:1.29"],
+        _ => return None,
+    };
+    let other = versions.into_iter().find(|it| *it != image)?;
+    Some([other.into(), format!("{name}:nope").into()])
+}
+
 /// Returns the command line that sets the images of containers, given by name.
 pub fn set_image_command(id: &ObjectId, images: &[(SmolStr, SmolStr)]) -> String {
     let pair = |(name, image): &(SmolStr, SmolStr)| match image

@@ -7,6 +7,7 @@ use crate::derived::memo;
 use crate::page::{Page, page};
 use crate::panel::application::application;
 use crate::panel::{blocks, panel_memo};
+use crate::text::t;
 use orrery_i18n::inspector as texts;
 use orrery_ui_model::panel::{Block, Panel, Topic};
 use orrery_view::subject::ObjectId;
@@ -39,9 +40,20 @@ pub fn Workload(id: ObjectId) -> impl IntoView {
     let rollout = memo(move || blocks_of(panel, |it| matches!(it, Block::Rollout(_))));
     let suggestions = memo(move || blocks_of(panel, |it| matches!(it, Block::Suggestions(..))));
     let can_scale = id.kind != "DaemonSet";
+    let workload = id.clone();
+    let images = memo(move || {
+        page.store.objects.track_keys();
+        let containers = page.store.objects.cell(&workload)?.with(|it| it.containers.clone());
+        let images: Vec<&str> = containers.iter().map(|(_, image)| image.as_str()).collect();
+        (!images.is_empty()).then(|| images.join(", "))
+    });
     view! {
         <div class="application inspector__workload">
             {can_scale.then(|| view! { <Replicas id=id/> })}
+            <div class="inspector__section inspector__image" hidden=move || images.get().is_none()>
+                <h3>{t(|lang| texts::IMAGE[lang])}</h3>
+                <code>{move || images.get()}</code>
+            </div>
             <div class="info-panel">{move || blocks::all(page, problems.get())}</div>
             {move || blocks::all(page, rollout.get())}
             {move || blocks::all(page, suggestions.get())}

@@ -108,6 +108,19 @@ fn every_sentence_is_about_the_highlighted_pod() {
 }
 
 #[test]
+fn of_the_images_to_try_the_first_runs_and_the_second_fails() {
+    let offered = |image: &str| orrery_ui_model::operations::images_to_try(image).unwrap();
+    for [first, missing] in ["httpd", "nginx"].map(offered) {
+        let [second, _] = offered(&first);
+        for (image, end) in [(first, "Ready"), (second, "Ready"), (missing, "Problem")] {
+            let mut page = Page::of(Config::teaching(1));
+            press_apply(&mut page, &workload("Deployment", 1, &format!("image: '{image}'")));
+            assert!(check_story(&mut page).ends_with(end), "{image}");
+        }
+    }
+}
+
+#[test]
 fn other_kinds_have_their_own_steps() {
     let pod = "apiVersion: v1\nkind: Pod\nmetadata: {name: web}\nspec:
   initContainers: [{name: setup, image: busybox, command: [sleep, '1']}]
