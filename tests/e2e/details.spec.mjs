@@ -76,7 +76,7 @@ test("a bad update and then a crash are explained and repaired while time goes o
     await assertAccessible(page);
     await press(details, "Why");
     await see(details, ".walkthrough", "kubectl set image");
-    await details.getByRole("tab", { name: "Overview" }).click();
+    await details.getByRole("tab", { name: "Manage" }).click();
     await press(details.locator(".application__next"), "Roll back");
     await details.locator(".update").waitFor({ state: "detached" });
 

@@ -5,13 +5,15 @@ use orrery_view::subject::{Location, Part, Subject};
 use crate::Texts;
 
 crate::texts! {
-    OVERVIEW = "Overview", "개요";
+    MANAGE = "Manage", "관리";
     kind_in(kind: &str, namespace: &str) =
         "{kind} in namespace {namespace}", "{namespace} 네임스페이스의 {kind}";
     ready_of(ready: u32, wanted: u32) = "{ready} of {wanted} ready", "{wanted}개 중 {ready}개 준비됨";
     REPLICAS_FIELD = "Number of replicas", "레플리카 수";
     scaled_by(owner: &str) = "Deployment {owner} controls this number, and overrides a change.",
         "이 값은 디플로이먼트 {owner}{이} 관리하므로 바꿔도 다시 조정됩니다.";
+    CORDON_AND_DRAIN = "Cordon keeps new pods away. Drain also evicts those here.",
+        "Cordon은 새 파드의 배정을 막고, Drain은 기존 파드도 축출합니다.";
     RESERVED_CPU = "Reserved CPU", "예약된 CPU";
     RESERVED_MEMORY = "Reserved memory", "예약된 메모리";
 
@@ -22,9 +24,10 @@ crate::texts! {
     strategy(name: &str) = "Update strategy: {name}", "업데이트 전략: {name}";
     pods_now(count: u32) = "Pods: {count}", "파드 {count}개";
     pods_and_terminating(count: u32, terminating: u32) =
-        "Pods: {count}, and {terminating} terminating", "파드 {count}개, 그 외 종료 중 {terminating}개";
-    ready_min(count: u32) = "at least {count} ready", "준비 최소 {count}개";
-    pods_max(count: u32) = "at most {count} in all", "전체 최대 {count}개";
+        "Pods: {count}, not counting {terminating} terminating",
+        "파드 {count}개(종료 중인 {terminating}개 제외)";
+    ready_min(count: u32) = "at least {count} ready", "준비된 파드 {count}개 이상";
+    pods_max(count: u32) = "at most {count} in all", "전체 {count}개 이하";
     old_ready(count: u32) = "{count} old, ready", "이전 파드 {count}개 준비됨";
     old_unready(count: u32) = "{count} old, not ready", "이전 파드 {count}개 준비 안 됨";
     new_ready(count: u32) = "{count} new, ready", "새 파드 {count}개 준비됨";

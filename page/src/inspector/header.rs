@@ -11,11 +11,13 @@ use crate::page::{LayoutPanel, Page, page};
 use crate::panel::application::{application, overview_link};
 use crate::text::{StateIcon, label, t};
 use crate::widgets::IconButton;
-use orrery_i18n::{Lang, inspector as texts};
+use orrery_i18n::{Lang, inspector as texts, pod_card};
 use orrery_ui_model::actions::MenuItem;
 use orrery_ui_model::intent::Intent;
 use orrery_ui_model::operations;
 use orrery_view::node::{Bar, bytes_of, cores_of};
+use orrery_view::pod::PodDisplayState;
+use orrery_view::story::Explanation;
 use orrery_view::subject::Subject;
 
 #[component]
@@ -95,9 +97,15 @@ pub fn close_button(page: Page) -> Option<AnyView> {
 
 fn status(page: Page) -> Option<AnyView> {
     let inspected = inspected(page)?;
-    let (state, status) = inspected.state.clone()?;
+    let (mut state, status) = inspected.state.clone()?;
     // An object's status is Kubernetes' own word, but that of a process is ours.
     let status = match inspected.subject {
+        _ if state == PodDisplayState::Ready
+            && inspected.answer == Some(Explanation::StoppedByYou) =>
+        {
+            state = PodDisplayState::Unknown;
+            format!("{status} ({})", pod_card::LAST_REPORTED[page.lang.get()])
+        }
         Subject::Place(_) => page.lang.get().process_status(&status).to_owned(),
         _ => status.to_string(),
     };
@@ -140,5 +148,10 @@ fn buttons(page: Page, subject: Memo<Option<Subject>>) -> AnyView {
         }
     };
     let all = move || items.get().into_iter().map(button).collect_view();
-    view! { <div class="operations">{all}</div> }.into_any()
+    let hint = move || {
+        let lang = page.lang.get();
+        let can_drain = items.with(|all| all.iter().any(|it| it.label == lang.action_drain()));
+        can_drain.then_some(texts::CORDON_AND_DRAIN[lang])
+    };
+    view! { <div class="operations">{all}</div><p class="info-panel__note">{hint}</p> }.into_any()
 }

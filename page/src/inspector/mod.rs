@@ -201,7 +201,7 @@ fn tabs(page: Page, first: &str) -> Vec<Tab> {
         inspected(page).map(|it| it.events.len()).filter(|count| *count > 0)
     });
     let all = [
-        tab(OVERVIEW, |lang| texts::OVERVIEW[lang]),
+        tab(OVERVIEW, |lang| texts::MANAGE[lang]),
         tab(WHY, Lang::tab_why),
         tab("summary", Lang::tab_summary),
         tab("yaml", Lang::tab_yaml),
