@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use orrery_api::types::{Lease, Node, Pod, Taint};
+use orrery_api::types::{Lease, Node, Pod, ReplicaSet, Taint};
 use orrery_api::{Object, Resource};
 use orrery_cluster::Component;
 use orrery_i18n::Message;
@@ -116,8 +116,20 @@ fn countdown(ctx: Context<'_>, name: &str, pods: &[&Object]) -> Option<Outlook> 
         Some(seconds) => {
             Some(timed(texts::until_eviction, Duration::from_secs(seconds), MARGIN * 2))
         }
-        None => (!evicted.is_empty()).then(|| untimed(texts::evicted_from)),
+        None if evicted.is_empty() => None,
+        None if evicted.iter().all(|pod| is_replaced(ctx, pod)) => {
+            Some(untimed(texts::replaced_from))
+        }
+        None => Some(untimed(texts::evicted_from)),
     }
+}
+
+/// Returns whether the ReplicaSet of an evicted pod has all of its pods ready again.
+fn is_replaced(ctx: Context<'_>, pod: &Object) -> bool {
+    let owner = pod.meta().controller().filter(|it| it.kind == "ReplicaSet");
+    let set = owner.and_then(|it| ctx.get(Resource::REPLICASETS, pod.namespace(), &it.name));
+    let Some(set) = set.and_then(|it| it.get::<ReplicaSet>()) else { return false };
+    set.status.ready_replicas >= set.spec.replicas.unwrap_or(1).max(1)
 }
 
 /// Returns how long a pod still tolerates a taint; `None` for longer than a day.

@@ -30,11 +30,11 @@ crate::texts! {
         "The API server refused the {kind} `{name}`: {reason}",
         "API 서버가 {kind} `{name}`{을} 거부했습니다: {reason}";
     created(controller: &str, kind: &str, name: &str) =
-        "{controller} noticed, and created the {kind} `{name}`.",
-        "{controller}{이} 이를 보고 {kind} `{name}`{을} 만들었습니다.";
+        "{controller}, part of the controller manager, created the {kind} `{name}`.",
+        "컨트롤러 매니저 안의 {controller}{이} {kind} `{name}`{을} 만들었습니다.";
     updated(controller: &str, kind: &str, name: &str) =
-        "{controller} noticed, and updated the {kind} `{name}`.",
-        "{controller}{이} 이를 보고 {kind} `{name}`{을} 변경했습니다.";
+        "{controller}, part of the controller manager, updated the {kind} `{name}`.",
+        "컨트롤러 매니저 안의 {controller}{이} {kind} `{name}`{을} 변경했습니다.";
     PODS = "Pods", "파드";
     created_pod(controller: &str, pod: &str) =
         "{controller} created the pod `{pod}`, one copy of your app: so far, only a record.",
@@ -45,7 +45,7 @@ crate::texts! {
         "스케줄러가 파드 `{pod}`{을} `{node}`에 배정했습니다.";
     PULL = "Pull image", "이미지 받기";
     pulling(node: &str, image: &str, pod: &str) =
-        "The kubelet on `{node}` has the runtime pull `{image}` for `{pod}`.",
+        "The kubelet on `{node}` asks the runtime to download `{image}` for `{pod}`.",
         "`{node}`의 kubelet이 런타임을 통해 `{pod}`의 이미지 `{image}`{을} 내려받습니다.";
     INIT = "Init", "초기화";
     started_init(node: &str, container: &str, pod: &str) =

@@ -237,7 +237,6 @@ fn the_sentence_on_the_state_counts_the_ready_pods() {
             let keys = page.host.session.cluster().store().unwrap().keys();
             let pods = crate::map::picture::objects_with_prefix(keys, Resource::PODS, "default/");
             let expected = match pods.filter(|it| it.get::<Pod>().unwrap().is_ready()).count() {
-                0 => "No pod of yours".to_owned(),
                 5 => "All 5 pods of web".to_owned(),
                 ready => format!("{ready} of 5 pods"),
             };

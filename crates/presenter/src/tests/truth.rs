@@ -234,6 +234,6 @@ fn countdowns_end_when_they_say() {
         }
         let lost = page.own_pods().find(|it| it.node.as_deref() == Some("node-2"));
         assert!(lost.unwrap().status == "Terminating" && !page.clock.playing);
-        assert!(page.headline(&Topic::Outlook).unwrap().text.contains("were evicted"));
+        assert!(page.headline(&Topic::Outlook).unwrap().text.contains("evicted from"));
     }
 }
