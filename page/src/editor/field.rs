@@ -14,7 +14,7 @@ use orrery_ui_model::keys::latin_key;
 use orrery_view::editor::Severity;
 use orrery_view::review::Verdict;
 
-use super::codemirror::{self, CodeMirror};
+use super::codemirror::CodeMirror;
 use super::undo::FixHistory;
 use super::vi::Vi;
 

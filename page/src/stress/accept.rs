@@ -2,14 +2,14 @@
 
 use leptos::prelude::*;
 
-use super::{LANGUAGES, edits, input, run_again, runner, translations, with_report, word};
+use super::{edits, input, run_again, runner, translations, with_report, word};
 use crate::dom;
 use crate::page::{Page, page};
 use crate::panel::prose;
 use crate::text::t;
 use crate::widgets::Button;
-use orrery_i18n::Lang;
 use orrery_i18n::stress::actions as labels;
+use orrery_i18n::{Lang, in_each};
 use orrery_protocol::stress::Request;
 use orrery_view::stress::{Finding, Source};
 
@@ -36,7 +36,7 @@ pub(super) fn receive(page: Page, files: Vec<Source>) {
     };
     let summary = |lang: Lang| vec![labels::accepts(&findings[lang].title).text(lang)];
     accepting.set(None);
-    edits::make(page, Some(finding), LANGUAGES.map(summary), files);
+    edits::make(page, Some(finding), in_each(summary), files);
     let is_open = |it: &Finding| !it.is_accepted && !edits::has_edit(page, it);
     match untrack(|| with_report(page, |it| it.findings.iter().position(is_open))) {
         Some(_) => dom::focus_soon("stress-details"),

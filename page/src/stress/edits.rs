@@ -5,7 +5,7 @@
 use leptos::prelude::*;
 
 use super::input::as_edited;
-use super::{LANGUAGES, run_again, translations, word};
+use super::{run_again, translations, word};
 use crate::derived::memo;
 use crate::dom;
 use crate::page::{Page, page};
@@ -13,7 +13,7 @@ use crate::panel::prose;
 use crate::text::t;
 use crate::widgets::Button;
 use orrery_i18n::stress::actions as labels;
-use orrery_i18n::{Bilingual, Lang};
+use orrery_i18n::{Bilingual, Lang, in_each};
 use orrery_view::stress::{Finding, Report, Source};
 
 #[derive(Clone)]
@@ -103,7 +103,7 @@ pub(super) fn apply_all(page: Page) {
         let report = &results.reports[lang];
         report.findings.iter().filter_map(|it| summary(report, it)).collect()
     };
-    make(page, None, LANGUAGES.map(summaries), combined.files.clone());
+    make(page, None, in_each(summaries), combined.files.clone());
     run_again(page);
 }
 

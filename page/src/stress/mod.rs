@@ -31,7 +31,7 @@ use leptos::prelude::*;
 use crate::dom;
 use crate::page::{Page, page};
 use crate::text::Message;
-use orrery_i18n::{Lang, Texts};
+use orrery_i18n::Texts;
 use orrery_protocol::stress::{Input, Results};
 use orrery_view::Bilingual;
 use orrery_view::stress::{Finding, Options, Progress, Report};
@@ -43,8 +43,6 @@ pub use input::{ChangeBar, StressButton, test_active_file};
 pub use runner::holds_cluster;
 pub use steps::StepGuide;
 pub use watch::{RunBar, is_watching};
-
-const LANGUAGES: [Lang; 2] = [Lang::En, Lang::Ko];
 
 /// The latest test. It outlives its dialog, so that the user can come back from a run.
 #[derive(Clone, Copy, Default)]

@@ -2,14 +2,14 @@
 
 use leptos::prelude::*;
 
-use super::{LANGUAGES, runner, word};
+use super::{runner, word};
 use crate::dom;
 use crate::page::{Centre, Dialog, Page, page};
 use crate::panel::prose;
 use crate::text::label;
 use crate::widgets::{Button, IconButton};
 use orrery_i18n::stress::actions as labels;
-use orrery_i18n::{Lang, stress as texts};
+use orrery_i18n::{Lang, in_each, stress as texts};
 use orrery_view::Bilingual;
 use orrery_view::stress::{RunId, Source};
 
@@ -48,7 +48,7 @@ pub(super) fn open_run(page: Page, run: RunId) {
     };
     page.stress.watched.set(Watched {
         centre,
-        title: LANGUAGES.map(title),
+        title: in_each(title),
         applied: untrack(|| own_applied(page)),
     });
     runner::open_run(page, run);
