@@ -90,7 +90,8 @@ fn follow_current_row(page: Page, list: NodeRef<html::Div>, viewport: RwSignal<V
             return;
         };
         if let Some(to) = viewport.get_untracked().reveal(row) {
-            list.set_scroll_top(to as i32);
+            // The list must first grow to its new number of rows.
+            request_animation_frame(move || list.set_scroll_top(to as i32));
         }
     });
 }
