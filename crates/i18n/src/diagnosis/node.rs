@@ -14,7 +14,7 @@ crate::texts! {
         "Pods were evicted from `{node}`, and stay Terminating until it returns.",
         "`{node}`에서 축출된 파드는 노드가 돌아올 때까지 Terminating으로 남습니다.";
     replaced_from(node: &str) =
-        "Replacement pods are ready. Those evicted from `{node}` stay Terminating until it returns.",
+        "Replacements are ready. Those evicted from `{node}` stay Terminating until it returns.",
         "대체 파드가 준비되었습니다. `{node}`에서 축출된 파드는 노드가 돌아올 때까지 Terminating으로 남습니다.";
     DRAIN_BLOCKED = "The drain waits: a PodDisruptionBudget allows no eviction now.",
         "PodDisruptionBudget이 지금은 축출을 허용하지 않아 drain이 대기 중입니다.";

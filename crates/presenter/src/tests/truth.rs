@@ -235,5 +235,7 @@ fn countdowns_end_when_they_say() {
         let lost = page.own_pods().find(|it| it.node.as_deref() == Some("node-2"));
         assert!(lost.unwrap().status == "Terminating" && !page.clock.playing);
         assert!(page.headline(&Topic::Outlook).unwrap().text.contains("evicted from"));
+        page.perform(Intent::SkipAhead(Duration::from_secs(30)));
+        assert!(page.headline(&Topic::Outlook).unwrap().text.starts_with("Replacements are ready"));
     }
 }
