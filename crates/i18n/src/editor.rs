@@ -6,7 +6,7 @@ use orrery_view::review::{Review, Verdict};
 use crate::Lang;
 
 crate::texts! {
-    VALID_EXAMPLE = "Valid. Edit it, or paste your own.", "오류가 없습니다. 고치거나 내 YAML을 붙여 넣으세요.";
+    VALID_EXAMPLE = "Valid. Edit it, or paste your own.", "오류가 없습니다. 편집하거나 내 YAML을 붙여 넣으세요.";
     APPLIED = "Applied, with no edits since", "적용한 뒤 고친 내용이 없습니다";
     UNCERTAIN = "A webhook or a new quota may still refuse it",
         "웹훅이나 새 쿼터가 거부할 수도 있습니다";
