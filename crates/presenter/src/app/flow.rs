@@ -154,10 +154,12 @@ fn readiness(view: &AppView) -> Option<Message> {
     (all > 2 && view.omitted == 0).then(|| texts::workloads_ready(ready, all))
 }
 
-fn failing(total: Rates, routes: usize) -> Message {
+/// `total` is that of the last whole second, since which answers may have resumed.
+fn failing(total: Rates, routes: usize, has_resumed: bool) -> Message {
     match failed_percent(total) {
         _ if total.sent < SAMPLE_MIN.max(routes as u32) => texts::JUST_FAILED.into(),
         0 => texts::JUST_FAILED.into(),
+        100 if has_resumed => texts::JUST_FAILED.into(),
         100 => texts::EVERY_REQUEST_FAILS.into(),
         percent => texts::requests_fail(percent),
     }
@@ -199,7 +201,9 @@ pub(super) fn add(diagram: &mut Diagram, graph: &Graph, cluster: &Cluster, hides
         streams.iter().filter_map(|it| it.latest_degraded()).find(|it| now <= it.ended + RECENT);
     let outcome = if failed.is_some() || total.failed > 0 {
         diagram.view.failure = Some(traffic.history.failed);
-        failing(total, routes.count())
+        let answer = traffic.history.answers.back();
+        let has_resumed = answer.is_some_and(|(at, _)| now <= *at + Duration::from_secs(1));
+        failing(total, routes.count(), has_resumed)
     } else if total.sent == 0 {
         texts::AWAITING.into()
     } else if degraded.is_some() || rates.iter().any(|it| it.1.failed > 0) {
