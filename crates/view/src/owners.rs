@@ -1,8 +1,8 @@
 //! Color assignment for workloads.
 //!
 //! There are eight owner colors. A workload keeps its color for its lifetime, and a new workload
-//! gets the least used one, so colors stay distinct while there are enough. A workload that is
-//! named blue or green has that color instead.
+//! gets the least used one, so colors stay distinct while there are enough. Among equals, a workload
+//! that is named blue or green gets that color.
 
 use std::collections::BTreeMap;
 
@@ -15,9 +15,8 @@ pub const OWNER_COLOURS: u8 = 8;
 /// The color of system pods, which is gray.
 pub const SYSTEM_COLOUR: OwnerSlot = OWNER_COLOURS - 1;
 
-/// The colors of a blue-green release, by the word in a workload's name. Each is the first of three
-/// shades, for its revisions.
-const NAMED: [(&str, OwnerSlot); 2] = [("blue", OWNER_COLOURS), ("green", OWNER_COLOURS + 3)];
+/// The colors of a blue-green release, by the word in a workload's name.
+const NAMED: [(&str, OwnerSlot); 2] = [("blue", 4), ("green", 0)];
 
 /// The color of each workload.
 #[derive(Clone, Debug, Default)]
@@ -32,11 +31,9 @@ impl Owners {
             return slot;
         }
         let uses = |slot: u8| self.slots.values().filter(|&&uses| uses == slot).count();
-        let slot =
-            match owner.name.rsplit('-').find_map(|word| NAMED.iter().find(|it| it.0 == word)) {
-                Some(&(_, slot)) => slot,
-                None => (0..OWNER_COLOURS).min_by_key(|&slot| (uses(slot), slot)).unwrap_or(0),
-            };
+        let is_named = |slot: u8| owner.name.split('-').any(|word| NAMED.contains(&(word, slot)));
+        let rank = |slot: &u8| (uses(*slot), !is_named(*slot));
+        let slot = (0..OWNER_COLOURS).min_by_key(rank).unwrap_or(0);
         self.slots.insert(owner.clone(), slot);
         slot
     }
@@ -57,12 +54,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn blue_and_green_keep_their_colors_through_revisions() {
-        let slot = |name| Owners::default().slot(&ObjectId::new("Deployment", "default", name));
-        let shades = |name| [1, 2, 3, 4].map(|it| crate::rollout::color(slot(name), it));
-        assert_eq!(shades("shop-blue"), [8, 9, 10, 8]);
-        assert_eq!(shades("green"), [11, 12, 13, 11]);
-        assert_eq!(slot("blueprint"), 0);
+    fn blue_and_green_get_their_colors_while_those_are_free() {
+        let mut owners = Owners::default();
+        let slot = |name| owners.slot(&ObjectId::new("Deployment", "default", name));
+        assert_eq!(["shop-blue", "green", "blueprint", "api-blue"].map(slot), [4, 0, 1, 2]);
     }
 
     #[test]

@@ -2,7 +2,6 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::owners::OWNER_COLOURS;
 use crate::pod::{OwnerSlot, PodId};
 use crate::subject::ObjectId;
 
@@ -73,7 +72,6 @@ pub fn shades(templates: &[Vec<u64>]) -> Vec<u64> {
 pub const fn color(slot: OwnerSlot, shade: u64) -> OwnerSlot {
     match (shade.saturating_sub(1) % SHADES, slot) {
         (0, _) => slot,
-        (shade, OWNER_COLOURS..) => slot.saturating_add(shade as u8),
         (1, 1 | 6) | (2, 2 | 4) => 5,
         (1, 2) => 4,
         (1, _) => 6,
@@ -85,6 +83,7 @@ pub const fn color(slot: OwnerSlot, shade: u64) -> OwnerSlot {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::owners::OWNER_COLOURS;
 
     #[test]
     fn a_rollback_keeps_its_shade_and_the_next_update_gets_another() {

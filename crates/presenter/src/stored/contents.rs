@@ -167,7 +167,7 @@ impl<'a> Builder<'a> {
         }
     }
 
-    /// Builds an object with all that it controls. `inherited` is the color that its owner gives it.
+    /// Builds an object with all that it controls. `inherited` is the color from its owner.
     fn object(&self, id: &ObjectId, inherited: Option<OwnerSlot>) -> Option<StoredObject> {
         let (_, stored) = self.pictures.stored(id)?;
         // An object may have come back under the name of a deleted one.
