@@ -42,7 +42,7 @@ pub mod panel {
     pub use orrery_view::editor::is_on_machine;
 }
 
-/// Implements `Host` for a wrapper by forwarding to its field, but for `take_changes`.
+/// Implements `Host` for a wrapper by forwarding to its field.
 macro_rules! forward_host {
     ($wrapper:ty) => {
         impl host::Host for $wrapper {
@@ -56,7 +56,7 @@ macro_rules! forward_host {
                 self.0.run(owed)
             }
             fn changes(&mut self) -> Vec<host::Change> {
-                self.take_changes()
+                self.0.changes()
             }
             fn suggest(&self, text: &str, at: editor::Caret) -> Option<editor::Suggestions> {
                 self.0.suggest(text, at)
@@ -125,23 +125,14 @@ pub mod library {
 
 /// The simulated cluster as a `Host`.
 pub mod engine {
-    use super::host::{Change, Host};
-    use super::lanes::Times;
-
     /// An `orrery_presenter::Presenter` with the compiled-in library.
-    pub struct EngineHost(pub(super) orrery_presenter::Presenter, Times);
+    pub struct EngineHost(pub(super) orrery_presenter::Presenter);
 
     impl EngineHost {
         /// Creates a host for the cluster that `config` describes. The cluster boots first.
         pub fn new(config: orrery_cluster::Config) -> Self {
             let library = super::library::built_in();
-            Self(orrery_presenter::Presenter::with_library(config, library), Times::default())
-        }
-
-        pub(super) fn take_changes(&mut self) -> Vec<Change> {
-            let mut changes = self.0.changes();
-            self.1.fill(&mut changes, self.0.session());
-            changes
+            Self(orrery_presenter::Presenter::with_library(config, library))
         }
     }
 }
@@ -160,10 +151,6 @@ pub mod relay {
         /// Connects the engine, which then receives the queued intents.
         pub fn connect(&mut self, engine: Box<dyn super::host::Host>) {
             self.0.connect(engine);
-        }
-
-        pub(super) fn take_changes(&mut self) -> Vec<super::host::Change> {
-            super::host::Host::changes(&mut self.0)
         }
 
         /// Does nothing: `connect` already completes the setup.

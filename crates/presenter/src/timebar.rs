@@ -11,6 +11,7 @@ use orrery_cluster::{BranchId, Command, Component, Record, Session, steady};
 use orrery_controllers as controllers;
 use orrery_etcd as etcd;
 use orrery_etcd::raft::Role;
+use orrery_etcd::raft::log_line::{Sentence, Store};
 use orrery_scheduler as scheduler;
 use orrery_scheduler::explain::Decided;
 use orrery_sim::{Duration, RecordId, VecMap};
@@ -66,6 +67,7 @@ impl History {
         for (id, record) in records.retained_from(summary.next) {
             let at = instant(session.cluster(), record.time);
             add_record(&mut summary.view, record, at, session);
+            add_time(&mut summary.view, &record.payload, at, session);
             if let Record::Scheduler(_, scheduler::Record::Decided(decision)) = &record.payload {
                 summary.decisions.entry(decision.uid).or_default().push(id);
                 summary.all_decisions.push(id);
@@ -169,11 +171,16 @@ impl History {
         self.branches.get(&session.active()).map_or(&[], |summary| &summary.commands)
     }
 
-    /// Returns the view of the active branch.
-    pub(crate) fn view(&mut self, session: &Session) -> Arc<LanesView> {
+    /// Returns the view of the active branch. A replay covers its parent's time, so has no ghost.
+    pub(crate) fn view(&mut self, session: &Session, is_replay: bool) -> Arc<LanesView> {
+        let parent = session.branches()[session.active()].parent().filter(|_| !is_replay);
+        let ghost = parent.map(|(parent, from)| {
+            let end = session.branches()[parent].head().time;
+            (instant(session.cluster(), from.time), instant(session.cluster(), end))
+        });
         let summary = self.summary(session);
         let requests = super::traffic::lane(session.cluster(), &summary.requests.1);
-        Arc::new(LanesView { requests, ..summary.view.clone() })
+        Arc::new(LanesView { ghost, requests, ..summary.view.clone() })
     }
 
     /// Returns the summary of the active branch. A new one inherits its parent's ready-pod samples.
@@ -204,6 +211,32 @@ fn end_leadership(summary: &mut LanesView, host: &str, at: Duration) {
     if let Some(band) = summary.terms.last().filter(|band| band.leader.as_deref() == Some(host)) {
         summary.terms.push(TermBand { from: at, term: band.term, leader: None });
     }
+}
+
+/// Adds a record to the lists of times, which only released programs read.
+fn add_time(summary: &mut LanesView, record: &Record, at: Duration, session: &Session) {
+    let is_apart = |times: &[Duration]| times.last().is_none_or(|it| !is_crowded(session, *it, at));
+    let times = match record {
+        Record::Etcd(_, etcd::Record::Written { .. })
+            if summary.writes.last() != Some(&at) && is_apart(&summary.writes) =>
+        {
+            &mut summary.writes
+        }
+        Record::Scheduler(_, scheduler::Record::Decided(_)) if is_apart(&summary.decisions) => {
+            &mut summary.decisions
+        }
+        Record::Etcd(_, etcd::Record::Role { role: Role::PreCandidate | Role::Candidate, .. }) => {
+            &mut summary.elections
+        }
+        Record::Stopped(Component::Etcd(_)) => &mut summary.upheavals,
+        Record::Etcd(_, etcd::Record::Said(line))
+            if matches!(line.sentence, Sentence::Store(Store::Restored { .. })) =>
+        {
+            &mut summary.upheavals
+        }
+        _ => return,
+    };
+    times.push(at);
 }
 
 /// Adds one record to the summary.

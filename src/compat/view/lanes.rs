@@ -1,68 +1,14 @@
 //! The timeline's lanes, which earlier releases drew and the time bar does not.
 
-use std::collections::BTreeMap;
 use std::fmt::Write as _;
-use std::sync::Arc;
 use std::time::Duration;
 
 use orrery_api::Str;
-use orrery_cluster::{BranchId, Component, Record, Session};
-use orrery_etcd as etcd;
-use orrery_etcd::raft::Role;
-use orrery_etcd::raft::log_line::{Sentence, Store};
-use orrery_protocol::host::Change;
-use orrery_sim::RecordId;
 use orrery_view::{format, timebar};
 
 pub use orrery_view::timebar::{
     LanesView, Marker, MarkerKind, MarkerShape, Preview, ReadyPoint, TermBand, Window,
 };
-
-/// The first unread record and the lists of times of each branch.
-#[derive(Default)]
-pub(super) struct Times(BTreeMap<BranchId, (RecordId, LanesView)>);
-
-impl Times {
-    /// Fills the fields that the presenter leaves empty in the lanes among `changes`.
-    pub(super) fn fill(&mut self, changes: &mut [Change], session: &Session) {
-        let start = session.cluster().config().start;
-        let (next, times) = self.0.entry(session.active()).or_default();
-        for (_, record) in session.timeline().retained_from(*next) {
-            add_record(times, &record.payload, record.time.since(start));
-        }
-        *next = session.timeline().next_id().max(*next);
-        for change in changes {
-            let Change::Lanes(lanes) = change else { continue };
-            let lanes = Arc::make_mut(lanes);
-            lanes.writes.clone_from(&times.writes);
-            lanes.decisions.clone_from(&times.decisions);
-            lanes.elections.clone_from(&times.elections);
-            lanes.upheavals.clone_from(&times.upheavals);
-            lanes.ghost = session.branches()[session.active()].parent().map(|(parent, from)| {
-                (from.time.since(start), session.branches()[parent].head().time.since(start))
-            });
-        }
-    }
-}
-
-fn add_record(times: &mut LanesView, record: &Record, at: Duration) {
-    match record {
-        Record::Etcd(_, etcd::Record::Written { .. }) if times.writes.last() != Some(&at) => {
-            times.writes.push(at);
-        }
-        Record::Scheduler(_, orrery_scheduler::Record::Decided(_)) => times.decisions.push(at),
-        Record::Etcd(_, etcd::Record::Role { role: Role::PreCandidate | Role::Candidate, .. }) => {
-            times.elections.push(at);
-        }
-        Record::Stopped(Component::Etcd(_)) => times.upheavals.push(at),
-        Record::Etcd(_, etcd::Record::Said(line))
-            if matches!(line.sentence, Sentence::Store(Store::Restored { .. })) =>
-        {
-            times.upheavals.push(at);
-        }
-        _ => {}
-    }
-}
 
 /// The geometry of a [`TermBand`].
 #[derive(Clone, PartialEq, Debug)]
@@ -252,13 +198,26 @@ mod tests {
     }
 
     #[test]
-    fn the_boot_leaves_an_election_and_writes() {
-        let mut session = Session::new(orrery_cluster::Config::teaching(1));
-        session.play(session.cluster().now() + ms(10_000), u64::MAX);
-        let mut changes = [Change::Lanes(Arc::default())];
-        Times::default().fill(&mut changes, &session);
-        let [Change::Lanes(lanes)] = &changes else { unreachable!() };
-        assert!(!lanes.elections.is_empty() && !lanes.writes.is_empty());
+    fn the_host_fills_the_lanes_of_each_cluster_anew() {
+        use super::super::engine::EngineHost;
+        use orrery_protocol::host::{Change, Host};
+        use orrery_ui_model::intent::Intent;
+
+        let lanes = |host: &mut EngineHost| {
+            while host.run(Duration::ZERO).busy {}
+            let lanes = host.changes().into_iter().rev().find_map(|change| match change {
+                Change::Lanes(lanes) => Some(lanes),
+                _ => None,
+            });
+            lanes.unwrap()
+        };
+        let mut host = EngineHost::new(orrery_cluster::Config::teaching(1));
+        let first = lanes(&mut host);
+        assert!(
+            [&first.writes, &first.decisions, &first.elections].iter().all(|it| !it.is_empty())
+        );
+        host.send(Intent::Troupe(orrery_view::raft::SandboxMembers::Alone(3)));
+        assert!(lanes(&mut host).decisions.is_empty());
     }
 
     #[test]

@@ -210,7 +210,9 @@ impl Presenter {
         self.out.extend(self.console.update_editing(&self.session));
         self.derived.history.update(&self.session);
         if self.is_due(UpdateSlot::Lanes) {
-            let lanes = self.derived.history.view(&self.session);
+            let mut replays = self.derived.replays.results.iter();
+            let is_replay = replays.any(|it| it.branch == self.session.active());
+            let lanes = self.derived.history.view(&self.session, is_replay);
             self.out.push(Change::Lanes(self.pod_details.mark(lanes)));
         }
         if self.derived.branches != self.session.branches().len() {

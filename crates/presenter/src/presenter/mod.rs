@@ -117,10 +117,6 @@ impl Presenter {
         }
     }
 
-    pub const fn session(&self) -> &Session {
-        &self.session
-    }
-
     fn walkthrough(&mut self) -> Walkthrough<'_> {
         Walkthrough {
             state: &mut self.derived.walkthrough,

@@ -59,10 +59,10 @@ fn a_crashed_leader_leaves_the_timeline_and_its_restart_is_explained() {
     page.send(Intent::Raft(RaftAction::Member("m3".into(), MemberAction::Crash)));
     let mut history = crate::timebar::History::default();
     history.update(&page.host.session);
-    assert_eq!(history.view(&page.host.session).terms.last().unwrap().leader, None);
+    assert_eq!(history.view(&page.host.session, false).terms.last().unwrap().leader, None);
     page.send(Intent::Fault(Fault::HealAll));
     history.update(&page.host.session);
-    let markers = history.view(&page.host.session).markers.clone();
+    let markers = history.view(&page.host.session, false).markers.clone();
     assert_eq!(markers.last().unwrap().kind, MarkerKind::Command, "a repair is no fault");
     captions_until(&mut page, "m3 asks m1 for a hash");
     page.send(Intent::Fold(true));

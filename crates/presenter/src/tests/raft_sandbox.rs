@@ -27,7 +27,7 @@ fn reloaded(page: &Page) -> Page {
 }
 
 fn ready_lane(page: &mut Page) -> Vec<orrery_view::timebar::ReadyPoint> {
-    page.host.derived.history.view(&page.host.session).ready.clone()
+    page.host.derived.history.view(&page.host.session, false).ready.clone()
 }
 
 #[test]

@@ -39,7 +39,7 @@ fn reports(page: &mut Page) -> Vec<String> {
     let mut query = StreamQuery { count: 1000, ..StreamQuery::default() };
     query.filter.kinds.extend([RecordKind::Command]);
     page.perform(Intent::Stream(query));
-    let lanes = page.host.derived.history.view(&page.host.session);
+    let lanes = page.host.derived.history.view(&page.host.session, false);
     let events = lanes.markers.iter().map(|marker| &marker.deed);
     let listed = events.filter(|event| page.stream.rows.iter().any(|row| row.deed == **event));
     listed.map(|event| plain(&Lang::En.event(event))).collect()
