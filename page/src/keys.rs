@@ -22,8 +22,8 @@ pub enum LocalAction {
 /// Makes the keys for stepping, playing and help work wherever nothing is being typed, and Escape
 /// end a comparison or a close-up.
 pub fn listen(page: Page) {
-    const TYPING: &str =
-        "input:not([type=checkbox]), textarea, select, [contenteditable], dialog, .menu";
+    const TYPING: &str = "input:not([type=checkbox], [type=range]), textarea, select, \
+        [contenteditable], dialog, .menu";
     dom::listen("keydown", move |event: KeyboardEvent| {
         if event.default_prevented() || dom::closest(&event, TYPING).is_some() {
             return;

@@ -147,3 +147,8 @@ pub fn set(url: &str, state: &JsValue, push: bool) {
         let _ = call(&history, method, &[state, &"".into(), &url.into()]);
     }
 }
+
+/// Returns whether the page has an editor; an embed has one if its address asks for it.
+pub fn shows_editor(page: Page) -> bool {
+    !page.embed || Pane::parse(&param("view")).contains(&Pane::Yaml)
+}

@@ -15,7 +15,6 @@ use orrery_ui_model::caption::{emphasized, pods_state};
 use orrery_ui_model::intent::Intent;
 use orrery_ui_model::panel::Topic;
 use orrery_view::clock::SeekTo;
-use orrery_view::embed::Pane;
 use orrery_view::format::columns;
 use orrery_view::stored::CommandEffects;
 use orrery_view::story::{ActivityEvent, Sentence, plain};
@@ -202,9 +201,8 @@ fn of_event(page: Page, event: &ActivityEvent) -> Sentence {
 
 /// Invites the first Apply, where that button is.
 fn invitation(page: Page) -> Option<Sentence> {
-    let has_editor = !page.embed || Pane::parse(&url::param("view")).contains(&Pane::Yaml);
     let is_new = page.store.applied.with(Vec::is_empty) && !page.store.has_lesson();
-    (has_editor && is_new && page.centre.get() != Centre::Raft)
+    (url::shows_editor(page) && is_new && page.centre.get() != Centre::Raft)
         .then(|| emphasized(texts::INVITATION[page.lang.get()]))
 }
 

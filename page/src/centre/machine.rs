@@ -16,14 +16,17 @@ use orrery_view::layout::WORK_HEIGHT;
 pub enum Place {
     /// Below the editor, so that the picture keeps its width.
     LeftColumn,
-    /// With the picture, where a lesson fills that column or it is out of view.
+    /// With the picture, where a lesson or `vi` needs that column or it is out of view.
     Centre,
 }
 
 /// Renders the panels while `place` is theirs.
 pub fn at(page: Page, place: Place) -> AnyView {
     let is_shown = memo(move || {
-        let has_column = !page.embed && !page.layout.is_phone.get() && !page.store.has_lesson();
+        let is_taken = page.store.has_lesson()
+            || page.store.editing.with(Option::is_some)
+            || page.store.comparison.with(Option::is_some);
+        let has_column = !page.embed && !page.layout.is_phone.get() && !is_taken;
         page.workspace.is_started() && has_column == (place == Place::LeftColumn)
     });
     (move || is_shown.get().then(|| view! { <MachinePanels/> })).into_any()
@@ -32,8 +35,9 @@ pub fn at(page: Page, place: Place) -> AnyView {
 #[component]
 fn MachinePanels() -> impl IntoView {
     let page = page();
-    // A lesson has its own hints and its own end.
-    let drill = panel_memo(page, move || (!page.store.has_lesson()).then_some(Topic::Drill));
+    // A challenge has its own hints and its own end.
+    let drill =
+        panel_memo(page, move || page.store.player.with(Option::is_none).then_some(Topic::Drill));
     let machine = panel_memo(page, || Some(Topic::Machine));
     let has_drill = memo(move || drill.with(|panel| !panel.blocks.is_empty()));
     let is_logged_in = memo(move || page.store.shells.is_logged_in());

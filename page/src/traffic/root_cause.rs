@@ -6,6 +6,7 @@ use crate::app::show_calls;
 use crate::page::Page;
 use crate::panel::blocks::prose;
 use crate::text::StateIcon;
+use crate::url;
 use orrery_i18n::traffic as texts;
 use orrery_view::Bilingual;
 use orrery_view::editor::Caret;
@@ -65,7 +66,7 @@ pub fn call_basis(page: Page, call: &CallBasis) -> AnyView {
 
 /// Renders a line as a button that opens it, as long as the editor has its file.
 pub fn quoted_line(page: Page, line: &SourceLine) -> AnyView {
-    let file = page.editor.files.named(&line.file);
+    let file = page.editor.files.named(&line.file).filter(|_| url::shows_editor(page));
     let is_closed = file.is_none();
     let at = Caret { line: line.number, col: 1 };
     let open = move |_| {
