@@ -1,5 +1,7 @@
 //! The sentence above the picture: the steps of a story, and the state of the user's pods.
 
+pub use crate::overview::large_map;
+
 crate::texts! {
     INVITATION = "`A whole Kubernetes cluster, simulated in this page:` press Apply to watch it work.",
         "`쿠버네티스 클러스터 전체를 이 페이지에서 시뮬레이션합니다.` 적용을 눌러 보세요.";
@@ -81,6 +83,8 @@ crate::texts! {
     all_ready(count: usize) =
         "All `{count} pods` of yours are ready.", "`파드 {count}개`가 모두 준비되었습니다.";
     NONE_READY = "No pod of yours is ready.", "준비된 파드가 없습니다.";
+    ready_pods(ready: &str, total: &str) =
+        "Ready pods: `{ready} of {total}`", "준비된 파드: `{total}개 중 {ready}개`";
     first_ready(total: usize) =
         "`1 of {total} pods` is ready.", "`파드 {total}개 중 1개`가 준비되었습니다.";
     some_ready(ready: usize, total: usize) =

@@ -1,6 +1,6 @@
 //! Messages for the large map, and for creating a large cluster.
 
-use super::{Lang, Texts, messages};
+use super::{Lang, Message, Texts, caption, messages};
 use orrery_view::format::grouped;
 use orrery_view::overview::grid::Group;
 use orrery_view::overview::{Cell, Overview, PodState, Totals};
@@ -156,8 +156,15 @@ impl Lang {
 
     /// Describes the whole cluster, for screen readers and images.
     pub fn overview_sentence(self, overview: &Overview) -> String {
-        let (totals, pending) = (overview.totals(), overview.pending_total());
-        let mut parts = vec![self.nodes_and_pods(totals.nodes, totals.pods_total())];
+        let totals = overview.totals();
+        self.with_progress(self.nodes_and_pods(totals.nodes, totals.pods_total()), overview)
+    }
+
+    /// Appends to `start` how far a rollout is, and what is not well.
+    fn with_progress(self, start: String, overview: &Overview) -> String {
+        let totals = overview.totals();
+        let pending = overview.pending_total();
+        let mut parts = vec![start];
         let failing = totals.count(PodState::Failing);
         parts.extend(totals.updated_percent().map(|percent| self.percent_updated(percent)));
         parts.extend((totals.not_ready > 0).then(|| self.nodes_not_ready(totals.not_ready)));
@@ -165,4 +172,15 @@ impl Lang {
         parts.extend((pending > 0).then(|| format!("{} Pending", self.pods_grouped(pending))));
         parts.join(" · ")
     }
+}
+
+/// Returns the caption of the large map, whose toolbar has the cluster's size.
+pub fn large_map(overview: &Overview, lang: Lang) -> String {
+    let totals = overview.totals();
+    let ready = totals.count(PodState::Ready) + totals.count(PodState::Old);
+    let start: Message = match totals.pods_total() + overview.pending_total() {
+        0 => caption::NO_PODS.into(),
+        all => caption::ready_pods(&grouped(ready), &grouped(all)),
+    };
+    lang.with_progress(start.text(lang), overview)
 }

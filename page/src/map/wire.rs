@@ -22,11 +22,11 @@ pub(super) fn wire(
     let message = memo(move || {
         scene.messages.with(|all| {
             let mut own = all.iter().filter(|it| it.0 == wire);
-            Some((own.next()?.1.clone(), own.count()))
+            Some((own.next()?.1.clone(), own.next().is_some()))
         })
     });
     let is_lit = memo(move || is_active.get() || message.with(Option::is_some));
-    let pill = move || message.get().map(|(first, others)| pill(page, first, others));
+    let pill = move || message.get().map(|(first, has_more)| pill(page, first, has_more));
     view! {
         {line(slug, is_lit)}
         <span class=format!("map__message map__message--{slug}")>{pill}</span>
@@ -44,8 +44,8 @@ pub(super) fn line(slug: &'static str, is_lit: Memo<bool>) -> AnyView {
     .into_any()
 }
 
-/// Renders the first message of a wire, and counts the others.
-fn pill(page: Page, flight: Flight, others: usize) -> AnyView {
+/// Renders the first message of a wire. `has_more` tells of messages between other ends.
+fn pill(page: Page, flight: Flight, has_more: bool) -> AnyView {
     let label: String = match flight.kind {
         FlightKind::Raft | FlightKind::Vote if !flight.label.contains('+') => {
             page.lang.get().raft_label(&flight.label)
@@ -70,7 +70,7 @@ fn pill(page: Page, flight: Flight, others: usize) -> AnyView {
         >
             {(flight.kind == FlightKind::Response).then(|| view! { <Icon name="return"/> })}
             {label}
-            {(others > 0).then(|| format!(" (+{others})"))}
+            {has_more.then_some(" …")}
         </button>
     }
     .into_any()

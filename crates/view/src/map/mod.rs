@@ -40,7 +40,7 @@ impl Form {
         match width >= WIDE_MIN {
             true if room >= 370.0 => Self::Wide,
             true if room >= 300.0 || height >= 370.0 => Self::Compact,
-            false if room >= 460.0 => Self::Stacked,
+            false if room >= 430.0 => Self::Stacked,
             _ => Self::Row,
         }
     }
@@ -69,7 +69,7 @@ mod tests {
             assert_eq!(Form::choose(966.0, 380.0, is_crowded), closed);
         }
         assert_eq!(Form::choose(700.0, 310.0, false), Form::Compact);
-        assert_eq!(Form::choose(390.0, 500.0, false), Form::Stacked);
+        assert_eq!(Form::choose(390.0, 440.0, false), Form::Stacked);
         assert_eq!(Form::choose(390.0, 300.0, false), Form::Row);
     }
 
