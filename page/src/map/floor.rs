@@ -14,6 +14,7 @@ use orrery_view::map::seats;
 use orrery_view::order;
 use orrery_view::pod::{PodDisplayState, PodId};
 use orrery_view::pod_card::CardSize;
+use orrery_view::stored::shorten;
 
 pub(super) fn floor(
     page: Page,
@@ -70,7 +71,9 @@ fn seat(
     let pod = cell.get_untracked();
     let class = dom::classes("map__seat", &[("arriving", pod.look == PodDisplayState::Waiting)]);
     let name = move || match detail.get() {
-        Detail::Names if pod.short_name() != pod.name.as_str() => pod.owner.id.name.to_string(),
+        Detail::Names if pod.short_name() != pod.name.as_str() => {
+            owner_name(page, &pod.owner.id.name, floor.get())
+        }
         _ => pod.short_name().to_owned(),
     };
     view! {
@@ -80,4 +83,16 @@ fn seat(
         </div>
     }
     .into_any()
+}
+
+/// Returns the part of a workload's name that fits above a pod and tells it from the others.
+fn owner_name(page: Page, name: &str, floor: Floor) -> String {
+    if !floor.is_named {
+        return name.to_owned();
+    }
+    page.store.objects.with_keys(|ids| {
+        let workloads = ids.iter().filter(|id| !id.is_system() && id.kind != "ReplicaSet");
+        let mut others = workloads.filter(|id| id.keeps_pods()).map(|id| id.name.as_str());
+        shorten(name, floor.pitch, &mut others)
+    })
 }

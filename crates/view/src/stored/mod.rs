@@ -27,7 +27,7 @@ use crate::subject::ObjectId;
 pub use command::{CommandEffects, Effect, Gate, Query, Refusal};
 pub use figure::{Action, Figure, Outline, Role, TextLine, neighbor};
 pub use plan::draw;
-pub use text::{Context, Phrase, Span};
+pub use text::{Context, Phrase, Span, shorten};
 
 /// Maximum number of top-level objects from which the picture chooses.
 pub const OBJECTS_MAX: usize = 200;

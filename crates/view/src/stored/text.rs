@@ -83,7 +83,7 @@ pub(super) fn fitting(mut wordings: Vec<Vec<Span>>, room: f64) -> Vec<Span> {
 }
 
 /// Cuts a name to `room`, and keeps the place at which it differs from the most similar other name.
-pub(super) fn shorten(name: &str, room: f64, others: &mut dyn Iterator<Item = &str>) -> String {
+pub fn shorten(name: &str, room: f64, others: &mut dyn Iterator<Item = &str>) -> String {
     let fits = |text: &String| width(&[strong(text)]) <= room;
     let letters: Vec<char> = name.chars().collect();
     if fits(&name.to_owned()) {
