@@ -155,3 +155,16 @@ fn a_cluster_at_rest_sends_nothing() {
     page.play(30);
     assert!(std::sync::Arc::ptr_eq(&before, &page.host.derived.stored.contents));
 }
+
+#[test]
+fn deleted_pods_do_not_displace_their_workload() {
+    let mut page = Page::new();
+    page.run("kubectl create deployment web --image=nginx --replicas=10");
+    page.play(10);
+    page.run("kubectl delete pods --all --wait=false");
+    page.play(10);
+    let all = figures(&page.host.derived.stored.contents, Lang::En, (330.0, 120.0));
+    for wanted in ["Deployment web", "deleted"] {
+        assert!(all.iter().any(|it| it.label.contains(wanted)), "{wanted}");
+    }
+}

@@ -137,9 +137,14 @@ impl<'a> Planner<'a> {
     fn fold(&self) -> Option<Plan<'a>> {
         let lines = self.items(TERSE);
         let mut ranking = Vec::from_iter(0..lines.len());
+        let is_gone =
+            |it: &StoredObject| it.detail == Detail::Ghost && it.effect == Some(Effect::Deleted);
+        let first_gone = self.objects.iter().position(|it| is_gone(it));
         order::sort_by_key(&mut ranking, |at| {
             let object = self.objects[*at];
-            (!object.any(&|it| self.cx.is_marked(it)), object.priority())
+            // One deleted object stands for the others, which would displace what is stored.
+            let is_repetition = is_gone(object) && first_gone != Some(*at);
+            (!object.any(&|it| self.cx.is_marked(it)), is_repetition, object.priority())
         });
         let most = |by_kind: bool| {
             let attempt = |open: usize| self.place(self.folded(&lines, &ranking[..open], by_kind));
