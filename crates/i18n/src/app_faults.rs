@@ -15,11 +15,11 @@ crate::texts! {
     crash(name: &str) = "Crash {name}", "{name} 크래시";
     bad_image(name: &str) = "Ship a bad image to {name}", "{name}에 잘못된 이미지 배포";
     drain(name: &str) = "Drain {name}", "{name} 드레인";
-    crashed(name: &str) = "You crashed `{name}`", "장애 주입으로 `{name}`{을} 크래시시켰습니다";
+    crashed(name: &str) = "You crashed `{name}`", "장애 주입으로 `{name}`{이} 비정상 종료되었습니다";
     REPAIR_REPLACES = "Repair replaces the crashing pods with new ones.",
-        "복구를 누르면 크래시 중인 파드를 새 파드로 교체합니다.";
+        "복구를 누르면 비정상 종료되는 파드를 새 파드로 교체합니다.";
     REPAIR = "Repair", "복구";
-    replace_pods(name: &str) = "Replace the crashing pods of {name}", "{name}의 크래시 중인 파드 교체";
+    replace_pods(name: &str) = "Replace the crashing pods of {name}", "{name}의 비정상 종료되는 파드 교체";
     restore_image(name: &str) = "Restore the image of {name}", "{name}의 이미지 복구";
     uncordon(name: &str) = "Uncordon {name}", "{name} Uncordon";
 }

@@ -85,6 +85,8 @@ crate::texts! {
     NONE_READY = "No pod of yours is ready.", "준비된 파드가 없습니다.";
     ready_pods(ready: &str, total: &str) =
         "Ready pods: `{ready} of {total}`", "준비된 파드: `{total}개 중 {ready}개`";
+    none_ready_of(total: usize) =
+        "`0 of {total} pods` are ready.", "`파드 {total}개` 중 준비된 파드가 없습니다.";
     first_ready(total: usize) =
         "`1 of {total} pods` is ready.", "`파드 {total}개 중 1개`가 준비되었습니다.";
     some_ready(ready: usize, total: usize) =

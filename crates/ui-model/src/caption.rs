@@ -30,6 +30,7 @@ pub fn pods_state(picture: &Picture, rollouts: &Rollouts, lang: Lang) -> Option<
         (Some(rollout), _) => rolling_out(rollout, rollouts, &pods),
         _ if ready == total => all_ready(&pods),
         (_, 0) if total == 1 => texts::NONE_READY.into(),
+        (_, 0) => texts::none_ready_of(total),
         (_, 1) => texts::first_ready(total),
         _ => texts::some_ready(ready, total),
     };
