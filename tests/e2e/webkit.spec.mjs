@@ -61,7 +61,8 @@ async function assertPlayheadFollowsClick(tab) {
   await tab.clickAt({ x, y: track.y + track.height / 2 });
   await eventually(async () => {
     const moved = await zoomedBox(tab, ".scrubber__head");
-    assert.ok(Math.abs(moved.x - x) < 8, `the playhead is at ${moved.x}, and the pointer at ${x}`);
+    const middle = moved.x + moved.width / 2;
+    assert.ok(Math.abs(middle - x) < 8, `the playhead is at ${middle}, and the pointer at ${x}`);
   });
 }
 
