@@ -1,7 +1,5 @@
 //! The sentence above the picture: the steps of a story, and the state of the user's pods.
 
-pub use crate::overview::large_map;
-
 crate::texts! {
     INVITATION = "`A whole Kubernetes cluster, simulated in this page:` press Apply to watch it work.",
         "`쿠버네티스 클러스터 전체를 이 페이지에서 시뮬레이션합니다.` 적용을 눌러 보세요.";

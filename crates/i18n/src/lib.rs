@@ -40,7 +40,7 @@ mod message;
 mod names_tests;
 pub mod network;
 mod operations;
-mod overview;
+pub mod overview;
 mod panels;
 pub mod pictures;
 pub mod player;

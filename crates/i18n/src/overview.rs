@@ -175,7 +175,7 @@ impl Lang {
 }
 
 /// Returns the caption of the large map, whose toolbar has the cluster's size.
-pub fn large_map(overview: &Overview, lang: Lang) -> String {
+pub fn sentence(overview: &Overview, lang: Lang) -> String {
     let totals = overview.totals();
     let ready = totals.count(PodState::Ready) + totals.count(PodState::Old);
     let start: Message = match totals.pods_total() + overview.pending_total() {

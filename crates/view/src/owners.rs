@@ -1,8 +1,8 @@
 //! Color assignment for workloads.
 //!
 //! There are eight owner colors. A workload keeps its color for its lifetime, and a new workload
-//! gets the least used one, so colors stay distinct while there are enough. Among equals, a workload
-//! that is named blue or green gets that color.
+//! gets the least used one, so colors stay distinct while there are enough. Among equals, a
+//! workload that is named blue or green gets that color.
 
 use std::collections::BTreeMap;
 

@@ -163,7 +163,7 @@ fn of_state(page: Page, situation: Situation) -> Sentence {
         return lang.event(event);
     }
     if let Some(overview) = store.overview.get() {
-        return emphasized(&texts::large_map(&overview, lang));
+        return emphasized(&orrery_i18n::overview::sentence(&overview, lang));
     }
     store.revision.track();
     let rollouts = store.rollouts.get();
