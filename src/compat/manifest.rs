@@ -1,5 +1,7 @@
 //! YAML and JSON parsing, with a line and column for every error.
 
+#[doc(hidden)]
+pub use orrery_edit as edit;
 pub use orrery_manifest::*;
 
 // Aliases for the names of earlier releases.

@@ -2,7 +2,7 @@
 
 use orrery_api::{Resource, Step, Value};
 use orrery_kubelet::cri::Reference;
-use orrery_manifest::{edit, read};
+use orrery_manifest::read;
 
 use super::container::PodContainer;
 use super::lacks::{pod_spec, pod_spec_path};
@@ -81,7 +81,7 @@ pub fn with_pull_policy(text: &str, image: &str) -> Option<String> {
         }
         for path in paths {
             let present = edited.as_deref().unwrap_or(text);
-            edited = edit::set(present, index, &path, &POLICY.into()).or(edited);
+            edited = orrery_edit::set(present, index, &path, &POLICY.into()).or(edited);
         }
     }
     edited

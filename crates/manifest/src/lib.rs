@@ -10,8 +10,6 @@ pub mod artifacts;
 mod complete;
 mod cursor;
 mod diagnose;
-#[doc(hidden)]
-pub mod edit;
 mod emit;
 mod json;
 mod number;

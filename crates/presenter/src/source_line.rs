@@ -4,8 +4,8 @@
 
 use orrery_api::{Object, Step, Value};
 use orrery_cluster::{Command, Session};
+use orrery_edit::value_at;
 use orrery_i18n::shorten;
-use orrery_manifest::edit::value_at;
 use orrery_manifest::{Document, read};
 use orrery_view::source_line::SourceLine;
 

@@ -7,7 +7,7 @@ use super::names::Name;
 use super::words::{Error, push_new};
 use orrery_api::{Path, Value};
 use orrery_i18n::{Lang, Message, stress as texts};
-use orrery_manifest::{edit, read};
+use orrery_manifest::read;
 use orrery_scenario::user_file::ACCEPT_PREFIX;
 use orrery_userland::glob::matches_text;
 use orrery_view::stress::{Acceptance, Options};
@@ -24,7 +24,7 @@ pub fn with_acceptance(text: &str, finding: &str, reason: &str) -> Option<String
         let items = 0..document.value.at("items").items().len();
         let paths = items.map(|at| format!("items[{at}]")).map(|it| Path::parse(&it));
         for path in paths.chain([Path(Vec::new())]) {
-            let object = edit::value_at(&document.value, &path.0);
+            let object = orrery_edit::value_at(&document.value, &path.0);
             let meta = object.at("metadata");
             if meta.at("name").text() == name && is_workload(object, kind) {
                 namesakes.push((meta.at("namespace").text(), index, path));
@@ -35,16 +35,17 @@ pub fn with_acceptance(text: &str, finding: &str, reason: &str) -> Option<String
     let (_, index, path) = within(namespace).or_else(|| within(""))?;
     let path = path.key("metadata").key("annotations").key(format!("{ACCEPT_PREFIX}{cause}"));
     let reason = Value::from(reason);
-    edit::set(text, *index, &path.0, &reason).or_else(|| set_quoted(text, *index, &path, &reason))
+    orrery_edit::set(text, *index, &path.0, &reason)
+        .or_else(|| set_quoted(text, *index, &path, &reason))
 }
 
 /// Sets a string in double quotes, which a comma or a line break needs within `{}`.
 fn set_quoted(text: &str, index: usize, path: &Path, value: &Value) -> Option<String> {
     // A string of digits is written in double quotes.
     let marker = Value::from("918273645546372819");
-    let marked = edit::set(text, index, &path.0, &marker)?;
+    let marked = orrery_edit::set(text, index, &path.0, &marker)?;
     let edited = marked.replacen(&marker.to_json(), &value.to_json(), 1);
-    let is_set = edit::value_at(&read(&edited).0.get(index)?.value, &path.0) == value;
+    let is_set = orrery_edit::value_at(&read(&edited).0.get(index)?.value, &path.0) == value;
     is_set.then_some(edited)
 }
 

@@ -18,9 +18,9 @@ use std::sync::Arc;
 
 use super::input::{Input, Item, Place, Placeholders};
 use orrery_api::{Path, Step, Value};
+use orrery_edit::value_at;
 use orrery_i18n::stress::advice::{self as texts, ProposalText};
 use orrery_i18n::{Message, Texts};
-use orrery_manifest::edit::{self, value_at};
 use orrery_manifest::{read, to_yaml};
 use orrery_view::stress::{Source, Tool};
 
@@ -261,5 +261,5 @@ fn with_field(text: &str, path: &[Step], value: &Value) -> Option<String> {
     }
     let newline = if text.contains("\r\n") { "\r\n" } else { "\n" };
     let in_block = lines.join(newline) + newline;
-    if parse(&in_block) == wanted { Some(in_block) } else { edit::set(text, 0, path, value) }
+    if parse(&in_block) == wanted { Some(in_block) } else { orrery_edit::set(text, 0, path, value) }
 }

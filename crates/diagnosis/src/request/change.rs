@@ -1,7 +1,7 @@
 //! A change to one field of a workload, as an edit of its manifest or as a `kubectl patch`.
 
 use orrery_api::{Object, Step, Str, Value};
-use orrery_manifest::edit::{self, value_at};
+use orrery_edit::value_at;
 use orrery_manifest::{Document, read, to_yaml};
 
 use crate::shell;
@@ -47,12 +47,12 @@ impl Change {
         let (index, document, mut path) = self.locate(text)?;
         path.push(Step::Key(self.key.into()));
         if value_at(&document.value, &path).is_null() {
-            return edit::set(text, index, &path, &self.value);
+            return orrery_edit::set(text, index, &path, &self.value);
         }
         // Of the fields that are set already, only a `type` is replaced.
         path.push(Step::Key("type".into()));
         value_at(&document.value, &path).as_str()?;
-        edit::set(text, index, &path, self.value.at("type"))
+        orrery_edit::set(text, index, &path, self.value.at("type"))
     }
 
     /// Returns the workload's document with its index, and the path of the map that gets the field.

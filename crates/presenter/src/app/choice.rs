@@ -4,8 +4,8 @@ use orrery_api::{Object, Step, Value};
 use orrery_app::{Template, Workload};
 use orrery_cluster::{Command, IssuedCommand};
 use orrery_diagnosis::shell;
+use orrery_edit::value_at;
 use orrery_images::calls::{DeclaredCall, Need, parse_list};
-use orrery_manifest::edit::{self, value_at};
 use orrery_protocol::host::{Change, Notice};
 use orrery_sim::Duration;
 use orrery_view::app::{CallChoice, CallNeed};
@@ -72,7 +72,7 @@ fn edit_manifest(
         let mut full = path_of_manifest(&document.value, workload)?;
         full.extend_from_slice(path);
         let annotation = with_choice(value_at(&document.value, &full).text(), choice).ok()?;
-        edit::set(text, index, &full, &annotation.as_str().into())
+        orrery_edit::set(text, index, &full, &annotation.as_str().into())
     })
 }
 

@@ -6,7 +6,7 @@ use orrery_cluster::Session;
 use orrery_cluster::steady::Span;
 use orrery_diagnosis::request::{self, Findings, RootCause, result_of};
 use orrery_diagnosis::{Diagnosis, Remedy};
-use orrery_manifest::edit::value_at;
+use orrery_edit::value_at;
 use orrery_view::Bilingual;
 use orrery_view::story::Fault;
 use orrery_view::traffic::failure::{

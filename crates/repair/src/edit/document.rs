@@ -6,7 +6,7 @@
 use std::ops::Range;
 
 use orrery_api::{Path, Step, Value};
-use orrery_manifest::edit::{self, value_at};
+use orrery_edit::value_at;
 use orrery_manifest::{Document, read, to_yaml};
 
 use super::{Change, DocumentEdit};
@@ -128,7 +128,7 @@ impl<'a> Source<'a> {
             None
         };
         in_block_style
-            .or_else(|| edit::set(self.text, self.index, path, value))
+            .or_else(|| orrery_edit::set(self.text, self.index, path, value))
             .or_else(|| self.rewrite(known, &wanted))
     }
 

@@ -13,8 +13,8 @@ mod versions;
 
 use orrery_api::schema::{Ty, Type};
 use orrery_api::{Path, Resource, Step, Value, decode};
+use orrery_edit::value_at;
 use orrery_i18n::{Message, repair as say};
-use orrery_manifest::edit::value_at;
 use orrery_manifest::{Diagnostic, Issue, Severity, Span};
 
 use crate::checker::{FINDINGS_MAX, Part};

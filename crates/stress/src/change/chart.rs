@@ -10,8 +10,8 @@ use crate::input::{Input, Place};
 use crate::render::render;
 use knobs::Knobs;
 use orrery_api::{Path, Step, Value};
+use orrery_edit::value_at;
 use orrery_i18n::stress::advice as texts;
-use orrery_manifest::edit::value_at;
 use orrery_view::stress::{Recipe, Source};
 
 /// The most sets of values that are rendered for one edit.

@@ -5,8 +5,8 @@
 use super::{Applied, Edit, Goal, Rewrite, counterpart, id, objects, parse, with_field};
 use crate::render::render;
 use orrery_api::{Path, Step, Value};
+use orrery_edit::value_at;
 use orrery_i18n::stress::advice as texts;
-use orrery_manifest::edit::value_at;
 use orrery_manifest::to_yaml;
 use orrery_view::stress::{Recipe, Source};
 

@@ -7,7 +7,7 @@ use crate::release;
 use crate::subject::Subject;
 use orrery_api::{Path, Resource, Value};
 use orrery_cluster::ZONE_LABEL;
-use orrery_manifest::edit::value_at;
+use orrery_edit::value_at;
 
 impl Subject {
     pub(super) fn first(&self, resource: Resource) -> Option<&Item> {

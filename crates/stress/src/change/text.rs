@@ -3,7 +3,7 @@
 use super::{Change, Edit, id};
 use crate::input::Place;
 use orrery_api::{Path, Step, Value};
-use orrery_manifest::{edit, read};
+use orrery_manifest::read;
 use orrery_view::stress::Source;
 
 /// Makes each change that is for a plain manifest and does not conflict with an earlier one.
@@ -60,9 +60,13 @@ impl Change {
             let path = [&place.prefix[..], path].concat();
             let (documents, _) = read(&text);
             text = match value {
-                _ if edit::value_at(&documents.get(place.document)?.value, &path) == value => text,
+                _ if orrery_edit::value_at(&documents.get(place.document)?.value, &path)
+                    == value =>
+                {
+                    text
+                }
                 Value::Null => without_field(&text, place.document, &path)?,
-                _ => edit::set(&text, place.document, &path, value)?,
+                _ => orrery_edit::set(&text, place.document, &path, value)?,
             };
         }
         match &self.budget {
@@ -88,7 +92,7 @@ fn indentation(line: &str) -> &str {
 
 /// Removes a field, and leaves the comments of its lines in its place.
 fn without_field(text: &str, document: usize, path: &[Step]) -> Option<String> {
-    let edited = edit::remove(text, document, path)?;
+    let edited = orrery_edit::remove(text, document, path)?;
     let old: Vec<&str> = text.lines().collect();
     let new: Vec<&str> = edited.lines().collect();
     let first = old.iter().zip(&new).take_while(|(old, new)| old == new).count();
@@ -117,13 +121,13 @@ fn with_object(text: &str, document: usize, object: &Value) -> Option<String> {
     let is_json = documents.len() == 1 && orrery_manifest::parse_json(text).is_ok();
     if owner.at("kind").text() == "List" {
         let path = Path::parse(&format!("items[{}]", owner.at("items").items().len())).0;
-        let edited = edit::set(text, document, &path, object)?;
+        let edited = orrery_edit::set(text, document, &path, object)?;
         let spread = is_json.then(|| with_item_on_lines(text, &edited, object)).flatten();
         Some(spread.filter(|it| values(it) == values(&edited)).unwrap_or(edited))
     } else if is_json && owner.at("items").is_null() {
         with_object(&as_json_list(text), document, object)
     } else {
-        edit::append(text, object)
+        orrery_edit::append(text, object)
     }
 }
 

@@ -5,7 +5,7 @@ mod template;
 
 use super::{Input, Place};
 use orrery_api::{Path, Step, Value};
-use orrery_manifest::edit::value_at;
+use orrery_edit::value_at;
 use orrery_view::stress::Source;
 
 impl Input {

@@ -7,9 +7,9 @@ use crate::cause::Cause;
 use crate::input::{Custom, Input, Item, Route};
 use orrery_api::{Key, Resource, Value};
 use orrery_app::{Breakage, BrokenReference, name_difference};
+use orrery_edit::value_at;
 use orrery_i18n::Message;
 use orrery_i18n::stress::at_rest as texts;
-use orrery_manifest::edit::value_at;
 
 /// Returns whether two host names, which may be empty or wildcards, match a common name.
 fn overlap(one: &str, other: &str) -> bool {

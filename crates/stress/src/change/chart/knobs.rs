@@ -4,7 +4,7 @@ use crate::change::{Edit, parse};
 use crate::render::default_values;
 use orrery_api::patch::apply_merge;
 use orrery_api::{Path, Step, Value};
-use orrery_manifest::edit::value_at;
+use orrery_edit::value_at;
 use orrery_sim::SharedSort;
 use orrery_view::stress::{Recipe, Source};
 

@@ -5,7 +5,7 @@
 use super::{depth_in, shown_path};
 use orrery_api::labels::Selector;
 use orrery_api::{Codec, Step, StrMap, Value};
-use orrery_manifest::edit::value_at;
+use orrery_edit::value_at;
 use orrery_manifest::{Document, read};
 use orrery_view::stress::Source;
 

@@ -2,7 +2,7 @@
 
 use super::shown_path;
 use orrery_api::{Step, Value};
-use orrery_manifest::edit::value_at;
+use orrery_edit::value_at;
 
 /// The deepest nesting that is read.
 const DEPTH_MAX: usize = 24;

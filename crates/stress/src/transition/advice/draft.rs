@@ -6,7 +6,7 @@ use crate::input::{Input, Item, Place, is_dumped};
 use crate::transition::diff::item_of;
 use orrery_api::{Path, Value};
 use orrery_cluster::portable::stripped;
-use orrery_manifest::edit::{self, value_at};
+use orrery_edit::value_at;
 use orrery_manifest::read;
 
 #[derive(Clone)]
@@ -53,7 +53,7 @@ pub(super) fn edited<'a>(
             Edit::Add { file, object } => {
                 let used = || version.items.iter().filter_map(|it| Some(it.place.as_ref()?.source));
                 let at = used().find(|it| sources[*it].name == *file).or(used().next())?;
-                sources[at].text = edit::append(&sources[at].text, object)?;
+                sources[at].text = orrery_edit::append(&sources[at].text, object)?;
             }
         }
     }
@@ -67,7 +67,7 @@ pub(super) fn edited<'a>(
 fn rewrite(text: &mut String, document: usize, path: &Path, [old, new]: [&Value; 2]) -> Option<()> {
     match (old, new) {
         _ if old == new => {}
-        (_, Value::Null) => *text = edit::remove(text, document, &path.0)?,
+        (_, Value::Null) => *text = orrery_edit::remove(text, document, &path.0)?,
         (Value::Map(old), Value::Map(new)) => {
             let removed = old.iter().filter(|(key, _)| !new.contains_key(key));
             for (key, _) in new.iter().chain(removed) {
@@ -80,7 +80,7 @@ fn rewrite(text: &mut String, document: usize, path: &Path, [old, new]: [&Value;
                 rewrite(text, document, &item_of(path, at), [present, item])?;
             }
         }
-        _ => *text = edit::set(text, document, &path.0, new)?,
+        _ => *text = orrery_edit::set(text, document, &path.0, new)?,
     }
     Some(())
 }

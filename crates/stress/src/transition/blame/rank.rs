@@ -7,7 +7,7 @@ use crate::transition::carried::last_applied;
 use crate::transition::diff::{Diff, FieldDiff, ObjectDiff, id};
 use crate::transition::references::{self, keys};
 use orrery_api::{Path, Value};
-use orrery_manifest::edit::value_at;
+use orrery_edit::value_at;
 
 /// What is known of a finding.
 pub(super) struct Clues<'a> {

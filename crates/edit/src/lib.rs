@@ -7,8 +7,8 @@ mod tests;
 
 use std::ops::Range;
 
-use super::{Document, Pos, read, to_yaml};
 use orrery_api::{Step, Value};
+use orrery_manifest::{Document, Pos, read, to_yaml};
 
 /// Returns the value at a path; null if there is none.
 pub fn value_at<'a>(value: &'a Value, path: &[Step]) -> &'a Value {
