@@ -27,15 +27,29 @@ export const STORAGE_KEY = "orrery.tutorials";
 const STORED_MAX = 1e6;
 
 /**
- * Returns each tutorial's name and progress, the most recent first.
- * @returns {[string, Progress | undefined][]}
+ * Returns the stored entries, damaged ones too.
+ * @returns {unknown[]}
  */
-function readStored() {
+function readEntries() {
   try {
-    return JSON.parse(localStorage[STORAGE_KEY]).filter(Array.isArray);
+    const parsed = JSON.parse(localStorage[STORAGE_KEY]);
+    return Array.isArray(parsed) ? parsed : [];
   } catch {
     return [];
   }
+}
+
+/**
+ * @param {unknown} entry
+ * @returns {entry is [string, Progress | undefined]}
+ */
+function isTutorial(entry) {
+  return Array.isArray(entry) && typeof entry[0] === "string";
+}
+
+/** Returns each tutorial's name and progress, the most recent first. */
+function readStored() {
+  return readEntries().filter(isTutorial);
 }
 
 /**
@@ -123,8 +137,11 @@ export class ProgressStore {
     return readStored().filter(([name]) => name !== this.#name);
   }
 
+  /** Deletes only the `others`. What is damaged stays until `save` has room to set it aside. */
   deleteOthers() {
-    writeStored(readStored().filter(([name]) => name === this.#name));
+    const entries = readEntries();
+    const kept = entries.filter((entry) => !isTutorial(entry) || entry[0] === this.#name);
+    if (kept.length < entries.length) writeStored(kept);
   }
 
   /** Whether another tab has saved since this one last loaded or saved. */
