@@ -8,6 +8,7 @@ use std::str::FromStr;
 use super::installed::known;
 use super::unsimulated::is_in_effect;
 use super::{cloud, gateway, metallb, metrics, nginx};
+use orrery_api::types::Container;
 use orrery_api::{Str, parse_bool, parse_duration};
 use orrery_sim::Duration;
 use orrery_sim::support::{Arity, Support, Table};
@@ -36,7 +37,13 @@ pub(crate) struct Flags {
 }
 
 impl Flags {
-    /// Parses the command and arguments of a container in `namespace`.
+    /// Parses the command line of a container in `namespace`.
+    pub(crate) fn of(container: &Container, namespace: &str) -> Self {
+        let args = container.command.iter().chain(container.args.iter()).map(Str::as_str);
+        Self::parse(&container.image, args.collect(), namespace)
+    }
+
+    /// Parses the command and arguments of an image that runs in `namespace`.
     pub(crate) fn parse(image: &str, mut args: Vec<&str>, namespace: &str) -> Self {
         let program = known(image).and_then(|known| PROGRAMS.iter().find(|it| it.0 == known));
         let Some(&(_, file, program, release)) = program else { return Self::default() };

@@ -20,6 +20,7 @@ mod certgen;
 mod claims;
 mod cloud;
 mod csi;
+mod entries;
 mod flags;
 mod fluent_bit;
 mod gateway;
@@ -41,6 +42,7 @@ mod verdict;
 mod websites;
 
 pub use caches::Caches;
+pub use entries::EntryController;
 pub use http::{PROXY_HOPS_MAX, PROXY_PATH_BYTES_MAX};
 pub use installed::{REPOSITORIES, is_known};
 pub use machine::{AddonEffect, Addons, FIRST_PROXY_REQUEST, Input, Out, Timer, Wake};

@@ -216,9 +216,7 @@ impl ProgramContext {
 
     /// Parses the container's command line against its program's support table.
     pub(super) fn flags(&self) -> Flags {
-        let Some(container) = self.manifest() else { return Flags::default() };
-        let args = container.command.iter().chain(container.args.iter()).map(Str::as_str);
-        Flags::parse(&container.image, args.collect(), self.pod.namespace())
+        self.manifest().map(|it| Flags::of(it, self.pod.namespace())).unwrap_or_default()
     }
 
     /// Returns the name of the pod's node.

@@ -13,6 +13,7 @@ use super::proxy::Proxy;
 use super::route::MatchedRule;
 use super::validation::{certificate_secret, rules_condition, validate_listener};
 use super::{classes, gateways, grants, routes};
+use crate::flags::Flags;
 use crate::hosts::{HostIndex, host_name};
 use crate::http::error_page;
 use crate::response::AccessLog;
@@ -22,7 +23,7 @@ use crate::{
 };
 use orrery_api::rpc::{Call, Part, Payload, Selection};
 use orrery_api::types::{Pod, Service};
-use orrery_api::{HttpRequest, Key, Object, Resource, Str, Value};
+use orrery_api::{Collection, HttpRequest, Key, Object, Resource, Str, Value};
 use orrery_client::Delta;
 use orrery_sim::{Map, Rng, Set, SharedSort};
 
@@ -43,14 +44,48 @@ pub(crate) struct GatewayController {
     proxy: Proxy,
 }
 
+fn controller_name(flags: &Flags) -> Str {
+    flags.text("gateway-ctlr-name", "gateway.nginx.org/nginx-gateway-controller")
+}
+
+fn class_name(flags: &Flags) -> Str {
+    flags.text("gatewayclass", "nginx")
+}
+
+/// Returns the GatewayClass called `name`, if it exists and names `controller`.
+fn own_class<'a>(classes: &'a Collection, name: &str, controller: &str) -> Option<&'a Object> {
+    let class = classes.get(&Key::new("", name))?;
+    (class.part("spec").at("controllerName").text() == controller).then_some(class)
+}
+
+/// Returns the Gateways of a class, oldest first. Only the first is served.
+fn gateways_of<'a>(class: &Object, gateways: &'a Collection) -> Vec<&'a Object> {
+    let has_class = |it: &&Object| it.part("spec").at("gatewayClassName").text() == class.name();
+    let mut all: Vec<&Object> = gateways.iter().filter(has_class).collect();
+    all.shared_sort_by_key(|gateway| (gateway.meta().creation_timestamp, gateway.key()));
+    all
+}
+
+/// Returns whether a controller with these flags serves a parent Gateway of a route.
+pub(crate) fn takes(
+    flags: &Flags,
+    route: &Object,
+    classes: &Collection,
+    gateways: &Collection,
+) -> bool {
+    let class = own_class(classes, &class_name(flags), &controller_name(flags));
+    let served = class.and_then(|class| Some(gateways_of(class, gateways).first()?.key()));
+    let references = route.part("spec").at("parentRefs").items().iter();
+    references.filter_map(|it| parent(route, it)).any(|key| served == Some(key))
+}
+
 impl GatewayController {
     /// Creates the controller for a newly started container.
     pub(crate) fn begin(ctx: &ProgramContext, rng: Rng) -> Self {
         let flags = ctx.flags();
         Self {
-            controller: flags
-                .text("gateway-ctlr-name", "gateway.nginx.org/nginx-gateway-controller"),
-            class: flags.text("gatewayclass", "nginx"),
+            controller: controller_name(&flags),
+            class: class_name(&flags),
             service: flags.get("service").map(|name| Key::new(ctx.pod.namespace(), &name)),
             pod: ctx.pod.clone(),
             hosts: HostIndex::default(),
@@ -59,22 +94,13 @@ impl GatewayController {
         }
     }
 
-    /// Returns the controller's GatewayClass, if it exists and names this controller.
     fn class<'a>(&self, caches: &'a Caches) -> Option<&'a Object> {
-        let class = caches.get(classes(), &Key::new("", &self.class))?;
-        (class.part("spec").at("controllerName").text() == self.controller).then_some(class)
+        own_class(caches.all(classes()), &self.class, &self.controller)
     }
 
-    /// Returns the Gateways of the class, oldest first. Only the first is served.
     fn gateways<'a>(&self, caches: &'a Caches) -> Vec<&'a Object> {
-        if self.class(caches).is_none() {
-            return Vec::new();
-        }
-        let all = caches.all(gateways()).iter();
-        let has_class = |it: &&Object| it.part("spec").at("gatewayClassName").text() == self.class;
-        let mut all: Vec<&Object> = all.filter(has_class).collect();
-        all.shared_sort_by_key(|gateway| (gateway.meta().creation_timestamp, gateway.key()));
-        all
+        let class = self.class(caches);
+        class.map(|class| gateways_of(class, caches.all(gateways()))).unwrap_or_default()
     }
 
     /// Returns a route's parentRefs to Gateways of the class, each with its attachment result.

@@ -11,7 +11,7 @@ mod proxy;
 mod route;
 mod validation;
 
-pub(crate) use controller::GatewayController;
+pub(crate) use controller::{GatewayController, takes};
 
 use orrery_api::Resource;
 

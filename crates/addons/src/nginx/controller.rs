@@ -10,6 +10,7 @@ use super::headers::HTTPS_PORT;
 use super::server::{Nginx, server_names};
 use super::settings::{Config, list};
 use crate::caches::single_object;
+use crate::flags::Flags;
 use crate::hosts::HostIndex;
 use crate::{
     Addon, Caches, Enqueuer, Handshake, HttpReply, ProgramContext, ReconcileContext, ServeContext,
@@ -17,7 +18,7 @@ use crate::{
 };
 use orrery_api::rpc::{Call, Part, Payload, Selection};
 use orrery_api::types::{Node, Service};
-use orrery_api::{HttpRequest, Key, Object, Resource, Str, Value};
+use orrery_api::{Collection, HttpRequest, Key, Object, Resource, Str, Value};
 use orrery_client::Delta;
 use orrery_sim::{Duration, Map, Rng, Time};
 
@@ -36,6 +37,22 @@ pub(crate) struct IngressController {
     /// The status update that each outdated Ingress waits for.
     status_due: Map<Key, Time>,
     started_at: Option<Time>,
+}
+
+/// Returns whether a controller with these flags takes an Ingress. Models store GetIngressClass.
+pub(crate) fn takes(flags: &Flags, ingress: &Object, classes: &Collection) -> bool {
+    let class = flags.text("ingress-class", "nginx");
+    let named = ingress.part("spec").at("ingressClassName").text();
+    let has_class = match ingress.meta().annotation("kubernetes.io/ingress.class") {
+        _ if !named.is_empty() => classes.get(&Key::new("", named)).is_some_and(|it| {
+            let controller = flags.text("controller-class", "k8s.io/ingress-nginx");
+            it.part("spec").at("controller").text() == controller
+                || named == class && flags.is_on("ingress-class-by-name", false)
+        }),
+        Some(annotated) => annotated == class,
+        None => flags.is_on("watch-ingress-without-class", false),
+    };
+    has_class && flags.get("watch-namespace").is_none_or(|it| it == ingress.namespace())
 }
 
 impl IngressController {
@@ -58,23 +75,8 @@ impl IngressController {
         }
     }
 
-    /// Returns whether an Ingress belongs to this controller. Models store GetIngressClass.
     fn is_ours(&self, ingress: &Object, caches: &Caches) -> bool {
-        let flags = &self.nginx.flags;
-        let class = flags.text("ingress-class", "nginx");
-        let named = ingress.part("spec").at("ingressClassName").text();
-        let has_class = match ingress.meta().annotation("kubernetes.io/ingress.class") {
-            _ if !named.is_empty() => {
-                caches.get(Resource::INGRESSCLASSES, &Key::new("", named)).is_some_and(|it| {
-                    let controller = flags.text("controller-class", "k8s.io/ingress-nginx");
-                    it.part("spec").at("controller").text() == controller
-                        || named == class && flags.is_on("ingress-class-by-name", false)
-                })
-            }
-            Some(annotated) => annotated == class,
-            None => flags.is_on("watch-ingress-without-class", false),
-        };
-        has_class && flags.get("watch-namespace").is_none_or(|it| it == ingress.namespace())
+        takes(&self.nginx.flags, ingress, caches.all(Resource::INGRESSCLASSES))
     }
 
     /// Returns the addresses to publish in Ingress status. Models runningAddresses.

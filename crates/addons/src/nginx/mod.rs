@@ -13,7 +13,7 @@ mod password;
 mod server;
 mod settings;
 
-pub(crate) use controller::IngressController;
+pub(crate) use controller::{IngressController, takes};
 pub(crate) use settings::{Config, unsimulated_annotations};
 
 pub(crate) const NAME: &str = "ingress-nginx";

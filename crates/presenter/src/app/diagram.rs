@@ -10,8 +10,9 @@ use orrery_i18n::{Lang, app as texts, in_each};
 use orrery_sim::{SharedSort, VecMap};
 use orrery_view::app::{AppView, CardKind, CardView, EdgeKind, EdgeView};
 
+use super::controllers::Controllers;
 use super::tiles::LostNodes;
-use super::{chips, controllers, id_of, services, tiles};
+use super::{chips, id_of, services, tiles};
 use crate::map::picture::PictureTracker;
 use crate::traffic::likeliest_front;
 
@@ -191,13 +192,13 @@ impl Diagram {
         lost: &LostNodes,
         pictures: &PictureTracker,
     ) {
+        let mut controllers = None;
         for kind in [EntryKind::Ingress, EntryKind::HttpRoute] {
-            let mut controller = None;
             for entry in graph.entries.iter().filter(|it| it.kind == kind) {
                 let Some(at) = self.add_card(&entry.id, CardKind::Entry) else { continue };
                 let card = &mut self.view.cards[at];
-                let pods = controller.get_or_insert_with(|| controllers::pods(objects, kind));
-                tiles::add(card, &controllers::serving(entry, pods, objects), lost, pictures);
+                let controllers = controllers.get_or_insert_with(|| Controllers::of(objects));
+                tiles::add(card, &controllers.serving(entry), lost, pictures);
                 card.without_pods = texts::NO_CONTROLLER.map(SmolStr::new_static);
             }
         }

@@ -36,6 +36,7 @@ use tiles::LostNodes;
 /// The frames between two runs of the costly work while time passes: the test of every call, and
 /// the graph of a large cluster.
 const SLOW_CYCLE: u64 = 5 * UPDATE_CYCLE;
+const GATEWAY_GROUP: &str = "gateway.networking.k8s.io";
 
 /// What the page wants and has of the view.
 #[derive(Default)]
@@ -85,7 +86,7 @@ fn input_versions(objects: &dyn Objects) -> Vec<Option<u64>> {
         Resource::STATEFULSETS,
     ];
     let custom =
-        ["gateways", "httproutes"].map(|it| objects.custom("gateway.networking.k8s.io", it));
+        ["gatewayclasses", "gateways", "httproutes"].map(|it| objects.custom(GATEWAY_GROUP, it));
     let all = built_in.map(|it| objects.collection(it)).into_iter().chain(custom);
     all.map(|it| it.map(Collection::version)).collect()
 }

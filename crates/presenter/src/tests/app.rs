@@ -327,3 +327,27 @@ $ new old --annotation=kubernetes.io/ingress.class=nginx\naddon ingress-nginx";
         }
     }
 }
+
+#[test]
+fn a_route_has_the_pods_that_serve_its_gateway() {
+    let mut page = open("", "");
+    for example in ["gateway-api", "gateway"] {
+        page.apply(example);
+        page.play(20);
+    }
+    let edits = [
+        ("httproute shop", r#"{"parentRefs":[{"name":"entrance"}]}"#, true),
+        ("httproute shop", r#"{"parentRefs":[{"name":"absent"}]}"#, false),
+        ("httproute shop", r#"{"parentRefs":[{"name":"absent"},{"name":"entrance"}]}"#, true),
+        ("gateway entrance", r#"{"gatewayClassName":"istio"}"#, false),
+    ];
+    for (object, spec, is_served) in edits {
+        run(
+            &mut page,
+            &format!(r#"kubectl patch {object} --type=merge -p '{{"spec":{spec}}}'"#),
+            2,
+        );
+        let card = page.app.view.card("HTTPRoute/default/shop").unwrap();
+        assert_eq!(!card.tiles.is_empty(), is_served, "{spec}");
+    }
+}
