@@ -19,6 +19,7 @@ use orrery_scheduler as scheduler;
 use orrery_scheduler::explain::{Decided, Decision};
 use orrery_sim::Address;
 use orrery_timeline::{self as timeline, Payload, Timeline};
+use orrery_view::geometry::label::short_name;
 use orrery_view::story::{ActivityEvent, Actor};
 use orrery_view::stream::RecordKind;
 use orrery_view::subject::{Location, ObjectId, Part, Subject};
@@ -28,6 +29,9 @@ use super::names::{
     address_location, component_location, hop_location, id_from_store_key, object_id, subject,
 };
 use super::wake_reasons;
+
+/// The most characters of a name in a message's label.
+const NAME_MAX: usize = 14;
 
 /// The timeline of a session.
 pub(crate) type Records = Timeline<Record>;
@@ -325,15 +329,7 @@ fn object_label(id: &ObjectId) -> SmolStr {
     match id.kind.as_str() {
         "Event" => "event".into(),
         "Lease" => "lease".into(),
-        _ => short_name(&id.name).into(),
-    }
-}
-
-/// Shortens a generated name to its random suffix, and any other name to 14 characters.
-fn short_name(name: &str) -> &str {
-    match name.rsplit_once('-') {
-        Some((_, end)) if name.len() > 12 && end.len() >= 3 => end,
-        _ => name.char_indices().nth(14).map_or(name, |(at, _)| &name[..at]),
+        _ => short_name(&id.name, NAME_MAX).into(),
     }
 }
 
@@ -358,5 +354,17 @@ fn raft_label(kind: MessageType, index: u64, entries: u32, reject: bool, term: u
         MsgReadIndexResp => format_smolstr!("read {index}"),
         MsgSnap => "snapshot".into(),
         other => other.to_smolstr(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_label_marks_the_part_of_a_name_that_it_leaves_out() {
+        let label = |name| object_label(&ObjectId::pod("default", name));
+        assert_eq!(label("adopted-by-web"), "adopted-by-web");
+        assert_eq!(label("web-7957885594-2xk7p"), "…-2xk7p");
     }
 }

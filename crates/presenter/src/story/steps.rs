@@ -5,8 +5,9 @@ use smol_str::{SmolStr, format_smolstr};
 use orrery_api::{self as api, Object, Resource};
 use orrery_cluster::{Cluster, Session};
 use orrery_diagnosis::{Context, Diagnosis, Severity};
-use orrery_i18n::{Lang, Message, Texts, caption as texts, shorten};
+use orrery_i18n::{Lang, Message, Texts, caption as texts};
 use orrery_view::flight::FlightKind;
+use orrery_view::geometry::label;
 use orrery_view::source_line::SourceLine;
 use orrery_view::story::{Actor, StoryStep};
 use orrery_view::subject::{Location, MessageId, ObjectId, Part};
@@ -177,9 +178,8 @@ fn keys(path: &[&str]) -> Vec<api::Step> {
 /// Returns the part of a pod's name that sets it apart.
 pub(super) fn short_name(pod: &Object) -> String {
     let name = pod.name();
-    match name.rsplit_once('-') {
-        _ if has_generated_name(pod) => name[name.len() - 5..].to_owned(),
-        Some((_, suffix)) if name.len() > NAME_MAX => format!("…-{suffix:.NAME_MAX$}"),
-        _ => shorten(name, NAME_MAX),
+    match has_generated_name(pod) {
+        true => name[name.len() - 5..].to_owned(),
+        false => label::short_name(name, NAME_MAX),
     }
 }
