@@ -183,19 +183,8 @@ impl<'a> Builder<'a> {
             Some(color) if id.kind == "ReplicaSet" && !id.is_system() => color,
             _ => view.and_then(|view| view.slot).unwrap_or(SYSTEM_COLOUR),
         };
-        let mut ids = self.children.get(id).cloned().unwrap_or_default();
-        let revisions = |child: &ObjectId| match child.kind.as_str() {
-            "ReplicaSet" => {
-                self.pictures.stored(child).map(|it| numbers(&it.1)).unwrap_or_default()
-            }
-            _ => Vec::new(),
-        };
-        orrery_view::order::sort_by_key(&mut ids, |child| {
-            Some((revisions(child).pop(), self.pictures.stored(child)?.0.create_revision))
-        });
-        let shades = rollout::shades(&Vec::from_iter(ids.iter().map(revisions)));
         let child = |(child, shade)| self.object(child, Some(rollout::color(color, shade)));
-        let children = ids.iter().zip(shades).filter_map(child).collect();
+        let children = self.shaded_children(id).into_iter().filter_map(child).collect();
         let plain = StoredObject::new(id.clone(), detail);
         let mut object = StoredObject { color, effect, children, ..plain };
         object.trouble = match view.and_then(|view| view.uncreated.clone()) {
@@ -211,6 +200,20 @@ impl<'a> Builder<'a> {
         Some(object)
     }
 
+    /// Returns what an owner controls, oldest first, each with the shade of its revision.
+    fn shaded_children(&self, owner: &ObjectId) -> Vec<(&ObjectId, u64)> {
+        let children = self.children.get(owner).into_iter().flatten().filter_map(|id| {
+            let (kv, object) = self.pictures.stored(id)?;
+            let revisions = if id.kind == "ReplicaSet" { numbers(&object) } else { Vec::new() };
+            Some((kv.create_revision, (id, revisions)))
+        });
+        let mut children: Vec<_> = children.collect();
+        children
+            .shared_sort_by_key(|(created, (_, revisions))| (revisions.last().copied(), *created));
+        let (ids, revisions): (Vec<_>, Vec<_>) = children.into_iter().map(|it| it.1).unzip();
+        ids.into_iter().zip(rollout::shades(&revisions)).collect()
+    }
+
     /// Returns the color that a pod has on its node.
     fn pod_color(&self, pod: &PodView, stored: &Object, inherited: Option<OwnerSlot>) -> OwnerSlot {
         let owner = &pod.owner.id;
@@ -218,8 +221,7 @@ impl<'a> Builder<'a> {
             let hash = stored.meta().label("controller-revision-hash")?.rsplit('-').next()?;
             let name = format!("{}-{hash}", owner.name);
             let id = ObjectId::new("ControllerRevision", &pod.namespace, &name);
-            let number = self.pictures.stored(&id)?.1.part("revision").as_int()?;
-            Some(rollout::color(pod.owner.slot, number.try_into().ok()?))
+            Some(rollout::color(pod.owner.slot, numbers(&self.pictures.stored(&id)?.1).pop()?))
         };
         let color = if owner.kind == "Deployment" { inherited } else { of_revision() };
         color.filter(|_| !pod.is_system()).unwrap_or(pod.owner.slot)
