@@ -1,15 +1,19 @@
 //! An ARIA treegrid: a table with expandable rows.
 
+use std::collections::BTreeSet;
 use std::hash::Hash;
 
 use leptos::prelude::*;
 use web_sys::{KeyboardEvent, MouseEvent};
 
+use crate::actions::open_context_menu;
 use crate::derived::memo;
 use crate::dom;
 use crate::icons::Icon;
-use crate::text::t;
+use crate::page::{Page, page};
+use crate::text::{Message, t};
 use orrery_i18n::Lang;
+use orrery_view::subject::Subject;
 use orrery_view::treegrid::{Motion, Row, on_key};
 
 /// The cells of a row.
@@ -20,47 +24,47 @@ pub struct Cells {
     pub rest: Vec<AnyView>,
 }
 
-/// The caller's functions for rendering rows and handling their events.
-#[derive(Clone)]
-pub struct RowDelegate<K: 'static> {
+/// The identity of a row.
+pub trait RowKey: Clone + Ord + Hash + Send + Sync + 'static {
     /// Returns a unique string for the row's element ID.
-    pub id: fn(&K) -> String,
-    /// Renders the row's cells.
-    pub cells: fn(&K) -> Cells,
-    /// Returns whether the row is selected.
-    pub selected: fn(&K) -> Signal<bool>,
-    /// Expands or collapses the row.
-    pub on_toggle: Callback<K>,
-    /// Selects the row.
-    pub on_select: Callback<K>,
-    /// Returns whether the row has an action menu.
-    pub has_menu: fn(&K) -> bool,
-    /// Opens the row's action menu.
-    pub on_menu: Callback<(K, MouseEvent)>,
+    fn id(&self) -> String;
+
+    /// Returns what the row selects, and its name. A row without a subject only groups others.
+    fn subject(&self, page: Page) -> Option<(Subject, String)>;
+
+    fn cells(&self, page: Page) -> Cells;
 }
 
-impl<K: Clone> Copy for RowDelegate<K> {}
+fn dom_id(key: &impl RowKey) -> String {
+    format!("row-{}", key.id())
+}
 
-impl<K> RowDelegate<K> {
-    fn dom_id(self, key: &K) -> String {
-        format!("row-{}", (self.id)(key))
+fn toggle<K: RowKey>(closed: RwSignal<BTreeSet<K>>, key: K) {
+    closed.update(|closed| {
+        if !closed.remove(&key) {
+            closed.insert(key);
+        }
+    });
+}
+
+fn select<K: RowKey>(page: Page, closed: RwSignal<BTreeSet<K>>, key: K) {
+    match key.subject(page) {
+        Some((subject, _)) => page.select(subject),
+        None => toggle(closed, key),
     }
 }
 
 #[component]
-pub fn TreeGrid<K>(
+pub fn TreeGrid<K: RowKey>(
     /// The accessible name.
-    #[prop(into)]
-    label: Signal<String>,
-    headers: Vec<Signal<String>>,
+    label: Message,
+    headers: &'static [Message],
     /// The visible rows.
-    #[prop(into)]
-    rows: Signal<Vec<Row<K>>>,
-    delegate: RowDelegate<K>,
-) -> impl IntoView
-where
-    K: Clone + Eq + Hash + Send + Sync + 'static,
-{
+    rows: Memo<Vec<Row<K>>>,
+    /// The rows that are collapsed.
+    closed: RwSignal<BTreeSet<K>>,
+) -> impl IntoView {
+    let page = page();
     let focused = RwSignal::new(None::<K>);
     let at = move |rows: &[Row<K>]| {
         let key = focused.get();
@@ -78,67 +82,63 @@ where
         event.stop_propagation();
         let key = rows[now].key.clone();
         match motion {
-            Motion::To(index) => dom::focus(&delegate.dom_id(&rows[index].key)),
-            Motion::Select => delegate.on_select.run(key),
+            Motion::To(index) => dom::focus(&dom_id(&rows[index].key)),
+            Motion::Select => select(page, closed, key),
             Motion::Toggle => {
-                delegate.on_toggle.run(key.clone());
+                toggle(closed, key.clone());
                 // Toggling recreates the row, so the focus must be restored.
-                request_animation_frame(move || dom::focus(&delegate.dom_id(&key)));
+                request_animation_frame(move || dom::focus(&dom_id(&key)));
             }
         }
     };
-    let header = |header| view! { <th class="treegrid__head" scope="col">{header}</th> };
-    let headers = headers.into_iter().map(header);
+    let header = |text: &Message| view! { <th class="treegrid__head" scope="col">{t(*text)}</th> };
+    let headers = headers.iter().map(header);
+    let row = move |row| view! { <GridRow row closed focused tab_stop/> };
     view! {
-        <table class="treegrid" role="treegrid" aria-label=label on:keydown=keydown>
+        <table class="treegrid" role="treegrid" aria-label=t(label) on:keydown=keydown>
             <thead><tr>{headers.collect_view()}<td class="treegrid__head"></td></tr></thead>
-            <tbody>
-                <For
-                    each=move || rows.get()
-                    key=|row| row.clone()
-                    children=move |row| {
-                        view! {
-                            <GridRow row=row delegate=delegate focused=focused tab_stop=tab_stop/>
-                        }
-                    }
-                />
-            </tbody>
+            <tbody><For each=move || rows.get() key=|row| row.clone() children=row/></tbody>
         </table>
     }
 }
 
 #[component]
-fn GridRow<K>(
+fn GridRow<K: RowKey>(
     row: Row<K>,
-    delegate: RowDelegate<K>,
+    closed: RwSignal<BTreeSet<K>>,
     /// The focused row.
     focused: RwSignal<Option<K>>,
     /// The row that is the grid's tab stop.
     tab_stop: Memo<Option<K>>,
-) -> impl IntoView
-where
-    K: Clone + Eq + Hash + Send + Sync + 'static,
-{
-    let Cells { name, rest } = (delegate.cells)(&row.key);
-    let selected = (delegate.selected)(&row.key);
+) -> impl IntoView {
+    let page = page();
+    let Cells { name, rest } = row.key.cells(page);
+    let subject = row.key.subject(page).map(|(subject, _)| subject);
+    let has_menu = subject.is_some();
+    let selected = memo(move || subject.is_some() && page.selected.with(|it| *it == subject));
     let key = StoredValue::new(row.key.clone());
     let tab =
         move || key.with_value(|key| tab_stop.with(|tab_stop| tab_stop.as_ref() == Some(key)));
     let twisty = row.open.map(|_| view! { <Icon name="chevron-right"/> });
-    let toggle = move |event: MouseEvent| {
+    let on_twisty = move |event: MouseEvent| {
         event.stop_propagation();
-        delegate.on_toggle.run(key.get_value());
+        toggle(closed, key.get_value());
+    };
+    let open_menu = move |event: MouseEvent| {
+        if let Some((subject, name)) = key.get_value().subject(page) {
+            open_context_menu(page, &event, &subject, &name);
+        }
     };
     // Keyboard users open the menu on the row itself.
-    let more = (delegate.has_menu)(&row.key).then(|| {
+    let more = has_menu.then(|| {
         view! {
             <button
                 type="button"
                 class="icon-button icon-button--small treegrid__dots"
-                id=format!("more-{}", delegate.dom_id(&row.key))
+                id=format!("more-{}", dom_id(&row.key))
                 tabindex="-1"
                 aria-label=t(Lang::more)
-                on:click=move |event| delegate.on_menu.run((key.get_value(), event))
+                on:click=open_menu
             >
                 <Icon name="more"/>
             </button>
@@ -146,7 +146,7 @@ where
     });
     view! {
         <tr
-            id=delegate.dom_id(&row.key)
+            id=dom_id(&row.key)
             class="treegrid__row"
             tabindex=move || if tab() { "0" } else { "-1" }
             attr:aria-level=row.level
@@ -155,12 +155,12 @@ where
             aria-expanded=row.open.map(|open| open.to_string())
             aria-selected=move || selected.get().to_string()
             on:focus=move |_| focused.set(Some(key.get_value()))
-            on:click=move |_| delegate.on_select.run(key.get_value())
-            on:contextmenu=move |event| delegate.on_menu.run((key.get_value(), event))
+            on:click=move |_| select(page, closed, key.get_value())
+            on:contextmenu=open_menu
         >
             <td class="treegrid__cell">
                 <span class="treegrid__name" style=format!("--level:{}", row.level)>
-                    <span class="treegrid__twisty" on:click=toggle>{twisty}</span>
+                    <span class="treegrid__twisty" on:click=on_twisty>{twisty}</span>
                     {name}
                 </span>
             </td>
