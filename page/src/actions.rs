@@ -1,8 +1,7 @@
 //! Action menus: presents the user actions that `view` offers for a subject.
 
 use leptos::prelude::*;
-use wasm_bindgen::JsCast;
-use web_sys::{Element, MouseEvent};
+use web_sys::MouseEvent;
 
 use orrery_ui_model::actions::{self, MenuGroup};
 use orrery_view::geometry::Rect;
@@ -39,10 +38,7 @@ pub fn actions_for(page: Page, subject: &Subject) -> Vec<Group> {
 pub fn open_context_menu(page: Page, event: &MouseEvent, subject: &Subject, name: &str) {
     event.prevent_default();
     event.stop_propagation();
-    let target = event.current_target();
-    let Some(element) = target.and_then(|target| target.dyn_into::<Element>().ok()) else {
-        return;
-    };
+    let Some(element) = dom::current_target(event) else { return };
     let (x, y) = (f64::from(event.client_x()), f64::from(event.client_y()));
     let by_pointer = event.button() == 2 && (x, y) != (0.0, 0.0);
     let anchor = if by_pointer { Rect::new(x, y, 0.0, 0.0) } else { dom::rect(&element) };

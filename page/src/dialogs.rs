@@ -31,29 +31,22 @@ pub fn Dialogs() -> impl IntoView {
         if let Some(request) = page.store.download.get() {
             return Some(view! { <DownloadDialog request=request/> }.into_any());
         }
+        // The dialogs that need the engine open once it has loaded.
+        let workspace = || page.workspace.get();
         Some(match page.dialog.get()? {
             Dialog::Help => view! { <HelpDialog/> }.into_any(),
-            Dialog::SetImage(id, current) => {
-                view! { <SetImageDialog id=id current=current/> }.into_any()
-            }
-            // The others need the engine, so they open once it has loaded.
-            _ if !page.workspace.is_started() => return None,
+            Dialog::SetImage(id, current) => view! { <SetImageDialog id current/> }.into_any(),
+            _ if workspace().is_none() => return None,
             Dialog::Share | Dialog::HandIn if !can_share.get() => return None,
-            Dialog::NewCluster => {
-                let workspace = page.workspace.get()?;
-                view! { <NewClusterDialog workspace=workspace/> }.into_any()
-            }
+            Dialog::NewCluster => view! { <NewClusterDialog workspace=workspace()?/> }.into_any(),
             Dialog::ExportImport => view! { <ExportImportDialog/> }.into_any(),
             Dialog::Stress => view! { <StressDialog/> }.into_any(),
             Dialog::CheckLesson => check_dialog(page)?,
-            Dialog::HandIn => hand_in_dialog(page.workspace.get()?),
-            Dialog::Recent => recent_dialog(page.workspace.get()?),
-            Dialog::Grades => grades_dialog(page.workspace.get()?),
+            Dialog::HandIn => hand_in_dialog(workspace()?),
+            Dialog::Recent => recent_dialog(workspace()?),
+            Dialog::Grades => grades_dialog(workspace()?),
             Dialog::Scorm => scorm_dialog(page),
-            Dialog::Share => {
-                let workspace = page.workspace.get()?;
-                view! { <ShareDialog workspace=workspace/> }.into_any()
-            }
+            Dialog::Share => view! { <ShareDialog workspace=workspace()?/> }.into_any(),
         })
     }
 }

@@ -80,6 +80,20 @@ pub fn on_escape(close: impl Fn() + Copy) -> impl Fn(KeyboardEvent) + Copy {
     }
 }
 
+/// Returns the element whose handler is running.
+pub fn current_target(event: &web_sys::Event) -> Option<Element> {
+    event.current_target()?.dyn_into().ok()
+}
+
+/// Focuses the element whose handler is running, and captures the pointer for it. If the browser
+/// refuses the capture, the drag ends at the element's edge, which is acceptable.
+pub fn begin_drag(event: &web_sys::PointerEvent) {
+    if let Some(element) = current_target(event) {
+        let _ = element.set_pointer_capture(event.pointer_id());
+        call(&element, "focus", &[]);
+    }
+}
+
 /// Returns the event's target, or else its nearest ancestor, that matches `selector`.
 pub fn closest(event: &web_sys::Event, selector: &str) -> Option<Element> {
     event.target()?.dyn_ref::<Element>()?.closest(selector).ok()?
@@ -198,11 +212,12 @@ pub fn save_text(name: &str, text: &str) {
     save(name, &format!("data:text/plain;charset=utf-8,{text}"));
 }
 
-/// Copies `text` to the clipboard, and returns whether the browser allowed it. Outside a secure
-/// context there is no clipboard API.
-pub fn copy(text: &str) -> impl Future<Output = bool> + use<> {
+/// Copies `text` to the clipboard, and tells `then` whether the browser allowed it. Outside a
+/// secure context there is no clipboard API.
+pub fn copy(text: &str, then: impl FnOnce(bool) + 'static) {
     let written = call(&get(&window().navigator(), "clipboard"), "writeText", &[&text.into()]);
-    async { await_promise(written.unwrap_or_default()).await.is_some() }
+    let written = await_promise(written.unwrap_or_default());
+    leptos::task::spawn_local(async { then(written.await.is_some()) });
 }
 
 /// Loads a JavaScript module. Wasm has no `import()`, so the script in `index.html` provides it.

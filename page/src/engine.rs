@@ -166,25 +166,16 @@ pub async fn start(seed: u64, examples: String) -> Option<Remote> {
     Some(Remote::start(move |request| module.handle(request), seed, examples))
 }
 
-/// Waits for the bundle of `examples/`, without the lessons.
-pub async fn examples() -> Option<String> {
-    download("examples").await?.as_string()
-}
-
-/// Waits for the lessons' titles and summaries, which complete that bundle.
-pub async fn lessons() -> Option<String> {
-    download("lessons").await?.as_string()
+/// Waits for a text: `examples` without the lessons, `lessons` with their titles and summaries, or
+/// the field `descriptions` that `kubectl explain` prints.
+pub async fn text(name: &str) -> Option<String> {
+    download(name).await?.as_string()
 }
 
 /// Starts downloading a file of a lesson, such as `spread.en.md`, and returns its text.
 pub fn lesson_file(file: &str) -> impl Future<Output = Option<String>> + use<> {
     let promise = start_download("lesson", &[&file.into()]);
     async move { JsFuture::from(promise?).await.ok()?.as_string() }
-}
-
-/// Waits for the field descriptions that `kubectl explain` prints.
-pub async fn descriptions() -> Option<String> {
-    download("descriptions").await?.as_string()
 }
 
 /// Waits for the prerecorded view of the default cluster. A build without Node.js has none.
@@ -197,7 +188,7 @@ async fn download(name: &str) -> Option<JsValue> {
     JsFuture::from(start_download(name, &[])?).await.ok()
 }
 
-/// Calls `orrery.files[name]`. Returns `None` outside `index.html`, as in a browser test.
+/// Calls `orrery.files[name]`. Returns `None` outside `index.html`.
 fn start_download(name: &str, args: &[&JsValue]) -> Option<Promise> {
     let files = dom::get(&dom::get(&window(), "orrery"), "files");
     dom::call(&files, name, args)?.dyn_into().ok()

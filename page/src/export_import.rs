@@ -34,10 +34,9 @@ fn ExportSection(script: String) -> impl IntoView {
     // A toast would be behind the dialog.
     let result = RwSignal::new("");
     let copy = move |_| {
-        let (copied, lang) =
-            (script.with_value(|script| dom::copy(script)), page.lang.get_untracked());
-        leptos::task::spawn_local(async move {
-            result.try_set(if copied.await { lang.copied() } else { lang.copy_denied() });
+        let lang = page.lang.get_untracked();
+        dom::copy(&script.get_value(), move |is_copied| {
+            result.try_set(if is_copied { lang.copied() } else { lang.copy_denied() });
         });
     };
     let url = script.with_value(|script| {

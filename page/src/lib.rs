@@ -71,12 +71,10 @@ mod walkthrough;
 mod widgets;
 mod workspace;
 
-use leptos::mount::{UnmountHandle, mount_to};
+use leptos::mount::mount_to;
 use leptos::prelude::*;
-use leptos::tachys::view::Mountable;
 use leptos::task::spawn_local_scoped_with_cancellation;
 use wasm_bindgen::closure::Closure;
-use web_sys::HtmlElement;
 
 use orrery_protocol::remote::DEFAULT_SEED;
 use orrery_protocol::worker::Router;
@@ -90,22 +88,13 @@ use page::Page;
 ///
 /// `orrery.unmount()` is for tests: it removes the page, but cancels none of its timers.
 pub async fn start() {
-    let examples = engine::examples().await;
+    let examples = engine::text("examples").await;
     let Some(body) = document().body() else { return };
-    let mounted = mount_with(body, examples);
+    panic::install();
+    let mounted = mount_to(body, move || view! { <App examples=examples/> });
     let unmount = Closure::once_into_js(move || drop(mounted));
     // `index.html` defines this object. Without it, the page stays mounted.
     let _ = js_sys::Reflect::set(&dom::get(&window(), "orrery"), &"unmount".into(), &unmount);
-}
-
-/// Mounts the page in `parent`, without examples.
-pub fn mount(parent: HtmlElement) -> UnmountHandle<impl Mountable> {
-    mount_with(parent, None)
-}
-
-fn mount_with(parent: HtmlElement, examples: Option<String>) -> UnmountHandle<impl Mountable> {
-    panic::install();
-    mount_to(parent, move || view! { <App examples=examples/> })
 }
 
 /// The root component: the page with the cluster that the URL specifies.
@@ -161,7 +150,7 @@ fn App(examples: Option<String>) -> impl IntoView {
 
 /// Connects the engine once it and the lessons' titles have downloaded.
 async fn connect(page: Page, seed: u64, examples: String, is_first_cluster: bool) {
-    let examples = examples + &engine::lessons().await.unwrap_or_default();
+    let examples = examples + &engine::text("lessons").await.unwrap_or_default();
     match Library::parse(&examples) {
         // The Learn view and a lesson's summary need no engine.
         Ok(library) => {
@@ -179,7 +168,7 @@ async fn connect(page: Page, seed: u64, examples: String, is_first_cluster: bool
         frame::begin_boot(&mut remote);
     }
     // Load descriptions before any command runs, so `kubectl explain` never prints an empty one.
-    let descriptions = engine::descriptions().await.unwrap_or_default();
+    let descriptions = engine::text("descriptions").await.unwrap_or_default();
     remote.describe(descriptions.clone());
     bench::start(page, remote.clone());
     workspace::start(page, workspace::initial_session(page).await);

@@ -310,6 +310,17 @@ impl Page {
         }
     }
 
+    /// Tells the engine whenever a view starts or stops to need something that is off at first.
+    pub fn request_while(self, is_needed: Memo<bool>, intent: fn(bool) -> Intent) {
+        Effect::new(move |was_needed: Option<bool>| {
+            let is_needed = is_needed.get();
+            if is_needed != was_needed.unwrap_or(false) {
+                untrack(|| self.send(intent(is_needed)));
+            }
+            is_needed
+        });
+    }
+
     /// Connects the engine and replays the intents queued so far.
     pub fn connect(self, engine: Box<dyn Host>) {
         self.engine.relay.with_value(|relay| relay.borrow_mut().connect(engine));

@@ -35,13 +35,7 @@ pub fn follow(page: Page) {
         awaits_pod.set(!focus.zoom.is_empty());
         set_if_changed(store.focus, focus);
     });
-    Effect::new(move |has_asked: Option<bool>| {
-        let asks = store.focus.with(|it| it.asks_for(Part::Env));
-        if asks != has_asked.unwrap_or(false) {
-            untrack(|| page.send(Intent::PodEnv(asks)));
-        }
-        asks
-    });
+    page.request_while(memo(move || store.focus.with(|it| it.asks_for(Part::Env))), Intent::PodEnv);
     let is_busy = memo(move || store.clock.with(|it| it.booting || it.seeking_percent.is_some()));
     Effect::new(move || {
         if !awaits_pod.get() || is_busy.get() {

@@ -25,7 +25,7 @@ use orrery_view::citation::Citation;
 use orrery_view::clock::{BranchView, ClockView, StepSize};
 use orrery_view::compare::Comparison;
 use orrery_view::download::DownloadRequest;
-use orrery_view::editor::{ExampleGroup, FileView};
+use orrery_view::editor::{ExampleGroup, ExampleView, FileView};
 use orrery_view::flight::{Flight, StepView};
 use orrery_view::focus::Focus;
 use orrery_view::inspector::{InspectorView, Section, WalkthroughView};
@@ -214,6 +214,12 @@ impl ViewStore {
     /// Returns whether a walkthrough or the player leads the user through the cluster.
     pub fn is_guided(&self) -> bool {
         self.has_walkthrough() || self.has_lesson()
+    }
+
+    /// Returns the example or the lesson with an ID. It tracks nothing.
+    pub fn example(&self, id: &str) -> Option<ExampleView> {
+        let groups = self.examples.read_untracked();
+        groups.iter().flat_map(|group| &group.examples).find(|it| it.id == id).cloned()
     }
 
     /// Returns the workloads that have a color.

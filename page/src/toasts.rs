@@ -80,9 +80,8 @@ impl ToastState {
 
     /// Copies `text` to the clipboard, and reports whether the browser allowed it.
     pub fn copy(self, text: &str) {
-        let copied = dom::copy(text);
-        leptos::task::spawn_local(async move {
-            let message = if copied.await { Lang::copied } else { Lang::copy_denied };
+        dom::copy(text, move |is_copied| {
+            let message = if is_copied { Lang::copied } else { Lang::copy_denied };
             self.show(Notice::Text(message(self.lang.get_untracked()).into()), None, TIMEOUT);
         });
     }

@@ -51,9 +51,7 @@ fn reveal(list: NodeRef<html::Ol>) {
     let list = list.try_get_untracked().flatten();
     let step = list.and_then(|list| list.query_selector(".walkthrough__step--now").ok().flatten());
     if let Some(step) = step {
-        let options = js_sys::Object::new();
-        let _ = js_sys::Reflect::set(&options, &"block".into(), &"nearest".into());
-        dom::call(&step, "scrollIntoView", &[&options.into()]);
+        dom::call(&step, "scrollIntoView", &[&dom::object(&[("block", "nearest".into())])]);
     }
 }
 

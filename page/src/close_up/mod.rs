@@ -7,7 +7,6 @@ use web_sys::MouseEvent;
 
 use crate::actions::open_context_menu;
 use crate::derived::memo;
-use crate::icons::Icon;
 use crate::page::{Centre, page};
 use crate::pod_card::render::{picture, ticks};
 use crate::widgets::{Button, IconButton};
@@ -41,9 +40,8 @@ pub fn CloseUp() -> impl IntoView {
     let follow = move || {
         let pod = successor.get()?;
         let label = texts::SUCCESSOR[page.lang.get()];
-        Some(
-            view! { <Button on_click=move |_| zoom(page, pod.clone())>{label}</Button> }.into_any(),
-        )
+        let open = move |_| zoom(page, pod.clone());
+        Some(view! { <Button on_click=open>{label}</Button> }.into_any())
     };
     let back = move || match page.centre.get() {
         Centre::App => texts::BACK_TO_APP[page.lang.get()],
@@ -74,9 +72,7 @@ pub fn CloseUp() -> impl IntoView {
                     disabled=Signal::derive(move || shown.get().is_none_or(|it| it.is_gone))
                     on_click=open_menu
                 />
-                <button type="button" id=BACK class="button" on:click=move |_| leave_zoom(page)>
-                    <Icon name="zoom-out"/>{back}
-                </button>
+                <Button id=BACK icon="zoom-out" on_click=move |_| leave_zoom(page)>{back}</Button>
             </div>
             <section
                 class="close-up__port"

@@ -119,14 +119,9 @@ fn Rows(
         </Show>
         <div class="record__sheet" style=height>
             <For
-                each=move || {
-                    let (first, rows) = stream.with(|stream| (stream.first, stream.rows.clone()));
-                    (first..).zip(rows).collect::<Vec<_>>()
-                }
+                each=move || stream.with(|it| (it.first..).zip(it.rows.clone()))
                 key=|(index, row)| (*index, row.position)
-                children=move |(index, row)| {
-                    view! { <ActivityRow index=index row=row current=current/> }
-                }
+                children=move |(index, row)| view! { <ActivityRow index row current/> }
             />
         </div>
     }

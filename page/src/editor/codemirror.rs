@@ -4,6 +4,8 @@
 //! `takeSelection`, `setLanguage`, `setYaml` and `destroy`, which are the whole interface between
 //! it and the page.
 
+use std::any::Any;
+
 use js_sys::Array;
 use leptos::prelude::*;
 use wasm_bindgen::JsValue;
@@ -18,10 +20,8 @@ use orrery_view::editor::{Caret, Diagnostic, Suggestion, Suggestions};
 pub struct CodeMirror {
     module: JsValue,
     handle: JsValue,
-    // These closures must live as long as the editor that calls them.
-    _changed: Closure<dyn Fn(String)>,
-    _applied: Closure<dyn Fn()>,
-    _completed: Closure<dyn Fn(String, u32, u32) -> JsValue>,
+    /// The closures, which must live as long as the editor that calls them.
+    _callbacks: Box<dyn Any>,
 }
 
 impl CodeMirror {
@@ -54,13 +54,8 @@ impl CodeMirror {
                 completions(suggest(&text, Caret { line, col }))
             });
         let _ = call(module, "setCompletions", &[&handle, completed.as_ref()]);
-        Some(Self {
-            module: module.clone(),
-            handle,
-            _changed: changed,
-            _applied: applied,
-            _completed: completed,
-        })
+        let callbacks = Box::new((changed, applied, completed));
+        Some(Self { module: module.clone(), handle, _callbacks: callbacks })
     }
 
     /// Replaces the text. Setting the same text preserves the cursor and the undo history.

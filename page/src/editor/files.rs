@@ -8,6 +8,7 @@ use crate::page::{Page, page};
 use crate::panel::application::application;
 use crate::text::t;
 use crate::widgets::menu::{Group, Item, MenuButton};
+use crate::widgets::{Button, ButtonKind};
 use crate::workspace::open_items;
 use orrery_i18n::{Lang, layout};
 use orrery_view::editor::{Caret, free_name, is_on_machine};
@@ -117,6 +118,7 @@ pub fn FileBar() -> impl IntoView {
     let files = page.editor.files;
     let others = move || Some(files.list.with(Vec::len).saturating_sub(1)).filter(|it| *it > 0);
     let has_application = (!page.embed).then(|| application().exists);
+    let show_details = move |_| page.show_details();
     view! {
         <div class="file-bar">
             <MenuButton id="file-menu" title=Lang::files groups=menu>
@@ -129,14 +131,9 @@ pub fn FileBar() -> impl IntoView {
                 {t(Lang::examples)}
             </MenuButton>
             <Show when=move || has_application.is_some_and(|it| it.get())>
-                <button
-                    type="button"
-                    id="show-details"
-                    class="button button--quiet"
-                    on:click=move |_| page.show_details()
-                >
+                <Button kind=ButtonKind::Quiet id="show-details" on_click=show_details>
                     {t(|lang| layout::DETAILS[lang])}
-                </button>
+                </Button>
             </Show>
         </div>
     }

@@ -44,6 +44,7 @@ pub fn Problems(
     let is_clean = move || found.with(Vec::is_empty);
     let is_listed = move || !is_clean();
     let can_fix = move || active_review(page).is_some_and(|it| it.has_certain_fixes());
+    let cannot_undo = move || !history.can_undo(page);
     let is_next = memo(move || {
         vi.is_active() || !can_fix() && !is_tutorial.get() && !is_applied(page) && !is_led(page)
     });
@@ -55,14 +56,9 @@ pub fn Problems(
             <div class="problems__head">
                 <Show when=move || is_valid.get()><Icon name="check"/></Show>
                 <p class:problems__none=is_clean>{summary}</p>
-                <button
-                    type="button"
-                    class="button"
-                    hidden=move || !history.can_undo(page)
-                    on:click=move |_| history.undo(page)
-                >
+                <Button attr:hidden=cannot_undo on_click=move |_| history.undo(page)>
                     {t(Lang::undo)}
-                </button>
+                </Button>
                 <button
                     type="button"
                     class="button"
@@ -90,6 +86,7 @@ fn file_buttons(page: Page, vi: Vi, is_primary: Memo<bool>) -> impl IntoView {
     let download = move || {
         _ = page.editor.active_file().map(|(name, text)| crate::dom::save_text(&name, &text))
     };
+    let check = move |_| page.dialog.set(Some(Dialog::CheckLesson));
     let verb =
         move || match page.editor.files.active().is_some_and(|file| is_on_machine(&file.name)) {
             _ if vi.is_active() => page.lang.get().vi_save(),
@@ -100,15 +97,9 @@ fn file_buttons(page: Page, vi: Vi, is_primary: Memo<bool>) -> impl IntoView {
     view! {
         <Show when=is_lesson>
             <Button on_click=move |_| download()>{t(Lang::download)}</Button>
-            <button
-                type="button"
-                class="button"
-                id="check-lesson"
-                aria-haspopup="dialog"
-                on:click=move |_| page.dialog.set(Some(Dialog::CheckLesson))
-            >
+            <Button id="check-lesson" attr:aria-haspopup="dialog" on_click=check>
                 {t(|lang| orrery_i18n::teaching::CHECK[lang])}
-            </button>
+            </Button>
         </Show>
         <Show when=move || page.embed && has_manifest(page)><StressButton/></Show>
         <button

@@ -21,8 +21,7 @@ use crate::tutorial::Tutorial;
 use crate::workspace::{Driver, Workspace};
 use orrery_ui_model::console::Line;
 use orrery_ui_model::intent::Intent;
-use orrery_view::clock::SeekTo;
-use orrery_view::clock::Speed;
+use orrery_view::clock::{SeekTo, Speed};
 use orrery_view::embed::Pane;
 use orrery_view::player::Outcome;
 use orrery_view::pod::PodId;
@@ -83,15 +82,18 @@ fn on_message(workspace: Workspace, tutorial: Option<Tutorial>, port: &MessagePo
     if matches!(kind.as_str(), "exec" | "apply" | "seek" | "step") {
         workspace.note_driver(Driver::Host);
     }
-    if kind == "exec" {
-        return exec(workspace.page, port.clone(), id, &value);
-    }
-    let result = match tutorial {
-        Some(tutorial) if kind == "tutorial" => {
-            tutorial.handle(&value).map(|()| JsValue::UNDEFINED)
-        }
+    let result = match (kind.as_str(), tutorial) {
+        ("exec", _) => match text(&value) {
+            Ok(line) => return exec(workspace.page, port.clone(), id, line),
+            Err(error) => Err(error),
+        },
+        ("tutorial", Some(tutorial)) => tutorial.handle(&value).map(|()| JsValue::UNDEFINED),
         _ => handle_request(workspace, &kind, &value),
     };
+    respond(port, id, result);
+}
+
+fn respond(port: &MessagePort, id: f64, result: Result<JsValue, String>) {
     match result {
         Ok(value) => post(port, &[("id", id.into()), ("value", value)]),
         Err(error) => post(port, &[("id", id.into()), ("error", error.into())]),
@@ -155,11 +157,7 @@ pub fn number(value: &JsValue) -> Result<f64, String> {
 }
 
 /// Runs a command in the terminal and responds with its output once it has finished.
-fn exec(page: Page, port: MessagePort, id: f64, value: &JsValue) {
-    let line = match text(value) {
-        Ok(line) => line,
-        Err(error) => return post(&port, &[("id", id.into()), ("error", error.into())]),
-    };
+fn exec(page: Page, port: MessagePort, id: f64, line: String) {
     let key = id.to_bits();
     page.engine.open_requests.update_value(|count| *count += 1);
     page.send(Intent::Exec(key, line));
@@ -174,13 +172,11 @@ fn exec(page: Page, port: MessagePort, id: f64, value: &JsValue) {
             }
         };
         page.engine.open_requests.update_value(|count| *count -= 1);
-        let lines = match output {
-            Ok(lines) => lines,
-            Err(error) => return post(&port, &[("id", id.into()), ("error", error.into())]),
-        };
-        let shown = lines.iter().filter(|line| line.kind.is_shown_in(page.lang.get_untracked()));
-        let printed: Vec<String> = shown.map(Line::text).collect();
-        post(&port, &[("id", id.into()), ("value", printed.join("\n").into())]);
+        let printed = output.map(|lines| {
+            let shown = lines.iter().filter(|it| it.kind.is_shown_in(page.lang.get_untracked()));
+            shown.map(Line::text).collect::<Vec<_>>().join("\n").into()
+        });
+        respond(&port, id, printed);
     });
 }
 
@@ -239,8 +235,7 @@ fn emit_pod_changes(page: Page, port: MessagePort) {
             }
         });
         for (namespace, name, node, _) in before.into_values() {
-            let gone = (namespace, name, node, SmolStr::default());
-            emit_pod(&port, &gone);
+            emit_pod(&port, &(namespace, name, node, SmolStr::default()));
         }
         now
     });

@@ -2,35 +2,24 @@
 
 use leptos::prelude::*;
 use wasm_bindgen::JsValue;
-use web_sys::{Element, Event, MouseEvent};
+use web_sys::{Event, MouseEvent};
 
+use crate::header::menu;
 use crate::icons::Icon;
 use crate::page::{LayoutPanel, Page};
-use crate::text::{Message, t};
-use crate::widgets::menu::{Group, Item, MenuButton};
+use crate::text::t;
+use crate::widgets::menu::{Group, Item};
 use crate::workspace::Workspace;
 use crate::{dom, url};
 use orrery_i18n::{Lang, layout as texts};
 
-const MENU_BUTTON: &str = "main-menu";
-
 pub fn tools(workspace: Workspace) -> AnyView {
-    let title: Message = |lang| texts::MENU[lang];
-    view! {
-        <div class="embed__tools">
-            <OpenFull workspace=workspace/>
-            <MenuButton id=MENU_BUTTON title=title groups=menu>
-                <Icon name="menu"/>
-                <span class="unseen">{t(title)}</span>
-            </MenuButton>
-        </div>
-    }
-    .into_any()
+    view! { <div class="embed__tools"><OpenFull workspace/>{menu::button(groups)}</div> }.into_any()
 }
 
-fn menu(page: Page) -> Vec<Group> {
+fn groups(page: Page) -> Vec<Group> {
     let lang = page.lang.get();
-    let mut parts = crate::header::menu::view(page, lang);
+    let mut parts = menu::view(page, lang);
     // A tutorial's files belong to its blocks.
     if page.store.tutorial.blocks.with(Vec::is_empty) {
         parts.items.push(Item::new(texts::EDITOR[lang], move || {
@@ -38,7 +27,7 @@ fn menu(page: Page) -> Vec<Group> {
         }));
     }
     parts.items.push(Item::new(texts::DETAILS[lang], move || page.show_details()));
-    [vec![parts], crate::timebar::menu_groups(page, MENU_BUTTON)].concat()
+    [vec![parts], crate::timebar::menu_groups(page, menu::BUTTON)].concat()
 }
 
 /// The link that opens the full page with everything that was done in the embed.
@@ -52,8 +41,7 @@ fn OpenFull(workspace: Workspace) -> impl IntoView {
     };
     // Saving takes time, so the address is updated only when the link is about to be used.
     let update = move |event: &Event| {
-        let link = event.current_target().map(wasm_bindgen::JsCast::unchecked_into::<Element>);
-        _ = link.map(|link| link.set_attribute("href", &href()));
+        _ = dom::current_target(event).map(|link| link.set_attribute("href", &href()));
     };
     let blocked_link = RwSignal::new(None::<String>);
     // A link does nothing in a sandbox without `allow-popups`, and only `open` reports that.

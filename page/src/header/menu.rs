@@ -4,8 +4,10 @@ use leptos::prelude::*;
 
 use super::break_menu;
 use crate::actions::actions_for;
+use crate::icons::Icon;
 use crate::page::{Centre, Dialog, LayoutPanel, Page};
-use crate::widgets::menu::{Group, Item};
+use crate::text::{Message, t};
+use crate::widgets::menu::{Group, Item, MenuButton};
 use crate::{centre, editor, manual, stress, traffic, workspace};
 use orrery_i18n::traffic::{SEND_USERS, STOP_USERS};
 use orrery_i18n::{Lang, layout as texts};
@@ -13,7 +15,18 @@ use orrery_ui_model::console::LineKind;
 use orrery_view::subject::Subject;
 
 /// The `id` of the button that opens the menu.
-pub(super) const BUTTON: &str = "main-menu";
+pub const BUTTON: &str = "main-menu";
+
+/// Renders that button. An embed has `groups` of its own.
+pub fn button(groups: fn(Page) -> Vec<Group>) -> impl IntoView {
+    let title: Message = |lang| texts::MENU[lang];
+    view! {
+        <MenuButton id=BUTTON title=title groups=groups>
+            <Icon name="menu"/>
+            <span class="unseen">{t(title)}</span>
+        </MenuButton>
+    }
+}
 
 pub(super) fn groups(page: Page) -> Vec<Group> {
     let lang = page.lang.get();

@@ -9,8 +9,9 @@ use super::icons::Icon;
 use super::page::{Centre, Dialog, Page, page};
 use super::text::{Message, t};
 use super::widgets::menu::{Group, Item, MenuButton};
+use super::widgets::{Button, ButtonKind};
 use crate::learn::show_learn;
-use orrery_i18n::{Lang, layout as texts};
+use orrery_i18n::Lang;
 
 /// The views that have a tab, each with its label.
 const VIEWS: [(Centre, Message); 4] = [
@@ -25,7 +26,7 @@ pub const LOGO: &str = r##"<use href="#orrery"/>"##;
 #[component]
 pub fn Header() -> impl IntoView {
     let page = page();
-    let menu_title: Message = |lang| texts::MENU[lang];
+    let share = move |_| page.dialog.set(Some(Dialog::Share));
     let faults: fn(Page) -> Vec<Group> = |page| break_menu::groups(page, "break-menu");
     view! {
         <header class="header">
@@ -53,15 +54,9 @@ pub fn Header() -> impl IntoView {
                     <Icon name="break"/>
                     {t(Lang::break_something)}
                 </MenuButton>
-                <button
-                    type="button"
-                    id="share-button"
-                    class="button button--quiet"
-                    on:click=move |_| page.dialog.set(Some(Dialog::Share))
-                >
-                    <Icon name="share"/>
+                <Button kind=ButtonKind::Quiet id="share-button" icon="share" on_click=share>
                     {t(Lang::share)}
-                </button>
+                </Button>
                 <button
                     type="button"
                     class="button button--quiet header__lang"
@@ -71,10 +66,7 @@ pub fn Header() -> impl IntoView {
                 >
                     {t(Lang::other_language)}
                 </button>
-                <MenuButton id=menu::BUTTON title=menu_title groups=menu::groups>
-                    <Icon name="menu"/>
-                    <span class="unseen">{t(menu_title)}</span>
-                </MenuButton>
+                {menu::button(menu::groups)}
             </div>
         </header>
     }

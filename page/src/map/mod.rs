@@ -23,6 +23,7 @@ mod wire;
 
 use leptos::prelude::*;
 
+pub use part::glyph;
 pub use still::StillMap;
 
 use super::derived::memo;
@@ -45,13 +46,7 @@ pub fn ClusterMap() -> impl IntoView {
     system_pods::provide(page);
     let is_drawn = move || !page.store.is_large.get() && !page.layout.as_table.get();
     let asks = memo(move || is_drawn() && page.store.focus.with(Focus::asks_for_cards));
-    Effect::new(move |has_asked: Option<bool>| {
-        let asks = asks.get();
-        if asks != has_asked.unwrap_or(false) {
-            untrack(|| page.send(Intent::PodDetails(asks)));
-        }
-        asks
-    });
+    page.request_while(asks, Intent::PodDetails);
     on_cleanup(move || page.send(Intent::PodDetails(false)));
     view! {
         <section class="stage" aria-label=t(Lang::panel_stage)>

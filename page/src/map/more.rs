@@ -16,8 +16,6 @@ pub fn MoreButton(
     name: String,
     /// The element's `id`, used to restore the focus.
     id: String,
-    /// The CSS class that positions the button.
-    class: &'static str,
 ) -> impl IntoView {
     let page = page();
     let label = {
@@ -26,7 +24,7 @@ pub fn MoreButton(
     };
     let open = move |event: MouseEvent| open_context_menu(page, &event, &subject, &name);
     view! {
-        <button type="button" class=class id=id tabindex="-1" aria-label=label on:click=open>
+        <button type="button" class="pod__more" id=id tabindex="-1" aria-label=label on:click=open>
             <Icon name="more"/>
         </button>
     }

@@ -36,7 +36,7 @@ pub(super) fn words(part: Part, lang: Lang) -> (&'static str, &'static str) {
 }
 
 /// Renders the symbol `#g-NAME` of the icon sprite.
-pub(super) fn glyph(name: &str) -> AnyView {
+pub fn glyph(name: &str) -> AnyView {
     let symbol = format!("#g-{name}");
     view! {
         <svg class="map__glyph" viewBox="0 0 24 24" aria-hidden="true"><use_ href=symbol></use_></svg>

@@ -6,6 +6,7 @@ use smol_str::SmolStr;
 use super::pods::{Pods, Row};
 use super::{Trace, network_memo, rules};
 use crate::derived::memo;
+use crate::map::glyph;
 use crate::page::{Page, page};
 use crate::panel::TopicPanel;
 use crate::text::t;
@@ -13,8 +14,6 @@ use orrery_i18n::{Lang, network as texts, traffic};
 use orrery_ui_model::panel::Topic;
 use orrery_view::network::{NetworkView, PathHop, RulesSync, Wires};
 use orrery_view::node::Power;
-
-const PROXY_GLYPH: &str = "#g-kube-proxy";
 
 #[component]
 pub fn Nodes(
@@ -148,11 +147,7 @@ fn Proxy(at: usize, node: SmolStr, expanded: RwSignal<Option<SmolStr>>) -> impl 
             aria-expanded=move || is_expanded().to_string()
             on:click=move |_| expanded.set((!is_expanded()).then(|| node.get_value()))
         >
-            <span class="map__disc net__disc">
-                <svg class="map__glyph" viewBox="0 0 24 24" aria-hidden="true">
-                    <use_ href=PROXY_GLYPH></use_>
-                </svg>
-            </span>
+            <span class="map__disc net__disc">{glyph("kube-proxy")}</span>
             <strong>{t(|lang| traffic::PROXY_RULES[lang])}</strong>" "
             <span>{state}</span>
             <span class="net__note">{absence}</span>

@@ -149,11 +149,7 @@ pub fn SendButton() -> impl IntoView {
 
 /// Opens the example, applies it and starts playback.
 fn run_example(page: Page) {
-    let example = page.store.examples.with_untracked(|groups| {
-        let mut all = groups.iter().flat_map(|group| &group.examples);
-        all.find(|example| example.id == EXAMPLE).cloned()
-    });
-    if let Some(example) = example {
+    if let Some(example) = page.store.example(EXAMPLE) {
         page.editor.files.open(example.file.clone(), example.text.clone());
         page.send(Intent::Apply { file: example.file, text: example.text });
         page.send(Intent::Play);

@@ -9,7 +9,7 @@ use crate::page::page;
 use crate::text::{label, t};
 use crate::url;
 use crate::widgets::Segmented;
-use crate::widgets::segmented;
+use crate::widgets::segmented::Choice;
 use orrery_i18n::Lang;
 use orrery_ui_model::panel::{Dropdown, Filter, Topic};
 
@@ -33,11 +33,8 @@ pub fn Dashboard() -> impl IntoView {
     let topic = move || TABS[tab.get()].2.map(|topic| topic(filter.get()));
     let panel = panel_memo(page, topic);
     let choices = memo(move || panel.with(|panel| panel.dropdowns.clone()));
-    let tabs = (0..).zip(TABS).map(|(value, tab)| segmented::Choice {
-        value,
-        label: label(tab.1),
-        hint: Signal::stored(String::new()),
-    });
+    let choice =
+        |(value, (_, text, _))| Choice { value, label: label(text), hint: Signal::default() };
     let choose = move |at: usize| {
         filter.set(Filter::default());
         tab.set(at);
@@ -51,15 +48,13 @@ pub fn Dashboard() -> impl IntoView {
                 <Segmented
                     name="dashboard"
                     label=label(Lang::dashboard_view)
-                    choices=tabs.collect()
+                    choices=TABS.into_iter().enumerate().map(choice).collect()
                     chosen=tab
                     on_choose=choose
                 />
                 {dropdowns}
                 <input
                     type="search"
-                    autocapitalize="off"
-                    spellcheck="false"
                     {..crate::dom::no_autocorrect()}
                     hidden=move || matches!(topic(), None | Some(Topic::Cloud))
                     aria-label=t(Lang::dashboard_filter)

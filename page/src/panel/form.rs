@@ -41,11 +41,9 @@ pub fn form(page: Page, form: Form) -> AnyView {
             <label>
                 <span>{label}</span>
                 <input
+                    {..crate::dom::no_autocorrect()}
                     prop:value=value
                     placeholder=example
-                    spellcheck="false"
-                    autocapitalize="off"
-                    {..crate::dom::no_autocorrect()}
                     on:input=on_input
                 />
             </label>

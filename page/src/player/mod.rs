@@ -120,13 +120,12 @@ pub fn Player() -> impl IntoView {
         heading.map(|heading| label(heading[page.lang.get()].as_str()))
     };
     let is_narrated = move || page.store.player.with(Option::is_none);
-    let is_in =
-        move |phase: Phase| state.step.with(|it| it.as_ref().is_some_and(|it| it.phase == phase));
+    let is_asking =
+        move || state.step.with(|it| Some(it.as_ref()?.phase)) == Some(Phase::Predicting);
     view! {
         <section
             class="player"
-            class:player--asking=move || is_in(Phase::Predicting)
-            class:player--working=move || is_in(Phase::Working)
+            class:player--asking=is_asking
             class:player--narrated=is_narrated
             aria-label=t(Lang::player)
         >

@@ -82,8 +82,7 @@ pub fn PodCard(
     let more = move || {
         let subject = object().into();
         let name = object().name.to_string();
-        view! { <MoreButton subject=subject name=name id=more_id.clone() class="pod__more"/> }
-            .into_any()
+        view! { <MoreButton subject=subject name=name id=more_id.clone()/> }.into_any()
     };
     let open_menu = move |event: MouseEvent| {
         open_context_menu(page, &event, &object().into(), &object().name);

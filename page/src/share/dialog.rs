@@ -138,9 +138,7 @@ pub fn ShareDialog(workspace: Workspace) -> impl IntoView {
 
 /// Copies a text, and sets `copied` to whether the browser allowed it. A success fades.
 fn copy(text: &str, copied: RwSignal<Option<bool>>) {
-    let result = dom::copy(text);
-    leptos::task::spawn_local(async move {
-        let is_done = result.await;
+    dom::copy(text, move |is_done| {
         copied.try_set(Some(is_done));
         if is_done {
             set_timeout(move || _ = copied.try_set(None), COPIED_TIMEOUT);

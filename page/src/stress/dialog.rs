@@ -99,8 +99,7 @@ fn Toolbar(is_stale: Memo<bool>) -> impl IntoView {
     let copy = move |_| {
         let text =
             stress.results.get_untracked().map(|it| it.texts[page.lang.get_untracked()].clone());
-        let done = dom::copy(&text.unwrap_or_default());
-        leptos::task::spawn_local(async move { _ = copied.try_set(Some(done.await)) });
+        dom::copy(&text.unwrap_or_default(), move |is_done| _ = copied.try_set(Some(is_done)));
     };
     // One element is both buttons, so that it keeps the focus when the test ends.
     let cancel = move |event: web_sys::MouseEvent| {

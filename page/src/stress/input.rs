@@ -7,6 +7,7 @@ use super::{reset, word};
 use crate::derived::memo;
 use crate::page::{Dialog, Page, page};
 use crate::text::t;
+use crate::widgets::Button;
 use orrery_i18n::Lang;
 use orrery_i18n::stress::actions as labels;
 use orrery_protocol::stress::Input;
@@ -64,16 +65,11 @@ pub fn test_active_file(page: Page) {
 #[component]
 pub fn StressButton() -> impl IntoView {
     let page = page();
+    let test = move |_| test_active_file(page);
     view! {
-        <button
-            type="button"
-            id="stress-test"
-            class="button"
-            data-tip=t(Lang::stress_hint)
-            on:click=move |_| test_active_file(page)
-        >
+        <Button id="stress-test" attr:data-tip=t(Lang::stress_hint) on_click=test>
             {t(Lang::stress_test)}
-        </button>
+        </Button>
     }
 }
 
@@ -96,15 +92,9 @@ pub fn ChangeBar() -> impl IntoView {
         <Show when=move || is_edited.get()>
             <div class="change-bar">
                 <p>{word(labels::NOT_APPLIED_YET)}</p>
-                <button
-                    type="button"
-                    id="test-change"
-                    class="button"
-                    data-tip=word(labels::TEST_CHANGE_HINT)
-                    on:click=test
-                >
+                <Button id="test-change" attr:data-tip=word(labels::TEST_CHANGE_HINT) on_click=test>
                     {word(labels::TEST_CHANGE)}
-                </button>
+                </Button>
             </div>
         </Show>
     }

@@ -8,7 +8,6 @@ use leptos::prelude::*;
 use crate::engine;
 use crate::page::{Dialog, Page};
 use orrery_protocol::stress::{Pool, Request, Response, worker_count};
-use orrery_view::stress::RunId;
 
 /// The interval at which the progress is shown, and a Cancel or a lost worker is noticed.
 const TICK: Duration = Duration::from_millis(200);
@@ -51,11 +50,6 @@ pub(super) fn start(page: Page) {
     stress.runner.update_value(|it| it.pool = Some(pool));
     stress.is_running.set(true);
     poll(page, Duration::ZERO);
-}
-
-/// Replaces the cluster with a run, once an engine has written its script.
-pub(super) fn open_run(page: Page, run: RunId) {
-    post(page, Request::Script(run));
 }
 
 /// Sends a request to one of the test's engines.

@@ -10,6 +10,7 @@ use crate::text::label;
 use crate::widgets::{Button, IconButton};
 use orrery_i18n::stress::actions as labels;
 use orrery_i18n::{Lang, in_each, stress as texts};
+use orrery_protocol::stress::Request;
 use orrery_view::Bilingual;
 use orrery_view::stress::{RunId, Source};
 
@@ -51,7 +52,7 @@ pub(super) fn open_run(page: Page, run: RunId) {
         title: in_each(title),
         applied: untrack(|| own_applied(page)),
     });
-    runner::open_run(page, run);
+    runner::post(page, Request::Script(run));
 }
 
 /// Replaces the cluster with a run.

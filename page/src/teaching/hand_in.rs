@@ -30,14 +30,13 @@ pub fn hand_in_dialog(workspace: Workspace) -> AnyView {
     };
     let copy = move |_| {
         let url = format!("{}#{}", base_url(), hand_in().hash);
-        let is_copied = dom::copy(&url);
         let warning = match url.len() > SAFE_LINK_CHARS {
             true => texts::link_is_long(url.len()).text(lang),
             false => String::new(),
         };
-        link.set(url);
-        leptos::task::spawn_local(async move {
-            let result = if is_copied.await { lang.copied() } else { lang.share_copy_denied() };
+        link.set(url.clone());
+        dom::copy(&url, move |is_copied| {
+            let result = if is_copied { lang.copied() } else { lang.share_copy_denied() };
             status.try_set(format!("{} {warning}", result.trim_end_matches('.').to_owned() + "."));
         });
     };

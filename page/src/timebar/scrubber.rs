@@ -12,7 +12,6 @@ use crate::keys::press;
 use crate::page::{Page, page};
 use crate::store::set_if_changed;
 use crate::text::t;
-use crate::widgets::drag;
 use orrery_i18n::Lang;
 use orrery_ui_model::intent::Intent;
 use orrery_ui_model::keys::Area;
@@ -48,7 +47,7 @@ pub fn Scrubber(start: ReadSignal<Duration>) -> impl IntoView {
         if event.button() != 0 {
             return;
         }
-        drag::begin(node, &event);
+        dom::begin_drag(&event);
         page.timebar.scrubbing.set(true);
         page.send(Intent::Pause);
         seek(&event);
@@ -78,7 +77,6 @@ pub fn Scrubber(start: ReadSignal<Duration>) -> impl IntoView {
         <div class="time-bar__track">
             <div
                 class="scrubber"
-                class:scrubber--dragging=page.timebar.scrubbing
                 node_ref=node
                 role="slider"
                 tabindex="0"

@@ -8,8 +8,8 @@ use crate::derived::{distinct, memo};
 use crate::icons::Icon;
 use crate::page::{Centre, page};
 use crate::text::{label, t};
-use crate::widgets::IconButton;
 use crate::widgets::menu::MenuButton;
+use crate::widgets::{Button, IconButton};
 use crate::{dom, story};
 use orrery_i18n::{Lang, caption as texts};
 use orrery_ui_model::intent::Intent;
@@ -87,11 +87,7 @@ pub fn Skip() -> impl IntoView {
             false => page.send(Intent::Select(None)),
         }
     };
-    view! {
-        <button type="button" id="story-skip" class="button" on:click=skip>
-            {t(|lang| texts::SKIP[lang])}
-        </button>
-    }
+    view! { <Button id="story-skip" on_click=skip>{t(|lang| texts::SKIP[lang])}</Button> }
 }
 
 /// The speed, which opens a menu of speeds. It says so if this device cannot reach a high one.

@@ -28,16 +28,15 @@ pub fn header(tutorial: Tutorial) -> AnyView {
             </svg>
             <h1>{move || texts::TITLE[lang.get()]}</h1>
             <p class="tutorial__about">{move || texts::SIMULATED[lang.get()]}</p>
-            <button
-                type="button"
+            <Button
+                kind=ButtonKind::Quiet
                 id=blocks::MENU_BUTTON
-                class="button button--quiet"
-                aria-haspopup="menu"
-                on:click=move |_| untrack(|| blocks::open_menu(tutorial))
+                attr:aria-haspopup="menu"
+                on_click=move |_| untrack(|| blocks::open_menu(tutorial))
             >
                 {current}
                 <Icon name="chevron-down"/>
-            </button>
+            </Button>
             <Button kind=ButtonKind::Quiet on_click=move |_| tutorial.reset()>
                 {move || texts::RESET[lang.get()]}
             </Button>

@@ -3,7 +3,7 @@
 use leptos::html;
 use leptos::prelude::*;
 use wasm_bindgen::JsCast;
-use web_sys::{Element, HtmlElement, KeyboardEvent, MouseEvent};
+use web_sys::{HtmlElement, KeyboardEvent, MouseEvent};
 
 use crate::dom;
 use crate::icons::Icon;
@@ -96,8 +96,7 @@ pub struct MenuState(RwSignal<Option<OpenMenu>>);
 impl MenuState {
     /// Opens a menu below the event's current target.
     pub fn open_below(self, event: &MouseEvent, label: String, groups: Vec<Group>) {
-        let target = event.current_target();
-        if let Some(element) = target.and_then(|target| target.dyn_into::<Element>().ok()) {
+        if let Some(element) = dom::current_target(event) {
             self.open(dom::rect(&element), element.id(), label, groups);
         }
     }
@@ -151,8 +150,8 @@ pub fn MenuButton(
 /// Renders the open menu, if any.
 #[component]
 pub fn MenuHost() -> impl IntoView {
-    let page = page();
-    view! { {move || page.menu.0.get().map(|menu| view! { <Menu menu=menu/> })} }
+    let open = page().menu.0;
+    move || open.get().map(|menu| view! { <Menu menu=menu/> })
 }
 
 #[component]

@@ -3,7 +3,6 @@
 pub mod button;
 pub mod dialog;
 mod diff;
-pub mod drag;
 pub mod empty;
 pub mod menu;
 pub mod number;

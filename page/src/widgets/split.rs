@@ -1,10 +1,9 @@
 //! The splitter between two panels, movable by pointer or keyboard.
 
-use leptos::html;
 use leptos::prelude::*;
 use web_sys::{KeyboardEvent, PointerEvent};
 
-use super::drag;
+use crate::dom;
 
 /// The direction in which a splitter moves.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -42,7 +41,6 @@ pub fn Split(
     #[prop(into)]
     on_reset: Callback<()>,
 ) -> impl IntoView {
-    let node: NodeRef<html::Div> = NodeRef::new();
     // The pointer's position and the panel's size at the start of the drag.
     let drag_start = RwSignal::new(None::<(f64, f64)>);
     let (class, orientation, sign) = match axis {
@@ -52,7 +50,7 @@ pub fn Split(
     let resize = move |to: f64| on_resize.run(to.clamp(min, max.get_untracked()));
     let on_down = move |event: PointerEvent| {
         event.prevent_default();
-        drag::begin(node, &event);
+        dom::begin_drag(&event);
         drag_start.set(Some((axis.along(&event), size.get_untracked())));
     };
     let on_move = move |event: PointerEvent| {
@@ -74,7 +72,6 @@ pub fn Split(
     };
     view! {
         <div
-            node_ref=node
             class=class
             class:split--dragging=move || drag_start.get().is_some()
             role="separator"

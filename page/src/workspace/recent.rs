@@ -258,10 +258,7 @@ fn title(page: Page, entry: &Entry) -> String {
     if !entry.name.is_empty() {
         return entry.name.clone();
     }
-    let of_library = page.store.examples.with_untracked(|groups| {
-        let mut examples = groups.iter().flat_map(|group| &group.examples);
-        Some(lang.pick(&examples.find(|it| it.id == entry.lesson)?.title).to_string())
-    });
+    let of_library = page.store.example(&entry.lesson).map(|it| it.title[lang].to_string());
     match of_library.as_ref().unwrap_or(&entry.title).as_str() {
         "" => texts::PLAYGROUND[lang].to_owned(),
         title => title.replace('`', ""),

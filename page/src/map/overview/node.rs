@@ -15,7 +15,7 @@ use crate::page::Page;
 use crate::pod_card::PodCard;
 use crate::text::t;
 use orrery_i18n::Lang;
-use orrery_view::node::{WorkerView, bytes_of, cores_of};
+use orrery_view::node::{bytes_of, cores_of};
 use orrery_view::pod::PodId;
 use orrery_view::pod_card::CardSize;
 use orrery_view::subject::Subject;
@@ -27,16 +27,12 @@ pub(super) fn NodeCard(map: MapState, name: SmolStr) -> impl IntoView {
     let name = StoredValue::new(name);
     // The worker arrives in the picture after the card has opened.
     let worker = memo(move || {
-        workers.with_keys(|_| ());
+        workers.track_keys();
         workers.cell(&name.get_value()).map(|cell| cell.get())
     });
     let status = move || worker.with(|it| it.as_ref().map(|it| worker_status(it, page.lang.get())));
-    let bars = |worker: &WorkerView| [worker.cpu.clone(), worker.memory.clone()];
-    let bar = |at: usize| {
-        memo(move || {
-            worker.with(|it| it.as_ref().map(|it| bars(it)[at].clone()).unwrap_or_default())
-        })
-    };
+    let cpu = memo(move || worker.get().map(|it| it.cpu).unwrap_or_default());
+    let memory = memo(move || worker.get().map(|it| it.memory).unwrap_or_default());
     let subject = move || Subject::node(&name.get_value());
     let open_menu = move |event| open_context_menu(page, &event, &subject(), &name.get_value());
     let close = move || {
@@ -79,8 +75,8 @@ pub(super) fn NodeCard(map: MapState, name: SmolStr) -> impl IntoView {
             </div>
             <p class="node-card__status">{status}</p>
             <div class="bars">
-                <BarLine name="cpu" bar=bar(0) format_usage=cores_of/>
-                <BarLine name="mem" bar=bar(1) format_usage=bytes_of/>
+                <BarLine name="cpu" bar=cpu format_usage=cores_of/>
+                <BarLine name="mem" bar=memory format_usage=bytes_of/>
             </div>
             <div class="node-card__pods">
                 <For each=move || pods.get() key=|id| id.clone() children=move |id| pod(page, &id)/>
