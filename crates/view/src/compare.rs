@@ -9,7 +9,7 @@ use smol_str::{SmolStr, format_smolstr};
 use super::clock::BranchId;
 use super::node::{ComponentState, Duty, MasterView, Power, RaftRole};
 use super::picture::Picture;
-use super::subject::{Location, ObjectId, Part, Subject};
+use super::subject::{Location, Part, Subject};
 
 /// Maximum number of workers on the map of a branch.
 const WORKERS_DRAWN_MAX: usize = 6;
@@ -110,9 +110,7 @@ impl Comparison {
             parts.iter().chain([&Subject::node(name)]).any(|it| differing.contains(it))
         });
         let hosts = pictures.iter().flat_map(|picture| {
-            let pods = picture.pods.values().filter(|pod| {
-                differing.contains(&Subject::from(ObjectId::pod(&pod.namespace, &pod.name)))
-            });
+            let pods = picture.pods.values().filter(|pod| differing.contains(&pod.subject()));
             pods.filter_map(|pod| pod.node.as_ref()).filter(|it| picture.workers.contains_key(*it))
         });
         let mut kept = BTreeSet::new();
@@ -137,21 +135,17 @@ fn states(picture: &Picture) -> Vec<(Subject, SubjectState)> {
         let part = |part| (Location::part(&master.name, part).into(), part_state(master, part));
         Part::MASTER.map(part)
     });
-    let workers = picture.workers.values().map(|node| {
-        let status = SubjectState::Status(node.status().into());
-        (
-            Subject::node(&node.name),
-            if node.power == Power::Off { SubjectState::Off } else { status },
-        )
-    });
+    let mut workers = Vec::new();
     let mut components = Vec::new();
-    for node in picture.workers.values().filter(|node| node.power != Power::Off) {
-        for (part, state) in
-            node.components.iter().flat_map(|it| Part::WORKER.into_iter().zip(it.states))
-        {
-            components
-                .push((Location::part(&node.name, part).into(), SubjectState::Component(state)));
+    for node in picture.workers.values() {
+        if node.power == Power::Off {
+            workers.push((Subject::node(&node.name), SubjectState::Off));
+            continue;
         }
+        workers.push((Subject::node(&node.name), SubjectState::Status(node.status().into())));
+        let states = node.components.iter().flat_map(|it| it.states.map(SubjectState::Component));
+        let parts = Part::WORKER.map(|part| Subject::from(Location::part(&node.name, part)));
+        components.extend(parts.into_iter().zip(states));
     }
     let workloads = picture.objects.values().filter(|object| !object.id.is_system());
     let workloads = workloads.filter_map(|object| {
@@ -163,7 +157,7 @@ fn states(picture: &Picture) -> Vec<(Subject, SubjectState)> {
         let node = pod.node.as_deref().unwrap_or("–");
         let (ready, all) = pod.ready;
         let state = SubjectState::Status(format_smolstr!("{ready}/{all} {}, {node}", pod.status));
-        (ObjectId::pod(&pod.namespace, &pod.name).into(), state)
+        (pod.subject(), state)
     });
     parts.chain(workers).chain(components).chain(workloads).chain(pods).collect()
 }

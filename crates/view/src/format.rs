@@ -23,7 +23,7 @@ pub fn axis(at: Duration) -> String {
         }
         (60..3600, 0) => format!("{}:{:02}", secs / 60, secs % 60),
         (60..3600, _) => format!("{}:{:02}.{}", secs / 60, secs % 60, millis / 100),
-        _ => format!("{}:{:02}:{:02}", secs / 3600, secs / 60 % 60, secs % 60),
+        _ => instant(at),
     }
 }
 

@@ -172,10 +172,7 @@ impl WriteView {
     pub fn note(&self, stage: StageView) -> SmolStr {
         match stage {
             StageView::Authentication => self.user.clone(),
-            StageView::MutatingAdmission => {
-                let names: Vec<&str> = self.changed_by.iter().map(SmolStr::as_str).collect();
-                names.join(", ").into()
-            }
+            StageView::MutatingAdmission => self.changed_by.join(", ").into(),
             StageView::Storage => self.revision.to_string().into(),
             _ => SmolStr::default(),
         }
@@ -251,21 +248,18 @@ mod tests {
 
     #[test]
     fn selected_node_ranks_first_and_rejected_nodes_last() {
-        let node = |name: &str, chosen, scores: Option<Vec<i64>>| NodeScore {
-            node: name.into(),
-            chosen,
-            verdict: match scores {
-                Some(scores) => NodeVerdict::Scored(scores),
-                None => NodeVerdict::Refused("NodeResourcesFit".into(), Default::default()),
-            },
-        };
+        let node = |name: &str, chosen, verdict| NodeScore { node: name.into(), chosen, verdict };
         let decision = Decision {
             plugins: vec!["NodeResourcesFit".into()],
             nodes: vec![
-                node("a", false, None),
-                node("b", false, Some(vec![10, 20])),
-                node("c", false, Some(vec![40])),
-                node("d", true, Some(vec![40])),
+                node(
+                    "a",
+                    false,
+                    NodeVerdict::Refused("NodeResourcesFit".into(), Default::default()),
+                ),
+                node("b", false, NodeVerdict::Scored(vec![10, 20])),
+                node("c", false, NodeVerdict::Scored(vec![40])),
+                node("d", true, NodeVerdict::Scored(vec![40])),
             ],
             message: SmolStr::default(),
         };

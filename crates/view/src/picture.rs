@@ -100,26 +100,12 @@ impl Picture {
 
 /// Returns the changes that turn `old` into `new`.
 pub fn diff(old: &Picture, new: &Picture) -> Vec<PictureChange> {
+    use PictureChange::{Master, MasterGone, Object, ObjectGone, Pod, PodGone, Worker, WorkerGone};
     let mut out = Vec::new();
-    diff_map(
-        (&old.masters, &new.masters),
-        PictureChange::Master,
-        PictureChange::MasterGone,
-        &mut out,
-    );
-    diff_map(
-        (&old.workers, &new.workers),
-        PictureChange::Worker,
-        PictureChange::WorkerGone,
-        &mut out,
-    );
-    diff_map(
-        (&old.objects, &new.objects),
-        PictureChange::Object,
-        PictureChange::ObjectGone,
-        &mut out,
-    );
-    diff_map((&old.pods, &new.pods), PictureChange::Pod, PictureChange::PodGone, &mut out);
+    diff_map((&old.masters, &new.masters), Master, MasterGone, &mut out);
+    diff_map((&old.workers, &new.workers), Worker, WorkerGone, &mut out);
+    diff_map((&old.objects, &new.objects), Object, ObjectGone, &mut out);
+    diff_map((&old.pods, &new.pods), Pod, PodGone, &mut out);
     if old.balancer != new.balancer {
         out.push(PictureChange::Balancer(new.balancer.clone()));
     }

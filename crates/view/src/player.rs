@@ -72,27 +72,15 @@ impl PlayerView {
             has_commands: shown.has_commands,
             cites_output: !shown.focus.output.is_empty(),
             focus: shown.focus.clone(),
-            prediction: None,
-            checks: Vec::new(),
-            is_action: false,
-            line_to_edit: None,
-            hints_left: 0,
-            outcome: None,
-            error: None,
+            ..PlayerStep::default()
         };
         Some(Self {
-            id: SmolStr::default(),
             title: owned(&lesson.title),
             headings: steps.map(|it| owned(&it.heading)).collect(),
             total: lesson.steps.len(),
             current,
             step,
-            outcome: None,
-            hides_causes: false,
-            control: None,
-            is_graded: false,
-            is_exam: false,
-            learner: String::new(),
+            ..Self::default()
         })
     }
 }

@@ -71,11 +71,8 @@ impl Progress {
     pub fn to_text(&self) -> String {
         let mut text = format!("{HEADER}\n");
         for (name, outcome) in &self.outcomes {
-            text.extend([
-                if *outcome == Outcome::Solved { "solved " } else { "shown " },
-                name,
-                "\n",
-            ]);
+            let word = if *outcome == Outcome::Solved { "solved" } else { "shown" };
+            text.extend([word, " ", name, "\n"]);
         }
         if let Some(Exam { ends, tasks }) = &self.exam {
             text += &format!("exam {ends}");

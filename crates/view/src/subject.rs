@@ -133,14 +133,11 @@ impl Part {
     /// Returns the short name used on the stage.
     pub const fn short(self) -> &'static str {
         match self {
-            Self::Etcd => "etcd",
             Self::Apiserver => "apiserver",
             Self::Scheduler => "scheduler",
             Self::Controllers => "controllers",
-            Self::Kubelet => "kubelet",
             Self::Runtime => "runtime",
-            Self::Proxy => "kube-proxy",
-            Self::Host => "host",
+            Self::Etcd | Self::Kubelet | Self::Proxy | Self::Host => self.program(),
         }
     }
 }
@@ -306,14 +303,12 @@ mod tests {
     #[test]
     fn script_names_round_trip() {
         let kind = |lowercase_kind: &str| {
-            ["Pod", "Node"].into_iter().find(|it| it.eq_ignore_ascii_case(lowercase_kind))
+            let mut kinds = ["Pod", "Node"].into_iter().map(SmolStr::from);
+            kinds.find(|it| it.eq_ignore_ascii_case(lowercase_kind))
         };
         let check = |subject: Subject, text: &str| {
             assert_eq!(subject.script_name(), text);
-            let found = Subject::from_script_name(text, |lowercase_kind| {
-                kind(lowercase_kind).map(SmolStr::from)
-            });
-            assert_eq!(found, Some(subject));
+            assert_eq!(Subject::from_script_name(text, kind), Some(subject));
         };
         check(ObjectId::pod("default", "web-0").into(), "pod/default/web-0");
         check(Subject::node("node-1"), "node/node-1");
@@ -329,12 +324,7 @@ mod tests {
         check(Subject::Degraded, "degraded");
         check(Subject::Script, "script");
         for invalid in ["", "pod", "no/such/kind", "message x", "/"] {
-            assert_eq!(
-                Subject::from_script_name(invalid, |lowercase_kind| kind(lowercase_kind)
-                    .map(SmolStr::from)),
-                None,
-                "{invalid}"
-            );
+            assert_eq!(Subject::from_script_name(invalid, kind), None, "{invalid}");
         }
     }
 

@@ -10,8 +10,7 @@ use std::time::Duration;
 use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
 
-use super::clock::BranchId;
-use super::clock::SeekTo;
+use super::clock::{BranchId, SeekTo};
 use super::flight::FlightKind;
 use super::focus::Focus;
 use super::story::{ActivityEvent, Actor, StoryStep};
@@ -252,10 +251,12 @@ pub fn adjacent_step(steps: &[Step], cursor: StepCursor, back: bool) -> Option<u
 mod tests {
     use super::*;
 
+    fn step(position: u64) -> Step {
+        Step::from_event(Duration::ZERO, position, ActivityEvent::Committed(1, 1))
+    }
+
     #[test]
     fn current_step_is_the_last_visible_one() {
-        let step =
-            |position| Step::from_event(Duration::ZERO, position, ActivityEvent::Committed(1, 1));
         let steps = [step(5), step(9), step(7)];
         let indices = [4, 5, 8, 100].map(|position: u64| current_step(&steps, position.into()));
         assert_eq!(indices, [None, Some(0), Some(2), Some(2)]);
@@ -263,8 +264,6 @@ mod tests {
 
     #[test]
     fn cursor_moves_to_adjacent_steps() {
-        let step =
-            |position| Step::from_event(Duration::ZERO, position, ActivityEvent::Committed(1, 1));
         let steps = [step(5), step(9)];
         let adjacent =
             |back| [4_u64, 5, 7, 9].map(|position| adjacent_step(&steps, position.into(), back));
@@ -274,8 +273,6 @@ mod tests {
 
     #[test]
     fn steps_at_one_position_are_visited_one_by_one() {
-        let step =
-            |position| Step::from_event(Duration::ZERO, position, ActivityEvent::Committed(1, 1));
         let steps = [step(5), step(5), step(5), step(9)];
         let cursor = |position, step| StepCursor { position, step };
         let adjacent = |step, back| adjacent_step(&steps, cursor(5, Some(step)), back);

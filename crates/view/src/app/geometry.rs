@@ -3,9 +3,9 @@
 use smol_str::SmolStr;
 
 use super::plan::Form;
-use crate::app_layout::{Layout, Rect, Route};
+use crate::app_layout::{self, Layout, Route};
 use crate::geometry::roving::Direction as Arrow;
-use crate::geometry::{self, Point};
+use crate::geometry::{Point, Rect};
 
 /// The free room around the diagram.
 pub(super) const MARGIN: i32 = 8;
@@ -24,15 +24,15 @@ pub struct Geometry {
     /// Whether users come in from outside.
     pub(super) has_door: bool,
     /// The area outside the cluster, if it is drawn.
-    pub outside: Option<geometry::Rect>,
+    pub outside: Option<Rect>,
     /// The number of cards that fold for lack of room.
     pub foldable: usize,
     pub card_keys: Vec<SmolStr>,
     pub edge_keys: Vec<SmolStr>,
 }
 
-pub fn bounds(rect: &Rect) -> geometry::Rect {
-    geometry::Rect::new(rect.x.into(), rect.y.into(), rect.width.into(), rect.height.into())
+pub fn bounds(rect: &app_layout::Rect) -> Rect {
+    Rect::new(rect.x.into(), rect.y.into(), rect.width.into(), rect.height.into())
 }
 
 /// Returns where a line heads at its label: `right`, `left` or `down`.
@@ -51,7 +51,7 @@ pub fn heading(Route { points, label }: &Route) -> &'static str {
 }
 
 impl Geometry {
-    fn rect(&self, key: &str) -> Option<&Rect> {
+    fn rect(&self, key: &str) -> Option<&app_layout::Rect> {
         self.layout.cards.get(self.card_keys.iter().position(|it| it == key)?)
     }
 
@@ -84,14 +84,9 @@ impl Geometry {
     }
 
     /// Returns the outside: a strip, which ends where something else stands in the users' column.
-    fn outside_beside(&self, users: geometry::Rect, left: f64) -> geometry::Rect {
+    fn outside_beside(&self, users: Rect, left: f64) -> Rect {
         if self.is_vertical {
-            return geometry::Rect::new(
-                -BEYOND,
-                -BEYOND,
-                2.0 * BEYOND,
-                BEYOND + users.bottom() + DOOR_GAP,
-            );
+            return Rect::new(-BEYOND, -BEYOND, 2.0 * BEYOND, BEYOND + users.bottom() + DOOR_GAP);
         }
         let right = if self.has_door { users.right() + DOOR_GAP } else { left - DOOR_GAP };
         let mut top = -BEYOND;
@@ -103,7 +98,7 @@ impl Geometry {
                 bottom = users.bottom() + DOOR_GAP;
             }
         }
-        geometry::Rect::new(-BEYOND, top, BEYOND + right, bottom - top)
+        Rect::new(-BEYOND, top, BEYOND + right, bottom - top)
     }
 
     /// Returns where the users' wire crosses the cluster's edge.
@@ -120,11 +115,11 @@ impl Geometry {
         (self.layout.width.into(), self.layout.height.into())
     }
 
-    pub fn cards(&self) -> impl Iterator<Item = geometry::Rect> {
+    pub fn cards(&self) -> impl Iterator<Item = Rect> {
         self.layout.cards.iter().map(bounds)
     }
 
-    pub fn card(&self, key: &str) -> Option<geometry::Rect> {
+    pub fn card(&self, key: &str) -> Option<Rect> {
         self.rect(key).map(bounds)
     }
 
@@ -136,7 +131,7 @@ impl Geometry {
     pub fn way_down(&self, key: &str) -> Option<Vec<Point>> {
         let card = self.card(key)?;
         let is_free = |x: &f64| {
-            let shaft = geometry::Rect::new(x - 6.0, card.bottom() + 1.0, 12.0, BEYOND);
+            let shaft = Rect::new(x - 6.0, card.bottom() + 1.0, 12.0, BEYOND);
             !self.cards().any(|other| other.overlaps(&shaft))
         };
         if let Some(x) = [card.middle(), card.right() - 20.0].into_iter().find(is_free) {
@@ -156,7 +151,7 @@ impl Geometry {
     /// Returns the key of the nearest card in the direction of an arrow key.
     pub fn neighbor(&self, key: &str, arrow: Arrow) -> Option<&SmolStr> {
         let from = self.rect(key)?;
-        let distance = |to: &Rect| {
+        let distance = |to: &app_layout::Rect| {
             let right = (to.x + to.width / 2) - (from.x + from.width / 2);
             let down = (to.y + to.height / 2) - (from.y + from.height / 2);
             let (gap, aside) = match arrow {
@@ -174,15 +169,10 @@ impl Geometry {
 
 /// Returns the CSS variables that put a popover above or below its anchor and the `cards` that it
 /// is about, on the roomier side. The stylesheet keeps it within `bounds`.
-pub fn popover_style(
-    anchor: geometry::Rect,
-    cards: &[geometry::Rect],
-    bounds: geometry::Rect,
-) -> String {
+pub fn popover_style(anchor: Rect, cards: &[Rect], bounds: Rect) -> String {
     let x = anchor.middle() - bounds.x;
     let top = cards.iter().map(|card| card.y).fold(anchor.y, f64::min) - bounds.y;
-    let bottom =
-        cards.iter().map(geometry::Rect::bottom).fold(anchor.bottom(), f64::max) - bounds.y;
+    let bottom = cards.iter().map(Rect::bottom).fold(anchor.bottom(), f64::max) - bounds.y;
     match top > bounds.h - bottom {
         true => format!("--x:{x:.0}px;--gap:{:.0}px;--top:auto", bounds.h - top),
         false => format!("--x:{x:.0}px;--gap:{bottom:.0}px;--bottom:auto"),
@@ -195,10 +185,9 @@ mod tests {
 
     #[test]
     fn a_popover_clears_its_cards() {
-        let label = geometry::Rect::new(300.0, 350.0, 60.0, 80.0);
-        let cards = [geometry::Rect::new(100.0, 300.0, 200.0, 180.0)];
-        let style =
-            |height| popover_style(label, &cards, geometry::Rect::new(0.0, 50.0, 900.0, height));
+        let label = Rect::new(300.0, 350.0, 60.0, 80.0);
+        let cards = [Rect::new(100.0, 300.0, 200.0, 180.0)];
+        let style = |height| popover_style(label, &cards, Rect::new(0.0, 50.0, 900.0, height));
         assert_eq!(style(800.0), "--x:330px;--gap:430px;--bottom:auto");
         assert_eq!(style(500.0), "--x:330px;--gap:250px;--top:auto");
     }

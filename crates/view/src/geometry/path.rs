@@ -56,7 +56,7 @@ impl Path {
 
     /// Returns the length in pixels, excluding gaps.
     pub fn length(&self) -> f64 {
-        self.segments().map(|(a, b)| distance(a, b)).sum()
+        self.segments().map(|(a, b)| a.distance(b)).sum()
     }
 
     /// Returns the point at `fraction` (0 to 1) of the length.
@@ -64,10 +64,9 @@ impl Path {
         let mut remaining = self.length() * fraction.clamp(0.0, 1.0);
         let mut end = self.legs.iter().flatten().next().copied().unwrap_or_default();
         for (a, b) in self.segments() {
-            let length = distance(a, b);
+            let length = a.distance(b);
             if remaining <= length && length > 0.0 {
-                let ratio = remaining / length;
-                return Point::new(a.x + (b.x - a.x) * ratio, a.y + (b.y - a.y) * ratio);
+                return toward(a, b, remaining);
             }
             remaining -= length;
             end = b;
@@ -85,7 +84,7 @@ impl Path {
             let _ = write!(out, "M{:.1} {:.1}", first.x, first.y);
             for corner in leg.windows(3) {
                 let (before, at, after) = (corner[0], corner[1], corner[2]);
-                let r = radius.min(distance(before, at) / 2.0).min(distance(at, after) / 2.0);
+                let r = radius.min(before.distance(at) / 2.0).min(at.distance(after) / 2.0);
                 let (into, from) = (toward(at, before, r), toward(at, after, r));
                 let _ = write!(
                     out,
@@ -104,13 +103,9 @@ impl Path {
     }
 }
 
-fn distance(a: Point, b: Point) -> f64 {
-    (a.x - b.x).hypot(a.y - b.y)
-}
-
 /// Returns the point `length` pixels from `from` toward `to`.
 fn toward(from: Point, to: Point, length: f64) -> Point {
-    let total = distance(from, to).max(1e-9);
+    let total = from.distance(to).max(1e-9);
     let ratio = length / total;
     Point::new(from.x + (to.x - from.x) * ratio, from.y + (to.y - from.y) * ratio)
 }

@@ -162,7 +162,7 @@ impl Cell {
     /// Returns the STATUS column of `kubectl get nodes`.
     pub fn status(&self) -> String {
         let suffix = if self.is_cordoned { ",SchedulingDisabled" } else { "" };
-        format!("{}{suffix}", if self.is_ready() { "Ready" } else { "NotReady" })
+        format!("{}{suffix}", self.condition.label())
     }
 }
 

@@ -87,7 +87,7 @@ impl RingLayout {
         // The gap holds two timers and, in a ring with tags, a message beside a tag.
         let gap = if self.seats.len() <= TAGGED_MAX { 60.0 } else { 28.0 };
         let is_apart = |(at, one): (usize, &Point)| {
-            self.seats[..at].iter().all(|other| distance(*one, *other) >= diameter + gap)
+            self.seats[..at].iter().all(|other| one.distance(*other) >= diameter + gap)
         };
         height >= diameter + 54.0 && self.seats.iter().enumerate().all(is_apart)
     }
@@ -103,7 +103,7 @@ impl RingLayout {
     /// Returns the unit vector from one member to another.
     pub fn direction(&self, (from, to): (usize, usize)) -> Point {
         let (from, to) = (self.seat(from), self.seat(to));
-        let length = distance(from, to).max(1.0);
+        let length = from.distance(to).max(1.0);
         Point { x: (to.x - from.x) / length, y: (to.y - from.y) / length }
     }
 
@@ -112,14 +112,9 @@ impl RingLayout {
         let ends = (self.seat(from), self.seat(to));
         let (width, height) = self.member;
         // Cards and messages reach further sideways than up and down.
-        let sideways = (ends.1.x - ends.0.x).abs() / distance(ends.0, ends.1).max(1.0);
+        let sideways = (ends.1.x - ends.0.x).abs() / ends.0.distance(ends.1).max(1.0);
         on_way(ends, (height + (width + MESSAGE_EXCESS - height) * sideways) / 2.0, fraction)
     }
-}
-
-fn distance(a: Point, b: Point) -> f64 {
-    let (dx, dy) = (a.x - b.x, a.y - b.y);
-    (dx * dx + dy * dy).sqrt()
 }
 
 /// Stretches the ring over a box of `size`, inside the margins at its sides, top and bottom. The

@@ -5,8 +5,6 @@
 
 mod dials;
 mod layout;
-mod log_line;
-mod message;
 mod ring;
 mod write;
 
@@ -16,13 +14,12 @@ use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
 
 use super::flight::FlightKind;
+use super::interned::{Label, Texts};
 use super::node::RaftRole;
 use super::subject::MessageId;
 
 pub use dials::{Cables, StabilityWarning, Timing};
 pub use layout::RingLayout;
-pub use log_line::RaftLogLine;
-pub use message::MessageView;
 pub use ring::{RING, member_radius, on_way, seat};
 #[doc(hidden)]
 pub use write::{RaftWrite, WriteOutcome};
@@ -160,6 +157,18 @@ pub struct LogCell {
     pub tells: SmolStr,
 }
 
+/// A line that an etcd member logged.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct RaftLogLine {
+    /// The member's host.
+    pub who: SmolStr,
+    /// The line as etcd prints it.
+    pub line: SmolStr,
+    /// The explanation; `None` if the line needs none.
+    #[serde(deserialize_with = "crate::interned::texts")]
+    pub meaning: Option<Texts>,
+}
+
 /// The state of an entry in one member's log.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum EntryState {
@@ -190,6 +199,16 @@ pub struct RaftMessage {
     pub lost: bool,
     /// Whether the user is holding the message.
     pub held: bool,
+}
+
+/// A Raft message in the inspector. Models raftpb Message.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct MessageView {
+    /// etcd's name for the message type: `MsgApp`.
+    pub kind: SmolStr,
+    /// The name, value and explanation of each field that is meaningful for the message's type.
+    #[serde(deserialize_with = "crate::interned::fields")]
+    pub fields: Vec<(Label, SmolStr, Texts)>,
 }
 
 /// The position of a message, as the fraction of its route traveled, from 0 to 1.

@@ -74,7 +74,7 @@ pub const fn member_radius(count: usize) -> f64 {
 pub fn on_way((from, to): (Point, Point), radius: f64, fraction: f64) -> Point {
     const OFFSET: f64 = 12.0;
     let (dx, dy) = (to.x - from.x, to.y - from.y);
-    let length = (dx * dx + dy * dy).sqrt().max(1.0);
+    let length = from.distance(to).max(1.0);
     let gap = ((radius + 32.0) / length).min(0.45);
     let along = gap + fraction.clamp(0.0, 1.0) * (1.0 - 2.0 * gap);
     let (offset_x, offset_y) = (-dy / length * OFFSET, dx / length * OFFSET);
@@ -94,8 +94,7 @@ mod tests {
                 let inside = |value: f64, end: f64| value >= radius && value <= end - radius;
                 assert!(inside(one.x, RING.0) && inside(one.y, RING.1), "{count}: {one:?}");
                 for other in &seats[..at] {
-                    let distance = ((one.x - other.x).powi(2) + (one.y - other.y).powi(2)).sqrt();
-                    assert!(distance > 3.0 * radius, "{count}: {one:?} {other:?}");
+                    assert!(one.distance(*other) > 3.0 * radius, "{count}: {one:?} {other:?}");
                 }
             }
         }
