@@ -10,8 +10,7 @@ use smol_str::SmolStr;
 
 use orrery_i18n::Lang;
 use orrery_view::app::{AppQuery, CallChoice};
-use orrery_view::clock::SeekTo;
-use orrery_view::clock::{BranchId, Speed, StepSize};
+use orrery_view::clock::{BranchId, SeekTo, Speed, StepSize};
 use orrery_view::document::NewCluster;
 use orrery_view::download::DownloadFailure;
 use orrery_view::editor::FileView;

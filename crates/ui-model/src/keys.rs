@@ -6,8 +6,7 @@
 use std::time::Duration;
 
 use crate::intent::Intent;
-use orrery_view::clock::SeekTo;
-use orrery_view::clock::{ClockView, StepSize};
+use orrery_view::clock::{ClockView, SeekTo, StepSize};
 use orrery_view::geometry::roving::Direction;
 use orrery_view::timebar::LanesView;
 
@@ -81,20 +80,20 @@ pub fn action(
     if press.modified {
         return None;
     }
-    let arrow = arrow_action(press, area, clock);
-    if arrow.is_some() {
-        return arrow;
-    }
     match press.key {
+        "ArrowLeft" => arrow_action(Direction::Left, press.shift, area, clock),
+        "ArrowRight" => arrow_action(Direction::Right, press.shift, area, clock),
+        "ArrowUp" => arrow_action(Direction::Up, press.shift, area, clock),
+        "ArrowDown" => arrow_action(Direction::Down, press.shift, area, clock),
         // The sandbox relies on the browser's own context menu handling.
-        "F10" if press.shift && area == Area::Map => return Some(KeyAction::Menu),
-        "ContextMenu" if area == Area::Map => return Some(KeyAction::Menu),
-        "Escape" => return Some(KeyAction::Deselect),
-        "Home" => return seek(SeekTo::Start),
-        "End" => return seek(SeekTo::Now),
-        _ => {}
+        "F10" if press.shift && area == Area::Map => Some(KeyAction::Menu),
+        "ContextMenu" if area == Area::Map => Some(KeyAction::Menu),
+        "Escape" => Some(KeyAction::Deselect),
+        "Home" => seek(SeekTo::Start),
+        "End" => seek(SeekTo::Now),
+        key if single_keys => character_action(key, area, clock, lanes),
+        _ => None,
     }
-    if single_keys { character_action(press.key, area, clock, lanes) } else { None }
 }
 
 #[allow(clippy::unnecessary_wraps, reason = "it ends arms that are optional")]
@@ -102,22 +101,15 @@ fn seek(to: SeekTo) -> Option<KeyAction> {
     Some(KeyAction::Send(Intent::Seek(to)))
 }
 
-fn arrow_action(press: Press<'_>, area: Area, clock: &ClockView) -> Option<KeyAction> {
-    let direction = match press.key {
-        "ArrowLeft" => Direction::Left,
-        "ArrowRight" => Direction::Right,
-        "ArrowUp" => Direction::Up,
-        "ArrowDown" => Direction::Down,
-        _ => return None,
-    };
+fn arrow_action(arrow: Direction, shift: bool, area: Area, clock: &ClockView) -> Option<KeyAction> {
     match area {
-        Area::Map => return Some(KeyAction::Move(direction)),
+        Area::Map => return Some(KeyAction::Move(arrow)),
         Area::Bench => return None,
         Area::Timeline => {}
     }
-    let by = Duration::from_secs(if press.shift { 10 } else { 1 });
+    let by = Duration::from_secs(if shift { 10 } else { 1 });
     let step = |back| Some(KeyAction::Send(Intent::Step { grain: StepSize::Walkthrough, back }));
-    match direction {
+    match arrow {
         // During a walkthrough, arrow keys move by step instead of by time.
         Direction::Left if clock.grain == StepSize::Walkthrough => step(true),
         Direction::Right if clock.grain == StepSize::Walkthrough => step(false),

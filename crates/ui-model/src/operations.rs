@@ -46,18 +46,13 @@ pub fn images_to_try(image: &str) -> Option<[SmolStr; 2]> {
 
 /// Returns the command line that sets the images of containers, given by name.
 pub fn set_image_command(id: &ObjectId, images: &[(SmolStr, SmolStr)]) -> String {
-    let pair = |(name, image): &(SmolStr, SmolStr)| match image
-        .chars()
-        .all(|c| c.is_ascii_alphanumeric() || "-_./:@".contains(c))
-    {
+    let is_plain = |c: char| c.is_ascii_alphanumeric() || "-_./:@".contains(c);
+    let pair = |(name, image): &(SmolStr, SmolStr)| match image.chars().all(is_plain) {
         true => format!(" {name}={image}"),
         false => format!(" {name}='{}'", image.replace('\'', "'\\''")),
     };
-    format!(
-        "kubectl set image {id}{}{}",
-        images.iter().map(pair).collect::<String>(),
-        id.namespace_flag()
-    )
+    let pairs: String = images.iter().map(pair).collect();
+    format!("kubectl set image {id}{pairs}{}", id.namespace_flag())
 }
 
 pub(crate) fn of_workload(object: &ObjectView, lang: Lang) -> Vec<MenuItem> {

@@ -1,7 +1,7 @@
 //! The drawing of one zone of the large map, as one layer for each color.
 //!
-//! The page fills the layers on a canvas, and `drawing` puts them into an SVG. Trouble has a shape
-//! as well as a color, and is drawn larger where it is rare.
+//! The page fills the layers on a canvas. Trouble has a shape as well as a color, and is drawn
+//! larger where it is rare.
 
 use std::fmt::Write as _;
 
@@ -120,26 +120,16 @@ pub fn legend(overview: &Overview, lang: Lang) -> Vec<LegendEntry> {
     // A node that is off or NotReady is drawn as a shape, without its pods.
     let cells = || overview.zones.iter().flat_map(|zone| &zone.cells);
     let is_drawn = |state| cells().any(|it| it.is_ready() && !it.is_off && it.count(state) > 0);
-    for (state, from) in PodState::ALL.into_iter().zip(FULLNESS_STEPS) {
-        if palette.slot.is_none() {
-            add(
-                "square",
-                (format!("--full-{}", state as usize), 1.0),
-                format!("{from}–{}%", from + 20),
-            );
+    if palette.slot.is_none() {
+        for (step, from) in FULLNESS_STEPS.into_iter().enumerate() {
+            add("square", (format!("--full-{step}"), 1.0), format!("{from}–{}%", from + 20));
         }
     }
     for state in PodState::ALL.into_iter().filter(|state| totals.count(*state) > 0) {
         if palette.slot.is_some() || state == PodState::Failing {
-            add(
-                if is_drawn(state) { "square" } else { "none" },
-                palette.color(state),
-                format!(
-                    "{} {}",
-                    lang.pods_grouped(totals.count(state)),
-                    lang.pod_state(state, has_old)
-                ),
-            );
+            let shape = if is_drawn(state) { "square" } else { "none" };
+            let pods = lang.pods_grouped(totals.count(state));
+            add(shape, palette.color(state), format!("{pods} {}", lang.pod_state(state, has_old)));
         }
     }
     let nodes = [

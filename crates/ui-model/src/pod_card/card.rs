@@ -221,17 +221,16 @@ fn container_box(cx: Context, pod: &PodView, it: &ContainerDetail, is_full: bool
     let frame = container::frame(cx, it);
     let head = group("pod-box__head").with(title);
     let countdown = container::countdown(cx, it);
+    let highlighted = Usage::of(it).into_iter().find(|usage| usage.is_highlighted(cx));
     if !is_full && pod.ready.1 > 1 {
         // The box has two lines, of which the first must say which container it is.
-        let usage = Usage::of(it).into_iter().find(|usage| usage.is_highlighted(cx));
-        let subject = usage.and_then(|usage| usage.figure(cx)).or_else(|| env::first(cx, it));
+        let subject = highlighted.and_then(|it| it.figure(cx)).or_else(|| env::first(cx, it));
         let subject = subject.map(|it| group("pod-row").with(it));
         return frame.with(head.with(countdown.or(subject).unwrap_or(facts)));
     }
     if !is_full {
         // What the lesson is about takes both lines, except during a countdown.
-        let usage = Usage::of(it).into_iter().find(|usage| usage.is_highlighted(cx));
-        let subject = usage.and_then(|usage| usage.gauge(cx)).or_else(|| env::variables(cx, it, 1));
+        let subject = highlighted.and_then(|it| it.gauge(cx)).or_else(|| env::variables(cx, it, 1));
         return frame.with(match countdown {
             Some(countdown) => head.with(countdown),
             None => subject.unwrap_or_else(|| head.with(facts)),
@@ -243,12 +242,12 @@ fn container_box(cx: Context, pod: &PodView, it: &ContainerDetail, is_full: bool
     }
     // Labels and variables take the room of the gauges that are not highlighted.
     let has_labels = cx.focus.asks_for(Part::Labels);
-    let usages = Usage::of(it);
-    let variables = match has_labels || usages.iter().any(|it| it.is_highlighted(cx)) {
+    let variables = match has_labels || highlighted.is_some() {
         true => env::first(cx, it),
         false => env::variables(cx, it, LIST_MAX),
     };
     let has_room = !has_labels && variables.is_none();
-    let [cpu, memory] = usages.map(|it| it.gauge(cx).filter(|_| has_room || it.is_highlighted(cx)));
+    let gauge = |it: Usage| it.gauge(cx).filter(|_| has_room || it.is_highlighted(cx));
+    let [cpu, memory] = Usage::of(it).map(gauge);
     frame.with(head.with(countdown.unwrap_or(facts))).with(variables).with(cpu).with(memory)
 }

@@ -150,8 +150,7 @@ fn boxes(cx: Context, view: &CloseUp) -> Element {
 
 #[test]
 fn a_card_leads_with_its_workload_and_labels_a_stale_status() {
-    let mut pod = pod_of(Vec::new()).pod;
-    pod.is_last_reported = true;
+    let pod = PodView { is_last_reported: true, ..pod_of(Vec::new()).pod };
     let head = card::head(at(0), &pod, None, CardSize::Name, None);
     assert_eq!(read(&head, "pod__workload"), ["order-tracking"]);
     assert_eq!(read(&head, "pod__state"), ["last reported Running"]);
@@ -163,7 +162,7 @@ fn a_card_leads_with_its_workload_and_labels_a_stale_status() {
 #[test]
 fn a_silent_node_is_not_said_to_have_reported_a_deletion() {
     let status = container::status(at(0), PodDisplayState::Terminating, "Terminating", true);
-    assert_eq!(read(&element::group("").with(status), "pod__state"), ["Terminating"]);
+    assert_eq!(read(&status, "pod__state"), ["Terminating"]);
 }
 
 #[test]
