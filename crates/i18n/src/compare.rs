@@ -16,14 +16,7 @@ messages! {
     compare_differences = "Differences", "차이점";
     absent = "absent", "없음";
     state_running = "running", "실행 중";
-}
 
-crate::texts! {
-    some_workers(shown: usize) =
-        "Only {shown} workers are drawn", "워커 노드 {shown}개만 표시";
-}
-
-messages! {
     /// The number of differences at a given time.
     compared(differing: usize, at: &str) =
         match differing {
@@ -44,6 +37,11 @@ messages! {
             _ => format!("{same} other items are identical."),
         },
         format!("나머지 {same}개는 두 브랜치에서 같습니다.");
+}
+
+crate::texts! {
+    some_workers(shown: usize) =
+        "Only {shown} workers are drawn", "워커 노드 {shown}개만 표시";
 }
 
 #[doc(hidden)]

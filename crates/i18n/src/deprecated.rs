@@ -3,6 +3,7 @@
 
 use super::{Lang, counted, messages};
 use orrery_view::raft::{MemberAction, MessageAction, SafetyInvariant, StabilityWarning};
+use orrery_view::story::{ActivityEvent, Explanation, Sentence};
 
 /// Defines methods that forward to their new names. `as const` makes one a `const fn`.
 macro_rules! aliases {
@@ -34,6 +35,8 @@ aliases! {
     grain_action_hint() -> &'static str = step_action_hint;
     grain_commit() -> &'static str = step_commit;
     grain_commit_hint() -> &'static str = step_commit_hint;
+    deed(event: &ActivityEvent) -> Sentence = event;
+    answer(explanation: &Explanation) -> Sentence = explanation;
     marker_trouble() -> &'static str = marker_unschedulable;
     hand_scale() -> &'static str = action_scale;
     hand_delete_pod() -> &'static str = action_delete_pod;

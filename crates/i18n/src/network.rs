@@ -28,26 +28,7 @@ messages! {
     rules_none = "no rules", "규칙 없음";
     rules_up_to_date = "up to date", "최신 상태";
     no_destination = "no destination", "대상 없음";
-}
 
-crate::texts! {
-    TITLE = "Inside a Service", "서비스 내부";
-    SERVICE = "Service", "서비스";
-    CHOOSE = "Choose a Service", "서비스 선택";
-    EXTERNAL = "External", "외부 주소";
-    PORTS = "Ports", "포트";
-    SELECTOR = "Selector", "셀렉터";
-    ENDPOINTS = "Endpoints", "엔드포인트";
-    PODS = "Pods", "파드";
-    ALLOWED = "Access", "접근";
-    NO_PROXY = "kube-proxy is not running", "kube-proxy 실행 안 됨";
-    DNS_ROLE = "resolves its name", "이름을 주소로 변환";
-    forwards(name: &str) = "On the sender’s node, kube-proxy’s rules decide which endpoint gets a request for `{name}`.",
-        "`{name}` 요청을 받을 엔드포인트는 보내는 쪽 노드의 kube-proxy 규칙이 정합니다.";
-    ready_of(ready: usize, all: usize) = "{ready} of {all} ready", "{all}개 중 {ready}개 준비됨";
-}
-
-messages! {
     /// An Ingress and its address, which may be empty.
     ingress_at(name: &str, address: &str) =
         format!("Ingress {name}: {}", if address.is_empty() { "no address" } else { address }),
@@ -70,6 +51,25 @@ messages! {
     more_pods(count: usize) =
         if count == 1 { "1 more pod".to_string() } else { format!("{count} more pods") },
         format!("파드 {count}개 더");
+}
+
+crate::texts! {
+    TITLE = "Inside a Service", "서비스 내부";
+    SERVICE = "Service", "서비스";
+    CHOOSE = "Choose a Service", "서비스 선택";
+    EXTERNAL = "External", "외부 주소";
+    PORTS = "Ports", "포트";
+    SELECTOR = "Selector", "셀렉터";
+    ENDPOINTS = "Endpoints", "엔드포인트";
+    PODS = "Pods", "파드";
+    ALLOWED = "Access", "접근";
+    NO_PROXY = "kube-proxy is not running", "kube-proxy 실행 안 됨";
+    DNS_ROLE = "resolves its name", "이름을 주소로 변환";
+    forwards(name: &str) = "On the sender’s node, kube-proxy’s rules decide which endpoint gets a request for `{name}`.",
+        "`{name}` 요청을 받을 엔드포인트는 보내는 쪽 노드의 kube-proxy 규칙이 정합니다.";
+    no_match(labels: &str) =
+        "No pod matches the selector {labels}.", "셀렉터({labels})와 일치하는 파드가 없습니다.";
+    ready_of(ready: usize, all: usize) = "{ready} of {all} ready", "{all}개 중 {ready}개 준비됨";
 }
 
 #[doc(hidden)]
@@ -108,22 +108,15 @@ impl Lang {
 
     /// Explains why a Service has no endpoints.
     pub fn no_endpoints(self, reason: &NoEndpoints) -> String {
-        match (self, reason) {
-            (Self::En, NoEndpoints::NoMatchingPods(labels)) => {
-                format!("No pod matches the selector {labels}.")
+        let texts = match reason {
+            NoEndpoints::NoMatchingPods(labels) => return no_match(labels).text(self),
+            NoEndpoints::PodsNotRunning => {
+                ["Its pods are not running yet.", "파드가 아직 실행되지 않았습니다."]
             }
-            (Self::Ko, NoEndpoints::NoMatchingPods(labels)) => {
-                format!("셀렉터({labels})와 일치하는 파드가 없습니다.")
-            }
-            (Self::En, NoEndpoints::PodsNotRunning) => "Its pods are not running yet.".to_string(),
-            (Self::Ko, NoEndpoints::PodsNotRunning) => {
-                "파드가 아직 실행되지 않았습니다.".to_string()
-            }
-            (Self::En, NoEndpoints::NoSelector) => "It has no selector.".to_string(),
-            (Self::Ko, NoEndpoints::NoSelector) => "셀렉터가 없습니다.".to_string(),
-            (Self::En, NoEndpoints::Hidden) => "It has no endpoints.".to_string(),
-            (Self::Ko, NoEndpoints::Hidden) => "엔드포인트가 없습니다.".to_string(),
-        }
+            NoEndpoints::NoSelector => ["It has no selector.", "셀렉터가 없습니다."],
+            NoEndpoints::Hidden => ["It has no endpoints.", "엔드포인트가 없습니다."],
+        };
+        texts[self].to_owned()
     }
 
     /// Summarizes the outcome of a row of requests.
@@ -174,8 +167,7 @@ fn outcome_text(lang: Lang, outcome: &RequestOutcome) -> String {
         (Lang::Ko, RequestOutcome::InFlight) => "진행 중".to_string(),
         (Lang::En, RequestOutcome::Succeeded(took)) => format!("succeeded in {}", span(*took)),
         (Lang::Ko, RequestOutcome::Succeeded(took)) => format!("{} 만에 응답", span(*took)),
-        (Lang::En, RequestOutcome::ErrorStatus(code)) => format!("HTTP {code}"),
-        (Lang::Ko, RequestOutcome::ErrorStatus(code)) => format!("HTTP {code}"),
+        (_, RequestOutcome::ErrorStatus(code)) => format!("HTTP {code}"),
         (_, RequestOutcome::Failed(reason)) => reason[lang].to_string(),
         (_, RequestOutcome::Connected) => (*lang.pick(&traffic::CONNECTED)).to_owned(),
     }

@@ -133,6 +133,7 @@ impl Lang {
             StageView::Storage => self.stage_storage(),
         }
     }
+
     /// Returns the short column heading for the score plugin `name`.
     pub fn plugin(self, name: &str) -> &str {
         let texts = match name {
@@ -147,10 +148,7 @@ impl Lang {
         };
         texts[self as usize]
     }
-}
 
-#[doc(hidden)]
-impl super::Lang {
     /// Translates the status of a process.
     pub fn process_status(self, status: &str) -> &str {
         match (self, status) {

@@ -31,6 +31,32 @@ messages! {
     pod_deleted_at_zero = "0 s is the deletion of the pod.", "0초는 파드를 삭제한 시점입니다.";
     replay_note = "The replay has the change from the start and keeps the seed. This run stays as a branch.",
         "처음부터 이 변경을 넣고 같은 시드로 다시 재생합니다. 지금의 실행은 브랜치로 남습니다.";
+
+    requests_per_second(rate: u32) =
+        format!("{}/s", counted(rate.into(), "request")), format!("초당 {rate}건");
+    ready_endpoints(count: usize) =
+        counted(count as u64, "ready endpoint"), format!("준비된 엔드포인트 {count}개");
+    rules_on(node: &str) = format!("Rules on {node}"), format!("{node}의 규칙");
+    pods_without_node(count: usize) =
+        format!("{} without a node", counted(count as u64, "pod")),
+        format!("노드가 없는 파드 {count}개");
+    pod_answered(count: &str) = format!("{count} answered"), format!("{count}건 응답");
+    revision_number(number: u64) = format!("revision {number}"), format!("리비전 {number}");
+    request_number(number: u64) = format!("Request {number}"), format!("요청 {number}");
+    /// A time in a diagram.
+    offset(millis: i32) =
+        format!("{}{} s", if millis > 0 { "+" } else { "" }, seconds(millis)),
+        format!("{}{}초", if millis > 0 { "+" } else { "" }, seconds(millis));
+    this_request(at: &str) = format!("this request, {at}"), format!("이 요청, {at}");
+    failing_for(millis: i32) =
+        format!("For {} s, the rules led to a pod that could not answer.", seconds(millis)),
+        format!("{}초 동안 응답할 수 없는 파드로 요청이 갔습니다.", seconds(millis));
+    no_endpoints_for(millis: i32) =
+        format!("For {} s, the rules had no pod to send to.", seconds(millis)),
+        format!("{}초 동안 규칙에 요청을 보낼 파드가 없었습니다.", seconds(millis));
+    replayed(before: u64, after: u64) =
+        format!("Replayed with the change on a new branch. Failed requests: {after}, and {before} without it."),
+        format!("변경을 넣고 새 브랜치에서 다시 재생했습니다. 실패한 요청은 {after}건이며, 변경 전에는 {before}건이었습니다.");
 }
 
 crate::texts! {
@@ -93,34 +119,6 @@ crate::texts! {
 /// Returns the title of the rules of a node, whose name is empty if it stands in for the users.
 pub fn rules_title(lang: Lang, node: &str) -> String {
     if node.is_empty() { (*lang.pick(&PROXY_RULES)).to_owned() } else { lang.rules_on(node) }
-}
-
-messages! {
-    requests_per_second(rate: u32) =
-        format!("{}/s", counted(rate.into(), "request")), format!("초당 {rate}건");
-    ready_endpoints(count: usize) =
-        counted(count as u64, "ready endpoint"), format!("준비된 엔드포인트 {count}개");
-    rules_on(node: &str) = format!("Rules on {node}"), format!("{node}의 규칙");
-    pods_without_node(count: usize) =
-        format!("{} without a node", counted(count as u64, "pod")),
-        format!("노드가 없는 파드 {count}개");
-    pod_answered(count: &str) = format!("{count} answered"), format!("{count}건 응답");
-    revision_number(number: u64) = format!("revision {number}"), format!("리비전 {number}");
-    request_number(number: u64) = format!("Request {number}"), format!("요청 {number}");
-    /// A time in a diagram.
-    offset(millis: i32) =
-        format!("{}{} s", if millis > 0 { "+" } else { "" }, seconds(millis)),
-        format!("{}{}초", if millis > 0 { "+" } else { "" }, seconds(millis));
-    this_request(at: &str) = format!("this request, {at}"), format!("이 요청, {at}");
-    failing_for(millis: i32) =
-        format!("For {} s, the rules led to a pod that could not answer.", seconds(millis)),
-        format!("{}초 동안 응답할 수 없는 파드로 요청이 갔습니다.", seconds(millis));
-    no_endpoints_for(millis: i32) =
-        format!("For {} s, the rules had no pod to send to.", seconds(millis)),
-        format!("{}초 동안 규칙에 요청을 보낼 파드가 없었습니다.", seconds(millis));
-    replayed(before: u64, after: u64) =
-        format!("Replayed with the change on a new branch. Failed requests: {after}, and {before} without it."),
-        format!("변경을 넣고 새 브랜치에서 다시 재생했습니다. 실패한 요청은 {after}건이며, 변경 전에는 {before}건이었습니다.");
 }
 
 #[doc(hidden)]

@@ -54,21 +54,9 @@ impl Lang {
         events::sentence(event, self)
     }
 
-    #[doc(hidden)]
-    #[deprecated(note = "renamed to `event`")]
-    pub fn deed(self, event: &ActivityEvent) -> Sentence {
-        self.event(event)
-    }
-
     /// Returns the sentence of an explanation.
     pub fn explanation(self, explanation: &Explanation) -> Sentence {
         explanations::sentence(explanation, self)
-    }
-
-    #[doc(hidden)]
-    #[deprecated(note = "renamed to `explanation`")]
-    pub fn answer(self, explanation: &Explanation) -> Sentence {
-        self.explanation(explanation)
     }
 
     /// Returns the name of a kind as it is written in prose.
