@@ -15,8 +15,7 @@ use crate::host::{Change, Slice};
 use crate::relay::apply_to_clock;
 use crate::remote::{Request, decode, encode};
 use orrery_ui_model::intent::Intent;
-use orrery_view::clock::SeekTo;
-use orrery_view::clock::{ClockView, Speed};
+use orrery_view::clock::{ClockView, SeekTo, Speed};
 
 /// Maximum number of batches without a response. The second keeps the worker busy between frames.
 const IN_FLIGHT_MAX: usize = 2;

@@ -114,6 +114,10 @@ impl Router {
         self.worker = Some(client);
         changes
     }
+
+    fn read<T: serde::de::DeserializeOwned + Default>(&self, request: &Request) -> T {
+        self.worker.as_ref().map_or_else(|| self.local.call(request), |it| it.query(request))
+    }
 }
 
 impl Host for Router {
@@ -188,11 +192,5 @@ impl Host for Router {
             Some(_) => self.save(&Workspace::default(), OpenAt::Current).script,
             None => self.local.report(),
         }
-    }
-}
-
-impl Router {
-    fn read<T: serde::de::DeserializeOwned + Default>(&self, request: &Request) -> T {
-        self.worker.as_ref().map_or_else(|| self.local.call(request), |it| it.query(request))
     }
 }
