@@ -7,6 +7,7 @@
 
 import {
   acceptCompletion, autocompletion, closeBrackets, closeBracketsKeymap, completionKeymap,
+  completionStatus,
 } from "@codemirror/autocomplete";
 import {
   defaultKeymap, history, historyKeymap, indentLess, indentMore, isolateHistory,
@@ -62,6 +63,7 @@ export function create(parent, options) {
     extensions: [
       // Takes precedence over the default keymap, where Mod-Enter inserts a line.
       Prec.highest(keymap.of([{ key: "Mod-Enter", run: () => (onApply?.(), true) }])),
+      Prec.highest(keymap.of([{ key: "Escape", run: releaseTab }])),
       language.of(localization(label, phrases)),
       editability.of(EditorState.readOnly.of(readOnly)),
       completions.of([]),
@@ -228,7 +230,6 @@ const standard = [
   syntax.of(yamlSyntax),
   theme,
   keymap.of([
-    // Escape, then Tab leaves the editor: CodeMirror itself lets that Tab through.
     {
       key: "Tab",
       run: (editor) => acceptCompletion(editor) || (!isAtStart(editor) && indent(editor)),
@@ -258,6 +259,18 @@ function localization(label, phrases) {
 function isAtStart({ state }) {
   const { empty, head } = state.selection.main;
   return empty && state.doc.lineAt(head).number === 1 && !/^\s/.test(state.doc.line(1).text);
+}
+
+/**
+ * Lets the next key leave the editor if it is Tab, unless Escape closes a list of completions.
+ * CodeMirror's own rule holds for two seconds, and not while it looks for completions.
+ *
+ * @param {EditorView} editor
+ */
+function releaseTab(editor) {
+  // Another handler of this Escape may set a time limit.
+  if (completionStatus(editor.state) !== "active") queueMicrotask(() => editor.setTabFocusMode(Infinity));
+  return false;
 }
 
 /** Inserts spaces up to the next tab stop, or indents the selected lines. */

@@ -63,6 +63,8 @@ test("the editor fixes a paste, indents, completes, composes Hangul and applies,
     await printed(page, "namespace/dev created");
     for (const key of ["Escape", "Control+Home"]) {
       await page.locator(".cm-content").press(key);
+      // A slow typist gets out too.
+      await page.evaluate(() => (Date.now = ((now) => () => now() + 5000)(Date.now)));
       await page.keyboard.press("Tab");
       assert.equal(await page.locator(".cm-content:focus").count(), 0, key);
     }
