@@ -60,12 +60,15 @@ pub fn RaftSandbox() -> impl IntoView {
         format!("--members:{members};--name:{name_chars};--haste:{}", haste.get())
     };
     let has_lesson = memo(move || page.store.has_lesson());
+    let has_learner =
+        distinct(move || page.store.raft.with(|it| it.members.iter().any(|it| it.is_learner)));
     view! {
         <section
             class="raft"
             class:raft--lesson=has_lesson
             class:raft--many=move || { size.get().0 > 5 }
-            class:raft--progress=page.raft.shows_progress
+            class:raft--progress=move || page.raft.shows_progress.get() || has_learner.get()
+            data-members=move || size.get().0
             style=style
             on:keydown=move |event| press(page, Area::Bench, &event, |_| ())
         >

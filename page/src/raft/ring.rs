@@ -60,11 +60,11 @@ pub fn Ring() -> impl IntoView {
 #[component]
 fn Links(layout: Memo<RingLayout>) -> impl IntoView {
     let raft = page().store.raft;
-    // Redraw the lines only when the cuts, the sides, the leader or the client's member change.
+    // Redraw the lines only when the cuts, the sides or the leader change.
     let snapshot = distinct(move || {
         raft.with(|raft| {
             let leaders: Vec<bool> = raft.members.iter().map(leads).collect();
-            (raft.cuts.clone(), raft.sides(), leaders, raft.client_member)
+            (raft.cuts.clone(), raft.sides(), leaders)
         })
     });
     let drawn = move || {
@@ -72,6 +72,11 @@ fn Links(layout: Memo<RingLayout>) -> impl IntoView {
         links_svg(&raft.get_untracked(), &layout.get())
     };
     let split = distinct(move || raft.with(|raft| raft.groups().iter().any(|group| *group > 0)));
+    let client_member = distinct(move || raft.with(|raft| raft.client_member));
+    let to_member = move || {
+        let to = |at| layout.with(|it| stroke("way way--client", it.seat(CLIENT), it.seat(at)));
+        client_member.get().map(to).unwrap_or_default()
+    };
     view! {
         <svg
             class="ring__ways"
@@ -79,6 +84,7 @@ fn Links(layout: Memo<RingLayout>) -> impl IntoView {
             aria-hidden="true"
             inner_html=drawn
         ></svg>
+        <svg class="ring__ways" aria-hidden="true" inner_html=to_member></svg>
     }
 }
 
@@ -99,9 +105,7 @@ fn links_svg(raft: &RaftView, layout: &RingLayout) -> String {
             (false, false) => stroke(if is_led { "way way--led" } else { "way" }, from, to),
         }
     };
-    let to_member = |at| stroke("way way--client", layout.seat(CLIENT), layout.seat(at));
-    hulls(raft, layout)
-        + &pairs.map(line).chain(raft.client_member.map(to_member)).collect::<String>()
+    hulls(raft, layout) + &pairs.map(line).collect::<String>()
 }
 
 fn stroke(class: &str, from: Point, to: Point) -> String {
