@@ -71,35 +71,53 @@ impl HostState {
 /// The pods of a node, counted by the status of those that are not ready.
 #[derive(Default)]
 pub struct PodTally {
-    statuses: Vec<(SmolStr, Tone, usize)>,
+    statuses: Vec<Status>,
+    pods: usize,
     restarts: u32,
     is_last_reported: bool,
 }
 
+struct Status {
+    name: SmolStr,
+    tone: Tone,
+    count: usize,
+    /// The short name of the first pod that has it.
+    pod: SmolStr,
+}
+
 impl PodTally {
     pub fn add(&mut self, pod: &PodView) {
+        self.pods += 1;
         self.restarts += pod.restarts;
         self.is_last_reported |= pod.is_last_reported && pod.look.is_from_kubelet();
         if pod.look == PodDisplayState::Ready && !pod.is_last_reported {
             return;
         }
-        let status = pod.short_status();
-        match self.statuses.iter_mut().find(|it| it.0 == status) {
-            Some((.., count)) => *count += 1,
-            None if pod.look == PodDisplayState::Failed => {
-                self.statuses.insert(0, (status, Tone::Down, 1))
+        let name = pod.short_status();
+        if let Some(known) = self.statuses.iter_mut().find(|it| it.name == name) {
+            known.count += 1;
+            return;
+        }
+        let status = Status { name, tone: Tone::Plain, count: 1, pod: pod.short_name().into() };
+        match pod.look {
+            PodDisplayState::Failed => {
+                self.statuses.insert(0, Status { tone: Tone::Down, ..status })
             }
-            None => self.statuses.push((status, Tone::Plain, 1)),
+            _ => self.statuses.push(status),
         }
     }
 
-    /// Returns a note for each status, with failures first.
+    /// Returns a note for each status, with failures first. The note stands above the middle of
+    /// the node, so it names its pod among several.
     pub fn notes(self, lang: Lang) -> Vec<Note> {
         let mut notes = Vec::new();
         let mut add = |text: String, tone: Tone| notes.push(Note { text, tone, is_of_pods: true });
-        for (status, tone, count) in self.statuses {
-            let mut text =
-                if count > 1 { format!("{status} ×{count}") } else { status.to_string() };
+        for Status { name: status, tone, count, pod } in self.statuses {
+            let mut text = match (count, self.pods) {
+                (1, 1) => status.to_string(),
+                (1, _) => format!("{status} ({pod})"),
+                _ => format!("{status} ×{count}"),
+            };
             if self.is_last_reported
                 && PodDisplayState::from_status(&status, true).is_from_kubelet()
             {
@@ -124,6 +142,7 @@ mod tests {
         for &status in statuses {
             let look = PodDisplayState::from_status(status, true);
             tally.add(&PodView {
+                name: "web".into(),
                 status: status.into(),
                 look,
                 is_last_reported,
@@ -137,14 +156,15 @@ mod tests {
     #[test]
     fn a_failing_pod_names_its_status_first() {
         let statuses = ["Running", "Pending", "ErrImagePull", "ErrImagePull"];
-        assert_eq!(notes(&statuses, false), ["ErrImagePull ×2", "Pending"]);
+        assert_eq!(notes(&statuses, false), ["ErrImagePull ×2", "Pending (web)"]);
+        assert_eq!(notes(&["Pending"], false), ["Pending"]);
     }
 
     #[test]
     fn a_silent_node_did_not_report_that_a_pod_is_terminating() {
         assert_eq!(
             notes(&["Running", "Terminating"], true),
-            ["last reported Running", "Terminating"]
+            ["last reported Running (web)", "Terminating (web)"]
         );
     }
 }
