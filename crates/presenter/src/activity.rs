@@ -9,15 +9,14 @@ use std::sync::Arc;
 use orrery_cluster::{BranchId, IssuedCommand, Record, Session};
 use orrery_i18n::Lang;
 use orrery_sim::RecordId;
-use orrery_timeline as timeline;
+use orrery_timeline::Timeline;
 use orrery_view::story::plain;
 use orrery_view::stream::{HOSTS_MAX, StreamFilter, StreamQuery, StreamRow, StreamWindow};
 use orrery_view::subject::Subject;
 
-use super::events::{Records, describe_in_hindsight, kind};
+use super::events::{describe_in_hindsight, kind};
 use super::names::instant;
-
-type Entry = timeline::Record<Record>;
+use super::records::Entry;
 
 /// Maximum number of records read per slice.
 const SLICE: usize = 2000;
@@ -85,7 +84,7 @@ impl ActivityLog {
     }
 
     /// Drops the rows whose records the timeline has pruned.
-    fn prune(&mut self, records: &Records) {
+    fn prune(&mut self, records: &Timeline<Record>) {
         let pruned = self.rows.partition_point(|id| *id < records.first_unevicted());
         let Some(&first) = self.rows.front().filter(|_| pruned > 0) else { return };
         // Few rows are retained, so those are searched for among the rows.
@@ -157,7 +156,7 @@ mod tests {
     fn only_the_rows_of_retained_records_survive_pruning() {
         let passing = Record::Etcd(0, orrery_etcd::Record::Committed { term: 1, index: 1 });
         let lasting = Record::Command(Command::Type { line: "date".into() }.into());
-        let mut records = Records::new(0);
+        let mut records = Timeline::new(0);
         for position in 1..=10_000 {
             let payload = if position % 10 == 0 { &lasting } else { &passing }.clone();
             let (time, causes) = (Time::default(), Causes::default());

@@ -4,7 +4,7 @@
 //! commands for the session. One that moves through time borrows the `Playhead`.
 
 use orrery_cluster::Session;
-use orrery_i18n::{Message, in_each};
+use orrery_i18n::{Message, in_both};
 use orrery_protocol::host::{Change, Notice};
 use orrery_view::clock::Speed;
 
@@ -92,5 +92,5 @@ pub(crate) use context;
 
 /// Returns the change that shows a message to the user.
 pub(crate) fn notice(message: Message) -> Change {
-    Change::Notice(Notice::Message(in_each(|lang| message.text(lang))))
+    Change::Notice(Notice::Message(in_both(message)))
 }

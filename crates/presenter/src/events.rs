@@ -6,8 +6,7 @@
 use smol_str::{SmolStr, ToSmolStr, format_smolstr};
 
 use orrery_cluster::{
-    Cluster, Component, Origin, PayloadSummary, Record, Session, StoreVerb, Topology, Writer,
-    run_of,
+    Component, Origin, PayloadSummary, Record, Session, StoreVerb, Topology, Writer, run_of,
 };
 use orrery_controllers as controllers;
 use orrery_etcd as etcd;
@@ -17,8 +16,7 @@ use orrery_etcd::raft::Role;
 use orrery_kubelet::{self as kubelet, ContainerRecord};
 use orrery_scheduler as scheduler;
 use orrery_scheduler::explain::{Decided, Decision};
-use orrery_sim::Address;
-use orrery_timeline::{self as timeline, Payload, Timeline};
+use orrery_timeline::{self as timeline, Payload};
 use orrery_view::geometry::label::short_name;
 use orrery_view::story::{ActivityEvent, Actor};
 use orrery_view::stream::RecordKind;
@@ -26,15 +24,13 @@ use orrery_view::subject::{Location, ObjectId, Part, Subject};
 
 use super::command_events::{command_event, run_event};
 use super::names::{
-    address_location, component_location, hop_location, id_from_store_key, object_id, subject,
+    address_location, component_location, hop_location, id_from_store_key, object_id,
 };
+use super::records::{Entry, written_key};
 use super::wake_reasons;
 
 /// The most characters of a name in a message's label.
 const NAME_MAX: usize = 14;
-
-/// The timeline of a session.
-pub(crate) type Records = Timeline<Record>;
 
 /// A record prepared for display.
 pub(crate) struct RecordView {
@@ -47,33 +43,27 @@ pub(crate) struct RecordView {
 }
 
 /// Prepares `record` for display.
-pub(crate) fn describe(
-    record: &timeline::Record<Record>,
-    records: &Records,
-    cluster: &Cluster,
-) -> RecordView {
-    let topology = cluster.topology();
-    let location = reporter(record, topology);
+pub(crate) fn describe(record: &Entry, session: &Session) -> RecordView {
+    let cluster = session.cluster();
+    let location = reporter(record, cluster.topology());
     let run = match &record.payload {
-        Record::Command(command) => run_of(command, cluster.terminal().runs(), records),
+        Record::Command(command) => run_of(command, cluster.terminal().runs(), session.timeline()),
         _ => None,
     };
-    let event = run.map_or_else(|| event(record, location.as_ref(), records, topology), run_event);
-    let subject = match &record.payload {
-        Record::Etcd(_, etcd::Record::Written { key, .. }) => {
-            id_from_store_key(key).map(Subject::Object)
+    let event = run.map_or_else(|| event(record, location.as_ref(), session), run_event);
+    let subject = match (written_key(record), record.payload.subject()) {
+        (Some(key), _) => id_from_store_key(key).map(Subject::Object),
+        (_, Some((resource, key))) if !key.name().is_empty() => {
+            Some(object_id(resource, &key).into())
         }
-        other => subject(other.subject(), location.as_ref()),
+        _ => location.clone().map(Subject::Place),
     };
     RecordView { kind: kind(&record.payload), location, event, subject }
 }
 
 /// Like [`describe`], but a command line has its result even if that lies after the present moment.
-pub(crate) fn describe_in_hindsight(
-    record: &timeline::Record<Record>,
-    session: &Session,
-) -> RecordView {
-    let mut view = describe(record, session.timeline(), session.cluster());
+pub(crate) fn describe_in_hindsight(record: &Entry, session: &Session) -> RecordView {
+    let mut view = describe(record, session);
     if let Record::Command(command) = &record.payload
         && let Some(run) = session.run_of(command)
     {
@@ -101,7 +91,7 @@ pub(crate) fn kind(record: &Record) -> RecordKind {
 }
 
 /// Returns the component that reported a record; `None` for a user command.
-fn reporter(record: &timeline::Record<Record>, topology: &Topology) -> Option<Location> {
+fn reporter(record: &Entry, topology: &Topology) -> Option<Location> {
     let component = match &record.payload {
         Record::Command(_) => return None,
         Record::Message(summary) | Record::Lost(summary) => {
@@ -126,31 +116,18 @@ fn reporter(record: &timeline::Record<Record>, topology: &Topology) -> Option<Lo
     Some(component_location(component, topology))
 }
 
-fn event(
-    record: &timeline::Record<Record>,
-    location: Option<&Location>,
-    records: &Records,
-    topology: &Topology,
-) -> ActivityEvent {
+fn event(record: &Entry, location: Option<&Location>, session: &Session) -> ActivityEvent {
+    let topology = session.cluster().topology();
+    let at = |address| address_location(address, topology);
     let here = || location.cloned().unwrap_or(Location::Terminal);
     let verbatim = |text: SmolStr| ActivityEvent::Said(actor_at(location), text);
     let text = || record.payload.to_smolstr();
     match &record.payload {
         Record::Command(command) => command_event(command, topology),
-        Record::Message(summary) => {
-            let (from, to) =
-                (address_location(summary.from, topology), address_location(summary.to, topology));
-            ActivityEvent::Arrived(from, to, label(&summary.said))
-        }
-        Record::Lost(summary) => {
-            let (from, to) =
-                (address_location(summary.from, topology), address_location(summary.to, topology));
-            ActivityEvent::Lost(from, to, label(&summary.said))
-        }
+        Record::Message(it) => ActivityEvent::Arrived(at(it.from), at(it.to), label(&it.said)),
+        Record::Lost(it) => ActivityEvent::Lost(at(it.from), at(it.to), label(&it.said)),
         Record::Timer(_, timer) => ActivityEvent::Woke(here(), wake_reasons::of(timer)),
-        Record::Broken { peer, .. } => {
-            ActivityEvent::Broke(here(), address_location(*peer, topology))
-        }
+        Record::Broken { peer, .. } => ActivityEvent::Broke(here(), at(*peer)),
         Record::Started(_) => ActivityEvent::Began(here()),
         Record::Stopped(_) => ActivityEvent::Ended(here()),
         Record::Power(host, on) => ActivityEvent::Powered(topology.name(*host).clone(), *on),
@@ -158,7 +135,7 @@ fn event(
             role_event(*role, *term, leader_name, topology.name(topology.master(*at)).clone())
         }
         Record::Etcd(_, etcd::Record::Written { key, change, .. }) => {
-            match (id_from_store_key(key), writer(record, records, topology)) {
+            match (id_from_store_key(key), writer(record, session)) {
                 // The apiserver allocates a Service's address within the client's request.
                 (Some(id), _) if id.kind == "IPAddress" => {
                     write_event(Actor::Client("kube-apiserver".into()), id, *change)
@@ -211,16 +188,8 @@ pub(crate) fn actor_at(location: Option<&Location>) -> Actor {
     }
 }
 
-/// Returns the actor at an address. The stand-ins share one, so their actor names no node.
-pub(crate) fn actor_of(address: Address, topology: &Topology) -> Actor {
-    match topology.component(address) {
-        Some(Component::StandIns) => Actor::Kubelet(SmolStr::default()),
-        _ => actor_at(Some(&address_location(address, topology))),
-    }
-}
-
 /// Returns the actor for a controller, named without its `-controller` suffix.
-pub(crate) fn controller_actor(name: &str) -> Actor {
+fn controller_actor(name: &str) -> Actor {
     let short = name.strip_suffix("-controller").unwrap_or(name);
     Actor::Controller(short.into())
 }
@@ -235,11 +204,9 @@ pub(crate) fn write_event(actor: Actor, id: ObjectId, change: KeyChange) -> Acti
 }
 
 /// Returns the client that requested a write, or the etcd member if none did.
-pub(crate) fn writer(
-    record: &timeline::Record<Record>,
-    records: &Records,
-    topology: &Topology,
-) -> Actor {
+pub(crate) fn writer(record: &Entry, session: &Session) -> Actor {
+    let records = session.timeline();
+    let topology = session.cluster().topology();
     let revisions = record.payload.written_revision().into_iter();
     let mut writes = revisions.flat_map(|revision| records.writes(revision));
     // A restored store reuses revisions, so the position must match too.
@@ -247,9 +214,19 @@ pub(crate) fn writer(
         records.get(write.record).is_some_and(|other| other.position == record.position)
     };
     match writes.find(is_match).and_then(|write| write.origin.writer) {
-        Some(Writer::Controller(name)) => controller_actor(name.as_str()),
-        Some(Writer::At(address)) => actor_of(address, topology),
+        Some(writer) => writing_actor(writer, topology),
         None => actor_at(reporter(record, topology).as_ref()),
+    }
+}
+
+pub(crate) fn writing_actor(writer: Writer, topology: &Topology) -> Actor {
+    match writer {
+        Writer::Controller(name) => controller_actor(name.as_str()),
+        // The stand-ins share one address, so their actor names no node.
+        Writer::At(address) if topology.component(address) == Some(Component::StandIns) => {
+            Actor::Kubelet(SmolStr::default())
+        }
+        Writer::At(address) => actor_at(Some(&address_location(address, topology))),
     }
 }
 
@@ -275,7 +252,6 @@ pub(crate) fn decision_event(decision: &Decision) -> ActivityEvent {
 
 /// Returns a label of about a dozen characters for a message.
 pub(crate) fn label(content: &PayloadSummary) -> SmolStr {
-    let literal = |verb: &'static str| SmolStr::new_static(verb);
     match content {
         PayloadSummary::Raft { kind, index, entries, reject, term } => {
             raft_label(*kind, *index, *entries, *reject, *term)
@@ -294,18 +270,15 @@ pub(crate) fn label(content: &PayloadSummary) -> SmolStr {
             };
             match id_from_store_key(key) {
                 Some(id) => format_smolstr!("{verb} {}", object_label(&id)),
-                None => literal(verb),
+                None => SmolStr::new_static(verb),
             }
         }
         PayloadSummary::Request(request) if request.key.name().is_empty() => {
             format_smolstr!("{} {}", request.verb, request.resource.info().plural)
         }
         PayloadSummary::Request(request) => {
-            format_smolstr!(
-                "{} {}",
-                request.verb,
-                object_label(&object_id(request.resource, &request.key))
-            )
+            let id = object_id(request.resource, &request.key);
+            format_smolstr!("{} {}", request.verb, object_label(&id))
         }
         PayloadSummary::Stored(revision, true) => format_smolstr!("revision {revision}"),
         PayloadSummary::Changes(_, revision) => format_smolstr!("up to {revision}"),
@@ -315,11 +288,11 @@ pub(crate) fn label(content: &PayloadSummary) -> SmolStr {
         PayloadSummary::Events(count, resource, ..) => {
             format_smolstr!("{count} {}", resource.info().plural)
         }
-        PayloadSummary::Bookmark(_) => literal("bookmark"),
-        PayloadSummary::Cancel => literal("cancel"),
-        PayloadSummary::WatchClosed => literal("watch ends"),
+        PayloadSummary::Bookmark(_) => SmolStr::new_static("bookmark"),
+        PayloadSummary::Cancel => SmolStr::new_static("cancel"),
+        PayloadSummary::WatchClosed => SmolStr::new_static("watch ends"),
         PayloadSummary::Probe(path) => format_smolstr!("{path}?"),
-        PayloadSummary::Probed(true) => literal("ready"),
+        PayloadSummary::Probed(true) => SmolStr::new_static("ready"),
         other => other.to_smolstr(),
     }
 }

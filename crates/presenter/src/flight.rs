@@ -8,14 +8,15 @@ use orrery_etcd::raft::MessageType;
 use orrery_network::Packet;
 use smol_str::format_smolstr;
 
-use orrery_cluster::{Cluster, Payload, PayloadSummary, Record, Summary};
+use orrery_cluster::{Cluster, Payload, PayloadSummary, Record, Session, Summary};
 use orrery_sim::{RecordId, SharedSort, Time};
 use orrery_view::clock::Speed;
 use orrery_view::flight::{Flight, FlightKind, SEEN};
 use orrery_view::subject::MessageId;
 
-use super::events::{Records, label};
+use super::events::label;
 use super::names::address_location;
+use super::records;
 
 /// The fastest speed at which messages are drawn.
 const SPEED_MAX: Speed = Speed::REAL;
@@ -28,34 +29,57 @@ const RUNNING_MAX: usize = 6;
 /// Maximum number of records scanned per animation duration while playing.
 const RECORDS_MAX: usize = 400;
 
+/// A message that has been sent and has not arrived.
+pub(crate) struct UnderWay<'a> {
+    pub number: u64,
+    pub packet: &'a Packet<Payload>,
+    arrives: Time,
+    /// The part of its way that it has covered.
+    pub fraction: f64,
+}
+
+pub(crate) fn under_way(cluster: &Cluster) -> impl Iterator<Item = UnderWay<'_>> {
+    let now = cluster.now();
+    let sent = cluster.in_flight().filter(move |(_, _, packet)| packet.sent <= now);
+    sent.map(move |(arrives, number, packet)| {
+        let latency = arrives.since(packet.sent).as_secs_f64().max(f64::EPSILON);
+        let fraction = (now.since(packet.sent).as_secs_f64() / latency).clamp(0.0, 1.0);
+        UnderWay { number, packet, arrives, fraction }
+    })
+}
+
+pub(crate) fn summary_of(packet: &Packet<Payload>) -> Summary {
+    Summary { from: packet.from, to: packet.to, said: PayloadSummary::of(&packet.payload) }
+}
+
 /// Returns the messages to draw while paused.
 pub(crate) fn while_paused(cluster: &Cluster) -> Vec<Flight> {
-    let now = cluster.now();
-    let moving = cluster.in_flight().filter(|(_, _, packet)| packet.sent <= now);
-    let mut moving: Vec<_> = moving.collect();
-    moving.shared_sort_by_key(|(at, seq, _)| (*at, *seq));
-    let moving = moving.into_iter().map(|(at, seq, packet)| {
-        let latency = at.since(packet.sent).as_secs_f64().max(f64::EPSILON);
-        let fraction = now.since(packet.sent).as_secs_f64() / latency;
-        flight(cluster, seq, packet, fraction.clamp(0.0, 1.0), false)
-    });
+    let flight = |number, packet, fraction, lost| {
+        flight(cluster, MessageId::UnderWay(number), &summary_of(packet), fraction, lost)
+    };
+    let mut moving: Vec<_> = under_way(cluster).collect();
+    moving.shared_sort_by_key(|it| (it.arrives, it.number));
+    let moving = moving.into_iter().map(|it| flight(it.number, it.packet, it.fraction, false));
     let stuck = cluster.network().stuck().iter().zip(0..);
-    let stuck = stuck.map(|(packet, at)| flight(cluster, u64::MAX - at, packet, 0.5, true));
+    let stuck = stuck.map(|(packet, at)| flight(u64::MAX - at, packet, 0.5, true));
     let mut flights = one_per_route(moving.chain(stuck).filter(|flight| flight.from != flight.to));
     flights.truncate(FLIGHTS_MAX);
     flights
 }
 
 /// Returns the messages to draw while playing at `speed`: those delivered most recently.
-pub(crate) fn while_playing(cluster: &Cluster, records: &Records, speed: Speed) -> Vec<Flight> {
+pub(crate) fn while_playing(session: &Session, speed: Speed) -> Vec<Flight> {
     // Only the newest message per route is drawn; a count of the others would flicker.
     let mut shown: Vec<Flight> = Vec::new();
-    for delivery in latest(cluster, records, speed, 1) {
+    let visible = latest(session, speed, 1).filter(|it| is_visible(it, speed));
+    for Delivery { id, age, summary, lost, .. } in visible {
+        let fraction = if lost { age.min(0.5) } else { age };
+        let new = flight(session.cluster(), MessageId::Arrived(id.0), summary, fraction, lost);
+        if shown.iter().all(|it| it.from != new.from || it.to != new.to) {
+            shown.push(new);
+        }
         if shown.len() == RUNNING_MAX {
             break;
-        }
-        if is_visible(&delivery, speed) {
-            shown.extend(delivered_flight(cluster, &delivery, &shown));
         }
     }
     shown
@@ -86,17 +110,16 @@ pub(crate) struct Delivery<'a> {
 }
 
 /// Returns the messages delivered within the last `times` animation durations, newest first.
-pub(crate) fn latest<'a>(
-    cluster: &Cluster,
-    records: &'a Records,
+pub(crate) fn latest(
+    session: &Session,
     speed: Speed,
     times: u32,
-) -> impl Iterator<Item = Delivery<'a>> {
-    let (now, duration) = (cluster.now(), speed.simulated(SEEN));
-    let last = RecordId(cluster.next_record().0.saturating_sub(1));
+) -> impl Iterator<Item = Delivery<'_>> {
+    let now = session.cluster().now();
+    let duration = speed.simulated(SEEN);
     let slow = speed <= SPEED_MAX;
     let limit = if slow { RECORDS_MAX * times as usize } else { 0 };
-    let recent = records.back_from(last).take(limit);
+    let recent = records::newest_first(session).take(limit);
     let recent = recent.take_while(move |(_, record)| now.since(record.time) < duration * times);
     recent.filter_map(move |(id, record)| {
         let age = now.since(record.time).as_secs_f64() / duration.as_secs_f64();
@@ -130,46 +153,15 @@ fn one_per_route(flights: impl Iterator<Item = Flight>) -> Vec<Flight> {
     kept.into_iter().map(label).collect()
 }
 
-/// Returns the flight for a delivered message, unless a later one occupies its route.
-fn delivered_flight(
-    cluster: &Cluster,
-    delivery: &Delivery<'_>,
-    later: &[Flight],
-) -> Option<Flight> {
-    let Delivery { id, age, summary, lost, .. } = *delivery;
-    let topology = cluster.topology();
-    let (from, to) =
-        (address_location(summary.from, topology), address_location(summary.to, topology));
-    let free = !later.iter().any(|flight| (&flight.from, &flight.to) == (&from, &to));
-    free.then(|| Flight {
-        id: MessageId::Arrived(id.0),
-        from,
-        to,
-        label: label(&summary.said),
-        kind: kind(&summary.said),
-        fraction: if lost { age.min(0.5) } else { age },
-        lost,
-    })
-}
-
 fn flight(
     cluster: &Cluster,
-    number: u64,
-    packet: &Packet<Payload>,
+    id: MessageId,
+    summary: &Summary,
     fraction: f64,
     lost: bool,
 ) -> Flight {
-    let content = PayloadSummary::of(&packet.payload);
-    let topology = cluster.topology();
-    Flight {
-        id: MessageId::UnderWay(number),
-        from: address_location(packet.from, topology),
-        to: address_location(packet.to, topology),
-        label: label(&content),
-        kind: kind(&content),
-        fraction,
-        lost,
-    }
+    let [from, to] = [summary.from, summary.to].map(|it| address_location(it, cluster.topology()));
+    Flight { id, from, to, label: label(&summary.said), kind: kind(&summary.said), fraction, lost }
 }
 
 const fn is_probe(content: &PayloadSummary) -> bool {

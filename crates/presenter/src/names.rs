@@ -3,11 +3,12 @@
 use smol_str::SmolStr;
 
 use orrery_api::types::ObjectReference;
-use orrery_api::{Key, Resource};
+use orrery_api::{Key, Object, Resource};
 use orrery_apiserver::PREFIX;
+use orrery_app::ObjectRef;
 use orrery_cluster::{Cluster, Component, Hop, Topology};
 use orrery_sim::{Address, Duration, HostId, Time};
-use orrery_view::subject::{Location, ObjectId, Part, Subject};
+use orrery_view::subject::{Location, ObjectId, Part};
 
 use super::map::picture::{Keys, objects_with_prefix};
 
@@ -15,6 +16,18 @@ pub(crate) use orrery_diagnosis::resource_of;
 
 pub(crate) fn object_id(resource: Resource, key: &Key) -> ObjectId {
     ObjectId::new(resource.info().kind, key.namespace(), key.name())
+}
+
+pub(crate) fn id_of(object: &Object) -> ObjectId {
+    object_id(object.resource(), &object.key())
+}
+
+pub(crate) fn id_of_ref(object: &ObjectRef) -> ObjectId {
+    object_id(object.resource, &object.key)
+}
+
+pub(crate) fn key(id: &ObjectId) -> Key {
+    Key::new(&id.namespace, &id.name)
 }
 
 /// Returns the id of the object that `reference` points to.
@@ -42,9 +55,7 @@ fn custom_resources(keys: &Keys) -> impl Iterator<Item = Resource> {
 
 /// Returns the etcd key of an object.
 pub(crate) fn store_key(keys: &Keys, id: &ObjectId) -> Option<SmolStr> {
-    let resource = resource_in(keys, &id.kind)?;
-    let key = Key::new(&id.namespace, &id.name);
-    Some(orrery_apiserver::key_of(resource, &key))
+    Some(orrery_apiserver::key_of(resource_in(keys, &id.kind)?, &key(id)))
 }
 
 /// Returns the id of the built-in object at an etcd key.
@@ -111,17 +122,6 @@ pub(crate) fn component_at(location: &Location, topology: &Topology) -> Option<C
         Part::Kubelet => Some(Component::Kubelet(host)),
         Part::Proxy => Some(Component::Proxy(host)),
         Part::Runtime | Part::Host => None,
-    }
-}
-
-/// Returns the subject that clicking a record selects: its object, or else its reporter.
-pub(crate) fn subject(
-    about: Option<(Resource, Key)>,
-    location: Option<&Location>,
-) -> Option<Subject> {
-    match about {
-        Some((resource, key)) if !key.name().is_empty() => Some(object_id(resource, &key).into()),
-        _ => location.cloned().map(Subject::Place),
     }
 }
 

@@ -9,7 +9,7 @@ use orrery_i18n::shorten;
 use orrery_manifest::{Document, read};
 use orrery_view::source_line::SourceLine;
 
-use crate::names::object_id;
+use crate::names::id_of;
 
 /// The most characters shown of a line.
 const TEXT_MAX: usize = 120;
@@ -120,6 +120,5 @@ fn quote(
         Some(Step::Key(key)) => format!("{key}: {MASK}"),
         _ => MASK.to_owned(),
     };
-    let object = object_id(object.resource(), &object.key());
-    Some(SourceLine { file: file.into(), object, number, text })
+    Some(SourceLine { file: file.into(), object: id_of(object), number, text })
 }

@@ -16,7 +16,7 @@ use super::context::Context;
 use super::raft::messages::is_peer;
 use super::raft::steps::RaftStep;
 use super::work::Work;
-use super::{flight, raft, steps};
+use super::{flight, raft, records, steps};
 
 /// The numbers of events that a step back searches, in turn, for the previous stop.
 const SEARCHED_BACK: [u64; 4] = [32, 512, 8192, 65_536];
@@ -74,10 +74,8 @@ impl EtcdState {
 /// Returns whether the last event is a tick or a heartbeat that only repeats until a timeout.
 pub(crate) fn is_repeat(before: &EtcdState, session: &Session) -> bool {
     let cluster = session.cluster();
-    let records = session.timeline().from(before.next_record);
-    let mut records = records.take_while(|(id, _)| *id < cluster.next_record());
     before.next_record < cluster.next_record()
-        && records.all(|(_, record)| is_routine(&record.payload))
+        && records::since(session, before.next_record).all(|record| is_routine(&record.payload))
         && raft::awaits_timeout(cluster)
         && !before.has_progress(&EtcdState::of(cluster))
 }
@@ -107,10 +105,7 @@ impl Skip {
             return None;
         }
         let cluster = session.cluster();
-        let records = || {
-            let records = session.timeline().from(from);
-            records.take_while(|(id, _)| *id < cluster.next_record()).map(|(_, it)| it)
-        };
+        let records = || records::since(session, from);
         let emitted = || records().map(|it| &it.payload);
         let shown_if = |is_shown| if is_shown { Visibility::Shown } else { Visibility::Hidden };
         let Some((before, after)) = before.zip(members(cluster)) else {
@@ -127,12 +122,9 @@ impl Skip {
         if self == Self::Repeats && is_repeat(&before, session) {
             return Some(Visibility::TimerOnly);
         }
+        let mut members = before.members.iter().zip(&after.members);
         let is_shown = emitted().any(is_drawn)
-            || before
-                .members
-                .iter()
-                .zip(&after.members)
-                .any(|(old, new)| old.activity != new.activity || old.timer > new.timer)
+            || members.any(|(old, new)| old.activity != new.activity || old.timer > new.timer)
             || emitted().any(wakes_member) && has_sent(cluster, from);
         Some(if is_shown || before.members == after.members {
             shown_if(is_shown)
@@ -256,21 +248,16 @@ impl Stepping {
 
     fn last_step(&self, cx: Context<'_>, size: StepSize, is_in_raft: bool) -> StepView {
         let session = cx.session;
-        let records = session.timeline();
         match (self.from, cx.work) {
-            (Some(from), _) => steps::step(from, size, records, session.cluster()),
-            (None, Work::Play) if cx.speed <= Speed::REAL => {
-                steps::latest(records, session.cluster())
-            }
+            (Some(from), _) => steps::step(from, size, session),
+            (None, Work::Play) if cx.speed <= Speed::REAL => steps::latest(session),
             (None, Work::Play | Work::Boot) => StepView::default(),
             // The last boot event is not a step that the user took.
             (None, Work::Idle) if session.is_at_head() && session.commands().is_empty() => {
                 StepView::default()
             }
-            (None, _) if !self.is_at_event && !is_in_raft => {
-                steps::latest(records, session.cluster())
-            }
-            (None, _) => steps::last(records, session.cluster()),
+            (None, _) if !self.is_at_event && !is_in_raft => steps::latest(session),
+            (None, _) => steps::last(session),
         }
     }
 }

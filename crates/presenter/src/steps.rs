@@ -1,35 +1,26 @@
 //! Summarizes the last step: its caption, the components involved and the objects changed.
 
-use orrery_cluster::{Cluster, Command, Component, Record};
+use orrery_cluster::{Cluster, Command, Component, Record, Session};
 use orrery_etcd as etcd;
 use orrery_etcd::raft::Role;
 use orrery_sim::RecordId;
-use orrery_timeline as timeline;
 use orrery_view::clock::StepSize;
 use orrery_view::flight::StepView;
 use orrery_view::story::{ActivityEvent, Actor, WakeReason};
 use orrery_view::subject::{Location, Subject};
 
 use super::command_events::is_code_query;
-use super::events::{RecordView, Records, describe};
+use super::events::{RecordView, describe};
 use super::names::id_from_store_key;
+use super::records::{self, Entry};
 
 /// Maximum number of records searched for a caption while playing.
 const LATEST_MAX: usize = 200;
 
-type Entry = timeline::Record<Record>;
-
 /// Summarizes a step of `step_size` whose first record is `from`.
-pub(crate) fn step(
-    from: RecordId,
-    step_size: StepSize,
-    records: &Records,
-    cluster: &Cluster,
-) -> StepView {
-    let emitted = || {
-        let emitted = records.from(from).take_while(|(id, _)| *id < cluster.next_record());
-        emitted.map(|(_, record)| record)
-    };
+pub(crate) fn step(from: RecordId, step_size: StepSize, session: &Session) -> StepView {
+    let cluster = session.cluster();
+    let emitted = || records::since(session, from);
     // A step by message is one event; a longer step is summarized by its last event.
     let last = emitted().last().map(|record| record.position);
     // Commands share the position of the event after them, and only the last of them all counts.
@@ -49,7 +40,7 @@ pub(crate) fn step(
     let main = event().find(wanted).or_else(|| event().next());
     let mut step = StepView::default();
     if let Some(main) = main {
-        let view = describe(main, records, cluster);
+        let view = describe(main, session);
         step.parts = match &view.event {
             ActivityEvent::Arrived(from, to, _) => vec![from.clone(), to.clone()],
             _ => view.location.into_iter().collect(),
@@ -70,7 +61,7 @@ pub(crate) fn step(
             deed => Some(deed),
         };
     }
-    step.changed.extend(event().filter_map(|record| changed(record, records, cluster)));
+    step.changed.extend(event().filter_map(|record| changed(record, session)));
     step
 }
 
@@ -118,20 +109,18 @@ fn is_outcome(record: &Record) -> bool {
 }
 
 /// Summarizes the last event.
-pub(crate) fn last(records: &Records, cluster: &Cluster) -> StepView {
-    match cluster.moment().position.checked_sub(1) {
-        Some(position) => step(records.first_at(position), StepSize::Message, records, cluster),
+pub(crate) fn last(session: &Session) -> StepView {
+    match session.cluster().moment().position.checked_sub(1) {
+        Some(position) => step(session.timeline().first_at(position), StepSize::Message, session),
         None => StepView::default(),
     }
 }
 
 /// Summarizes the latest notable record, for use while playing.
-pub(crate) fn latest(records: &Records, cluster: &Cluster) -> StepView {
-    let last = RecordId(cluster.next_record().0.saturating_sub(1));
-    let recent = records.back_from(last).take(LATEST_MAX).map(|(_, record)| record);
+pub(crate) fn latest(session: &Session) -> StepView {
+    let recent = records::newest_first(session).take(LATEST_MAX).map(|(_, record)| record);
     let recent = recent.filter(|it| !is_housekeeping(&it.payload));
-    let described =
-        recent.filter(|it| it.payload.is_of_story()).map(|it| describe(it, records, cluster));
+    let described = recent.filter(|it| it.payload.is_of_story()).map(|it| describe(it, session));
     let is_system =
         |it: &RecordView| matches!(&it.subject, Some(Subject::Object(id)) if id.is_system());
     let event = described.filter(|it| !is_system(it)).map(|it| it.event).find(is_notable);
@@ -157,14 +146,14 @@ fn is_notable(event: &ActivityEvent) -> bool {
 }
 
 /// Returns the object or etcd member that a record visibly changes.
-fn changed(record: &Entry, records: &Records, cluster: &Cluster) -> Option<Subject> {
+fn changed(record: &Entry, session: &Session) -> Option<Subject> {
     match &record.payload {
         Record::Etcd(_, etcd::Record::Written { key, .. }) => {
             let id = id_from_store_key(key)?;
             (id.kind != "Lease" && id.kind != "Event").then(|| id.into())
         }
         Record::Etcd(_, etcd::Record::Role { .. }) => {
-            describe(record, records, cluster).location.map(Subject::Place)
+            describe(record, session).location.map(Subject::Place)
         }
         _ => None,
     }

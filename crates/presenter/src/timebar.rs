@@ -15,7 +15,6 @@ use orrery_etcd::raft::log_line::{Sentence, Store};
 use orrery_scheduler as scheduler;
 use orrery_scheduler::explain::Decided;
 use orrery_sim::{Duration, RecordId, VecMap};
-use orrery_timeline as timeline;
 use orrery_view::story::ActivityEvent;
 use orrery_view::subject::is_system_namespace;
 use orrery_view::timebar::{LanesView, Marker, MarkerKind, ReadyPoint, TermBand};
@@ -24,6 +23,7 @@ use super::command_events::{command_event, is_code_query, run_event};
 use super::events;
 use super::map::picture::{PictureTracker, is_large};
 use super::names::instant;
+use super::records::Entry;
 
 /// The summaries of all branches displayed so far.
 #[derive(Default)]
@@ -144,26 +144,20 @@ impl History {
     /// Returns the last scheduling decision for a pod as of the displayed time.
     pub(crate) fn decision(&self, session: &Session, pod: Uid) -> Option<RecordId> {
         let decisions = self.branches.get(&session.active())?.decisions.get(&pod)?;
-        let end = decisions.partition_point(|id| *id < session.cluster().next_record());
-        decisions[..end].last().copied()
+        recent(decisions, session).last().copied()
     }
 
-    /// Returns the latest scheduling decisions or controller actions as of the displayed time,
-    /// newest first.
-    pub(crate) fn recent_actions(&self, session: &Session, of_scheduler: bool) -> Vec<RecordId> {
-        let Some(summary) = self.branches.get(&session.active()) else { return Vec::new() };
+    /// Returns the latest scheduling decisions or controller actions.
+    pub(crate) fn recent_actions(&self, session: &Session, of_scheduler: bool) -> &[RecordId] {
+        let Some(summary) = self.branches.get(&session.active()) else { return &[] };
         let all = if of_scheduler { &summary.all_decisions } else { &summary.controller_actions };
-        let end = all.partition_point(|id| *id < session.cluster().next_record());
-        all[end.saturating_sub(RECENT_MAX)..end].iter().rev().copied().collect()
+        recent(all, session)
     }
 
-    /// Returns a component's latest transitions as of the displayed time, oldest first.
-    pub(crate) fn transitions(&self, session: &Session, component: Component) -> Vec<RecordId> {
+    /// Returns a component's latest transitions.
+    pub(crate) fn transitions(&self, session: &Session, component: Component) -> &[RecordId] {
         let summary = self.branches.get(&session.active());
-        let transitions = summary.and_then(|summary| summary.transitions.get(&component));
-        let transitions = transitions.map_or(&[][..], Vec::as_slice);
-        let end = transitions.partition_point(|id| *id < session.cluster().next_record());
-        transitions[end.saturating_sub(RECENT_MAX)..end].to_vec()
+        summary.and_then(|it| it.transitions.get(&component)).map_or(&[], |it| recent(it, session))
     }
 
     /// Returns the records of the active branch's commands, oldest first.
@@ -198,6 +192,12 @@ impl History {
         }
         self.branches.entry(active).or_default()
     }
+}
+
+/// Returns the latest of some records as of the displayed time, oldest first.
+fn recent<'a>(all: &'a [RecordId], session: &Session) -> &'a [RecordId] {
+    let end = all.partition_point(|id| *id < session.cluster().next_record());
+    &all[end.saturating_sub(RECENT_MAX)..end]
 }
 
 /// Returns whether an entry at `at` is too close to the `last` one to get a place in the summary. A
@@ -240,12 +240,7 @@ fn add_time(summary: &mut LanesView, record: &Record, at: Duration, session: &Se
 }
 
 /// Adds one record to the summary.
-fn add_record(
-    summary: &mut LanesView,
-    record: &timeline::Record<Record>,
-    at: Duration,
-    session: &Session,
-) {
+fn add_record(summary: &mut LanesView, record: &Entry, at: Duration, session: &Session) {
     let topology = session.cluster().topology();
     let last_marker = summary.markers.last().map(|marker| marker.at);
     let mut mark = |kind, event| {

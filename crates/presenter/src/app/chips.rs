@@ -9,7 +9,8 @@ use orrery_i18n::{Message, app as texts, in_each};
 use orrery_sim::Time;
 use orrery_view::app::{Chip, ChipKind, Words};
 
-use super::{id_of, untranslated};
+use super::untranslated;
+use crate::names::id_of_ref;
 
 const CLAIM_TEMPLATES: &str = "volumeClaimTemplates";
 
@@ -46,7 +47,7 @@ fn absent(id: &ObjectRef) -> Words {
 fn attachment(workload: &Workload, Attachment { id, object, .. }: &Attachment) -> Chip {
     let mut kind = ChipKind::Attachment;
     let Some(object) = object else {
-        return Chip { kind, text: absent(id), object: Some(id_of(&workload.id)) };
+        return Chip { kind, text: absent(id), object: Some(id_of_ref(&workload.id)) };
     };
     let field = |name: &str| object.part("spec").at(name);
     let text = match id.resource {
@@ -63,7 +64,7 @@ fn attachment(workload: &Workload, Attachment { id, object, .. }: &Attachment) -
         }
         _ => with_kind(id.resource, &|kind| texts::attached(kind, object.name())),
     };
-    Chip { kind, text, object: Some(id_of(id)) }
+    Chip { kind, text, object: Some(id_of_ref(id)) }
 }
 
 /// Returns the index of the claim template from which an attachment was made.
@@ -88,7 +89,7 @@ pub(super) fn of(workload: &Workload) -> Vec<Chip> {
         chips.push(Chip {
             kind: ChipKind::Attachment,
             text: claim(template.at("metadata").at("name").text(), template),
-            object: Some(id_of(first.map_or(&workload.id, |it| &it.id))),
+            object: Some(id_of_ref(first.map_or(&workload.id, |it| &it.id))),
         });
     }
     let named = workload.attachments.iter().filter(|it| template_of(it).is_none());
@@ -116,7 +117,7 @@ pub(super) fn near_miss(caller: &Workload, address: &str, meant: &orrery_api::Ke
 }
 
 fn broken(text: Words, referrer: &ObjectRef) -> Chip {
-    Chip { kind: ChipKind::Broken, text, object: Some(id_of(referrer)) }
+    Chip { kind: ChipKind::Broken, text, object: Some(id_of_ref(referrer)) }
 }
 
 pub(super) fn missing(id: &ObjectRef, referrer: &ObjectRef) -> Chip {

@@ -10,7 +10,8 @@ use orrery_protocol::host::{Change, Notice};
 use orrery_sim::Duration;
 use orrery_view::app::{CallChoice, CallNeed};
 
-use super::{AppState, id_of};
+use super::AppState;
+use crate::names::id_of_ref;
 use crate::source_line::path_of_manifest;
 use crate::traffic::Edit;
 
@@ -98,7 +99,8 @@ pub(crate) fn is_set_later(commands: &[IssuedCommand], workload: &Object) -> boo
 impl AppState {
     /// Returns the change to the caller that a choice asks for, if it is new and valid.
     pub(crate) fn edit_for(&self, choice: CallChoice, out: &mut Vec<Change>) -> Option<Edit> {
-        let found = self.cache.graph.workloads.iter().find(|it| id_of(&it.id) == choice.caller)?;
+        let found =
+            self.cache.graph.workloads.iter().find(|it| id_of_ref(&it.id) == choice.caller)?;
         let template = Template::of(&found.object)?;
         let key = annotation_key(found, &choice.address);
         let present = template.meta.annotation(&key).unwrap_or_default();

@@ -12,8 +12,9 @@ use orrery_view::app::{AppView, CardKind, CardView, EdgeKind, EdgeView};
 
 use super::controllers::Controllers;
 use super::tiles::LostNodes;
-use super::{chips, id_of, services, tiles};
+use super::{chips, services, tiles};
 use crate::map::picture::PictureTracker;
+use crate::names::id_of_ref;
 use crate::traffic::likeliest_front;
 
 const WORKLOADS_MAX: usize = 100;
@@ -171,7 +172,7 @@ impl Diagram {
             self.view.omitted += 1;
             return None;
         }
-        let id = id_of(object);
+        let id = id_of_ref(object);
         let is_missing = kind == CardKind::Missing;
         self.view.cards.push(CardView {
             key: format_smolstr!("{}/{}/{}", id.kind, id.namespace, id.name),

@@ -23,11 +23,10 @@ use orrery_cluster::{BranchId, CallError, Cluster};
 use orrery_protocol::host::Change;
 use orrery_sim::{Time, VecMap};
 use orrery_view::app::{AppQuery, AppView, Words};
-use orrery_view::subject::{ObjectId, is_system_namespace};
+use orrery_view::subject::is_system_namespace;
 
 use crate::context::{Context, UPDATE_CYCLE, UpdateSlot};
 use crate::map::picture::PictureTracker;
-use crate::names::object_id;
 use crate::work::Work;
 use calls::Quotes;
 use diagram::Diagram;
@@ -89,10 +88,6 @@ fn input_versions(objects: &dyn Objects) -> Vec<Option<u64>> {
         ["gatewayclasses", "gateways", "httproutes"].map(|it| objects.custom(GATEWAY_GROUP, it));
     let all = built_in.map(|it| objects.collection(it)).into_iter().chain(custom);
     all.map(|it| it.map(Collection::version)).collect()
-}
-
-fn id_of(object: &ObjectRef) -> ObjectId {
-    object_id(object.resource, &object.key)
 }
 
 fn untranslated(text: &str) -> Words {

@@ -2,14 +2,14 @@
 
 use smol_str::ToSmolStr;
 
+use orrery_api::Object;
 use orrery_api::labels::Selector;
 use orrery_api::types::Service;
-use orrery_api::{Object, Resource};
 use orrery_cluster::Cluster;
 use orrery_view::app::ServiceView;
 use orrery_view::focus::Part;
 
-use crate::names::object_id;
+use crate::names::id_of;
 
 pub(super) fn view(cluster: &Cluster, object: &Object) -> Option<ServiceView> {
     let spec = &object.get::<Service>()?.spec;
@@ -20,14 +20,11 @@ pub(super) fn view(cluster: &Cluster, object: &Object) -> Option<ServiceView> {
         (Part::Ports, ports.collect::<Vec<_>>().join(", ")),
     ];
     parts.retain(|(_, text)| !text.is_empty());
+    let endpoints = cluster.ready_endpoints(&object.key());
     Some(ServiceView {
-        id: object_id(Resource::SERVICES, &object.key()),
+        id: id_of(object),
         parts,
         node_ports: spec.ports.iter().map(|it| it.node_port).filter(|port| *port > 0).collect(),
-        endpoints: cluster
-            .ready_endpoints(&object.key())
-            .iter()
-            .map(|it| it.to_smolstr())
-            .collect(),
+        endpoints: endpoints.iter().map(ToSmolStr::to_smolstr).collect(),
     })
 }

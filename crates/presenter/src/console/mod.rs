@@ -24,6 +24,7 @@ use orrery_view::subject::Subject;
 
 use super::activity;
 use super::command_events::{applied_file, brief_line};
+use super::lookup::all_served;
 use super::names::object_id;
 use hints::korean_hint;
 
@@ -103,12 +104,8 @@ impl Console {
         let mut out = Vec::new();
         for (screen, number) in self.screens.iter_mut().zip(FIRST_SHELL..) {
             if let Some(shell) = terminal.shell(number) {
-                out.extend(
-                    screen
-                        .update(shell, session, wanted)
-                        .into_iter()
-                        .map(|it| in_shell(number, it)),
-                );
+                let changes = screen.update(shell, session, wanted);
+                out.extend(changes.into_iter().map(|it| in_shell(number, it)));
             } else if self.list.tab(number).is_some() {
                 *screen = ShellScreen { hidden: screen.hidden, ..ShellScreen::default() };
                 out.extend(emptied(number));
@@ -297,10 +294,7 @@ fn prompt_of(line: &terminal::Line, screen: &terminal::Screen) -> Option<Option<
 
 /// Returns the tab completion of a line.
 pub(crate) fn complete(cluster: &Cluster, shell: ShellView<'_>, typed: String) -> Change {
-    let objects = |resource| {
-        let all = cluster.collection(resource).into_iter().flat_map(|all| all.iter());
-        all.map(|object| object.key()).collect()
-    };
+    let objects = |resource| all_served(cluster, resource).map(|it| it.key()).collect();
     let terminal::Completion { line, options } = shell.complete(&typed, &objects);
     let change = ConsoleChange::Completion(Completion { typed, line, options });
     Change::Console(in_shell(shell.number(), change))

@@ -8,7 +8,7 @@
 use smol_str::SmolStr;
 
 use crate::events::{self, describe_in_hindsight};
-use crate::names::{custom_id, id_from_store_key, instant, object_id, store_key};
+use crate::names::{custom_id, id_from_store_key, object_id, store_key};
 use orrery_api::{Key, Resource};
 use orrery_apiserver as apiserver;
 use orrery_cluster::{Cluster, Command, Component, Record, led_to};
@@ -18,7 +18,7 @@ use orrery_kubelet::{self as kubelet, PodRecord};
 use orrery_scheduler as scheduler;
 use orrery_sim::{RecordId, SharedSort};
 use orrery_terminal::{Run, RunState};
-use orrery_timeline::{self as timeline, Payload};
+use orrery_timeline::Payload;
 use orrery_view::Bilingual;
 use orrery_view::story::{ActivityEvent, Actor};
 use orrery_view::subject::{Location, ObjectId};
@@ -26,8 +26,7 @@ use orrery_view::walkthrough::Step;
 
 use super::periodic::Earlier;
 use super::{InspectContext, updates};
-
-pub(super) type Entry = timeline::Record<Record>;
+use crate::records::{self, Entry, step_after, written_key};
 
 /// Maximum number of cause links followed.
 const HOPS_MAX: usize = 600;
@@ -38,26 +37,24 @@ const CAUSES_MAX: usize = 16;
 /// Maximum length of a list of commands that is shown in full.
 const LINE_MAX: usize = 160;
 
+/// Returns `end` and the records that led to it, back to a command.
+fn links(ctx: InspectContext<'_>, end: RecordId) -> impl Iterator<Item = (RecordId, &Entry)> {
+    let get = move |id| Some((id, ctx.session.timeline().get(id)?));
+    let earlier = move |(id, record): &(RecordId, &Entry)| {
+        if is_command(record) { None } else { get(cause_of(*id, record, ctx)) }
+    };
+    std::iter::successors(get(end), earlier).take(HOPS_MAX)
+}
+
+fn is_command(record: &Entry) -> bool {
+    matches!(record.payload, Record::Command(_))
+}
+
 /// Returns the causes that led to `end`, oldest first.
 pub(super) fn chain(ctx: InspectContext<'_>, end: RecordId) -> Vec<Step> {
-    let records = ctx.session.timeline();
-    let mut causes = Vec::new();
-    let mut at = end;
-
-    for _ in 0..HOPS_MAX {
-        let Some(record) = records.get(at) else { break };
-        if let Some(event) = notable_event(record, ctx) {
-            let when = instant(ctx.session.cluster(), record.time);
-            let cause = Step::from_event(when, record.position + 1, event);
-            if causes.last().is_none_or(|last: &Step| last.content != cause.content) {
-                causes.push(cause);
-            }
-        }
-        if matches!(record.payload, Record::Command(_)) {
-            break;
-        }
-        at = cause_of(at, record, ctx);
-    }
+    let step = |(_, record)| Some(step_after(ctx.session, record, notable_event(record, ctx)?));
+    let mut causes: Vec<Step> = links(ctx, end).filter_map(step).collect();
+    causes.dedup_by(|one, other| one.content == other.content);
     causes.reverse();
     if causes.len() > CAUSES_MAX {
         let count = causes.len() - CAUSES_MAX + 1;
@@ -69,15 +66,7 @@ pub(super) fn chain(ctx: InspectContext<'_>, end: RecordId) -> Vec<Step> {
 
 /// Returns the record of the command that led to `end`, if one did.
 pub(crate) fn command_behind(ctx: InspectContext<'_>, end: RecordId) -> Option<RecordId> {
-    let mut at = end;
-    for _ in 0..HOPS_MAX {
-        let record = ctx.session.timeline().get(at)?;
-        if matches!(record.payload, Record::Command(_)) {
-            return Some(at);
-        }
-        at = cause_of(at, record, ctx);
-    }
-    None
+    links(ctx, end).find(|(_, record)| is_command(record)).map(|(id, _)| id)
 }
 
 /// Returns the step that says what is left out from the moment of `first` on.
@@ -99,16 +88,16 @@ pub(super) fn merge(steps: &mut Vec<Step>, more: impl IntoIterator<Item = Step>)
 /// autoscaler has made to it.
 pub(super) fn history(ctx: InspectContext<'_>, id: &ObjectId, creation: RecordId) -> Vec<Step> {
     const CHANGES_MAX: usize = 5;
-    let (records, cluster) = (ctx.session.timeline(), ctx.session.cluster());
+    let records = ctx.session.timeline();
     let key = store_key(ctx.pictures.keys(), id).unwrap_or_default();
     let by_autoscaler = |record: &Entry| {
-        let writer = events::writer(record, records, cluster.topology());
+        let writer = events::writer(record, ctx.session);
         id.kind != "HorizontalPodAutoscaler"
             && matches!(writer, Actor::Controller(name) if name.starts_with("horizontal"))
     };
-    let writes = records.writes_before(cluster.next_record()).take(SEARCH_MAX);
+    let writes = records.writes_before(ctx.session.cluster().next_record()).take(SEARCH_MAX);
     let changes = writes.take_while(|write| write.record > creation).filter_map(|write| {
-        let record = records.get(write.record).filter(|it| is_write_of(it, &key))?;
+        let record = records.get(write.record).filter(|it| written_key(it) == Some(&key))?;
         match is_by_terminal(record, ctx) {
             true => Some(chain(ctx, write.record)),
             // An autoscaler acts on its timer, whatever came before.
@@ -139,27 +128,19 @@ fn typed_line(id: RecordId, write: &Entry, ctx: InspectContext<'_>) -> Option<Re
         };
         lasted && shell.is_none_or(|shell| shell == start.shell)
     };
-    match terminal.runs().newest_first().find(was_running) {
-        Some(run) => Some(run.entered),
-        // A background job has no line on the screen, so its triggers are followed.
-        None => {
-            let records = ctx.session.timeline();
-            let earlier = |at: &RecordId| {
-                let record = records.get(*at)?;
-                let mut writes =
-                    record.payload.written_revision().into_iter().flat_map(|it| records.writes(it));
-                Some(
-                    writes
-                        .find(|it| it.record == *at)
-                        .map_or(record.causes.trigger, |it| it.origin.after),
-                )
-            };
-            let is_command = |at: &RecordId| {
-                records.get(*at).is_some_and(|it| matches!(it.payload, Record::Command(_)))
-            };
-            std::iter::successors(Some(id), earlier).take(HOPS_MAX).find(is_command)
-        }
+    if let Some(run) = terminal.runs().newest_first().find(was_running) {
+        return Some(run.entered);
     }
+    // A background job has no line on the screen, so its triggers are followed.
+    let records = ctx.session.timeline();
+    let earlier = |at: &RecordId| {
+        let record = records.get(*at)?;
+        let revision = record.payload.written_revision();
+        let write = revision.and_then(|it| records.writes(it).find(|it| it.record == *at));
+        Some(write.map_or(record.causes.trigger, |it| it.origin.after))
+    };
+    let mut triggers = std::iter::successors(Some(id), earlier).take(HOPS_MAX);
+    triggers.find(|at| records.get(*at).is_some_and(is_command))
 }
 
 /// Returns the record of the last command before record `id` that satisfies `predicate`.
@@ -177,23 +158,14 @@ pub(super) fn last_command(
 }
 
 fn is_by_terminal(record: &Entry, ctx: InspectContext<'_>) -> bool {
-    matches!(record.payload, Record::Etcd(_, etcd::Record::Written { .. }))
-        && events::writer(record, ctx.session.timeline(), ctx.session.cluster().topology())
-            == events::actor_at(Some(&Location::Terminal))
+    written_key(record).is_some()
+        && events::writer(record, ctx.session) == events::actor_at(Some(&Location::Terminal))
 }
 
 /// Returns the user action that starts a chain, if there is one.
 pub(super) fn user_action(causes: &[Step]) -> Option<&ActivityEvent> {
-    let first = causes.first().and_then(Step::event);
-    first.filter(|event| {
-        matches!(
-            event,
-            ActivityEvent::Applied(_)
-                | ActivityEvent::Ran(_)
-                | ActivityEvent::Fault(_)
-                | ActivityEvent::Did(_)
-        )
-    })
+    use ActivityEvent::{Applied, Did, Fault, Ran};
+    causes.first()?.event().filter(|it| matches!(it, Applied(_) | Ran(_) | Fault(_) | Did(_)))
 }
 
 /// Returns the record that led to `record`.
@@ -212,11 +184,7 @@ fn cause_of(id: RecordId, record: &Entry, ctx: InspectContext<'_>) -> RecordId {
                 Some(object.map_or(after, |object| earlier.write_cause(record, &object, after)))
             })
         }
-        Record::Kubelet(..)
-            if trigger.is_some_and(|it| matches!(it.payload, Record::Command(_))) =>
-        {
-            None
-        }
+        Record::Kubelet(..) if trigger.is_some_and(is_command) => None,
         Record::Kubelet(_, record) => previous_pod_action(id, record, ctx),
         Record::Scheduler(_, scheduler::Record::Decided(decision)) => earlier
             .decision_cause(record, decision)
@@ -232,9 +200,8 @@ fn find_last(
     ctx: InspectContext<'_>,
     predicate: impl Fn(&Entry) -> bool,
 ) -> Option<RecordId> {
-    let previous = RecordId(id.0.saturating_sub(1));
-    let earlier = ctx.session.timeline().back_from(previous).take(SEARCH_MAX);
-    { earlier }.find(|(_, record)| predicate(record)).map(|(id, _)| id)
+    let mut earlier = records::before(ctx.session, id).take(SEARCH_MAX);
+    earlier.find(|(_, record)| predicate(record)).map(|(id, _)| id)
 }
 
 /// Returns the last write of an object before record `id`.
@@ -245,20 +212,15 @@ pub(super) fn last_write(
     ctx: InspectContext<'_>,
 ) -> Option<RecordId> {
     let (records, key) = (ctx.session.timeline(), apiserver::key_of(resource, key));
-    let is_match = |id: &RecordId| records.get(*id).is_some_and(|record| is_write_of(record, &key));
+    let is_match = |id: &RecordId| records.get(*id).is_some_and(|it| written_key(it) == Some(&key));
     records.writes_before(id).take(SEARCH_MAX).map(|write| write.record).find(is_match)
 }
 
 /// Returns the record of an object's write at `revision`.
 pub(super) fn write_at(revision: u64, id: &ObjectId, ctx: InspectContext<'_>) -> Option<RecordId> {
     let (records, key) = (ctx.session.timeline(), store_key(ctx.pictures.keys(), id)?);
-    let is_match = |id: &RecordId| records.get(*id).is_some_and(|record| is_write_of(record, &key));
+    let is_match = |id: &RecordId| records.get(*id).is_some_and(|it| written_key(it) == Some(&key));
     records.writes(revision).map(|write| write.record).find(is_match)
-}
-
-fn is_write_of(record: &Entry, wanted: &str) -> bool {
-    let Record::Etcd(_, etcd::Record::Written { key, .. }) = &record.payload else { return false };
-    key == wanted
 }
 
 /// Returns the kubelet's previous action on the same pod, or else the pod's last write. The actual
@@ -293,8 +255,7 @@ fn status_write_cause(
     ctx: InspectContext<'_>,
 ) -> Option<RecordId> {
     let pod = id_from_store_key(key).filter(|id| id.kind == "Pod")?;
-    let writer = events::writer(record, ctx.session.timeline(), ctx.session.cluster().topology());
-    let Actor::Kubelet(node) = writer else { return None };
+    let Actor::Kubelet(node) = events::writer(record, ctx.session) else { return None };
     if node.is_empty() {
         // The stand-ins share one watch, so the trigger may be a change to another pod.
         return last_write(id, Resource::PODS, &Key::new(&pod.namespace, &pod.name), ctx);
@@ -331,9 +292,7 @@ fn notable_event(record: &Entry, ctx: InspectContext<'_>) -> Option<ActivityEven
         && id_from_store_key(key).is_none()
         && let Some(id) = custom_id(ctx.pictures.keys(), key)
     {
-        let writer =
-            events::writer(record, ctx.session.timeline(), ctx.session.cluster().topology());
-        return Some(events::write_event(writer, id, *change));
+        return Some(events::write_event(events::writer(record, ctx.session), id, *change));
     }
     match describe_in_hindsight(record, ctx.session).event {
         // The chain already has the decision or action that this write stores.

@@ -2,11 +2,11 @@
 
 use smol_str::SmolStr;
 
-use crate::events::{Records, describe};
+use crate::events::describe;
 use crate::map::nodes;
 use crate::map::picture::PictureTracker;
-use crate::names::{component_at, instant};
-use orrery_cluster::{Component, Record};
+use crate::names::component_at;
+use orrery_cluster::{Component, Record, Session};
 use orrery_sim::RecordId;
 use orrery_view::inspector::{Field, InspectorView, Section};
 use orrery_view::node::{ComponentState, Duty, MasterView, NodeComponents, RaftRole};
@@ -16,6 +16,7 @@ use orrery_view::subject::{Location, ObjectId, Part};
 use orrery_view::walkthrough::Step;
 
 use super::{InspectContext, empty_view, field, link, object, queues, summary, text};
+use crate::records::step_after;
 
 /// The state of a host that the views of its components depend on.
 pub(super) type HostKey = (Option<MasterView>, Option<NodeComponents>);
@@ -119,27 +120,21 @@ fn node_fields(ctx: InspectContext<'_>, host: &str, part: Part) -> Vec<Field> {
 
 /// Returns a component's recent transitions and the commands that caused them, oldest first.
 fn transition_history(ctx: InspectContext<'_>, component: Component) -> Vec<Step> {
-    let (session, records) = (ctx.session, ctx.session.timeline());
-    let transitions = ctx.history.transitions(session, component);
-    let transitions = transitions
-        .into_iter()
-        .flat_map(|transition| command(transition, records).into_iter().chain([transition]));
-    let cause = |id| {
-        let record = records.get(id)?;
-        let event = describe(record, records, session.cluster()).event;
-        let at = instant(session.cluster(), record.time);
-        Some(Step::from_event(at, record.position + 1, event))
-    };
-    let mut steps: Vec<Step> = transitions.filter_map(cause).collect();
+    let session = ctx.session;
+    let transitions = ctx.history.transitions(session, component).iter();
+    let ids = transitions.flat_map(|it| command(*it, session).into_iter().chain([*it]));
+    let records = ids.filter_map(|id| session.timeline().get(id));
+    let mut steps: Vec<Step> =
+        records.map(|it| step_after(session, it, describe(it, session).event)).collect();
     steps.dedup();
     steps
 }
 
 /// Returns the command that started or stopped a component, if any.
-fn command(transition: RecordId, records: &Records) -> Option<RecordId> {
+fn command(transition: RecordId, session: &Session) -> Option<RecordId> {
     let mut at = transition;
     loop {
-        let record = records.get(at)?;
+        let record = session.timeline().get(at)?;
         match &record.payload {
             Record::Command(_) => return Some(at),
             Record::Started(_) | Record::Stopped(_) | Record::Power(..) => {
@@ -183,7 +178,7 @@ fn explanation(ctx: InspectContext<'_>, master: &MasterView, part: Part) -> Opti
 
 fn fields(ctx: InspectContext<'_>, host: &str, component: Option<Component>) -> Section {
     let cluster = ctx.session.cluster();
-    let mut fields = vec![summary::host_field(host)];
+    let mut fields = vec![field("Host", link(ObjectId::node(host)))];
     let mut line = |key: &str, value: String| fields.push(field(key, text(value)));
     match component {
         Some(Component::Etcd(at)) => {

@@ -1,7 +1,8 @@
 //! A pod's container logs, as `kubectl logs` prints them.
 
 use crate::map::picture::PictureTracker;
-use orrery_api::{Body, Key};
+use crate::names::key;
+use orrery_api::Body;
 use orrery_cluster::Cluster;
 use orrery_view::subject::{Location, Subject};
 
@@ -23,10 +24,8 @@ pub(crate) fn of(pictures: &PictureTracker, cluster: &Cluster, subject: &Subject
     };
     let host = cluster.topology().host(&pod.spec.node_name);
     let Some(kubelet) = host.and_then(|host| cluster.kubelet(host)) else { return String::new() };
-    let log = |name: &orrery_api::Str| {
-        let container = (Key::new(&id.namespace, &id.name), name.clone());
-        kubelet.glance(container, TAIL, cluster.now())
-    };
+    let log =
+        |name: &orrery_api::Str| kubelet.glance((key(&id), name.clone()), TAIL, cluster.now());
     let spec = &pod.spec;
     let names: Vec<_> =
         spec.init_containers.iter().chain(spec.containers.iter()).map(|it| &it.name).collect();

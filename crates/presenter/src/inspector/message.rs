@@ -4,14 +4,14 @@ use smol_str::{SmolStr, ToSmolStr, format_smolstr};
 
 use crate::names::{address_location, instant};
 use crate::{events, flight};
-use orrery_cluster::{Cluster, Payload, PayloadSummary, Record, Summary};
+use orrery_cluster::{Cluster, Payload, Record, Summary};
 use orrery_etcd::raft::{Context, Entry, MessageType};
 use orrery_i18n::raft_terms as terms;
 use orrery_network::Packet;
 use orrery_sim::{RecordId, Time};
 use orrery_view::inspector::{Field, InspectorView, Value};
 use orrery_view::raft::MessageView;
-use orrery_view::subject::{Location, MessageId, Subject};
+use orrery_view::subject::{MessageId, Subject};
 
 use super::{InspectContext, causes, empty_view, field, summary, text};
 
@@ -20,23 +20,21 @@ pub(super) fn view(ctx: InspectContext<'_>, id: MessageId) -> InspectorView {
         MessageId::UnderWay(number) => in_flight(ctx, number),
         MessageId::Arrived(record) => delivered(ctx, RecordId(record)),
     };
-    let subject = Subject::Message(id);
-    match found {
-        Some(view) => InspectorView { subject, ..view },
-        None => InspectorView { gone: true, ..empty_view(subject, "message", "Message", "") },
-    }
+    let gone = || InspectorView {
+        gone: true,
+        ..empty_view(Subject::Message(id), "message", "Message", "")
+    };
+    found.unwrap_or_else(gone)
 }
 
 fn in_flight(ctx: InspectContext<'_>, number: u64) -> Option<InspectorView> {
     let cluster = ctx.session.cluster();
     let packet = flight::find(cluster, number)?;
-    let summary =
-        Summary { from: packet.from, to: packet.to, said: PayloadSummary::of(&packet.payload) };
-    let mut fields = common_fields(cluster, &summary);
-    fields.push(field("Transport", text(format!("{:?}", packet.via))));
+    let summary = flight::summary_of(packet);
+    let transport = field("Transport", text(format!("{:?}", packet.via)));
     Some(InspectorView {
         message: raft_message(cluster, packet, flight::arrival(cluster, number)),
-        ..build_view(ctx, &summary, fields, packet.cause)
+        ..build_view(ctx, MessageId::UnderWay(number), &summary, transport, packet.cause)
     })
 }
 
@@ -50,40 +48,29 @@ fn delivered(ctx: InspectContext<'_>, id: RecordId) -> Option<InspectorView> {
         Record::Lost(summary) => (summary, "Lost"),
         _ => return None,
     };
-    let mut fields = common_fields(cluster, summary);
     let when = orrery_view::format::instant(instant(cluster, record.time));
-    fields.push(field(end, text(when)));
-    Some(build_view(ctx, summary, fields, id))
+    Some(build_view(ctx, MessageId::Arrived(id.0), summary, field(end, text(when)), id))
 }
 
-/// Returns the sender, receiver and content fields.
-fn common_fields(cluster: &Cluster, summary: &Summary) -> Vec<Field> {
-    let end = |address| {
-        let location: Location = address_location(address, cluster.topology());
-        Value::Link(location.label().into(), location.into())
-    };
-    vec![
-        field("From", end(summary.from)),
-        field("To", end(summary.to)),
-        field("Content", text(summary.said.to_string())),
-    ]
-}
-
+/// Returns the view of a message: its sender, its receiver, its content and the field `last`.
 fn build_view(
     ctx: InspectContext<'_>,
+    id: MessageId,
     summary: &Summary,
-    fields: Vec<Field>,
+    last: Field,
     cause: RecordId,
 ) -> InspectorView {
+    let end = |address| {
+        let location = address_location(address, ctx.session.cluster().topology());
+        Value::Link(location.label().into(), location.into())
+    };
+    let content = field("Content", text(summary.said.to_string()));
+    let fields =
+        vec![field("From", end(summary.from)), field("To", end(summary.to)), content, last];
     InspectorView {
         causes: causes::chain(ctx, cause),
         summary: vec![summary::section("", fields)],
-        ..empty_view(
-            Subject::Message(MessageId::Arrived(cause.0)),
-            &events::label(&summary.said),
-            "Message",
-            "",
-        )
+        ..empty_view(Subject::Message(id), &events::label(&summary.said), "Message", "")
     }
 }
 
@@ -93,6 +80,7 @@ fn raft_message(
     packet: &Packet<Payload>,
     arrives: Option<Time>,
 ) -> Option<MessageView> {
+    use MessageType::{MsgApp, MsgAppResp, MsgHeartbeat, MsgPreVote, MsgProp, MsgVote};
     let Payload::Peer(peer) = &packet.payload else { return None };
     let message = &peer.message;
     let name = |host| cluster.topology().name(host).clone();
@@ -102,29 +90,22 @@ fn raft_message(
         ("to", format_smolstr!("{:x} ({})", message.to, name(packet.to.host)), terms::TO),
         ("term", message.term.to_smolstr(), terms::TERM),
     ];
-    let has_log_position = matches!(
-        message.kind,
-        MessageType::MsgApp
-            | MessageType::MsgVote
-            | MessageType::MsgPreVote
-            | MessageType::MsgAppResp
-    );
-    if has_log_position {
+    if matches!(message.kind, MsgApp | MsgVote | MsgPreVote | MsgAppResp) {
         fields.push(("logTerm", message.log_term.to_smolstr(), terms::LOG_TERM));
         fields.push(("index", message.index.to_smolstr(), terms::INDEX));
     }
-    if matches!(message.kind, MessageType::MsgApp | MessageType::MsgProp) {
+    if matches!(message.kind, MsgApp | MsgProp) {
         let entry = |entry: &Entry<_>| format!("{}/{}", entry.term, entry.index);
         let entries: Vec<String> = message.entries.iter().map(entry).collect();
         fields.push(("entries", format_smolstr!("[{}]", entries.join(" ")), terms::ENTRIES));
     }
-    if matches!(message.kind, MessageType::MsgApp | MessageType::MsgHeartbeat) {
+    if matches!(message.kind, MsgApp | MsgHeartbeat) {
         fields.push(("commit", message.commit.to_smolstr(), terms::COMMIT));
     }
     if message.kind.promises() {
         fields.push(("reject", message.reject.to_smolstr(), terms::REJECT));
     }
-    if message.reject && message.kind == MessageType::MsgAppResp {
+    if message.reject && message.kind == MsgAppResp {
         fields.push(("rejectHint", message.reject_hint.to_smolstr(), terms::REJECT_HINT));
     }
     if message.context != Context::None {

@@ -254,14 +254,10 @@ impl Inspector {
     }
 
     fn walkthrough_view(&mut self, subject: Subject, session: &Session) -> InspectorView {
-        let walkthrough =
-            self.walkthrough(session).map(|walkthrough| WalkthroughView::clone(&walkthrough));
-        let title = match (&subject, &walkthrough) {
-            (Subject::Command(number), _) => command_text(session, *number),
-            (_, walkthrough) => walkthrough
-                .as_ref()
-                .map(|walkthrough| walkthrough.title[0].clone())
-                .unwrap_or_default(),
+        let walkthrough = self.walkthrough(session).as_deref().cloned();
+        let title = match subject {
+            Subject::Command(number) => command_text(session, number),
+            _ => walkthrough.as_ref().map(|it| it.title[0].clone()).unwrap_or_default(),
         };
         InspectorView {
             gone: walkthrough.is_none(),

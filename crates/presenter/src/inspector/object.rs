@@ -4,14 +4,14 @@ use std::sync::Arc;
 
 use crate::map::nodes;
 use crate::map::pods;
-use crate::names::resource_in;
-use orrery_api::{Body, Key, Object, Resource};
+use crate::names::{key, resource_in};
+use orrery_api::{Body, Object, Resource};
 use orrery_apiserver::Stored;
 use orrery_cluster::Record;
 use orrery_etcd::mvcc::KeyValue;
 use orrery_manifest as manifest;
 use orrery_scheduler::{self as scheduler, explain};
-use orrery_sim::{Duration, RecordId, SharedSort, Time};
+use orrery_sim::{Duration, RecordId, SharedSort};
 use orrery_view::inspector::{EventView, InspectorView};
 use orrery_view::node::{NodeCondition, Power};
 use orrery_view::story::{ActivityEvent, Actor, Explanation};
@@ -53,9 +53,8 @@ pub(super) fn yaml(object: &Object) -> String {
 fn absent_view(ctx: InspectContext<'_>, id: &ObjectId) -> InspectorView {
     let view = empty_view(id.clone().into(), &id.name, &id.kind, &id.namespace);
     let now = ctx.session.cluster().next_record();
-    let key = Key::new(&id.namespace, &id.name);
     let end = resource_in(ctx.pictures.keys(), &id.kind)
-        .and_then(|kind| causes::last_write(now, kind, &key, ctx));
+        .and_then(|kind| causes::last_write(now, kind, &key(id), ctx));
     let causes = end.map(|end| causes::chain(ctx, end)).unwrap_or_default();
     InspectorView { gone: true, causes, events: events(ctx, id), ..view }
 }
@@ -198,33 +197,27 @@ fn explain_by_cause(causes: &[Step]) -> Option<Explanation> {
 /// Returns the Events that involve an object, newest first.
 pub(super) fn events(ctx: InspectContext<'_>, id: &ObjectId) -> Vec<EventView> {
     let start = ctx.session.cluster().config().start;
-    let since = |time: Time| time.since(start);
-    let mut events: Vec<(u64, EventView)> = ctx
-        .pictures
-        .events_of(id)
-        .into_iter()
-        .filter_map(|object| {
-            let Body::Event(event) = object.body() else { return None };
-            let event = &event.body;
-            let series = event.series.as_ref();
-            let last = series.and_then(|series| series.last_observed_time).or(event.event_time);
-            let last = last.map(|time| time.time()).or(event.last_timestamp.map(|t| t.time()));
-            let from = match event.source.component.as_str() {
-                "" => &event.reporting_component,
-                _ => &event.source.component,
-            };
-            let view = EventView {
-                warning: event.kind == "Warning",
-                reason: event.reason.clone(),
-                message: event.message.clone(),
-                from: from.clone(),
-                at: last.map_or(Duration::ZERO, since),
-                count: series.map_or(event.count.max(1), |series| series.count).cast_unsigned(),
-            };
-            Some((object.revision, view))
-        })
-        .collect();
+    let mut events = ctx.pictures.events_of(id);
     // Most timestamps have one-second precision, so revisions give the better order.
-    events.shared_sort_by_key(|(revision, _)| std::cmp::Reverse(*revision));
-    events.into_iter().map(|(_, view)| view).collect()
+    events.shared_sort_by_key(|event| std::cmp::Reverse(event.revision));
+    let view = |object: &Object| {
+        let Body::Event(event) = object.body() else { return None };
+        let event = &event.body;
+        let series = event.series.as_ref();
+        let last = series.and_then(|series| series.last_observed_time).or(event.event_time);
+        let last = last.map(|time| time.time()).or(event.last_timestamp.map(|t| t.time()));
+        let from = match event.source.component.as_str() {
+            "" => &event.reporting_component,
+            _ => &event.source.component,
+        };
+        Some(EventView {
+            warning: event.kind == "Warning",
+            reason: event.reason.clone(),
+            message: event.message.clone(),
+            from: from.clone(),
+            at: last.map_or(Duration::ZERO, |time| time.since(start)),
+            count: series.map_or(event.count.max(1), |series| series.count).cast_unsigned(),
+        })
+    };
+    events.iter().filter_map(view).collect()
 }

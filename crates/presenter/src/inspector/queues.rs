@@ -63,5 +63,6 @@ fn recent_activity(ctx: InspectContext<'_>, of_scheduler: bool) -> Vec<Field> {
         }
         _ => None,
     };
-    ctx.history.recent_actions(ctx.session, of_scheduler).into_iter().filter_map(to_field).collect()
+    let recent = ctx.history.recent_actions(ctx.session, of_scheduler);
+    recent.iter().rev().copied().filter_map(to_field).collect()
 }

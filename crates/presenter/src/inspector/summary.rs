@@ -5,13 +5,13 @@ use smol_str::{SmolStr, format_smolstr};
 
 use crate::map::pods::owner_id;
 use crate::names::{backend_label, object_id};
-use orrery_api::types::{Container, ContainerStatus, Node, Pod, ResourceList};
-use orrery_api::{Body, Object, Resource, StrMap};
+use orrery_api::types::{Container, ContainerStatus, Pod, ResourceList};
+use orrery_api::{Body, Object, Resource};
 use orrery_apiserver::printers;
 use orrery_cluster::Cluster;
 use orrery_sim::Time;
 use orrery_view::inspector::{Field, Section, Value};
-use orrery_view::subject::{ObjectId, Subject};
+use orrery_view::subject::ObjectId;
 
 use super::{field, link, text};
 
@@ -62,9 +62,10 @@ fn general(object: &Object, now: Time) -> Vec<Field> {
         fields.push(field("Controlled By", link(owner_id(object, owner))));
     }
     if let Body::Node(node) = object.body() {
-        fields.extend(taints(node));
+        fields.extend(chips("Taints", node.spec.taints.iter().map(orrery_diagnosis::taint)));
     }
-    fields.extend(chips("Labels", &object.meta().labels));
+    let labels = object.meta().labels.iter().map(|(key, value)| format_smolstr!("{key}={value}"));
+    fields.extend(chips("Labels", labels));
     fields
 }
 
@@ -85,15 +86,9 @@ fn rules(entry: &Object, cluster: &Cluster) -> Vec<Field> {
     fields
 }
 
-fn chips(key: &str, map: &StrMap) -> Option<Field> {
-    let chips: Vec<SmolStr> =
-        map.iter().map(|(key, value)| format_smolstr!("{key}={value}")).collect();
+fn chips(key: &str, chips: impl Iterator<Item = SmolStr>) -> Option<Field> {
+    let chips: Vec<SmolStr> = chips.collect();
     (!chips.is_empty()).then(|| field(key, Value::Chips(chips)))
-}
-
-fn taints(node: &Node) -> Option<Field> {
-    let taints: Vec<SmolStr> = node.spec.taints.iter().map(orrery_diagnosis::taint).collect();
-    (!taints.is_empty()).then(|| field("Taints", Value::Chips(taints)))
 }
 
 fn container(container: &Container, pod: &Pod) -> Section {
@@ -104,11 +99,8 @@ fn container(container: &Container, pod: &Pod) -> Section {
         fields.push(field("Restart Count", text(status.restart_count.to_string())));
     }
     let ports = container.ports.iter();
-    let ports: Vec<SmolStr> =
-        ports.map(|port| format_smolstr!("{}/{}", port.container_port, port.protocol)).collect();
-    if !ports.is_empty() {
-        fields.push(field("Ports", Value::Chips(ports)));
-    }
+    let ports = ports.map(|port| format_smolstr!("{}/{}", port.container_port, port.protocol));
+    fields.extend(chips("Ports", ports));
     for (title, list) in
         [("Requests", &container.resources.requests), ("Limits", &container.resources.limits)]
     {
@@ -148,9 +140,4 @@ fn conditions_of<'a>(
         field(kind, text(value))
     };
     section("Conditions", lines.map(line).collect())
-}
-
-/// Returns a field that links to a host.
-pub(super) fn host_field(name: &str) -> Field {
-    field("Host", Value::Link(name.into(), Subject::node(name)))
 }

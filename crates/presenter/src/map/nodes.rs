@@ -4,7 +4,6 @@ use smol_str::SmolStr;
 
 use orrery_api::types::{Node, Pod};
 use orrery_api::{Key, Resource};
-use orrery_apiserver::key_of;
 use orrery_cluster::Cluster;
 use orrery_diagnosis::Context;
 use orrery_etcd::raft::Role;
@@ -21,6 +20,7 @@ use orrery_view::pod::PodDisplayState;
 
 use super::picture::{Keys, objects_with_prefix};
 use super::pods;
+use crate::lookup::stored;
 
 /// Returns the view of the master with index `at`.
 pub(crate) fn master_view(cluster: &Cluster, keys: &Keys, at: u8) -> MasterView {
@@ -144,13 +144,13 @@ pub(crate) const fn display_state(state: ComponentState) -> PodDisplayState {
 }
 
 fn zone(keys: &Keys, name: &str) -> Option<SmolStr> {
-    let node = keys.get(&key_of(Resource::NODES, &Key::new("", name)))?.value.object()?;
+    let node = stored(keys, Resource::NODES, &Key::new("", name))?;
     node.meta().labels.get(orrery_diagnosis::ZONE).cloned()
 }
 
 /// Returns the stored Node called `name`.
 pub(crate) fn node_at<'a>(keys: &'a Keys, name: &str) -> Option<&'a Node> {
-    keys.get(&key_of(Resource::NODES, &Key::new("", name)))?.value.object()?.get()
+    stored(keys, Resource::NODES, &Key::new("", name))?.get()
 }
 
 /// Returns the state of a node's `Ready` condition.

@@ -14,7 +14,7 @@ use orrery_view::subject::ObjectId;
 
 use super::picture::{Keys, objects_with_prefix};
 use super::pods::owner_id;
-use crate::names::object_id;
+use crate::names::{id_of, id_of_ref};
 
 /// The workloads that roll out a new template.
 const ROLLED_OUT: [Resource; 3] =
@@ -28,7 +28,7 @@ pub(crate) fn is_shown(resource: Resource) -> bool {
 
 /// Returns the view of an object that is neither a pod nor a node.
 pub(crate) fn object_view(object: &Object, owners: &mut Owners) -> ObjectView {
-    let id = object_id(object.resource(), &object.key());
+    let id = id_of(object);
     let owner = object.meta().controller().map(|owner| owner_id(object, owner));
     let ready = ready(object);
     // System workloads have no color of their own.
@@ -130,7 +130,7 @@ pub(crate) fn uncreated(
     let mut all: VecMap<ObjectId, UncreatedPods> = VecMap::new();
     let of_owner = |id: &ObjectId| creation::uncreated(cluster, &id.kind, &id.namespace, &id.name);
     for Uncreated { workload, count, reason } in owners.filter_map(of_owner) {
-        let id = object_id(workload.resource, &workload.key);
+        let id = id_of_ref(&workload);
         match all.get_mut(&id) {
             // The ReplicaSets of a rollout stand for the same pods.
             Some(known) => known.count = known.count.max(count),

@@ -21,7 +21,7 @@ use orrery_apiserver::{PREFIX, Stored};
 use orrery_cluster::Cluster;
 use orrery_etcd::mvcc::{self, KeyValue};
 use orrery_sim::{HostId, Map, VecMap, VecSet};
-use orrery_view::node::{Bar, Share, WorkerView};
+use orrery_view::node::{Share, WorkerView};
 use orrery_view::object::ObjectView;
 use orrery_view::overview::CARDS_MAX;
 use orrery_view::owners::Owners;
@@ -31,7 +31,7 @@ use orrery_view::subject::ObjectId;
 
 use super::node_loads::NodeLoads;
 use super::{nodes, objects, pods};
-use crate::names::{object_id, referenced_id};
+use crate::names::{id_of, referenced_id};
 
 /// The key space of the etcd store.
 pub(crate) type Keys = Map<mvcc::Key, Arc<KeyValue<Stored>>>;
@@ -180,27 +180,24 @@ impl PictureTracker {
             objects::assign_colors(&keys, &mut self.owners);
         }
         let (mut touched, mut pods, first) = (VecSet::new(), Vec::new(), out.len());
-        for (_, old_object, new_object) in keys.changes_since(&before) {
-            let (old_object, new_object) = (object_of(old_object), object_of(new_object));
-            self.count(old_object.as_ref(), new_object.as_ref(), cluster);
-            let Some(object) = new_object.as_ref().or(old_object.as_ref()) else { continue };
+        for (_, old, new) in keys.changes_since(&before) {
+            let [old, new] = [old, new].map(object_of);
+            self.count(old.as_ref(), new.as_ref(), cluster);
+            let Some(object) = new.as_ref().or(old.as_ref()) else { continue };
             match object.resource() {
                 Resource::PODS if self.loads.is_some() => {
                     let is_shown =
                         |pod: &Object| self.sample.as_ref().is_none_or(|it| it.has_pod(pod));
-                    let change = (old_object.filter(is_shown), new_object.filter(is_shown));
+                    let change = (old.filter(is_shown), new.filter(is_shown));
                     pods.extend(Some(change).filter(|(old, new)| old.is_some() || new.is_some()));
                 }
-                Resource::PODS => self.on_pod_change(
-                    old_object.as_ref(),
-                    new_object.as_ref(),
-                    &mut touched,
-                    &mut out,
-                ),
-                Resource::EVENTS => self.on_event_change(old_object.as_ref(), new_object.as_ref()),
+                Resource::PODS => {
+                    self.on_pod_change(old.as_ref(), new.as_ref(), &mut touched, &mut out)
+                }
+                Resource::EVENTS => self.on_event_change(old.as_ref(), new.as_ref()),
                 Resource::NODES => _ = touched.insert(SmolStr::from(object.name())),
                 other if objects::is_shown(other) => {
-                    self.on_other_change(old_object.as_ref(), new_object.as_ref(), &mut out)
+                    self.on_other_change(old.as_ref(), new.as_ref(), &mut out)
                 }
                 _ => {}
             }
@@ -248,21 +245,16 @@ impl PictureTracker {
     }
 
     /// Updates the counts of a large cluster with a change to one object.
-    fn count(
-        &mut self,
-        old_object: Option<&Object>,
-        new_object: Option<&Object>,
-        cluster: &Cluster,
-    ) {
-        let (Some(loads), Some(object)) = (&mut self.loads, new_object.or(old_object)) else {
+    fn count(&mut self, old: Option<&Object>, new: Option<&Object>, cluster: &Cluster) {
+        let (Some(loads), Some(object)) = (&mut self.loads, new.or(old)) else {
             return;
         };
         let topology = cluster.topology();
         if object.resource() == Resource::NODES {
-            loads.set_node(object.name(), new_object, topology);
+            loads.set_node(object.name(), new, topology);
         }
-        old_object.into_iter().for_each(|pod| loads.count_pod(pod, -1, topology));
-        new_object.into_iter().for_each(|pod| loads.count_pod(pod, 1, topology));
+        old.into_iter().for_each(|pod| loads.count_pod(pod, -1, topology));
+        new.into_iter().for_each(|pod| loads.count_pod(pod, 1, topology));
     }
 
     fn wanted_sample(&self, cluster: &Cluster) -> Option<Sample> {
@@ -296,15 +288,15 @@ impl PictureTracker {
     /// Handles a change to one pod. `touched` collects the nodes whose load changed.
     fn on_pod_change(
         &mut self,
-        old_object: Option<&Object>,
-        new_object: Option<&Object>,
+        old: Option<&Object>,
+        new: Option<&Object>,
         touched: &mut VecSet<SmolStr>,
         out: &mut Vec<PictureChange>,
     ) {
-        let id = new_object.map(pods::pod_id);
-        if let Some(old) = old_object {
+        let id = new.map(pods::pod_id);
+        if let Some(old) = old {
             let old_id = pods::pod_id(old);
-            if let Some(Body::Pod(pod)) = old_object.map(Object::body)
+            if let Some(pod) = old.get::<Pod>()
                 && let Some(pods) = self.pods_by_node.get_mut(&pod.spec.node_name)
             {
                 pods.remove(&old_id);
@@ -314,7 +306,7 @@ impl PictureTracker {
                 out.push(PictureChange::PodGone(old_id));
             }
         }
-        let (Some(object), Some(id)) = (new_object, id) else { return };
+        let (Some(object), Some(id)) = (new, id) else { return };
         let Body::Pod(pod) = object.body() else { return };
         let mut view = pods::pod_view(object, pod, &self.keys, &mut self.owners);
         view.is_last_reported = self.silent.contains(&pod.spec.node_name);
@@ -327,8 +319,8 @@ impl PictureTracker {
         }
     }
 
-    fn on_event_change(&mut self, old_object: Option<&Object>, new_object: Option<&Object>) {
-        for (object, exists) in [(old_object, false), (new_object, true)] {
+    fn on_event_change(&mut self, old: Option<&Object>, new: Option<&Object>) {
+        for (object, exists) in [(old, false), (new, true)] {
             let Some((object, Body::Event(event))) = object.map(|it| (it, it.body())) else {
                 continue;
             };
@@ -354,11 +346,11 @@ impl PictureTracker {
 
     fn on_other_change(
         &mut self,
-        old_object: Option<&Object>,
-        new_object: Option<&Object>,
+        old: Option<&Object>,
+        new: Option<&Object>,
         out: &mut Vec<PictureChange>,
     ) {
-        match (old_object, new_object) {
+        match (old, new) {
             (_, Some(object)) => {
                 let view = objects::object_view(object, &mut self.owners);
                 if self.current.objects.get(&view.id) != Some(&view) {
@@ -366,7 +358,7 @@ impl PictureTracker {
                 }
             }
             (Some(old), None) => {
-                let id = object_id(old.resource(), &old.key());
+                let id = id_of(old);
                 self.owners.release(&id);
                 out.push(PictureChange::ObjectGone(id));
             }
@@ -466,12 +458,10 @@ impl PictureTracker {
             share.0 += pod.cpu_milli;
             share.1 += pod.memory_bytes;
         }
-        let bar = |bar: &mut Bar, amount: fn(&(u64, u64)) -> u64| {
-            let share = |(slot, share)| Share { slot, amount: amount(share) };
-            bar.shares = shares.iter().map(|(slot, both)| share((*slot, both))).collect();
-        };
-        bar(&mut view.cpu, |share| share.0);
-        bar(&mut view.memory, |share| share.1);
+        for (&slot, &(cpu, memory)) in shares.iter() {
+            view.cpu.shares.push(Share { slot, amount: cpu });
+            view.memory.shares.push(Share { slot, amount: memory });
+        }
     }
 }
 

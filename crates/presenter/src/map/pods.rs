@@ -3,8 +3,8 @@
 use smol_str::SmolStr;
 
 use orrery_api::types::{OwnerReference, Pod};
-use orrery_api::{Key, Object, Resource};
-use orrery_apiserver::{key_of, printers};
+use orrery_api::{Object, Resource};
+use orrery_apiserver::printers;
 use orrery_i18n::app_faults::{CRASH_CODE, CRASH_KEY};
 use orrery_sim::Time;
 use orrery_view::owners::{Owners, SYSTEM_COLOUR};
@@ -12,6 +12,8 @@ use orrery_view::pod::{Owner, PodDisplayState, PodId, PodView};
 use orrery_view::subject::ObjectId;
 
 use super::picture::Keys;
+use crate::lookup::stored;
+use crate::names::key;
 
 /// Returns the page's id for a pod: its UID.
 pub(crate) fn pod_id(object: &Object) -> PodId {
@@ -44,11 +46,7 @@ pub(crate) fn pod_view(object: &Object, pod: &Pod, keys: &Keys, owners: &mut Own
         message: unscheduled.map_or_else(SmolStr::default, |condition| condition.message.clone()),
         cpu_milli,
         memory_bytes,
-        is_made_to_crash: object
-            .meta()
-            .annotations
-            .get(CRASH_KEY)
-            .is_some_and(|it| it == CRASH_CODE),
+        is_made_to_crash: object.meta().annotation(CRASH_KEY) == Some(CRASH_CODE),
         is_last_reported: false,
         has_generated_name: has_generated_name(object),
     }
@@ -104,11 +102,8 @@ pub(crate) fn workload(object: &Object, keys: &Keys) -> ObjectId {
     if owner.kind != "ReplicaSet" {
         return direct;
     }
-    let key = key_of(Resource::REPLICASETS, &Key::new(&direct.namespace, &direct.name));
-    match keys.get(&key).and_then(|kv| kv.value.object()) {
-        Some(set) => set.meta().controller().map_or(direct, |parent| owner_id(set, parent)),
-        _ => direct,
-    }
+    let set = stored(keys, Resource::REPLICASETS, &key(&direct));
+    set.and_then(|set| Some(owner_id(set, set.meta().controller()?))).unwrap_or(direct)
 }
 
 /// Returns the summed requests of a pod's containers, in millicores and bytes.

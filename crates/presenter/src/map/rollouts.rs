@@ -8,7 +8,7 @@ use orrery_view::pod::{PodDisplayState, PodView};
 use orrery_view::rollout::{Revision, Rollout, Rollouts, shades};
 use orrery_view::subject::ObjectId;
 
-use crate::names::resource_of;
+use crate::lookup::served;
 
 /// The resources whose changes can change the view.
 pub(crate) const INPUTS: [Resource; 3] =
@@ -39,8 +39,7 @@ pub(crate) fn revisions_of(cluster: &Cluster, id: &ObjectId) -> Option<Revisions
         "StatefulSet" | "DaemonSet" => Resource::CONTROLLERREVISIONS,
         _ => return None,
     };
-    let workload =
-        cluster.collection(resource_of(&id.kind)?)?.get(&Key::new(&id.namespace, &id.name))?;
+    let workload = served(cluster, id)?;
     let is_owned = |object: &&Object| {
         object.meta().controller().is_some_and(|it| it.kind == id.kind && it.name == id.name)
     };

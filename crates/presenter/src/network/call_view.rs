@@ -1,11 +1,9 @@
 //! Describes a network call for display: its target, steps and outcome.
 
-use std::net::Ipv4Addr;
-
 use smol_str::{SmolStr, ToSmolStr, format_smolstr};
 
-use crate::inspector::trace::hop_step;
-use crate::names::hop_location;
+use crate::inspector::trace::{error_texts, hop_step};
+use crate::names::{hop_location, id_of};
 use orrery_api::types::Service;
 use orrery_api::{Key, Resource};
 use orrery_cluster::{CallError, Cluster, Hop};
@@ -16,6 +14,7 @@ use orrery_view::subject::ObjectId;
 use orrery_view::walkthrough::{Step, StepContent, TraceStep};
 
 use super::calls::Call;
+use crate::lookup::all_served;
 
 /// The DNS suffix of Service names.
 const SUFFIX: &str = ".svc.cluster.local";
@@ -27,6 +26,11 @@ pub(crate) struct CallTarget {
     pub name: SmolStr,
     /// The Service, if the target is one.
     pub service: Option<ObjectId>,
+}
+
+/// Returns a target that is no Service.
+fn named(name: impl ToSmolStr) -> CallTarget {
+    CallTarget { name: name.to_smolstr(), service: None }
 }
 
 impl Call {
@@ -42,25 +46,22 @@ impl Call {
 
     /// Returns the target given by the first hop that names one.
     pub(crate) fn target(&self, cluster: &Cluster) -> CallTarget {
-        let hops = self.hops.iter().map(|timed| &*timed.hop);
-        let found = hops.filter_map(|hop| match hop {
+        let found = self.hops.iter().find_map(|timed| match &*timed.hop {
             Hop::Found(name, _) => {
                 match name.strip_suffix(SUFFIX).and_then(|it| it.split_once('.')) {
                     Some((name, namespace)) => Some(self.service(name, namespace)),
-                    None => Some(CallTarget { name: name.as_str().into(), service: None }),
+                    None => Some(named(name)),
                 }
             }
             Hop::Rule(rule) => {
                 let id = service_at(rule_destination(rule)?, cluster)?;
                 Some(self.service(&id.name, &id.namespace))
             }
-            Hop::Reached(pod, port) => {
-                Some(CallTarget { name: format_smolstr!("{pod}:{port}"), service: None })
-            }
+            Hop::Reached(pod, port) => Some(named(format_args!("{pod}:{port}"))),
             Hop::Answered(..) => None,
             Hop::Failed(error) => self.error_target(error),
         });
-        { found }.next().unwrap_or_default()
+        found.unwrap_or_default()
     }
 
     fn service(&self, name: &str, namespace: &str) -> CallTarget {
@@ -75,14 +76,8 @@ impl Call {
 
     /// Returns the target that an error names.
     fn error_target(&self, error: &CallError) -> Option<CallTarget> {
-        let address = |ip: &Ipv4Addr| Some(CallTarget { name: ip.to_smolstr(), service: None });
-        match error {
-            CallError::NoService(name, namespace) => {
-                Some(CallTarget { service: None, ..self.service(name, namespace) })
-            }
-            CallError::Elsewhere(name, ..) => {
-                Some(CallTarget { name: name.clone(), service: None })
-            }
+        Some(match error {
+            CallError::NoService(name, namespace) => named(self.service(name, namespace).name),
             CallError::Nameless(name)
             | CallError::NoHealthyNode(name)
             | CallError::NoSuchMember(name, _)
@@ -93,32 +88,28 @@ impl Call {
             | CallError::NoneReady(name, _)
             | CallError::Lagging(_, name)
             | CallError::Unannounced(name, _)
-            | CallError::NoPort(name, ..) => Some(self.service(name, self.namespace())),
-            CallError::ContainerDown(pod)
-            | CallError::Cut(pod)
-            | CallError::Hung(pod)
-            | CallError::Overloaded(pod)
-            | CallError::Slow(pod) => Some(CallTarget { name: pod.clone(), service: None }),
+            | CallError::NoPort(name, ..) => self.service(name, self.namespace()),
+            CallError::Elsewhere(name, ..)
+            | CallError::ContainerDown(name)
+            | CallError::Cut(name)
+            | CallError::Hung(name)
+            | CallError::Overloaded(name)
+            | CallError::Slow(name)
+            | CallError::Silent(name)
+            | CallError::NoRoute(name) => named(name),
             CallError::Closed(port, pod)
             | CallError::NotHttp(port, pod)
             | CallError::Starting(port, pod)
-            | CallError::Terminating(port, pod) => {
-                Some(CallTarget { name: format_smolstr!("{pod}:{port}"), service: None })
-            }
-            CallError::Policy(refusal) => {
-                Some(CallTarget { name: refusal.pod.name().into(), service: None })
-            }
+            | CallError::Terminating(port, pod) => named(format_args!("{pod}:{port}")),
+            CallError::Policy(refusal) => named(refusal.pod.name()),
             CallError::NoServiceAt(ip)
             | CallError::NoPodAt(ip)
             | CallError::NoMachineAt(ip)
             | CallError::ClosedAt(_, ip)
             | CallError::NoEcho(ip)
-            | CallError::Inside(ip) => address(ip),
-            CallError::Silent(node) | CallError::NoRoute(node) => {
-                Some(CallTarget { name: node.clone(), service: None })
-            }
-            CallError::SecretAddress | CallError::NoDns | CallError::NoDnsFor(_) => None,
-        }
+            | CallError::Inside(ip) => named(ip),
+            CallError::SecretAddress | CallError::NoDns | CallError::NoDnsFor(_) => return None,
+        })
     }
 
     pub(crate) fn outcome(&self) -> RequestOutcome {
@@ -129,10 +120,7 @@ impl Call {
             Hop::Answered(_, code @ 400..) => RequestOutcome::ErrorStatus(*code),
             Hop::Answered(..) => RequestOutcome::Succeeded(last.at.saturating_sub(first.at)),
             Hop::Reached(..) if self.has_result => RequestOutcome::Connected,
-            hop @ Hop::Failed(_) => match hop_step(&SmolStr::default(), hop) {
-                TraceStep::NoResponse(error) => RequestOutcome::Failed(error),
-                _ => RequestOutcome::InFlight,
-            },
+            Hop::Failed(error) => RequestOutcome::Failed(error_texts(error)),
             _ => RequestOutcome::InFlight,
         }
     }
@@ -155,10 +143,8 @@ impl Call {
                 (Some(StepContent::Trace(last)), content) if last == content => {}
                 _ => {
                     let step = Step::new(timed.at, timed.position, StepContent::Trace(content));
-                    steps.push(Step {
-                        locations: vec![hop_location(self.host, &timed.hop, topology)],
-                        ..step
-                    });
+                    let locations = vec![hop_location(self.host, &timed.hop, topology)];
+                    steps.push(Step { locations, ..step });
                 }
             }
         }
@@ -177,7 +163,5 @@ fn rule_destination(rule: &str) -> Option<&str> {
 /// Returns the Service with cluster IP `ip`.
 fn service_at(ip: &str, cluster: &Cluster) -> Option<ObjectId> {
     let has_ip = |service: &Service| service.spec.cluster_ip == ip;
-    let mut all = cluster.collection(Resource::SERVICES)?.iter();
-    let found = all.find(|object| object.get::<Service>().is_some_and(has_ip))?;
-    Some(ObjectId::new("Service", found.namespace(), found.name()))
+    all_served(cluster, Resource::SERVICES).find(|it| it.get().is_some_and(has_ip)).map(id_of)
 }

@@ -7,6 +7,7 @@
 use std::sync::Arc;
 
 use crate::names::instant;
+use crate::records::Entry;
 use orrery_api::types::Uid;
 use orrery_api::{Key, rpc};
 use orrery_cluster::{
@@ -14,9 +15,6 @@ use orrery_cluster::{
 };
 use orrery_kubelet::{self as kubelet, ContainerRecord, PodRecord};
 use orrery_sim::{Address, Duration, HostId, RecordId, VecMap};
-use orrery_timeline as timeline;
-
-type Entry = timeline::Record<Record>;
 
 /// Maximum number of triggers followed back from a hop.
 const CAUSES_MAX: usize = 60;
@@ -142,10 +140,9 @@ impl Calls {
                 let before = before.and_then(|before| self.all.get(&before));
                 let caller = before.map_or(pod, |before| before.caller.clone());
                 let run_id = before.map_or(run_id, |before| before.run_id);
-                self.all.insert(
-                    id,
-                    Call { host, caller, run_id, hops: Vec::new(), has_result: false, last: id },
-                );
+                let call =
+                    Call { host, caller, run_id, hops: Vec::new(), has_result: false, last: id };
+                self.all.insert(id, call);
                 id
             }
         };

@@ -20,6 +20,7 @@ use super::call_view::CallTarget;
 use super::calls::{Call, Calls};
 use super::rules::{self, MatchedRules};
 use super::services::ServiceBackends;
+use crate::names::key;
 
 /// Maximum number of pods drawn per cell.
 const PODS_MAX: usize = 3;
@@ -239,14 +240,9 @@ impl<'a> GridBuilder<'a> {
 
     /// Returns the idle pod to send requests from, preferring the one that called last.
     fn sender(self, bursts: &[Burst<'_>]) -> Option<ObjectId> {
-        let is_match = |pod: &ObjectId, key: &Key| {
-            (pod.namespace.as_str(), pod.name.as_str()) == (key.namespace(), key.name())
-        };
-        let idle_clients: Vec<ObjectId> =
-            self.idle_clients.iter().map(|pod| pod.object()).collect();
-        let past_callers = bursts.iter().filter_map(|burst| burst.calls[0].1.caller.as_ref());
-        let last =
-            { past_callers }.find_map(|key| idle_clients.iter().find(|pod| is_match(pod, key)));
+        let idle_clients: Vec<ObjectId> = self.idle_clients.iter().map(PodView::object).collect();
+        let mut past_callers = bursts.iter().filter_map(|burst| burst.calls[0].1.caller.as_ref());
+        let last = past_callers.find_map(|it| idle_clients.iter().find(|pod| key(pod) == *it));
         last.or(idle_clients.first()).cloned()
     }
 
@@ -291,29 +287,24 @@ impl<'a> GridBuilder<'a> {
         let caller = position(&view.clients, self.caller().as_ref());
         let picked = destination.map(|(column, index)| &view.endpoints[column].pods[index].pod.ip);
         let rules = step(|content| matches!(content, TraceStep::Forwarded(..)));
-        let stopped = matches!(call.outcome(), RequestOutcome::Failed(_)).then(|| {
-            match (destination, rules) {
-                (Some(_), _) => PathHop::Target,
-                (None, None)
-                    if step(|content| matches!(content, TraceStep::Resolved(..))).is_none() =>
-                {
-                    PathHop::Client
-                }
-                _ => PathHop::Rules,
-            }
-        });
+        let lookup = step(|content| matches!(content, TraceStep::Resolved(..)));
+        let stopped = match (destination, rules.or(lookup)) {
+            (Some(_), _) => PathHop::Target,
+            (None, None) => PathHop::Client,
+            (None, Some(_)) => PathHop::Rules,
+        };
         RequestPath {
             from: view.columns.iter().position(|column| column.name == *host),
             client: caller,
             target: destination,
             chosen_address: picked.cloned().unwrap_or_default(),
-            lookup: step(|content| matches!(content, TraceStep::Resolved(..))),
+            lookup,
             rules,
             arrival: step(|content| matches!(content, TraceStep::Delivered(..))),
             end: step(|content| {
                 matches!(content, TraceStep::Responded(..) | TraceStep::NoResponse(_))
             }),
-            stopped_at: stopped,
+            stopped_at: matches!(call.outcome(), RequestOutcome::Failed(_)).then_some(stopped),
         }
     }
 

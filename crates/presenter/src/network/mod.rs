@@ -15,8 +15,7 @@ mod services;
 use smol_str::SmolStr;
 
 use orrery_api::{Collection, Resource};
-use orrery_cluster::{Record, Session};
-use orrery_etcd as etcd;
+use orrery_cluster::Session;
 use orrery_sim::Duration;
 use orrery_view::network::{Column, NetworkView, NoEndpoints, RequestOutcome, RulesSync};
 use orrery_view::node::NodeCondition;
@@ -26,10 +25,12 @@ use orrery_view::subject::ObjectId;
 
 use super::context::Context;
 use super::inspector::{HIDDEN_REASON, Inspector};
+use super::lookup::have_changed;
 use super::names::id_from_store_key;
+use super::records::written_key;
 use calls::{Call, Calls};
 use grid::GridBuilder;
-use services::{InputVersions, ServiceBackends};
+use services::ServiceBackends;
 
 /// Maximum number of writes scanned for the oldest one that a node's kube-proxy has missed.
 const WRITES_MAX: usize = 2000;
@@ -43,7 +44,7 @@ pub(crate) struct NetworkState {
     pub chosen: Option<ObjectId>,
     /// The node whose rules are displayed.
     pub rules_of: Option<SmolStr>,
-    versions: InputVersions,
+    versions: Vec<Option<u64>>,
     backends: Vec<ServiceBackends>,
     idle_clients: Vec<PodView>,
 }
@@ -59,10 +60,7 @@ impl NetworkState {
         let session = cx.session;
         let picture = cx.pictures.current();
         let cluster = session.cluster();
-        let versions = services::input_versions(cluster);
-        // While no apiserver is running, the last known Services stay.
-        if versions != self.versions && versions != InputVersions::default() {
-            self.versions = versions;
+        if have_changed(&mut self.versions, cluster, &services::INPUTS) {
             self.backends = services::all(cluster, picture);
             self.idle_clients = services::idle_clients(cluster, picture, &self.backends);
         }
@@ -170,10 +168,8 @@ fn freshness(session: &Session, node: &str) -> RulesSync {
     let writes = records.writes_before(cluster.next_record()).take(WRITES_MAX);
     let missed = writes.take_while(|write| write.revision > synced_revision);
     let relevant = missed.filter_map(|write| records.get(write.record)).filter(|record| {
-        let Record::Etcd(_, etcd::Record::Written { key, .. }) = &record.payload else {
-            return false;
-        };
-        id_from_store_key(key)
+        written_key(record)
+            .and_then(id_from_store_key)
             .is_some_and(|id| matches!(id.kind.as_str(), "Service" | "EndpointSlice"))
     });
     let lag = relevant.last().map(|record| cluster.now().since(record.time));

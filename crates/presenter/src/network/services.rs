@@ -2,6 +2,7 @@
 
 use smol_str::{SmolStr, ToSmolStr, format_smolstr};
 
+use crate::names::id_of;
 use orrery_api::labels::Selector;
 use orrery_api::types::{self, EndpointSlice, LabelSelector, Service, ServicePort};
 use orrery_api::{Codec, Collection, Key, Object, Resource, Value};
@@ -36,21 +37,14 @@ fn is_users(id: &ObjectId) -> bool {
     id.namespace != "kube-system" && (id.namespace != "default" || id.name != "kubernetes")
 }
 
-/// The versions of the `INPUT_RESOURCES` collections.
-pub(super) type InputVersions = [u64; 5];
-
-const INPUT_RESOURCES: [Resource; 5] = [
+/// The resources whose changes can change the result of `all`.
+pub(super) const INPUTS: [Resource; 5] = [
     Resource::SERVICES,
     Resource::ENDPOINTSLICES,
     Resource::PODS,
     Resource::NETWORKPOLICIES,
     Resource::NAMESPACES,
 ];
-
-/// Returns a value that changes whenever the result of `all` may change.
-pub(super) fn input_versions(cluster: &Cluster) -> InputVersions {
-    INPUT_RESOURCES.map(|resource| cluster.collection(resource).map_or(0, Collection::version))
-}
 
 /// Returns all Services: first the user's, and of those first the ones in `default`.
 pub(super) fn all(cluster: &Cluster, picture: &Picture) -> Vec<ServiceBackends> {
@@ -66,7 +60,7 @@ pub(super) fn all(cluster: &Cluster, picture: &Picture) -> Vec<ServiceBackends> 
         View { policies: of(Resource::NETWORKPOLICIES), namespaces: of(Resource::NAMESPACES) };
     let backends = of(Resource::SERVICES).iter().filter_map(|object| {
         let service = object.get::<Service>()?;
-        let id = ObjectId::new("Service", object.namespace(), object.name());
+        let id = id_of(object);
         let slices = slices.get(&object.key()).map_or(&[][..], Vec::as_slice);
         let mut pods: Vec<PodView> = slices.iter().flat_map(|it| pods_of(it, picture)).collect();
         pods.shared_sort_by(|one, other| one.name.cmp(&other.name));
@@ -85,7 +79,7 @@ pub(super) fn all(cluster: &Cluster, picture: &Picture) -> Vec<ServiceBackends> 
             },
             external: external.filter(|it| !it.is_empty()).map(SmolStr::from).collect(),
             ports: service.spec.ports.iter().map(port_text).collect(),
-            selector: selector_text(service),
+            selector: Selector::from_map(&service.spec.selector).to_smolstr(),
             endpoints,
             ready,
             slot: pods.first().map(|pod| pod.owner.slot),
@@ -124,11 +118,6 @@ fn port_text(port: &ServicePort) -> SmolStr {
         text += &format!(", nodePort {}", port.node_port);
     }
     text.into()
-}
-
-fn selector_text(service: &Service) -> SmolStr {
-    let labels = service.spec.selector.iter().map(|(key, value)| format!("{key}={value}"));
-    labels.collect::<Vec<_>>().join(",").into()
 }
 
 /// Returns the ready user pods that back no Service and have busybox's programs, including `wget`.
@@ -170,7 +159,7 @@ fn no_endpoints_reason(object: &Object, service: &Service, pods: &Collection) ->
     let mut candidates = pods.in_namespace(object.namespace());
     match candidates.any(|pod| selector.matches(&pod.meta().labels)) {
         true => NoEndpoints::PodsNotRunning,
-        false => NoEndpoints::NoMatchingPods(selector_text(service)),
+        false => NoEndpoints::NoMatchingPods(selector.to_smolstr()),
     }
 }
 
@@ -180,7 +169,7 @@ fn ingress_policies(view: &View<'_>, pod: &Object) -> Vec<IngressPolicy> {
         let rules = policy.part("spec").at("ingress").items();
         let peers = rules.iter().flat_map(|rule| rule.at("from").items());
         IngressPolicy {
-            policy: ObjectId::new("NetworkPolicy", policy.namespace(), policy.name()),
+            policy: id_of(policy),
             allowed_peers: peers.map(peer).collect(),
             allows_all: rules.iter().any(|rule| rule.at("from").items().is_empty()),
         }

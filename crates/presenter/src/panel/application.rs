@@ -18,7 +18,7 @@ use orrery_view::subject::{ObjectId, Subject, is_system_namespace};
 
 use super::suggestions::Suggester;
 use super::why;
-use crate::names::resource_of;
+use crate::names::{id_of_ref, resource_of};
 use crate::traffic::ReplayResult;
 
 /// Maximum number of workloads that are listed.
@@ -79,7 +79,7 @@ pub(super) fn blocks(ctx: Context<'_>, manifests: &mut Manifests) -> Vec<Block> 
     let mut problems: Vec<Block> = survey
         .problems
         .into_iter()
-        .map(|it| problem(ctx, it.diagnosis, it.subject.as_ref().map(why::id_of)))
+        .map(|it| problem(ctx, it.diagnosis, it.subject.as_ref().map(id_of_ref)))
         .collect();
     problems.splice(severe..severe, requests);
     if !problems.is_empty() {
@@ -88,7 +88,7 @@ pub(super) fn blocks(ctx: Context<'_>, manifests: &mut Manifests) -> Vec<Block> 
     blocks.extend(problems);
     blocks.extend(survey.notes.into_iter().map(Block::Note));
     let listed = survey.workloads.iter().take(WORKLOADS_MAX);
-    blocks.push(Block::Workloads(listed.map(why::id_of).collect()));
+    blocks.push(Block::Workloads(listed.map(id_of_ref).collect()));
     blocks
 }
 

@@ -2,7 +2,7 @@
 //! annotations or the image profile that override it.
 
 use orrery_api::types::{Container, ObjectMeta, PodSpec};
-use orrery_api::{Codec, Key, Object, Value};
+use orrery_api::{Codec, Object, Value};
 use orrery_cluster::{Cluster, Style};
 use orrery_i18n::{Lang, Texts};
 use orrery_images::assumed::{self, Expectations};
@@ -17,7 +17,7 @@ use orrery_view::subject::{ObjectId, Subject};
 
 use super::facts;
 use crate::context::notice;
-use crate::names::resource_of;
+use crate::lookup::served;
 use orrery_diagnosis::shell;
 use orrery_i18n::behavior as texts;
 
@@ -71,8 +71,7 @@ fn find<'a>(cluster: &'a Cluster, id: &ObjectId) -> Option<(&'a Object, Template
         return None;
     }
     let path = user_file::template_path(&id.kind);
-    let object =
-        cluster.collection(resource_of(&id.kind)?)?.get(&Key::new(&id.namespace, &id.name))?;
+    let object = served(cluster, id)?;
     let value = object.to_value();
     let template = value.at_path(path);
     let spec = PodSpec::load(template.at("spec"));

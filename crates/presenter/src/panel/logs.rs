@@ -4,12 +4,13 @@
 
 use std::cmp::Reverse;
 
+use crate::lookup::served;
 use crate::names::{component_location, instant};
+use crate::records;
 use orrery_api::types::Pod;
-use orrery_api::{Key, Resource};
 use orrery_cluster::{Cluster, Component, Record, Search, Session, Time};
 use orrery_i18n::Lang;
-use orrery_sim::{Duration, RecordId, SharedSort};
+use orrery_sim::{Duration, SharedSort};
 use orrery_ui_model::intent::Intent;
 use orrery_ui_model::panel::{Block, ButtonAction, Cell, Dropdown, Filter, Headline, Panel};
 use orrery_view::clock::SeekTo;
@@ -33,12 +34,8 @@ pub(super) fn panel(session: &Session, filter: &Filter, lang: Lang) -> Panel {
     if source != "components" {
         found.extend(cluster.search_logs(&mut search, LINES_MAX).into_iter().map(|line| {
             let pod = ObjectId::pod(line.pod.namespace(), line.pod.name());
-            (
-                line.time,
-                SeekTo::Time(instant(cluster, line.time)),
-                Cell::link(line.pod.name(), pod),
-                line.text.into(),
-            )
+            let to = SeekTo::Time(instant(cluster, line.time));
+            (line.time, to, Cell::link(line.pod.name(), pod), line.text.into())
         }));
     }
     if source != "containers" {
@@ -65,14 +62,9 @@ pub(super) fn panel(session: &Session, filter: &Filter, lang: Lang) -> Panel {
         count => (count >= LINES_MAX).then(|| lang.logs_latest(LINES_MAX)),
     };
     let line = |(time, to, origin, text): LogMatch| {
-        [
-            Cell::Link(
-                format::instant(instant(cluster, time)),
-                ButtonAction::Send(Intent::Seek(to)),
-            ),
-            origin,
-            Cell::Text(orrery_i18n::shorten(&text, 1000)),
-        ]
+        let seek = ButtonAction::Send(Intent::Seek(to));
+        let time = Cell::Link(format::instant(instant(cluster, time)), seek);
+        [time, origin, Cell::Text(orrery_i18n::shorten(&text, 1000))]
     };
     let lines = Block::Lines(found.into_iter().take(LINES_MAX).map(line).collect());
     Panel {
@@ -85,10 +77,7 @@ pub(super) fn panel(session: &Session, filter: &Filter, lang: Lang) -> Panel {
 pub(super) fn reason_for_none(cluster: &Cluster, subject: &Subject, lang: Lang) -> Block {
     let pod = match subject {
         Subject::Place(_) => return Block::Note(lang.logs_of_component().into()),
-        Subject::Object(id) if id.kind == "Pod" => {
-            let pods = cluster.collection(Resource::PODS);
-            pods.and_then(|pods| pods.get(&Key::new(&id.namespace, &id.name)))
-        }
+        Subject::Object(id) => served(cluster, id),
         _ => None,
     };
     let Some(pod) = pod.and_then(|pod| pod.typed::<Pod>()) else {
@@ -111,25 +100,17 @@ fn choices(lang: Lang) -> Vec<Dropdown> {
         ("components", lang.logs_components()),
     ];
     let periods = [1, 5, 30].map(|minutes| (minutes.to_string().into(), lang.logs_last(minutes)));
+    let sources = sources.map(|(value, label)| (value.into(), label.into()));
+    let periods = [("".into(), lang.logs_any_time().into())].into_iter().chain(periods);
     vec![
-        Dropdown {
-            label: lang.logs_source(),
-            options: sources.map(|(value, label)| (value.into(), label.into())).into(),
-        },
-        Dropdown {
-            label: lang.logs_period(),
-            options: [("".into(), lang.logs_any_time().into())]
-                .into_iter()
-                .chain(periods)
-                .collect(),
-        },
+        Dropdown { label: lang.logs_source(), options: sources.into() },
+        Dropdown { label: lang.logs_period(), options: periods.collect() },
     ]
 }
 
 fn component_lines(session: &Session, search: &mut Search) -> Vec<LogMatch> {
     let cluster = session.cluster();
-    let records =
-        session.timeline().back_from(RecordId(cluster.next_record().0 - 1)).take(RECORDS_MAX);
+    let records = records::newest_first(session).take(RECORDS_MAX);
     let lines = records.filter_map(|(_, record)| {
         let (component, text) = match &record.payload {
             Record::Scheduler(at, payload) => (Component::Scheduler(*at), payload.to_string()),

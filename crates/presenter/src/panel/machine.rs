@@ -1,6 +1,5 @@
 //! The machine panels: a host's containers and services, its diagnosed faults, and drill status.
 
-use orrery_api::{Key, Resource};
 use orrery_cluster::{Cluster, Engine};
 use orrery_diagnosis::machine::{FindingText, describe};
 use orrery_i18n::Lang;
@@ -15,6 +14,7 @@ use orrery_view::pod::PodDisplayState;
 use orrery_view::subject::{Location, ObjectId, Subject};
 
 use super::why;
+use crate::lookup::served;
 
 const CONTAINERS_MAX: usize = 30;
 const JOURNAL_LINES: usize = 4;
@@ -49,12 +49,8 @@ pub(super) fn drill(cluster: &Cluster, lang: Lang) -> Option<Vec<Block>> {
         ),
         None if cluster.is_well(host) => {
             let buttons = vec![button(lang.drill_next(), "any"), button(lang.close(), "undo")];
-            head(
-                PodDisplayState::Ready,
-                &lang.drill_fixed(cluster.topology().name(host)),
-                "",
-                buttons,
-            )
+            let title = lang.drill_fixed(cluster.topology().name(host));
+            head(PodDisplayState::Ready, &title, "", buttons)
         }
         None => head(
             PodDisplayState::Waiting,
@@ -72,9 +68,7 @@ pub(super) fn host_fault(cluster: &Cluster, subject: &Subject, lang: Lang) -> Op
         Subject::Place(Location::Part(host, part)) => (host.clone(), Some(part.program())),
         Subject::Object(id) if id.kind == "Node" => (id.name.clone(), None),
         Subject::Object(id) if id.kind == "Pod" => {
-            let pod =
-                cluster.collection(Resource::PODS)?.get(&Key::new(&id.namespace, &id.name))?;
-            (pod.field("spec.nodeName")?, Some(id.name.as_str()))
+            (served(cluster, id)?.field("spec.nodeName")?, Some(id.name.as_str()))
         }
         _ => return None,
     };
@@ -119,12 +113,9 @@ pub(super) fn logged_in_host(cluster: &Cluster, lang: Lang) -> Option<Vec<Block>
         containers.into_iter().chain([services(ctx, lang)]).collect()
     })?;
     let chain = cluster.kubelet(host).map(|kubelet| runtime(kubelet, lang));
-    Some(
-        [Block::Headline(head), Block::Columns(columns)]
-            .into_iter()
-            .chain(chain.unwrap_or_default())
-            .collect(),
-    )
+    let mut blocks = vec![Block::Headline(head), Block::Columns(columns)];
+    blocks.extend(chain.unwrap_or_default());
+    Some(blocks)
 }
 
 fn containers(kubelet: &Kubelet, ctx: &MachineContext<'_>, lang: Lang) -> Vec<Block> {

@@ -73,50 +73,47 @@ impl Panels {
         if let Some(cache) = self.cache.iter().find(|cache| cache.key == key) {
             return cache.panel.clone();
         }
-        let plain = |blocks| Panel { blocks, dropdowns: Vec::new() };
+        let panel = self.build(session, topic, lang);
+        self.cache.truncate(CACHED_MAX);
+        let frame = running.unwrap_or(0);
+        self.cache.insert(0, CachedPanel { key, state, frame, panel: panel.clone() });
+        panel
+    }
+
+    fn build(&mut self, session: &Session, topic: &Topic, lang: Lang) -> Panel {
+        let cluster = session.cluster();
         let ctx = Context { cluster, session: Some(session), lang, is_brief: true };
-        let panel = match topic {
-            Topic::Drill => plain(machine::drill(cluster, lang).unwrap_or_default()),
-            Topic::Machine => plain(machine::logged_in_host(cluster, lang).unwrap_or_default()),
+        let blocks = match topic {
+            Topic::Table(filter) => return tables::panel(cluster, filter, lang),
+            Topic::Logs(filter) => return logs::panel(session, filter, lang),
+            Topic::Drill => machine::drill(cluster, lang).unwrap_or_default(),
+            Topic::Machine => machine::logged_in_host(cluster, lang).unwrap_or_default(),
             Topic::Infrastructure(subject) => {
                 let parts =
                     [worker::blocks, machine::host_fault].map(|it| it(cluster, subject, lang));
-                plain(parts.into_iter().flatten().flatten().collect())
+                parts.into_iter().flatten().flatten().collect()
             }
-            Topic::Diagnosis(subject) => plain(why::blocks(ctx, subject)),
-            Topic::NearMatches(service) => plain(why::near_matches(ctx, service)),
+            Topic::Diagnosis(subject) => why::blocks(ctx, subject),
+            Topic::NearMatches(service) => why::near_matches(ctx, service),
             Topic::Application => {
                 let blocks = application::blocks(ctx, &mut self.manifests);
                 self.lists_needs = blocks.iter().any(application::is_list_of_needs);
-                plain(blocks)
+                blocks
             }
             Topic::Workload(id) => {
                 let bar = rollout::bar(cluster, id, lang).map(Block::Rollout);
-                plain(application::problem_of(ctx, id).into_iter().chain(bar).collect())
+                application::problem_of(ctx, id).into_iter().chain(bar).collect()
             }
-            Topic::Resources(subject) => {
-                plain(self.samples.of_subject(session, subject, lang).unwrap_or_default())
-            }
-            Topic::Behavior(subject) => {
-                plain(behavior::blocks(cluster, subject, lang).unwrap_or_default())
-            }
-            Topic::Table(filter) => tables::panel(cluster, filter, lang),
-            Topic::Usage(filter) => plain(self.samples.of_nodes(session, filter, lang)),
-            Topic::Logs(filter) => logs::panel(session, filter, lang),
+            Topic::Resources(it) => self.samples.of_subject(session, it, lang).unwrap_or_default(),
+            Topic::Behavior(it) => behavior::blocks(cluster, it, lang).unwrap_or_default(),
+            Topic::Usage(filter) => self.samples.of_nodes(session, filter, lang),
             Topic::NoLogs(subject) => {
                 let journal = worker::journal(cluster, subject, lang);
-                plain(vec![
-                    journal.unwrap_or_else(|| logs::reason_for_none(cluster, subject, lang)),
-                ])
+                vec![journal.unwrap_or_else(|| logs::reason_for_none(cluster, subject, lang))]
             }
-            Topic::Outlook => plain(Vec::from_iter(why::outlook(ctx))),
-            Topic::Cloud => plain(cloud::blocks(cluster, lang)),
+            Topic::Outlook => Vec::from_iter(why::outlook(ctx)),
+            Topic::Cloud => cloud::blocks(cluster, lang),
         };
-        self.cache.truncate(CACHED_MAX);
-        self.cache.insert(
-            0,
-            CachedPanel { key, state, frame: running.unwrap_or(0), panel: panel.clone() },
-        );
-        panel
+        Panel { blocks, dropdowns: Vec::new() }
     }
 }

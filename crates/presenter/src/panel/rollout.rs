@@ -1,7 +1,7 @@
 //! The bar of a rollout: a workload's pods by revision, and the bounds of its strategy.
 
 use orrery_api::types::{Deployment, Pod};
-use orrery_api::{IntOrString, Key, Object, Resource};
+use orrery_api::{IntOrString, Object, Resource};
 use orrery_app::Template;
 use orrery_cluster::Cluster;
 use orrery_i18n::{Lang, inspector as texts};
@@ -10,14 +10,13 @@ use orrery_ui_model::panel::{PodGroup, RolloutBar, RolloutBounds};
 use orrery_view::rollout::Revision;
 use orrery_view::subject::ObjectId;
 
+use crate::lookup::served;
 use crate::map::rollouts::revisions_of;
-use crate::names::resource_of;
 
 /// Returns the bar of a workload that has pods of an old revision.
 pub(super) fn bar(cluster: &Cluster, id: &ObjectId, lang: Lang) -> Option<RolloutBar> {
     let revisions = revisions_of(cluster, id).filter(|it| it.kept.len() > 1)?;
-    let key = Key::new(&id.namespace, &id.name);
-    let workload = cluster.collection(resource_of(&id.kind)?)?.get(&key)?;
+    let workload = served(cluster, id)?;
     let is_owned = |pod: &&Object| {
         pod.meta().controller().is_some_and(|owner| {
             owner.uid == workload.uid()

@@ -1,6 +1,6 @@
 //! The next things to try with an application. Each is offered only while it would work.
 
-use orrery_api::{Key, Resource};
+use orrery_api::Resource;
 use orrery_cluster::{Command, Session};
 use orrery_diagnosis::applied::creates_objects;
 use orrery_i18n::{Lang, inspector as texts, pod_card, traffic};
@@ -14,8 +14,8 @@ use orrery_view::pod::{PodDisplayState, PodView};
 use orrery_view::subject::{ObjectId, Subject, is_system_namespace};
 use orrery_view::traffic::{Target, TrafficView};
 
+use crate::lookup::{all_served, served};
 use crate::map::rollouts::revisions_of;
-use crate::names::resource_of;
 
 /// Maximum number of pods, and of commands, that are searched.
 const SEARCHED_MAX: usize = 200;
@@ -109,15 +109,14 @@ impl Suggester<'_> {
     /// Returns whether each Service of an add-on has a ready pod.
     fn addons_serve(&self) -> bool {
         let cluster = self.session.cluster();
-        let services = cluster.collection(Resource::SERVICES).into_iter().flat_map(|it| it.iter());
+        let services = all_served(cluster, Resource::SERVICES);
         let mut addons = services.filter(|it| is_system_namespace(it.namespace()));
         addons.all(|it| !cluster.ready_endpoints(&it.key()).is_empty())
     }
 
     /// Returns the index of the command that created a workload.
     fn creation_of(&self, id: &ObjectId) -> Option<usize> {
-        let all = self.session.cluster().collection(resource_of(&id.kind)?)?;
-        let created = all.get(&Key::new(&id.namespace, &id.name))?.meta().creation_timestamp?;
+        let created = served(self.session.cluster(), id)?.meta().creation_timestamp?;
         // Creation times are whole seconds.
         let until = created.time() + Duration::from_secs(1);
         let done = self.session.done();

@@ -1,5 +1,7 @@
 //! The objects panel: a table of any resource, with the apiserver's `Table` columns.
 
+use crate::lookup::all_served;
+use crate::map::pods::owner_id;
 use crate::names::object_id;
 use orrery_api::{Clock, Object, Resource};
 use orrery_cluster::{Cluster, Search};
@@ -23,19 +25,16 @@ pub(super) fn panel(cluster: &Cluster, filter: &Filter, lang: Lang) -> Panel {
     let mut kinds: Vec<Resource> = server.resources().filter(|it| *it != Resource::PODS).collect();
     kinds.shared_sort_by_key(|it| it.info().kind);
     kinds.insert(0, Resource::PODS);
-    let resource = kinds
-        .iter()
-        .copied()
-        .find(|it| *it.qualified() == *filter.selected[0])
-        .unwrap_or(Resource::PODS);
-    let all = |resource| cluster.collection(resource).into_iter().flat_map(|all| all.iter());
+    let selected = kinds.iter().find(|it| *it.qualified() == *filter.selected[0]);
+    let resource = selected.copied().unwrap_or(Resource::PODS);
     let first = first_namespace(cluster);
     let namespace = match filter.selected[1].as_str() {
         _ if !resource.info().namespaced => "",
         "" => first.as_str(),
         chosen => chosen,
     };
-    let objects = all(resource).filter(|it| namespace == "*" || it.namespace() == namespace);
+    let objects =
+        all_served(cluster, resource).filter(|it| namespace == "*" || it.namespace() == namespace);
     let (mut table, mut search) = (
         server.table(resource, objects, cluster.now(), Clock::default()),
         Search::new(&filter.search),
@@ -52,12 +51,9 @@ pub(super) fn panel(cluster: &Cluster, filter: &Filter, lang: Lang) -> Panel {
     let has_owners = table.rows.iter().any(|row| row.object.meta().controller().is_some());
     let shown = (0..table.columns.len()).filter(|at| is_shown(*at));
     let mut headers: Vec<String> = shown.map(|at| table.columns[at].name.to_uppercase()).collect();
-    headers.extend(
-        [(namespace == "*", "NAMESPACE"), (has_owners, "OWNER"), (true, "")]
-            .iter()
-            .filter(|it| it.0)
-            .map(|it| it.1.to_owned()),
-    );
+    headers.extend((namespace == "*").then(|| "NAMESPACE".to_owned()));
+    headers.extend(has_owners.then(|| "OWNER".to_owned()));
+    headers.push(String::new());
     let rows = table.rows.iter().take(ROWS_MAX).map(|row| {
         let id = object_id(resource, &row.object.key());
         let cell =
@@ -69,20 +65,15 @@ pub(super) fn panel(cluster: &Cluster, filter: &Filter, lang: Lang) -> Panel {
         cells.push(actions(resource, &id, lang));
         cells
     });
-    let blocks = match table.rows.len() {
+    let count = table.rows.len();
+    let mut blocks = match count {
         0 => vec![Block::Note(lang.dashboard_no_matches().into())],
-        1..=ROWS_MAX => vec![Block::Table(headers, rows.collect())],
-        count => {
-            vec![
-                Block::Note(lang.dashboard_truncated(ROWS_MAX, count)),
-                Block::Table(headers, rows.collect()),
-            ]
-        }
+        1..=ROWS_MAX => Vec::new(),
+        _ => vec![Block::Note(lang.dashboard_truncated(ROWS_MAX, count))],
     };
-    Panel {
-        dropdowns: choices(&kinds, &first, all(Resource::NAMESPACES).map(Object::name), lang),
-        blocks,
-    }
+    blocks.extend((count > 0).then(|| Block::Table(headers, rows.collect())));
+    let namespaces = all_served(cluster, Resource::NAMESPACES).map(Object::name);
+    Panel { dropdowns: choices(&kinds, &first, namespaces, lang), blocks }
 }
 
 /// Returns the namespace that is shown until the user selects one.
@@ -96,7 +87,7 @@ fn first_namespace(cluster: &Cluster) -> SmolStr {
     ];
     let mut ids: Vec<ObjectId> = Vec::new();
     for kind in kinds {
-        for object in cluster.collection(kind).into_iter().flat_map(|all| all.iter()) {
+        for object in all_served(cluster, kind) {
             // One pod of a namespace is enough.
             let is_known = ids.last().is_some_and(|id| id.namespace == object.namespace());
             if kind != Resource::PODS || !is_known {
@@ -125,8 +116,7 @@ fn choices<'a>(
 
 fn owner(object: &Object) -> Cell {
     let Some(owner) = object.meta().controller() else { return Cell::text("") };
-    let namespace = if owner.kind == "Node" { "" } else { object.namespace() };
-    Cell::link(&owner.kind, ObjectId::new(&owner.kind, namespace, &owner.name))
+    Cell::link(&owner.kind, owner_id(object, owner))
 }
 
 fn actions(resource: Resource, id: &ObjectId, lang: Lang) -> Cell {

@@ -3,6 +3,7 @@
 //! Nothing is sampled while the cluster runs: chart points are the session's checkpoints, whose
 //! kubelets are queried on demand.
 
+use crate::lookup::{all_served, served};
 use crate::names::instant;
 use orrery_api::resources::{pod_limits, pod_requests};
 use orrery_api::types::{Node, Pod, ResourceList};
@@ -14,7 +15,7 @@ use orrery_sim::{Duration, HostId, VecMap};
 use orrery_ui_model::panel::{Block, Filter, Gauge, Headline};
 use orrery_view::format;
 use orrery_view::pod::PodDisplayState;
-use orrery_view::subject::Subject;
+use orrery_view::subject::{ObjectId, Subject};
 
 const NODES_MAX: usize = 12;
 const POINTS_MAX: usize = 40;
@@ -45,7 +46,7 @@ fn format_amount(at: usize, amount: i64) -> String {
 }
 
 fn pods(cluster: &Cluster) -> impl Iterator<Item = Typed<Pod>> {
-    let all = cluster.collection(Resource::PODS).into_iter().flat_map(|all| all.iter());
+    let all = all_served(cluster, Resource::PODS);
     all.filter_map(|pod| pod.typed::<Pod>()).filter(|pod| !pod.is_terminal())
 }
 
@@ -85,22 +86,17 @@ impl Samples {
         lang: Lang,
     ) -> Option<Vec<Block>> {
         let (cluster, Subject::Object(id)) = (session.cluster(), subject) else { return None };
-        let key = Key::new(&id.namespace, &id.name);
-        if id.kind == "Node" {
-            let node = cluster.collection(Resource::NODES)?.get(&key)?.typed()?;
+        let object = served(cluster, id)?;
+        if let Some(node) = object.typed::<Node>() {
             let kubelet = cluster.topology().host(&id.name).and_then(|host| cluster.kubelet(host));
             let runtime =
                 kubelet.map(|kubelet| super::machine::runtime(kubelet, lang)).unwrap_or_default();
             return Some([runtime, vec![Block::Card(self.of_node(session, &node, lang))]].concat());
         }
-        let pod = cluster
-            .collection(Resource::PODS)
-            .filter(|_| id.kind == "Pod")?
-            .get(&key)?
-            .typed::<Pod>()?;
+        let pod = object.typed::<Pod>()?;
         let series =
-            self.series(session, cluster.topology().host(&pod.spec.node_name)?, Some(&key));
-        let node = cluster.collection(Resource::NODES)?.get(&Key::new("", &pod.spec.node_name));
+            self.series(session, cluster.topology().host(&pod.spec.node_name)?, Some(&pod.key()));
+        let node = served(cluster, &ObjectId::node(&pod.spec.node_name));
         let node = node.and_then(|node| node.typed::<Node>());
         let allocatable = node.map_or([0; 2], |node| amounts(&node.status.allocatable));
         let [requested, limit] = [pod_requests, pod_limits].map(|of| amounts(&of(&pod.spec)));
@@ -143,12 +139,9 @@ impl Samples {
         );
         let closed = reason_to_take_no_pods(cluster, node);
         let taint = node.spec.taints.iter().find(|taint| taint.effect != "PreferNoSchedule");
+        let state = if node.is_ready() { PodDisplayState::Ready } else { PodDisplayState::Unknown };
         let head = Headline {
-            state: Some(if node.is_ready() {
-                PodDisplayState::Ready
-            } else {
-                PodDisplayState::Unknown
-            }),
+            state: Some(state),
             title: node.name().into(),
             text: match (closed, taint) {
                 (Some(reason), _) => lang.pick(&reason).to_string(),

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use orrery_api::types::Pod;
 use orrery_api::{Key, Resource, Typed};
 use orrery_apiserver::key_of;
-use orrery_cluster::{Record, Session};
+use orrery_cluster::Session;
 use orrery_i18n::pod_state as texts;
 use orrery_sim::Time;
 use orrery_view::node::NodeCondition;
@@ -19,6 +19,8 @@ use super::milestones::Milestones;
 use super::source::{Source, stored_pod};
 use crate::map::picture::{Keys, PictureTracker, objects_with_prefix};
 use crate::map::{nodes, pods};
+use crate::names::id_of;
+use crate::records::written_key;
 
 /// The most pods that are read to find a successor.
 const CANDIDATES_MAX: usize = 200;
@@ -50,9 +52,7 @@ impl Zoom {
         let writes = session.timeline().writes_before(session.cluster().next_record());
         let mut records =
             writes.take(WRITES_MAX).filter_map(|it| session.timeline().get(it.record));
-        let last = records.find(
-            |it| matches!(&it.payload, Record::Etcd(_, write) if write.key() == Some(&key)),
-        )?;
+        let last = records.find(|it| written_key(it) == Some(&key))?;
         let mut earlier = session.clone();
         earlier.seek_position(last.position);
         let mut zoom = Self::new(target);
@@ -117,8 +117,7 @@ fn successor(keys: &Keys, known: &KnownPod) -> Option<ObjectId> {
     let named = objects_with_prefix(keys, Resource::PODS, &prefix).take(CANDIDATES_MAX);
     let siblings = named.filter(|pod| pods::workload(pod, keys) == known.owner);
     let staying = siblings.filter(|pod| !pod.meta().is_deleting());
-    let newest = staying.max_by_key(|pod| pod.meta().creation_timestamp)?;
-    Some(ObjectId::pod(newest.namespace(), newest.name()))
+    staying.max_by_key(|pod| pod.meta().creation_timestamp).as_ref().map(id_of)
 }
 
 /// Keeps only the manifest and the kubelet's status of a pod that the store lacks. The rest would

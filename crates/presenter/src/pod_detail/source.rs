@@ -3,8 +3,7 @@
 use smol_str::format_smolstr;
 
 use orrery_api::types::{Container, Lease, Pod};
-use orrery_api::{Key, Object, Resource, Timestamp, Typed};
-use orrery_apiserver::key_of;
+use orrery_api::{Key, Resource, Timestamp, Typed};
 use orrery_cluster::Cluster;
 use orrery_kubelet::Kubelet;
 use orrery_kubelet::report::{ContainerReport, PodReport};
@@ -13,9 +12,10 @@ use orrery_view::pod_detail::{Moment, PodDetail, Termination};
 use orrery_view::subject::ObjectId;
 
 use super::{containers, endpoints, volumes};
+use crate::lookup::stored;
 use crate::map::picture::Keys;
 use crate::map::{nodes, pods};
-use crate::names::instant;
+use crate::names::{instant, key};
 
 pub(super) struct Source<'a> {
     pub cluster: &'a Cluster,
@@ -28,12 +28,8 @@ pub(super) struct Source<'a> {
     pub wants_env: bool,
 }
 
-pub(super) fn stored<'a>(keys: &'a Keys, resource: Resource, key: &Key) -> Option<&'a Object> {
-    keys.get(&key_of(resource, key))?.value.object()
-}
-
 pub(super) fn stored_pod(keys: &Keys, id: &ObjectId) -> Option<Typed<Pod>> {
-    stored(keys, Resource::PODS, &Key::new(&id.namespace, &id.name))?.typed()
+    stored(keys, Resource::PODS, &key(id))?.typed()
 }
 
 /// Converts seconds from a manifest, which may be any number.

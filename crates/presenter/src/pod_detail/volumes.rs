@@ -4,7 +4,8 @@ use orrery_api::types::Container;
 use orrery_api::{Key, Resource, Value};
 use orrery_view::pod_detail::{Mount, VolumeDetail, VolumeKind};
 
-use super::source::{Source, stored};
+use super::source::Source;
+use crate::lookup::stored;
 
 /// Returns whether a volume or a mount is from the manifest, unlike the service account's token.
 fn is_declared(item: &&Value) -> bool {

@@ -187,7 +187,7 @@ impl Presenter {
                 // The large map draws no messages.
                 Vec::new()
             } else if playing {
-                flight::while_playing(cluster, self.session.timeline(), self.speed)
+                flight::while_playing(&self.session, self.speed)
             } else {
                 flight::while_paused(cluster)
             };
@@ -217,10 +217,8 @@ impl Presenter {
         }
         if self.derived.branches != self.session.branches().len() {
             self.derived.branches = self.session.branches().len();
-            self.out.push(Change::Branches(branches::all(
-                &self.session,
-                &self.derived.replays.results,
-            )));
+            let branches = branches::all(&self.session, &self.derived.replays.results);
+            self.out.push(Change::Branches(branches));
         }
         // A replay passes through times at which the application did not exist.
         let is_replaying = self.derived.replays.running.is_some();

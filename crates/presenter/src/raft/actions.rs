@@ -64,8 +64,7 @@ pub(crate) fn commands(action: &RaftAction, session: &Session) -> Vec<Command> {
         }
         RaftAction::Timers { aligned } => vec![Command::Timers { aligned: *aligned }],
         RaftAction::Cables(quality) => set_link_quality(*quality, cluster),
-        RaftAction::Timing(Timing { heartbeat_ms, election_ms, spread_ms }) => {
-            let (heartbeat_ms, election_ms, spread_ms) = (*heartbeat_ms, *election_ms, *spread_ms);
+        &RaftAction::Timing(Timing { heartbeat_ms, election_ms, spread_ms }) => {
             let tuning = Tuning { heartbeat_ms, election_ms, spread_ms, ..cluster.tuning() };
             vec![Command::Tune { tuning }]
         }

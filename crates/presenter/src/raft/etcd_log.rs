@@ -2,8 +2,8 @@
 
 use smol_str::ToSmolStr;
 
-use crate::events::Records;
-use orrery_cluster::{Cluster, Record};
+use crate::records;
+use orrery_cluster::{Record, Session};
 use orrery_etcd as etcd;
 use orrery_etcd::raft::MessageType::{MsgPreVote, MsgPreVoteResp};
 use orrery_etcd::raft::log_line::{Election, Replication, Request, Sentence, Store};
@@ -27,26 +27,24 @@ pub(crate) struct EtcdLogTail {
 impl EtcdLogTail {
     /// Returns the latest log lines, newest first. Time must not have moved back since the last
     /// call.
-    pub(crate) fn update(&mut self, cluster: &Cluster, records: &Records) -> Vec<RaftLogLine> {
-        let next = cluster.next_record();
-        let mut new = since(self.next, cluster, records);
-        new.append(&mut self.latest);
-        new.truncate(LINES_MAX);
-        (self.next, self.latest) = (next, new);
+    pub(crate) fn update(&mut self, session: &Session) -> Vec<RaftLogLine> {
+        self.latest.splice(..0, since(self.next, session));
+        self.latest.truncate(LINES_MAX);
+        self.next = session.cluster().next_record();
         self.latest.clone()
     }
 }
 
 /// Returns the log lines since record `from`, newest first.
-fn since(from: RecordId, cluster: &Cluster, records: &Records) -> Vec<RaftLogLine> {
-    let last = RecordId(cluster.next_record().0.saturating_sub(1));
-    let recent = records.back_from(last).take(RECORDS_MAX).take_while(|(id, _)| *id >= from);
+fn since(from: RecordId, session: &Session) -> Vec<RaftLogLine> {
+    let topology = session.cluster().topology();
+    let recent = records::newest_first(session).take(RECORDS_MAX).take_while(|(id, _)| *id >= from);
     let lines = recent.filter_map(|(_, record)| match &record.payload {
         Record::Etcd(at, etcd::Record::Said(line)) => Some((*at, line)),
         _ => None,
     });
     let line_view = |(at, line): (u8, &std::sync::Arc<etcd::raft::Line>)| RaftLogLine {
-        who: cluster.topology().name(cluster.topology().master(at)).clone(),
+        who: topology.name(topology.master(at)).clone(),
         line: line.to_smolstr(),
         meaning: meaning(&line.sentence),
     };

@@ -15,8 +15,8 @@ use orrery_view::flight::SEEN;
 use orrery_view::raft::{CLIENT, Pose, RaftMessage};
 use orrery_view::subject::MessageId;
 
-use crate::events::{Records, label};
-use crate::flight::{self, Delivery};
+use crate::events::label;
+use crate::flight::{self, Delivery, summary_of};
 
 /// The messages currently animated.
 #[derive(Default)]
@@ -37,14 +37,10 @@ struct Animation {
 
 impl RaftAnimations {
     /// Returns the messages to draw while playing at `speed`.
-    pub(crate) fn while_playing(
-        &mut self,
-        cluster: &Cluster,
-        records: &Records,
-        speed: Speed,
-    ) -> Vec<RaftMessage> {
-        let (now, duration) = (cluster.now(), speed.simulated(SEEN));
-        let latest = flight::latest(cluster, records, speed, 2);
+    pub(crate) fn while_playing(&mut self, session: &Session, speed: Speed) -> Vec<RaftMessage> {
+        let now = session.cluster().now();
+        let duration = speed.simulated(SEEN);
+        let latest = flight::latest(session, speed, 2);
         let latest: Vec<Delivery<'_>> = latest.filter(|arrived| is_peer(arrived.summary)).collect();
         for animation in std::mem::take(&mut self.animations) {
             if animation.since > now || now.since(animation.since) >= duration * 2 {
@@ -116,16 +112,9 @@ impl Animation {
 }
 
 const fn is_response(content: &PayloadSummary) -> bool {
-    use MessageType::{
-        MsgAppResp, MsgHeartbeatResp, MsgPreVoteResp, MsgReadIndexResp, MsgVoteResp,
-    };
-    matches!(
-        content,
-        PayloadSummary::Raft {
-            kind: MsgAppResp | MsgHeartbeatResp | MsgPreVoteResp | MsgReadIndexResp | MsgVoteResp,
-            ..
-        }
-    )
+    use MessageType::*;
+    let PayloadSummary::Raft { kind, .. } = content else { return false };
+    matches!(kind, MsgAppResp | MsgHeartbeatResp | MsgPreVoteResp | MsgReadIndexResp | MsgVoteResp)
 }
 
 /// Returns whether a message goes from one member to another.
@@ -140,25 +129,14 @@ fn endpoints(summary: &Summary) -> (usize, usize) {
 
 /// Returns the in-flight and held messages at their actual positions.
 fn in_flight(cluster: &Cluster) -> Vec<RaftMessage> {
-    let now = cluster.now();
-    let moving = cluster.in_flight().filter(|(_, _, packet)| packet.sent <= now);
-    let messages = moving.filter_map(|(at, seq, packet)| {
-        let Payload::Peer(_) = &packet.payload else { return None };
-        let latency = at.since(packet.sent).as_secs_f64().max(f64::EPSILON);
-        let summary =
-            Summary { from: packet.from, to: packet.to, said: PayloadSummary::of(&packet.payload) };
-        let fraction = now.since(packet.sent).as_secs_f64() / latency;
-        message(MessageId::UnderWay(seq), &summary, Pose::Stands(fraction.clamp(0.0, 1.0)), false)
-    });
-    let held = cluster.held().filter_map(|(number, packet)| {
-        let content = PayloadSummary::of(&packet.payload);
-        let summary = Summary { from: packet.from, to: packet.to, said: content };
-        Some(RaftMessage {
-            held: true,
-            ..message(MessageId::UnderWay(number), &summary, Pose::Stands(0.5), false)?
-        })
-    });
-    messages.chain(held).collect()
+    let standing = |number, packet, fraction| {
+        message(MessageId::UnderWay(number), &summary_of(packet), Pose::Stands(fraction), false)
+    };
+    let moving =
+        flight::under_way(cluster).filter(|it| matches!(it.packet.payload, Payload::Peer(_)));
+    let moving = moving.filter_map(|it| standing(it.number, it.packet, it.fraction));
+    let held = cluster.held().filter_map(|(number, packet)| standing(number, packet, 0.5));
+    moving.chain(held.map(|it| RaftMessage { held: true, ..it })).collect()
 }
 
 fn message(id: MessageId, summary: &Summary, pose: Pose, lost: bool) -> Option<RaftMessage> {
@@ -190,11 +168,8 @@ pub(crate) fn client_member(session: &Session) -> Option<usize> {
 /// Returns etcdctl's requests and their responses that are in flight.
 pub(crate) fn client_messages(session: &Session) -> Vec<RaftMessage> {
     let cluster = session.cluster();
-    let sent = cluster.in_flight().filter(|(_, _, packet)| packet.sent <= cluster.now());
-    let messages = sent.filter_map(|(_, number, packet)| {
-        let said = PayloadSummary::of(&packet.payload);
-        let summary = Summary { from: packet.from, to: packet.to, said };
-        client_message(MessageId::UnderWay(number), &summary, cluster, false)
+    let messages = flight::under_way(cluster).filter_map(|it| {
+        client_message(MessageId::UnderWay(it.number), &summary_of(it.packet), cluster, false)
     });
     messages.collect()
 }
@@ -264,8 +239,7 @@ mod tests {
         let mut animations = RaftAnimations::default();
         let frame = |_| {
             session.play(session.cluster().now() + Duration::from_millis(16), u64::MAX);
-            let (cluster, records) = (session.cluster(), session.timeline());
-            (cluster.now(), animations.while_playing(cluster, records, Speed::REAL))
+            (session.cluster().now(), animations.while_playing(&session, Speed::REAL))
         };
         (0..seconds * 60).map(frame).collect()
     }

@@ -108,31 +108,25 @@ impl RaftState {
         let members = 0..member_slots(cluster);
         let members: Vec<_> = members.map(|at| self.member(cluster, at, leader, window)).collect();
         let messages = match running {
-            Some(speed) => self.animations.while_playing(cluster, session.timeline(), speed),
+            Some(speed) => self.animations.while_playing(session, speed),
             None => self.animations.while_paused(cluster),
         };
         let paused = running.is_none().then_some(session);
         let is_drawn = |it: &RaftMessage| {
             [it.from, it.to].iter().all(|at| *at < members.len() || *at == CLIENT)
         };
+        let of_client = paused.into_iter().flat_map(client_messages);
+        // Whoever watches the start-up itself needs its entries.
+        let is_starting = cluster.now().since(cluster.config().start) < STARTUP;
         RaftView {
             client_member: client_member(session).filter(|at| *at < members.len()),
-            client_messages: paused
-                .into_iter()
-                .flat_map(client_messages)
-                .filter(is_drawn)
-                .collect(),
+            client_messages: of_client.filter(is_drawn).collect(),
             arrived: paused.and_then(last_arrival).filter(is_drawn),
             messages: messages.into_iter().filter(is_drawn).collect(),
             voters: voters(cluster, leader),
             members,
             window,
-            // Whoever watches the start-up itself needs its entries.
-            startup: if cluster.now().since(cluster.config().start) < STARTUP {
-                0
-            } else {
-                startup_end(cluster)
-            },
+            startup: if is_starting { 0 } else { startup_end(cluster) },
             cuts: cuts(cluster),
             cables: worst_link_quality(cluster),
             troupe: match cluster.config().style {
@@ -144,7 +138,7 @@ impl RaftState {
             lamps: SafetyInvariant::ALL.map(|lamp| (lamp, !self.violated.contains(&lamp))).to_vec(),
             writes: writes::list(cluster),
             shows_repeats: settings.shows_repeats,
-            said: self.etcd_log.update(cluster, session.timeline()),
+            said: self.etcd_log.update(session),
         }
     }
 
@@ -205,7 +199,10 @@ impl RaftState {
         };
         let cell = |entry| cell(entry, member.revision_of(entry.index));
         let read = || node.entries(window.0, window.1 + 1).map(cell).collect();
-        let cells = self.cells_of(at, (window, last, member.state().applied), read);
+        let key = (window, last, member.state().applied);
+        let known = self.cells.get(&at).filter(|(known, _)| *known == key);
+        let cells: Arc<[LogCell]> = known.map_or_else(read, |(_, cells)| cells.clone());
+        self.cells.insert(at, (key, cells.clone()));
         RaftMember {
             name,
             runs: true,
@@ -226,23 +223,6 @@ impl RaftState {
             },
             known: peer_progress,
             cells,
-        }
-    }
-
-    /// Returns a member's log cells, calling `read` only if `key` has changed.
-    fn cells_of(
-        &mut self,
-        at: u8,
-        key: CellsKey,
-        read: impl FnOnce() -> Arc<[LogCell]>,
-    ) -> Arc<[LogCell]> {
-        match self.cells.get(&at) {
-            Some((cached_key, cells)) if *cached_key == key => cells.clone(),
-            _ => {
-                let cells = read();
-                self.cells.insert(at, (key, cells.clone()));
-                cells
-            }
         }
     }
 }
@@ -275,7 +255,7 @@ pub(crate) fn member_states(cluster: &Cluster) -> Vec<MemberState> {
             timer: timer_percent(member),
         }
     };
-    (0..cluster.topology().masters()).filter_map(|at| cluster.etcd(at).map(state)).collect()
+    running_members(cluster).map(state).collect()
 }
 
 /// Returns whether heartbeats can only repeat until a timer runs out: that of a member that has
@@ -347,8 +327,7 @@ pub(crate) fn member_slots(cluster: &Cluster) -> u8 {
 
 /// Returns the number of voters according to the leader, or else to any running member.
 pub(crate) fn voters(cluster: &Cluster, leader: Option<&Member<Stored>>) -> usize {
-    let running = || (0..cluster.topology().masters()).find_map(|at| cluster.etcd(at));
-    match leader.or_else(running) {
+    match leader.or_else(|| running_members(cluster).next()) {
         Some(member) => member.state().membership.voters().count(),
         None => cluster.config().founders().into(),
     }
@@ -359,10 +338,13 @@ fn timing(cluster: &Cluster) -> Timing {
     Timing { heartbeat_ms, election_ms, spread_ms }
 }
 
+pub(crate) fn running_members(cluster: &Cluster) -> impl Iterator<Item = &Member<Stored>> {
+    (0..cluster.topology().masters()).filter_map(|at| cluster.etcd(at))
+}
+
 /// Returns the leader; if several members claim the role, the one with the highest term.
 pub(crate) fn leader(cluster: &Cluster) -> Option<&Member<Stored>> {
-    let members = (0..cluster.topology().masters()).filter_map(|at| cluster.etcd(at));
-    let leaders = members.filter(|member| member.node().role() == Role::Leader);
+    let leaders = running_members(cluster).filter(|member| member.node().role() == Role::Leader);
     leaders.max_by_key(|member| member.node().term())
 }
 

@@ -9,12 +9,12 @@ use orrery_api::Resource;
 use orrery_api::rpc::{Part, ResponseBody, ToClient, ToServer};
 use orrery_apiserver::{self as apiserver, CompletedRequest, RequestInfo, Stage, key_of};
 use orrery_cluster::{Component, Moment, Payload, PayloadSummary, Record, Session, Writer};
-use orrery_etcd as etcd;
 use orrery_sim::RecordId;
 use orrery_view::stored::{Effect, Gate, Query, Refusal};
 use orrery_view::subject::ObjectId;
 
-use crate::names::object_id;
+use crate::names::{id_of, key, object_id};
+use crate::records::written_key;
 
 pub(super) struct Exchange {
     /// The record of the request's arrival.
@@ -64,12 +64,11 @@ impl<'a> Packets<'a> {
         let Payload::ToClient(ToClient::Response(_, response)) = self.payload(response)? else {
             return None;
         };
-        let id = |object: &orrery_api::Object| object_id(object.resource(), &object.key());
         match response.result.as_ref().ok()? {
-            ResponseBody::Object(object) => Some(vec![id(object)]),
-            ResponseBody::List(_, objects, _) => Some(objects.iter().map(id).collect()),
+            ResponseBody::Object(object) => Some(vec![id_of(object)]),
+            ResponseBody::List(_, objects, _) => Some(objects.iter().map(id_of).collect()),
             ResponseBody::Table(table) => {
-                Some(table.rows.iter().map(|it| id(&it.object)).collect())
+                Some(table.rows.iter().map(|it| id_of(&it.object)).collect())
             }
             _ => None,
         }
@@ -200,13 +199,10 @@ impl Exchange {
     ) -> Effect {
         let records = packets.session.timeline();
         let topology = packets.session.cluster().topology();
-        let key = orrery_api::Key::new(&id.namespace, &id.name);
-        let wanted = key_of(self.request.resource.stored(), &key);
+        let wanted = key_of(self.request.resource.stored(), &key(id));
         let meanwhile = records.writes_before(response).take_while(|it| it.record > self.sent);
-        let own = meanwhile.filter(|write| {
-            matches!(records.get(write.record).map(|record| &record.payload),
-                Some(Record::Etcd(_, etcd::Record::Written { key, .. })) if *key == wanted)
-        });
+        let own =
+            meanwhile.filter(|it| records.get(it.record).and_then(written_key) == Some(&wanted));
         let writers: Vec<Option<Writer>> = own.map(|write| write.origin.writer).collect();
         let is_terminal = |at| topology.component(at) == Some(Component::Terminal);
         let is_by_terminal =

@@ -11,8 +11,8 @@ use orrery_view::walkthrough::Step;
 use super::pod::FollowedPod;
 use super::{handle_event, is_line, steps};
 use crate::inspector::trace::{CommandTrace, TracedWrite};
-use crate::map::picture::objects_with_prefix;
-use crate::names::resource_of;
+use crate::lookup;
+use crate::names::{key, resource_of};
 
 /// Maximum number of events in one slice, and in all.
 const SLICE: u64 = 128;
@@ -139,9 +139,5 @@ impl Lookahead {
 
 /// Returns an object as etcd has it, which is what the map shows.
 pub(super) fn stored(cluster: &Cluster, id: &ObjectId) -> Option<Object> {
-    let key = format!("{}/{}", id.namespace, id.name);
-    let keys = cluster.store()?.keys();
-    let first =
-        objects_with_prefix(keys, resource_of(&id.kind)?, key.trim_start_matches('/')).next();
-    first.filter(|object| object.name() == id.name.as_str())
+    lookup::stored(cluster.store()?.keys(), resource_of(&id.kind)?, &key(id)).cloned()
 }

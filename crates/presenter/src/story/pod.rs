@@ -6,7 +6,6 @@ use orrery_api::types::Pod;
 use orrery_api::{Object, Resource};
 use orrery_cluster::{Record, Session};
 use orrery_diagnosis::Severity;
-use orrery_etcd as etcd;
 use orrery_i18n::{Texts, caption as texts};
 use orrery_kubelet::{self as kubelet, About, ContainerRecord};
 use orrery_sim::{Duration, RecordId};
@@ -18,6 +17,7 @@ use super::lookahead::stored;
 use super::steps;
 use crate::inspector::trace::request_behind;
 use crate::names::{instant, object_id};
+use crate::records;
 
 /// The time for which a ready pod is watched: without a probe, it is ready until it crashes.
 const CRASH_WAIT: Duration = Duration::from_secs(10);
@@ -59,12 +59,9 @@ impl FollowedPod {
     /// Reads the last event, whose records begin at `first`. Returns whether the story goes on.
     pub(super) fn follow(&mut self, session: &Session, first: RecordId) -> bool {
         let cluster = session.cluster();
-        let records = session.timeline().from(first);
-        for (_, record) in records.take_while(|(id, _)| *id < cluster.next_record()) {
+        for record in records::since(session, first) {
             match &record.payload {
-                Record::Etcd(_, etcd::Record::Written { key, .. })
-                    if key.as_str() == self.store_key.as_str() =>
-                {
+                _ if records::written_key(record) == Some(&self.store_key) => {
                     self.read_write(session, request_behind(record, session));
                 }
                 Record::Kubelet(_, kubelet::Record::Container(about, index, event))

@@ -5,7 +5,7 @@ use smol_str::{SmolStr, format_smolstr};
 use orrery_api::{self as api, Object, Resource};
 use orrery_cluster::{Cluster, Session};
 use orrery_diagnosis::{Context, Diagnosis, Severity};
-use orrery_i18n::{Lang, Message, Texts, caption as texts};
+use orrery_i18n::{Lang, Message, Texts, caption as texts, in_each};
 use orrery_view::flight::FlightKind;
 use orrery_view::geometry::label;
 use orrery_view::source_line::SourceLine;
@@ -16,10 +16,9 @@ use orrery_view::walkthrough::{Step, StepContent, StepMessage};
 use super::lookahead::stored;
 use crate::inspector::trace::TracedWrite;
 use crate::map::pods::has_generated_name;
-use crate::names::{instant, object_id};
+use crate::names::{id_of, instant};
 use crate::source_line;
 
-const LANGS: [Lang; 2] = [Lang::En, Lang::Ko];
 /// The most characters of a name in a message's label.
 const NAME_MAX: usize = 8;
 
@@ -30,7 +29,7 @@ pub(super) fn content(
 ) -> StoryStep {
     StoryStep {
         label: label.map(SmolStr::new_static),
-        text: LANGS.map(|lang| text(lang).brief(lang).into()),
+        text: in_each(|lang| text(lang).brief(lang).into()),
         object: object.clone(),
         is_failure: false,
         chosen_node: None,
@@ -110,7 +109,7 @@ pub(super) fn written(session: &Session, write: &TracedWrite, workload: &Object)
     } else {
         let text = if write.is_creation { texts::created } else { texts::updated };
         let text = |lang: Lang| text(&lang.actor(writer), lang.kind_name(kind), name);
-        let label = LANGS.map(|lang| lang.kind_name(kind).into());
+        let label = in_each(|lang| lang.kind_name(kind).into());
         (StoryStep { label, ..content(texts::STORE, object, text) }, &["spec", "replicas"][..])
     };
     let line = source_line::find(session, workload, &keys(path));
@@ -132,13 +131,13 @@ pub(super) fn severity(session: &Session, object: &Object) -> Option<Severity> {
 
 /// Returns the step that says what holds a pod or a workload up, as *Why* does.
 pub(super) fn fault(session: &Session, object: &Object, location: Option<Location>) -> Step {
-    let id = object_id(object.resource(), &object.key());
+    let id = id_of(object);
     let mut content = content(texts::PROBLEM, &id, |lang| match object.resource() {
         Resource::PODS => texts::not_ready(&id.name),
         _ => texts::is_stuck(lang.kind_name(&id.kind), &id.name),
     });
     content.is_failure = true;
-    for (text, lang) in content.text.iter_mut().zip(LANGS) {
+    for (text, lang) in content.text.iter_mut().zip([Lang::En, Lang::Ko]) {
         if let Some(Diagnosis { cause, .. }) = diagnose(session, object, lang) {
             *text = format_smolstr!("{text} {}.", cause.trim_end_matches('.'));
         }

@@ -1,16 +1,18 @@
 //! The autoscalers beside a stream: their load against their target, and a rate that crosses it.
 
-use orrery_api::{Key, Object, Quantity, Resource, Value, parse_duration};
+use orrery_api::{Object, Quantity, Resource, Value, parse_duration};
 use orrery_app::Template;
 use orrery_cluster::Cluster;
 use orrery_cluster::steady::Stream;
 use orrery_images::ResolvedImage;
 use orrery_images::behavior::Behavior;
 use orrery_sim::SharedSort;
+use orrery_view::subject::ObjectId;
 use orrery_view::traffic::AutoscalerView;
 
 use super::entry::selector;
-use crate::names::{object_id, resource_of};
+use crate::lookup::served;
+use crate::names::id_of;
 
 /// The most autoscalers that get a gauge.
 const SHOWN_MAX: usize = 3;
@@ -29,8 +31,9 @@ pub(super) fn all(cluster: &Cluster, stream: &Stream) -> Vec<AutoscalerView> {
 
 fn workload<'a>(cluster: &'a Cluster, autoscaler: &Object) -> Option<Template<'a>> {
     let target = autoscaler.part("spec").at("scaleTargetRef");
-    let key = Key::new(autoscaler.namespace(), target.at("name").text());
-    Template::of(cluster.collection(resource_of(target.at("kind").text())?)?.get(&key)?)
+    let id =
+        ObjectId::new(target.at("kind").text(), autoscaler.namespace(), target.at("name").text());
+    Template::of(served(cluster, &id)?)
 }
 
 /// Returns the share of a stream's routes that lead to a workload.
@@ -69,7 +72,7 @@ fn view(
     let can_cross = replicas < replicas_max && load.is_some_and(|load| load <= target);
     let rate = rate_for(cluster, stream, workload, millicores * replicas as f64 * OVERSHOOT);
     Some(AutoscalerView {
-        id: object_id(autoscaler.resource(), &autoscaler.key()),
+        id: id_of(autoscaler),
         load,
         target,
         unit: if is_percent { '%' } else { 'm' },

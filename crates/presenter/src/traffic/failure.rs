@@ -2,7 +2,6 @@
 
 use std::sync::Arc;
 
-use orrery_api::Object;
 use orrery_cluster::steady::{Cause, Symptom};
 use orrery_cluster::{BranchId, Cluster, Session};
 use orrery_diagnosis::request::{
@@ -17,7 +16,7 @@ use super::hops;
 use crate::context::Context;
 use crate::inspector::HIDDEN_REASON;
 use crate::inspector::trace::error_texts;
-use crate::names::object_id;
+use crate::names::id_of;
 
 /// The least time that a diagram shows before and after its events, in milliseconds.
 const MARGIN_MIN: i32 = 100;
@@ -118,22 +117,18 @@ pub(super) fn view(
     hides_causes: bool,
 ) -> (FailureView, Option<Fix>, RootCause) {
     let (failure, explanation) = (&findings.failure, explain(findings));
-    let id = |object: &Object| object_id(object.resource(), &object.key());
     let (request, symptom) = (failure.index + 1, explanation.symptom);
     let address = super::entry::address(&findings.cluster, &failure.plan);
     let head = FailureView { number, request, address, symptom, ..FailureView::default() };
     if hides_causes {
-        return (
-            FailureView { cause: HIDDEN_REASON.map(|it| sentence(&it)), ..head },
-            None,
-            explanation.root,
-        );
+        let cause = HIDDEN_REASON.map(|it| sentence(&it));
+        return (FailureView { cause, ..head }, None, explanation.root);
     }
     let error = failure.error.as_ref();
     let mut met = explanation.cause.or(error.map(|it| error_texts(it).map(|it| sentence(&it))));
     let cause = explanation.headline.or_else(|| met.take()).unwrap_or_default();
     let change = explanation.change.as_ref().map(|(change, action)| ManifestChange {
-        workload: id(&change.workload),
+        workload: id_of(&change.workload),
         lines: change.lines(),
         action: action.map(str::to_owned),
     });
@@ -146,7 +141,7 @@ pub(super) fn view(
         repairs: hops::repairs(session, findings, &explanation.root),
         diagram: diagram(findings, session.head().time),
         assumption: explanation.assumption,
-        assumed_of: explanation.assumed_of.as_ref().map(id),
+        assumed_of: explanation.assumed_of.as_ref().map(id_of),
         fix: explanation.fix,
         change,
         ..head

@@ -9,7 +9,8 @@ use orrery_sim::SharedSort;
 use orrery_view::subject::{ObjectId, is_system_namespace};
 
 use super::targets::{WORKLOADS, is_callable, lacks_http, watched};
-use crate::names::object_id;
+use crate::lookup::all_served;
+use crate::names::id_of_ref;
 
 pub(super) struct Front {
     pub service: Key,
@@ -27,8 +28,7 @@ pub(super) struct Fronts {
 
 impl Fronts {
     pub(super) fn get(&mut self, cluster: &Cluster) -> &[Front] {
-        let objects = |resource| cluster.collection(resource).into_iter().flat_map(|it| it.iter());
-        if !objects(Resource::SERVICES).any(is_callable) {
+        if !all_served(cluster, Resource::SERVICES).any(is_callable) {
             return &[];
         }
         let mut inputs = vec![cluster.profiles().version()];
@@ -42,10 +42,7 @@ impl Fronts {
         }
         if inputs != self.inputs {
             let graph = Graph::of(&cluster.app_sources(), &|it| !is_system_namespace(it));
-            let id = |at: &usize| {
-                let workload = &graph.workloads[*at].id;
-                object_id(workload.resource, &workload.key)
-            };
+            let id = |at: &usize| id_of_ref(&graph.workloads[*at].id);
             let front = |it: &orrery_app::Service| Front {
                 service: it.key.clone(),
                 workloads: it.workloads.iter().map(id).collect(),

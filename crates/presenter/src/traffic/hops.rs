@@ -13,7 +13,7 @@ use orrery_view::traffic::failure::{
     CallBasis, HopState, HopView, Repair, RepairAction, RootCauseView,
 };
 
-use crate::names::object_id;
+use crate::names::{id_of, id_of_ref};
 use crate::source_line;
 
 pub(super) fn waterfall(findings: &Findings) -> Vec<HopView> {
@@ -60,7 +60,7 @@ pub(super) fn root_cause(
     let (line, stored_value) = root.fields.iter().find_map(quote).unzip();
     let origin = root.diagnosis.as_ref().and_then(|[it, _]| it.origin.as_ref());
     let view = RootCauseView {
-        origin: origin.map(|it| object_id(it.resource, &it.key)),
+        origin: origin.map(id_of_ref),
         steps: [trigger, fault, met].into_iter().flatten().collect(),
         evidence: in_both(|it| it.evidence.clone()).unwrap_or_default(),
         line,
@@ -82,7 +82,7 @@ pub(super) fn calls(session: &Session, findings: &Findings) -> Vec<CallBasis> {
             .filter(|_| !matches!(source.kind, SourceKind::Profile { .. } | SourceKind::Catalog));
         Some(CallBasis {
             text: findings.basis_of(hop)?.brief_in_both().map(String::from),
-            caller: object_id(caller.resource(), &caller.key()),
+            caller: id_of(caller),
             line: object.and_then(|it| source_line::find(session, it, &source.location.path.0)),
         })
     };

@@ -15,7 +15,6 @@ mod targets;
 
 use std::sync::Arc;
 
-use orrery_api::{Collection, Resource};
 use orrery_cluster::Cluster;
 use orrery_cluster::steady::Stream;
 use orrery_player::Player;
@@ -32,6 +31,7 @@ pub(crate) use replay::{Edit, ReplayResult, Replays};
 pub(crate) use targets::lacks_http;
 
 use super::context::Context;
+use super::lookup::have_changed;
 use super::map::rollouts;
 use super::work::Work;
 
@@ -53,14 +53,6 @@ pub(crate) struct TrafficState {
     rollout_inputs: Vec<Option<u64>>,
     other_inputs: Option<[u64; 2]>,
     fronts: fronts::Fronts,
-}
-
-/// Stores the versions of some collections. Returns whether they have changed.
-fn have_changed(known: &mut Vec<Option<u64>>, cluster: &Cluster, resources: &[Resource]) -> bool {
-    let version = |resource: &Resource| cluster.collection(*resource).map(Collection::version);
-    let versions: Vec<_> = resources.iter().map(version).collect();
-    // While no apiserver is running, the last known state stays.
-    versions.iter().any(Option::is_some) && std::mem::replace(known, versions) != *known
 }
 
 /// Returns the latest stream that runs. One that was started and stopped in a lesson's step stays

@@ -20,7 +20,7 @@ use super::targets::start_command;
 use super::{autoscalers, entry};
 use crate::map::picture::PictureTracker;
 use crate::map::pods::{pod_id, pod_view};
-use crate::names::{instant, object_id};
+use crate::names::{id_of_ref, instant, object_id};
 
 /// The simulated time for which a request is drawn after it has ended. The request itself is too
 /// short to see.
@@ -149,7 +149,7 @@ pub(super) fn stream(
     let has_rates = pictures.is_some() && samples.len() > 1;
     let services = entry::services(stream).into_iter().map(|it| object_id(Resource::SERVICES, it));
     StreamView {
-        target: object_id(plan.entry.resource, &plan.entry.key),
+        target: id_of_ref(&plan.entry),
         is_running: stream.is_running,
         way: entry::way_in(cluster, plan).brief_in_both(),
         is_from_outside: plan.way != Way::ClusterIp,

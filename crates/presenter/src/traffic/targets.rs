@@ -13,7 +13,7 @@ use orrery_view::subject::{ObjectId, is_system_namespace};
 use orrery_view::traffic::Target;
 
 use super::fronts::{Front, Fronts};
-use crate::names::object_id;
+use crate::names::id_of;
 
 /// The resources whose changes can change the targets.
 pub(super) const INPUTS: [Resource; 5] = [
@@ -75,10 +75,10 @@ pub(super) fn all(cluster: &Cluster, fronts: &mut Fronts) -> Vec<Target> {
     };
     let fronts = fronts.get(cluster);
     let target = |object: &Object, start: String, needs_service: bool| Target {
-        id: object_id(object.resource(), &object.key()),
+        id: id_of(object),
         start,
         workloads: match needs_service {
-            true => vec![object_id(object.resource(), &object.key())],
+            true => vec![id_of(object)],
             false => served_workloads(cluster, object, fronts),
         },
         needs_service,
@@ -135,14 +135,9 @@ fn served_workloads(cluster: &Cluster, target: &Object, fronts: &[Front]) -> Vec
 /// Returns the command line that gives a workload a Service. `kubectl expose` refuses
 /// StatefulSets, DaemonSets and selectors with expressions.
 fn expose_command(workload: &Object, name: &str, port: u16) -> Option<String> {
+    let body = workload.body_value();
     let is_refused = matches!(workload.resource(), Resource::STATEFULSETS | Resource::DAEMONSETS)
-        || !workload
-            .body_value()
-            .at("spec")
-            .at("selector")
-            .at("matchExpressions")
-            .items()
-            .is_empty();
+        || !body.at_path(&["spec", "selector", "matchExpressions"]).items().is_empty();
     if !is_refused && name == workload.name() {
         return Some(shell::kubectl("expose", workload, &format!("--port={port}")));
     }

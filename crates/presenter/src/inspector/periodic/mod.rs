@@ -12,10 +12,10 @@ use orrery_sim::RecordId;
 use orrery_view::story::{Actor, StateChange};
 use orrery_view::subject::{ObjectId, WORKLOAD_KINDS};
 
-use super::causes::Entry;
 use super::{InspectContext, updates};
 use crate::events;
-use crate::names::{id_from_store_key, object_id, store_key};
+use crate::names::{id_from_store_key, key, object_id, store_key};
+use crate::records::{Entry, before, written_key};
 
 /// The controllers that act on a pod because of its node.
 const NODE_WATCHERS: [&str; 3] = ["node-lifecycle", "taint-eviction", "pod-garbage-collector"];
@@ -116,15 +116,14 @@ impl Earlier<'_> {
     fn last(self, predicate: &dyn Fn(&Entry) -> bool) -> Option<RecordId> {
         const RECENT_MAX: usize = 20_000;
         let records = self.ctx.session.timeline();
-        let mut recent =
-            records.back_from(RecordId(self.before.0.saturating_sub(1))).take(RECENT_MAX);
+        let mut recent = before(self.ctx.session, self.before).take(RECENT_MAX);
         let all = || records.retained_from(RecordId::NONE).take_while(|(id, _)| *id < self.before);
         let is_match = |(_, record): &(RecordId, &Entry)| predicate(record);
         recent.find(is_match).or_else(|| all().filter(is_match).last()).map(|(id, _)| id)
     }
 
     fn writer(self, write: &Entry) -> Actor {
-        events::writer(write, self.ctx.session.timeline(), self.ctx.session.cluster().topology())
+        events::writer(write, self.ctx.session)
     }
 
     /// Returns the last write of an object by a writer that `is_wanted` accepts.
@@ -156,12 +155,8 @@ impl Earlier<'_> {
         object: &ObjectId,
         is_wanted: &dyn Fn(&Actor) -> bool,
     ) -> Option<RecordId> {
-        let owners = WORKLOAD_KINDS.map(|kind| {
-            store_key(
-                self.ctx.pictures.keys(),
-                &ObjectId::new(kind, &object.namespace, stem(object)),
-            )
-        });
+        let owner = |kind| ObjectId::new(kind, &object.namespace, stem(object));
+        let owners = WORKLOAD_KINDS.map(|kind| store_key(self.ctx.pictures.keys(), &owner(kind)));
         self.last(&|record| {
             written_key(record).is_some_and(|key| owners.iter().flatten().any(|it| it == key))
                 && is_wanted(&self.writer(record))
@@ -170,15 +165,14 @@ impl Earlier<'_> {
 
     /// Returns the node that a pod was on, even if the pod no longer exists.
     fn node_of(self, pod: &ObjectId) -> Option<ObjectId> {
-        let is_pod =
-            |key: &orrery_api::Key| key.namespace() == pod.namespace && key.name() == pod.name;
+        let wanted = key(pod);
         let node = |record: &Entry| match &record.payload {
             Record::Scheduler(_, scheduler::Record::Decided(it)) => match &it.result {
-                Decided::Chosen(node) if is_pod(&it.pod) => Some(node.clone()),
+                Decided::Chosen(node) if it.pod == wanted => Some(node.clone()),
                 _ => None,
             },
             Record::Kubelet(_, it) => {
-                it.subject().filter(|(_, key)| is_pod(key)).map(|_| it.node().clone())
+                it.subject().filter(|(_, key)| *key == wanted).map(|_| it.node().clone())
             }
             _ => None,
         };
@@ -252,13 +246,6 @@ fn stalls_heartbeats(record: &Entry) -> bool {
             }
         ),
         _ => false,
-    }
-}
-
-fn written_key(record: &Entry) -> Option<&etcd::mvcc::Key> {
-    match &record.payload {
-        Record::Etcd(_, etcd::Record::Written { key, .. }) => Some(key),
-        _ => None,
     }
 }
 

@@ -17,30 +17,30 @@ use std::sync::Arc;
 use smol_str::{SmolStr, ToSmolStr};
 
 use crate::command_events::command_event;
-use crate::events::{self, Records};
-use crate::names::{address_location, component_location, id_from_store_key, instant, object_id};
+use crate::events;
+use crate::names::{address_location, component_location, id_from_store_key, object_id};
 use crate::raft::steps::requested_key;
+use crate::records::{Entry, step_after};
 use orrery_api::Key;
 use orrery_apiserver::{self as apiserver, CompletedRequest, RequestInfo};
-use orrery_cluster::{BranchId, Command, Component, PayloadSummary, Record, Session, StoreVerb};
+use orrery_cluster::{
+    BranchId, Command, Component, PayloadSummary, Record, Session, StoreVerb, Summary,
+};
 use orrery_etcd::{self as etcd, raft};
 use orrery_kubelet::{self as kubelet, ContainerRecord, PodRecord};
 use orrery_scheduler as scheduler;
 use orrery_scheduler::explain::{Decided, Decision};
-use orrery_sim::{RecordId, VecSet};
+use orrery_sim::{HostId, RecordId, VecSet};
 use orrery_terminal as terminal;
-use orrery_timeline as timeline;
 use orrery_view::inspector::WalkthroughView;
 use orrery_view::story::Actor;
 use orrery_view::subject::{Location, Part};
 use orrery_view::walkthrough::{Step, StepContent, StepMessage, TraceStep};
 
 use replication::Replication;
-use steps::{DeliveredMessage, TraceSteps};
+use steps::{TraceSteps, Traced};
 pub(crate) use traffic::{error_texts, hop_step};
 pub(crate) use writes::{TracedWrite, request_behind};
-
-type Entry = timeline::Record<Record>;
 
 /// Maximum number of records scanned for one event's output, or for the messages that replicate a
 /// write.
@@ -114,8 +114,7 @@ impl CommandTrace {
         let is_line = matches!(&*issued.command, Command::Type { .. });
         if !is_line {
             let event = command_event(&issued.command, session.cluster().topology());
-            let at = instant(session.cluster(), record.time);
-            steps.all.push(Step::from_event(at, record.position + 1, event));
+            steps.all.push(step_after(session, record, event));
         }
         Some(Self {
             branch: session.active(),
@@ -154,7 +153,7 @@ impl CommandTrace {
     pub(crate) fn update(&mut self, session: &Session) {
         let records = session.timeline();
         for (id, record) in records.from(self.next) {
-            self.read(id, record, session);
+            self.read(Traced { session, id, record });
         }
         self.next = records.next_id();
         self.replication.iter_mut().for_each(|write| write.update(session, &mut self.steps));
@@ -175,26 +174,23 @@ impl CommandTrace {
         self.steps.additions
     }
 
-    fn read(&mut self, id: RecordId, record: &Entry, session: &Session) {
-        let topology = session.cluster().topology();
+    fn read(&mut self, traced: Traced<'_>) {
+        let Traced { session, id, record } = traced;
         match &record.payload {
             // A line whose shell is closed leaves no record of its end.
             Record::Command(command)
                 if matches!(**command, Command::Shell(_))
-                    && session
-                        .runs()
-                        .entered_by(self.entered)
-                        .is_some_and(|it| it.ended_by == Some(id)) =>
+                    && self.run(session).is_some_and(|it| it.ended_by == Some(id)) =>
             {
                 self.line = LineState::Ended
             }
-            Record::Terminal(payload) if self.is_of_own_shell(id, session) => {
-                self.read_line(record, payload, session)
+            Record::Terminal(payload) if self.is_of_own_shell(traced) => {
+                self.read_line(traced, payload)
             }
             Record::Message(message)
-                if self.line == LineState::Running && self.is_of_own_shell(id, session) =>
+                if self.line == LineState::Running && self.is_of_own_shell(traced) =>
             {
-                self.read_message(DeliveredMessage { id, record, message }, session);
+                self.read_message(traced, message)
             }
             Record::Etcd(_, etcd::Record::Written { key, change, revision })
                 if record.payload.is_of_story() =>
@@ -203,107 +199,95 @@ impl CommandTrace {
                 if let Some(write) = writes.find(|write| write.record == id)
                     && let Some(object) = id_from_store_key(key)
                 {
-                    self.read_write((id, record), write.origin, (object, *change), session);
+                    self.read_write(traced, write.origin, object, *change);
                 }
             }
             Record::Scheduler(at, scheduler::Record::Decided(decision))
                 if self.pods.contains(&decision.pod) =>
             {
                 self.caused.insert(id);
-                let location = component_location(Component::Scheduler(*at), topology);
-                self.read_decision(record, decision, location, session);
+                self.read_decision(traced, *at, decision);
             }
-            Record::Hop(host, hop) => self.read_hop((id, record), (*host, hop), session),
-            Record::Proxy(host, payload) => self.read_sync(record, (*host, payload), session),
-            Record::Addon(host, payload) => {
-                self.read_verdict((id, record), (*host, payload), session)
-            }
-            Record::Kubelet(host, payload) => {
-                let location = component_location(Component::Kubelet(*host), topology);
-                self.read_kubelet((id, record), payload, location, session);
-            }
+            Record::Hop(host, hop) => self.read_hop(traced, *host, hop),
+            Record::Proxy(host, payload) => self.read_sync(traced, *host, payload),
+            Record::Addon(host, payload) => self.read_verdict(traced, *host, payload),
+            Record::Kubelet(host, payload) => self.read_kubelet(traced, *host, payload),
             // An etcd leader election right after a fault is attributed to the fault.
             Record::Etcd(_, etcd::Record::Role { role: raft::Role::Leader, .. })
                 if self.line == LineState::None && self.steps.all.len() == 1 =>
             {
-                let view = events::describe(record, session.timeline(), session.cluster());
-                let at = instant(session.cluster(), record.time);
-                let step = Step::from_event(at, record.position + 1, view.event);
-                self.steps
-                    .all
-                    .push(Step { locations: view.location.into_iter().collect(), ..step });
+                let view = events::describe(record, session);
+                let locations = Vec::from_iter(view.location);
+                self.steps.all.push(Step { locations, ..step_after(session, record, view.event) });
             }
             _ => {}
         }
     }
 
-    fn start(&self, session: &Session) -> Option<terminal::RunStart> {
-        session.runs().entered_by(self.entered)?.start
+    fn run<'a>(&self, session: &'a Session) -> Option<&'a terminal::Run> {
+        session.runs().entered_by(self.entered)
     }
 
     /// Returns whether a record can be the line's, because no other shell is behind it.
-    fn is_of_own_shell(&self, id: RecordId, session: &Session) -> bool {
-        let shell = super::shells::shell_behind(id, session);
-        shell.is_none_or(|shell| self.start(session).is_some_and(|it| it.shell == shell))
+    fn is_of_own_shell(&self, traced: Traced<'_>) -> bool {
+        let own = || Some(self.run(traced.session)?.start?.shell);
+        super::shells::shell_behind(traced.id, traced.session).is_none_or(|it| Some(it) == own())
     }
 
     /// Handles the start or end of the typed line.
-    fn read_line(&mut self, record: &Entry, payload: &terminal::Record, session: &Session) {
+    fn read_line(&mut self, traced: Traced<'_>, payload: &terminal::Record) {
+        let trigger = traced.record.causes.trigger;
+        let start = self.run(traced.session).and_then(|it| it.start);
         match (self.line, payload) {
-            (LineState::Queued, terminal::Record::Started { words: command_line })
-                if self.caused.contains(&record.causes.trigger)
-                    || self
-                        .start(session)
-                        .is_some_and(|it| it.trigger == record.causes.trigger) =>
+            (LineState::Queued, terminal::Record::Started { words })
+                if self.caused.contains(&trigger)
+                    || start.is_some_and(|it| it.trigger == trigger) =>
             {
                 self.line = LineState::Running;
-                self.program = program_of(command_line);
+                self.program = program_of(words);
             }
-            (LineState::Running, terminal::Record::Started { words: command_line }) => {
-                self.program = program_of(command_line)
+            (LineState::Running, terminal::Record::Started { words }) => {
+                self.program = program_of(words)
             }
             // Shell builtins have no `Started` record.
             (LineState::Running | LineState::Queued, terminal::Record::Ended { code })
-                if self.line == LineState::Running
-                    || self.caused.contains(&record.causes.trigger) =>
+                if self.line == LineState::Running || self.caused.contains(&trigger) =>
             {
                 self.line = LineState::Ended;
                 self.steps.additions += 1;
-                self.replication.iter_mut().for_each(|write| write.end_at(record.position));
+                self.replication.iter_mut().for_each(|write| write.end_at(traced.record.position));
                 let rejection = self.rejection.take().filter(|_| *code != 0);
                 let (location, content) = match rejection {
-                    Some((host, reason)) => (
-                        Location::Part(host.clone(), Part::Apiserver),
-                        TraceStep::Rejected(host, reason),
-                    ),
+                    Some((host, reason)) => {
+                        (Location::part(&host, Part::Apiserver), TraceStep::Rejected(host, reason))
+                    }
                     None if self.steps.all.is_empty() => {
                         (Location::Terminal, TraceStep::LocalOnly(self.program.clone()))
                     }
                     None => return,
                 };
-                self.steps.add_step(record, record.position + 1, Some(location), content, session);
+                self.steps.add_after(traced, location, content);
             }
             _ => {}
         }
     }
 
     /// Handles a request or response of the running line.
-    fn read_message(&mut self, delivered: DeliveredMessage<'_>, session: &Session) {
-        let DeliveredMessage { record, message, .. } = delivered;
-        let (records, topology) = (session.timeline(), session.cluster().topology());
+    fn read_message(&mut self, traced: Traced<'_>, message: &Summary) {
+        let Traced { session, id, record } = traced;
+        let topology = traced.topology();
         let is_terminal = |address| topology.component(address) == Some(Component::Terminal);
         match &message.said {
             PayloadSummary::Request(request) if is_terminal(message.from) => {
-                let (position, terminal_location) = (record.position, Some(Location::Terminal));
                 let content = TraceStep::ApiRequest(self.program.clone());
                 let step =
-                    self.steps.add_step(record, position, terminal_location, content, session);
-                self.steps.add_request(step, delivered, session);
+                    self.steps.add_step(traced, record.position, Some(Location::Terminal), content);
+                self.steps.add_request(step, traced);
                 if is_mutating(request) {
-                    self.request = Some(delivered.view(session));
+                    self.request = traced.step_message();
                     let location = address_location(message.to, topology);
                     let content = TraceStep::Admitted(host_of(&location), Vec::new());
-                    self.steps.add_step(record, position + 1, Some(location), content, session);
+                    self.steps.add_after(traced, location, content);
                 }
             }
             // etcdctl connects to every endpoint, but sends its request to one.
@@ -315,17 +299,16 @@ impl CommandTrace {
                 }
                 let location = address_location(message.to, topology);
                 let content = TraceStep::EtcdRequest(self.program.clone(), host_of(&location));
-                let step =
-                    self.steps.add_step(record, record.position, Some(location), content, session);
-                self.steps.add_request(step, delivered, session);
+                let step = self.steps.add_step(traced, record.position, Some(location), content);
+                self.steps.add_request(step, traced);
             }
             PayloadSummary::Response(_) if is_terminal(message.to) => {
-                let response = records.get(record.causes.trigger).map(|record| &record.payload);
+                let response = traced.trigger().map(|it| &it.record.payload);
                 if let Some(Record::Apiserver(at, apiserver::Record::Answered(response))) = response
                 {
                     let location = component_location(Component::Apiserver(*at), topology);
-                    self.read_refusal(delivered.id, response);
-                    self.read_response(record, response, location, session);
+                    self.read_refusal(id, response);
+                    self.read_response(traced, response, location);
                 }
             }
             _ => {}
@@ -349,10 +332,9 @@ impl CommandTrace {
 
     fn read_response(
         &mut self,
-        record: &Entry,
+        traced: Traced<'_>,
         response: &CompletedRequest,
         location: Location,
-        session: &Session,
     ) {
         let host = host_of(&location);
         self.rejection = response.refusal.clone().map(|reason| (host.clone(), reason));
@@ -364,16 +346,10 @@ impl CommandTrace {
         } else {
             return;
         };
-        self.steps.add_step(record, record.position, Some(location), content, session);
+        self.steps.add_step(traced, traced.record.position, Some(location), content);
     }
 
-    fn read_decision(
-        &mut self,
-        record: &Entry,
-        decision: &Decision,
-        location: Location,
-        session: &Session,
-    ) {
+    fn read_decision(&mut self, traced: Traced<'_>, master: u8, decision: &Decision) {
         let content = match &decision.result {
             Decided::Chosen(node) => TraceStep::Scheduled(1, vec![node.clone()]),
             Decided::Unschedulable(reason, _) if decision.attempt == 1 => {
@@ -381,16 +357,11 @@ impl CommandTrace {
             }
             Decided::Unschedulable(..) => return,
         };
-        self.steps.add_step(record, record.position + 1, Some(location), content, session);
+        let location = component_location(Component::Scheduler(master), traced.topology());
+        self.steps.add_after(traced, location, content);
     }
 
-    fn read_kubelet(
-        &mut self,
-        (id, record): (RecordId, &Entry),
-        payload: &kubelet::Record,
-        location: Location,
-        session: &Session,
-    ) {
+    fn read_kubelet(&mut self, traced: Traced<'_>, host: HostId, payload: &kubelet::Record) {
         let (kubelet::Record::Pod(about, _) | kubelet::Record::Container(about, ..)) = payload
         else {
             return;
@@ -398,12 +369,12 @@ impl CommandTrace {
         if !self.pods.contains(&about.pod) {
             return;
         }
-        self.caused.insert(id);
-        let mut position = record.position + 1;
+        self.caused.insert(traced.id);
+        let mut position = traced.record.position + 1;
         let content = match payload {
             // The kubelet has seen a pod bound to its node.
             kubelet::Record::Pod(_, PodRecord::Added) => {
-                position = record.position;
+                position = traced.record.position;
                 TraceStep::Started(0)
             }
             kubelet::Record::Container(_, _, ContainerRecord::Started) => {
@@ -426,12 +397,13 @@ impl CommandTrace {
             }
             _ => return,
         };
-        let step = self.steps.add_step(record, position, Some(location), content, session);
+        let location = component_location(Component::Kubelet(host), traced.topology());
+        let step = self.steps.add_step(traced, position, Some(location), content);
         if matches!(payload, kubelet::Record::Container(..)) {
             self.steps.add_location(step, Some(Location::part(&about.node, Part::Runtime)));
         }
-        if let Some(delivered) = message_at(record.causes.trigger, session.timeline()) {
-            self.steps.add_request(step, delivered, session);
+        if let Some(delivered) = traced.trigger().filter(|it| it.message().is_some()) {
+            self.steps.add_request(step, delivered);
         }
     }
 }
@@ -439,10 +411,6 @@ impl CommandTrace {
 /// Returns the program name of a line such as `kubectl get pods`.
 fn program_of(command_line: &str) -> SmolStr {
     command_line.split_whitespace().next().unwrap_or_default().into()
-}
-
-fn message_at(id: RecordId, records: &Records) -> Option<DeliveredMessage<'_>> {
-    DeliveredMessage::of((id, records.get(id)?))
 }
 
 /// Returns whether a request is mutating.

@@ -5,9 +5,9 @@ use smol_str::{SmolStr, ToSmolStr};
 use crate::events::label;
 use crate::flight;
 use crate::names::{address_location, instant};
-use orrery_cluster::{Record, Session, Summary};
+use crate::records::Entry;
+use orrery_cluster::{Record, Session, Summary, Topology};
 use orrery_sim::{RecordId, SharedSort, VecSet};
-use orrery_timeline as timeline;
 use orrery_view::inspector::WalkthroughView;
 use orrery_view::story::Actor;
 use orrery_view::subject::{Location, MessageId, ObjectId};
@@ -26,36 +26,45 @@ pub(super) struct TraceSteps {
     pub additions: u64,
 }
 
-/// A delivered message and its record.
-#[derive(Clone, Copy, Debug)]
-pub(super) struct DeliveredMessage<'a> {
+/// A record that a trace reads, with its session.
+#[derive(Clone, Copy)]
+pub(super) struct Traced<'a> {
+    pub session: &'a Session,
     pub id: RecordId,
-    pub record: &'a timeline::Record<Record>,
-    pub message: &'a Summary,
+    pub record: &'a Entry,
 }
 
-impl<'a> DeliveredMessage<'a> {
-    /// Returns the message of a `Record::Message`.
-    pub(super) fn of((id, record): (RecordId, &'a timeline::Record<Record>)) -> Option<Self> {
-        match &record.payload {
-            Record::Message(message) => Some(Self { id, record, message }),
-            _ => None,
-        }
+impl<'a> Traced<'a> {
+    /// Returns `None` if the timeline lacks the record.
+    pub(super) fn get(session: &'a Session, id: RecordId) -> Option<Self> {
+        Some(Self { session, id, record: session.timeline().get(id)? })
     }
 
-    pub(super) fn view(self, session: &Session) -> StepMessage {
-        let Self { id, record, message } = self;
-        let topology = session.cluster().topology();
-        StepMessage {
-            id: MessageId::Arrived(id.0),
-            at: instant(session.cluster(), record.time),
-            position: record.position,
-            from: address_location(message.from, topology),
-            to: address_location(message.to, topology),
+    pub(super) fn trigger(self) -> Option<Self> {
+        Self::get(self.session, self.record.causes.trigger)
+    }
+
+    pub(super) fn topology(self) -> &'a Topology {
+        self.session.cluster().topology()
+    }
+
+    /// Returns the message whose delivery it reports.
+    pub(super) fn message(self) -> Option<&'a Summary> {
+        if let Record::Message(message) = &self.record.payload { Some(message) } else { None }
+    }
+
+    pub(super) fn step_message(self) -> Option<StepMessage> {
+        let message = self.message()?;
+        Some(StepMessage {
+            id: MessageId::Arrived(self.id.0),
+            at: instant(self.session.cluster(), self.record.time),
+            position: self.record.position,
+            from: address_location(message.from, self.topology()),
+            to: address_location(message.to, self.topology()),
             description: message.said.to_smolstr(),
             label: label(&message.said),
             kind: flight::kind(&message.said),
-        }
+        })
     }
 }
 
@@ -64,11 +73,10 @@ impl TraceSteps {
     /// step's index.
     pub(super) fn add_step(
         &mut self,
-        record: &timeline::Record<Record>,
+        traced: Traced<'_>,
         position: u64,
         location: Option<Location>,
         content: TraceStep,
-        session: &Session,
     ) -> usize {
         self.additions += 1;
         let merged = self.all.iter_mut().position(|step| match &mut step.content {
@@ -76,12 +84,17 @@ impl TraceSteps {
             _ => false,
         });
         let number = merged.unwrap_or_else(|| {
-            let at = instant(session.cluster(), record.time);
+            let at = instant(traced.session.cluster(), traced.record.time);
             self.all.push(Step::new(at, position, StepContent::Trace(content)));
             self.all.len() - 1
         });
         self.add_location(number, location);
         number
+    }
+
+    /// Like [`Self::add_step`], for a step that is visible after the record's event.
+    pub(super) fn add_after(&mut self, traced: Traced<'_>, location: Location, content: TraceStep) {
+        self.add_step(traced, traced.record.position + 1, Some(location), content);
     }
 
     /// Adds a component that takes part in a step.
@@ -104,17 +117,12 @@ impl TraceSteps {
         })
     }
 
-    pub(super) fn add_request(
-        &mut self,
-        step: usize,
-        delivered: DeliveredMessage<'_>,
-        session: &Session,
-    ) {
+    pub(super) fn add_request(&mut self, step: usize, delivered: Traced<'_>) {
         self.additions += 1;
         let step = &mut self.all[step];
         step.messages_total += 1;
         if step.messages.len() < REQUESTS_MAX {
-            step.messages.push(delivered.view(session));
+            step.messages.extend(delivered.step_message());
         }
     }
 
@@ -122,15 +130,11 @@ impl TraceSteps {
     pub(super) fn view(&self) -> WalkthroughView {
         // A mutating command also reads, and those responses are noise.
         let is_mutating = self.find(|content| matches!(content, TraceStep::Admitted(..))).is_some();
-        let is_shown = |number: &usize| {
-            !(is_mutating
-                && matches!(
-                    self.all[*number].content,
-                    StepContent::Trace(TraceStep::ApiResponse(_))
-                ))
-        };
-        let mut order: Vec<usize> = (0..self.all.len()).filter(is_shown).collect();
-        order.shared_sort_by_key(|number| self.all[*number].position);
+        let is_response =
+            |step: &Step| matches!(step.content, StepContent::Trace(TraceStep::ApiResponse(_)));
+        let mut steps = self.all.clone();
+        steps.retain(|step| !(is_mutating && is_response(step)));
+        steps.shared_sort_by_key(|step| step.position);
         // Nothing follows a rejected or purely local command.
         let is_end = |step: &Step| {
             matches!(
@@ -138,11 +142,8 @@ impl TraceSteps {
                 StepContent::Trace(TraceStep::Rejected(..) | TraceStep::LocalOnly(_))
             )
         };
-        WalkthroughView {
-            title: Default::default(),
-            is_ongoing: !self.counted.is_empty() || !self.all.last().is_some_and(is_end),
-            steps: order.iter().map(|number| self.all[*number].clone()).collect(),
-        }
+        let is_ongoing = !self.counted.is_empty() || !self.all.last().is_some_and(is_end);
+        WalkthroughView { title: Default::default(), is_ongoing, steps }
     }
 }
 

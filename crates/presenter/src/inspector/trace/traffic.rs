@@ -2,15 +2,14 @@
 
 use smol_str::{SmolStr, ToSmolStr, format_smolstr};
 
-use super::{CommandTrace, Entry};
-use crate::events::Records;
+use super::{CommandTrace, Traced};
 use crate::names::{component_location, hop_location};
 use orrery_addons::{self as addons, RoutingVerdict};
-use orrery_cluster::{CallError, Component, Hop, Session};
+use orrery_cluster::{CallError, Component, Hop};
 use orrery_i18n::josa::Josa;
 use orrery_network_policy::{Refusal, Way};
 use orrery_proxy as proxy;
-use orrery_sim::{HostId, RecordId};
+use orrery_sim::HostId;
 use orrery_view::Bilingual;
 use orrery_view::walkthrough::TraceStep;
 
@@ -21,73 +20,45 @@ const STEPS_MAX: usize = 60;
 
 impl CommandTrace {
     /// Adds a packet hop, if the command caused it.
-    pub(super) fn read_hop(
-        &mut self,
-        (id, record): (RecordId, &Entry),
-        (host, hop): (HostId, &Hop),
-        session: &Session,
-    ) {
-        if self.steps.all.len() >= STEPS_MAX
-            || !self.is_caused_by_command(record, session.timeline())
-        {
-            return;
+    pub(super) fn read_hop(&mut self, traced: Traced<'_>, host: HostId, hop: &Hop) {
+        if self.adopts(traced) {
+            let content = hop_step(traced.topology().name(host), hop);
+            self.steps.add_after(traced, hop_location(host, hop, traced.topology()), content);
         }
-        self.caused.insert(id);
-        let topology = session.cluster().topology();
-        let content = hop_step(topology.name(host), hop);
-        let location = hop_location(host, hop, topology);
-        self.steps.add_step(record, record.position + 1, Some(location), content, session);
     }
 
     /// Adds kube-proxy's sync of the rules of a Service that the command wrote.
-    pub(super) fn read_sync(
-        &mut self,
-        record: &Entry,
-        (host, proxy::Record::Wrote(services)): (HostId, &proxy::Record),
-        session: &Session,
-    ) {
-        let location = component_location(Component::Proxy(host), session.cluster().topology());
+    pub(super) fn read_sync(&mut self, traced: Traced<'_>, host: HostId, payload: &proxy::Record) {
+        let proxy::Record::Wrote(services) = payload;
+        let location = component_location(Component::Proxy(host), traced.topology());
         for service in services.iter().filter(|service| self.services.contains(*service)) {
             let content = TraceStep::RulesSynced(service.name().into());
-            self.steps.add_step(
-                record,
-                record.position + 1,
-                Some(location.clone()),
-                content,
-                session,
-            );
+            self.steps.add_after(traced, location.clone(), content);
         }
     }
 
     /// Adds an add-on's routing decision for a request, if the command caused it.
     pub(super) fn read_verdict(
         &mut self,
-        (id, record): (RecordId, &Entry),
-        (host, payload): (HostId, &addons::Record),
-        session: &Session,
+        traced: Traced<'_>,
+        host: HostId,
+        payload: &addons::Record,
     ) {
         let addons::RecordKind::Served(verdict) = &payload.kind else { return };
-        if self.steps.all.len() >= STEPS_MAX
-            || !self.is_caused_by_command(record, session.timeline())
-        {
-            return;
+        if self.adopts(traced) {
+            let location = component_location(Component::Addons(host), traced.topology());
+            let content = TraceStep::RouteChosen([verdict.to_smolstr(), korean_verdict(verdict)]);
+            self.steps.add_after(traced, location, content);
         }
-        self.caused.insert(id);
-        let location = component_location(Component::Addons(host), session.cluster().topology());
-        let content = TraceStep::RouteChosen([verdict.to_smolstr(), korean_verdict(verdict)]);
-        self.steps.add_step(record, record.position + 1, Some(location), content, session);
     }
 
-    fn is_caused_by_command(&self, record: &Entry, records: &Records) -> bool {
-        let mut cause = record.causes.trigger;
-        for _ in 0..CAUSES_MAX {
-            if self.caused.contains(&cause) {
-                return true;
-            }
-            let Some(before) = records.get(cause) else { return false };
-            cause = before.causes.trigger;
-        }
-        false
+    /// Returns whether the command caused a record that there is room for, and then notes that.
+    fn adopts(&mut self, traced: Traced<'_>) -> bool {
+        let mut chain = std::iter::successors(Some(traced), |it| it.trigger()).take(CAUSES_MAX);
+        let is_own = self.steps.all.len() < STEPS_MAX
+            && chain.any(|it| self.caused.contains(&it.record.causes.trigger));
+        self.caused.extend(is_own.then_some(traced.id));
+        is_own
     }
 }
 

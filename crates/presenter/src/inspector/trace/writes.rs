@@ -1,10 +1,10 @@
 //! Adds etcd writes to a command trace, attributed to their writers.
 
-use crate::events::{Records, actor_of, controller_actor};
+use crate::events::writing_actor;
 use crate::names::{address_location, component_location};
 use orrery_api::{Key, rpc};
 use orrery_apiserver::RequestInfo;
-use orrery_cluster::{Component, Origin, PayloadSummary, Session, Writer, request_for};
+use orrery_cluster::{Component, Origin, PayloadSummary, Session, request_for};
 use orrery_etcd::{KeyChange, raft};
 use orrery_sim::RecordId;
 use orrery_view::story::Actor;
@@ -12,8 +12,8 @@ use orrery_view::subject::ObjectId;
 use orrery_view::walkthrough::{StepMessage, TraceStep, Verb};
 
 use super::super::causes::disconnects_node;
-use super::steps::DeliveredMessage;
-use super::{CommandTrace, Entry, LineState, NEAR_MAX, message_at};
+use super::{CommandTrace, LineState, NEAR_MAX, Traced};
+use crate::records::Entry;
 
 /// Maximum number of writes that are kept for a story.
 const WRITES_MAX: usize = 500;
@@ -31,30 +31,27 @@ pub(crate) struct TracedWrite {
 
 /// Returns the request that led to a write, as a step's message.
 pub(crate) fn request_behind(write: &Entry, session: &Session) -> Option<StepMessage> {
-    Some(request_of(write, session.timeline())?.0.view(session))
+    request_of(write, session)?.0.step_message()
 }
 
 /// A delivered request message and the API request in it.
-type TracedRequest<'a> = (DeliveredMessage<'a>, &'a RequestInfo);
+type TracedRequest<'a> = (Traced<'a>, &'a RequestInfo);
 
 impl CommandTrace {
     /// Adds a write, if the command caused it.
     pub(super) fn read_write(
         &mut self,
-        (id, record): (RecordId, &Entry),
+        traced: Traced<'_>,
         origin: Origin,
-        (object, change): (ObjectId, KeyChange),
-        session: &Session,
+        object: ObjectId,
+        change: KeyChange,
     ) {
-        let topology = session.cluster().topology();
-        let writer = origin.writer.map(|writer| match writer {
-            Writer::Controller(name) => controller_actor(name.as_str()),
-            Writer::At(address) => actor_of(address, topology),
-        });
+        let Traced { session, id, record } = traced;
+        let writer = origin.writer.map(|it| writing_actor(it, traced.topology()));
         let pod = (object.kind == "Pod").then(|| Key::new(&object.namespace, &object.name));
         let is_client = matches!(writer, Some(Actor::Client(_)));
         let is_direct =
-            is_client && self.line == LineState::Running && self.is_of_own_shell(id, session);
+            is_client && self.line == LineState::Running && self.is_of_own_shell(traced);
         let is_tracked_pod = !is_client && pod.as_ref().is_some_and(|pod| self.pods.contains(pod));
         // An unreachable node sends nothing that could link this write to the command.
         let is_disconnected_node = object.kind == "Node"
@@ -69,7 +66,7 @@ impl CommandTrace {
             return;
         }
         self.caused.insert(id);
-        let request = request_of(record, session.timeline());
+        let request = request_of(record, session);
         let verb = verb_of(change, &object, request.map(|(_, info)| info));
         self.pods.extend(pod.clone().filter(|_| is_direct || verb != Verb::Update));
         if object.kind == "Service" && change != KeyChange::Deleted {
@@ -82,11 +79,12 @@ impl CommandTrace {
             _ => is_direct && is_requested,
         };
         if is_notable && verb != Verb::Delete && self.writes.len() < WRITES_MAX {
-            let write = writer.clone().zip(request).map(|(writer, (request, _))| TracedWrite {
+            let request = request.and_then(|(delivered, _)| delivered.step_message());
+            let write = writer.clone().zip(request).map(|(writer, request)| TracedWrite {
                 writer,
                 is_creation: verb == Verb::Create,
                 object: object.clone(),
-                request: request.view(session),
+                request,
                 outcome: id,
             });
             self.writes.extend(write);
@@ -95,21 +93,21 @@ impl CommandTrace {
             Some(actor @ Actor::Controller(_)) if is_notable => {
                 let work = self.steps.work(&actor, verb, &object);
                 let content = TraceStep::Reconciled(actor, vec![work]);
-                self.add_request_step(record, content, request, session);
+                self.add_request_step(traced, content, request);
             }
-            _ if is_notable => self.add_consensus_step(record, (verb, object), session),
+            _ if is_notable => self.add_consensus_step(traced, verb, &object),
             Some(Actor::Scheduler) => {
                 // This is the binding; the scheduling decision already has a step.
                 let scheduling_step =
                     self.steps.find(|content| matches!(content, TraceStep::Scheduled(..)));
                 if let (Some(step), Some((delivered, _))) = (scheduling_step, request) {
-                    self.steps.add_request(step, delivered, session);
+                    self.steps.add_request(step, delivered);
                 }
             }
             Some(Actor::Kubelet(_)) => {
                 if let Some(pod) = pod.filter(|pod| self.is_running(pod)) {
                     let content = TraceStep::ReportedRunning(self.reported.insert(pod).into());
-                    self.add_request_step(record, content, request, session);
+                    self.add_request_step(traced, content, request);
                 }
             }
             _ => {}
@@ -124,44 +122,33 @@ impl CommandTrace {
     /// Adds a step for a request, positioned while the request is in flight.
     fn add_request_step(
         &mut self,
-        record: &Entry,
+        write: Traced<'_>,
         content: TraceStep,
         request: Option<TracedRequest<'_>>,
-        session: &Session,
     ) {
-        let position =
-            request.map_or(record.position + 1, |(delivered, _)| delivered.record.position);
-        let topology = session.cluster().topology();
+        let request = request.map(|(delivered, _)| delivered);
+        let position = request.map_or(write.record.position + 1, |it| it.record.position);
         let location =
-            request.map(|(delivered, _)| address_location(delivered.message.from, topology));
-        let step = self.steps.add_step(record, position, location, content, session);
-        request
-            .into_iter()
-            .for_each(|(delivered, _)| self.steps.add_request(step, delivered, session));
+            request.and_then(|it| Some(address_location(it.message()?.from, it.topology())));
+        let step = self.steps.add_step(write, position, location, content);
+        request.into_iter().for_each(|it| self.steps.add_request(step, it));
     }
 
     /// Adds the etcd consensus step for a write, with its `MsgApp` messages.
-    fn add_consensus_step(
-        &mut self,
-        write: &Entry,
-        (verb, object): (Verb, ObjectId),
-        session: &Session,
-    ) {
-        let topology = session.cluster().topology();
-        let since = session.timeline().from(write.causes.trigger);
-        let since = since.take_while(|(_, record)| record.position < write.position);
-        let appends: Vec<DeliveredMessage<'_>> = { since.take(NEAR_MAX) }
-            .filter_map(DeliveredMessage::of)
-            .filter(|delivered| is_append(&delivered.message.said))
-            .collect();
-        let position =
-            appends.first().map_or(write.position + 1, |delivered| delivered.record.position);
-        let content = TraceStep::Committed(vec![self.steps.work(&Actor::Person, verb, &object)]);
-        let step = self.steps.add_step(write, position, None, content, session);
+    fn add_consensus_step(&mut self, write: Traced<'_>, verb: Verb, object: &ObjectId) {
+        let session = write.session;
+        let since = session.timeline().from(write.record.causes.trigger);
+        let since = since.take_while(|(_, record)| record.position < write.record.position);
+        let near = since.take(NEAR_MAX).map(|(id, record)| Traced { session, id, record });
+        let appends: Vec<_> =
+            near.filter(|it| it.message().is_some_and(|it| is_append(&it.said))).collect();
+        let position = appends.first().map_or(write.record.position + 1, |it| it.record.position);
+        let content = TraceStep::Committed(vec![self.steps.work(&Actor::Person, verb, object)]);
+        let step = self.steps.add_step(write, position, None, content);
         let members = (0..session.cluster().config().founders()).map(Component::Etcd);
         self.steps.all[step].locations =
-            members.map(|member| component_location(member, topology)).collect();
-        appends.into_iter().for_each(|delivered| self.steps.add_request(step, delivered, session));
+            members.map(|it| component_location(it, write.topology())).collect();
+        appends.into_iter().for_each(|it| self.steps.add_request(step, it));
     }
 }
 
@@ -201,9 +188,9 @@ fn is_append(content: &PayloadSummary) -> bool {
 }
 
 /// Returns the request that led to a write, if the timeline still has it.
-fn request_of<'a>(write: &Entry, records: &'a Records) -> Option<TracedRequest<'a>> {
-    let delivered = message_at(request_for(write, records)?, records)?;
-    match &delivered.message.said {
+fn request_of<'a>(write: &Entry, session: &'a Session) -> Option<TracedRequest<'a>> {
+    let delivered = Traced::get(session, request_for(write, session.timeline())?)?;
+    match &delivered.message()?.said {
         PayloadSummary::Request(info) => Some((delivered, info)),
         _ => None,
     }

@@ -17,7 +17,7 @@ use orrery_view::pod::PodDisplayState;
 use orrery_view::story::Fault;
 use orrery_view::subject::{Location, ObjectId, Part, Subject};
 
-use crate::names::{object_id, resource_in};
+use crate::names::{id_of_ref, resource_in};
 
 /// Returns the blocks that lead the Why tab: the subject's fault, its backends or calls, and notes
 /// on its options that are not simulated.
@@ -83,7 +83,7 @@ pub(super) fn button((label, remedy): (String, Remedy)) -> (String, ButtonAction
         Remedy::Install { examples, line, edits } => {
             with_edits(Intent::Install(examples.into_iter().map(Into::into).collect(), line), edits)
         }
-        Remedy::Examine(object) => return select(label, id_of(&object)),
+        Remedy::Examine(object) => return select(label, id_of_ref(&object)),
         Remedy::EditFile(name) => ButtonAction::Edit(name.as_str().into()),
         Remedy::StartHost(host) => repair(Fault::StartHost(host)),
         Remedy::StartKubelet(host) => {
@@ -126,10 +126,6 @@ fn table(ctx: Context<'_>, LabelComparison { pod, rows }: LabelComparison) -> Bl
     Block::Table(headers, rows.into_iter().map(row).collect())
 }
 
-pub(super) fn id_of(object: &ObjectRef) -> ObjectId {
-    object_id(object.resource, &object.key)
-}
-
 /// Returns the blocks of the Why tab: the cause with its evidence, then the fix.
 fn full(ctx: Context<'_>, object: &Object, found: Diagnosis) -> Vec<Block> {
     let is_fault = found.is_fault();
@@ -140,7 +136,7 @@ fn full(ctx: Context<'_>, object: &Object, found: Diagnosis) -> Vec<Block> {
     let Diagnosis { state, cause, effect, evidence, near_matches, remedies, origin, .. } = found;
     let mut buttons: Vec<_> = remedies.into_iter().map(button).collect();
     if let Some(origin) = origin.filter(|origin| *origin != ObjectRef::of(object)) {
-        let origin = id_of(&origin);
+        let origin = id_of_ref(&origin);
         buttons.push(select(ctx.format(texts::open(ctx.lang.kind_name(&origin.kind))), origin));
     }
     let head = Headline {

@@ -14,8 +14,8 @@ use orrery_i18n::{Lang, Texts};
 use orrery_scenario::{Script, ScriptRunner};
 use orrery_ui_model::panel::{Block, Topic};
 
-use super::{Context, ObjectId, ObjectRef, id_of};
-use crate::names::resource_of;
+use super::{Context, ObjectId};
+use crate::names::{id_of, resource_of};
 use crate::panel::Panels;
 
 const CASES: &str = "src/panel/why/cases";
@@ -37,7 +37,7 @@ fn topic(session: &Session, subject: &str) -> Topic {
         None => object.name() == name,
     });
     let object = object.unwrap_or_else(|| panic!("there is no {subject}"));
-    Topic::Diagnosis(id_of(&ObjectRef::of(object)).into())
+    Topic::Diagnosis(id_of(object).into())
 }
 
 fn headline(blocks: &[Block]) -> &str {
@@ -115,92 +115,33 @@ fn check(name: &str) {
     assert!(failures.is_empty(), "\n{}", failures.join("\n"));
 }
 
-#[test]
-fn containers_that_do_not_run() {
-    check("containers");
+/// Declares a test for each file in `cases`.
+macro_rules! cases {
+    ($($test:ident: $file:literal,)*) => {
+        $(#[test]
+        fn $test() {
+            check($file);
+        })*
+    };
 }
 
-#[test]
-fn misdirected_probes_and_overridden_programs() {
-    check("programs");
-}
-
-#[test]
-fn volumes_that_do_not_fit_a_node() {
-    check("volumes");
-}
-
-#[test]
-fn a_cluster_in_a_cloud() {
-    check("cloud");
-}
-
-#[test]
-fn a_cluster_without_nodes() {
-    check("empty");
-}
-
-#[test]
-fn pods_that_are_not_scheduled() {
-    check("scheduling");
-}
-
-#[test]
-fn missing_add_ons_and_zones() {
-    check("needs");
-}
-
-#[test]
-fn locally_built_images() {
-    check("images");
-}
-
-#[test]
-fn workloads() {
-    check("workloads");
-}
-
-#[test]
-fn claims_and_volumes() {
-    check("storage");
-}
-
-#[test]
-fn calls_and_backends() {
-    check("app");
-}
-
-#[test]
-fn services() {
-    check("services");
-}
-
-#[test]
-fn nodes_and_their_pods() {
-    check("nodes");
-}
-
-#[test]
-fn nodes_under_pressure() {
-    check("pressure");
-}
-
-#[test]
-fn a_cluster_without_a_pod_network() {
-    check("network");
-}
-
-#[test]
-fn drills_show_only_symptoms() {
-    check("drills");
-}
-
-#[test]
-fn placeholders_bring_a_manifest_up() {
-    check("placeholders");
-}
-
-#[test]
-fn options_that_are_not_simulated_get_notes() {
-    check("unsimulated");
+cases! {
+    containers_that_do_not_run: "containers",
+    misdirected_probes_and_overridden_programs: "programs",
+    volumes_that_do_not_fit_a_node: "volumes",
+    a_cluster_in_a_cloud: "cloud",
+    a_cluster_without_nodes: "empty",
+    pods_that_are_not_scheduled: "scheduling",
+    missing_add_ons_and_zones: "needs",
+    locally_built_images: "images",
+    workloads: "workloads",
+    claims_and_volumes: "storage",
+    calls_and_backends: "app",
+    services: "services",
+    nodes_and_their_pods: "nodes",
+    nodes_under_pressure: "pressure",
+    a_cluster_without_a_pod_network: "network",
+    drills_show_only_symptoms: "drills",
+    placeholders_bring_a_manifest_up: "placeholders",
+    options_that_are_not_simulated_get_notes: "unsimulated",
 }

@@ -8,7 +8,6 @@ use orrery_sim::RecordId;
 
 impl Transition<'_> {
     /// Explains a message from `sender`, whose event begins with record `first`.
-    // long: one arm for each type of message.
     pub(super) fn message(
         self,
         sender: &str,
@@ -19,85 +18,72 @@ impl Transition<'_> {
         let PayloadSummary::Raft { kind, term, index, reject, .. } = *content else { return None };
         let Self { cluster, name, before, after, quorum, .. } = self;
         let granted = after.votes().filter(|(_, granted)| *granted).count();
-        let follows = || {
-            let is_new = (before.leader(), before.term()) != (after.leader(), after.term());
-            is_new.then(|| RaftStep::new(texts::follows(name, sender, after.term())))
-        };
+        let is_new = (before.leader(), before.term()) != (after.leader(), after.term());
+        let follows = || is_new.then(|| RaftStep::new(texts::follows(name, sender, after.term())));
         let leads = after.role() == Role::Leader;
-        Some(match kind {
+        Some(RaftStep::new(match kind {
             MsgPreVote => match self.has_rejected(MsgPreVoteResp, first) {
-                Some(false) => RaftStep::new(texts::grants_pre_vote(name, sender)),
-                Some(true) if term > before.term() => {
-                    RaftStep::new(texts::rejects_pre_vote(name, sender))
-                }
-                Some(true) => RaftStep::new(texts::rejects_pre_vote_term(name, sender, term)),
+                Some(false) => texts::grants_pre_vote(name, sender),
+                Some(true) if term > before.term() => texts::rejects_pre_vote(name, sender),
+                Some(true) => texts::rejects_pre_vote_term(name, sender, term),
                 None if after.leader() == 0
                     || after.election_elapsed() >= after.config().election_tick =>
                 {
                     return None;
                 }
-                None => {
-                    let leader = name_of(cluster, after.leader());
-                    RaftStep::new(texts::ignores_pre_vote(name, sender, &leader))
-                }
+                None => texts::ignores_pre_vote(name, sender, &name_of(cluster, after.leader())),
             },
-            MsgPreVoteResp if reject => RaftStep::new(texts::pre_vote_rejected(name, sender)),
+            MsgPreVoteResp if reject => texts::pre_vote_rejected(name, sender),
             MsgPreVoteResp if after.role() == Role::PreCandidate => {
-                RaftStep::new(texts::pre_vote_granted(name, sender, granted, quorum))
+                texts::pre_vote_granted(name, sender, granted, quorum)
             }
-            MsgPreVoteResp => RaftStep::new(texts::pre_vote_late(name, sender)),
+            MsgPreVoteResp => texts::pre_vote_late(name, sender),
             // Forwarded requests carry no term.
             _ if (1..before.term()).contains(&term) => {
-                RaftStep::new(texts::stale(name, sender, before.term(), term))
+                texts::stale(name, sender, before.term(), term)
             }
             MsgVote => match name_of(cluster, after.vote()) {
                 _ if after.term() != term || after.vote() == 0 => {
-                    RaftStep::new(texts::does_not_vote(name, sender, term))
+                    texts::does_not_vote(name, sender, term)
                 }
-                chosen if chosen == sender => RaftStep::new(texts::votes(name, sender, term)),
-                chosen if chosen == name => RaftStep::new(texts::is_rival(name, sender, term)),
-                chosen => RaftStep::new(texts::has_voted(name, sender, term, &chosen)),
+                chosen if chosen == sender => texts::votes(name, sender, term),
+                chosen if chosen == name => texts::is_rival(name, sender, term),
+                chosen => texts::has_voted(name, sender, term, &chosen),
             },
-            MsgHeartbeat => follows()
-                .or_else(|| self.learned_commit(sender))
-                .unwrap_or_else(|| RaftStep::new(texts::heartbeat(name, sender))),
+            MsgHeartbeat => match follows().or_else(|| self.learned_commit(sender)) {
+                None => texts::heartbeat(name, sender),
+                news => return news,
+            },
             MsgApp if self.has_rejected(MsgAppResp, first) == Some(true) => {
-                RaftStep::new(texts::rejects_append(name, sender, index))
+                texts::rejects_append(name, sender, index)
             }
-            MsgApp => self
-                .append(sender)
-                .or_else(follows)
-                .or_else(|| self.learned_commit(sender))
-                .unwrap_or_else(|| RaftStep::new(texts::nothing_new(name, sender))),
-            MsgSnap => RaftStep::new(texts::snapshot(name, sender)),
-            _ if after.term() > before.term() => {
-                RaftStep::new(texts::newer_term(name, after.term()))
+            MsgApp => {
+                match self.append(sender).or_else(follows).or_else(|| self.learned_commit(sender)) {
+                    None => texts::nothing_new(name, sender),
+                    news => return news,
+                }
             }
-            MsgVoteResp if reject => RaftStep::new(texts::vote_rejected(name, sender)),
+            MsgSnap => texts::snapshot(name, sender),
+            _ if after.term() > before.term() => texts::newer_term(name, after.term()),
+            MsgVoteResp if reject => texts::vote_rejected(name, sender),
             MsgVoteResp if after.role() == Role::Candidate => {
-                RaftStep::new(texts::vote_granted(name, sender, granted, quorum))
+                texts::vote_granted(name, sender, granted, quorum)
             }
-            MsgVoteResp => RaftStep::new(texts::vote_late(name, sender)),
-            MsgHeartbeatResp if leads => RaftStep::new(texts::heartbeat_response(name, sender)),
-            MsgAppResp if index == 0 && !reject => {
-                RaftStep::new(texts::reports_term(name, sender, term))
-            }
-            MsgAppResp | MsgHeartbeatResp if !leads => {
-                RaftStep::new(texts::not_leader(name, sender))
-            }
-            MsgAppResp if reject => RaftStep::new(texts::append_rejected(name, sender, index)),
+            MsgVoteResp => texts::vote_late(name, sender),
+            MsgHeartbeatResp if leads => texts::heartbeat_response(name, sender),
+            MsgAppResp if index == 0 && !reject => texts::reports_term(name, sender, term),
+            MsgAppResp | MsgHeartbeatResp if !leads => texts::not_leader(name, sender),
+            MsgAppResp if reject => texts::append_rejected(name, sender, index),
             MsgAppResp if self.knew_match(sender, index) => {
-                RaftStep::new(texts::confirms_again(name, sender, index))
+                texts::confirms_again(name, sender, index)
             }
-            MsgAppResp if index > after.commit_index() => {
-                RaftStep::new(texts::confirms(name, sender, index))
-            }
-            MsgAppResp => RaftStep::new(texts::confirms_committed(name, sender, index)),
-            MsgProp => self.proposal()?,
-            MsgReadIndex => RaftStep::new(texts::read_index(name, sender)),
-            MsgReadIndexResp => RaftStep::new(texts::read_index_response(name, index)),
+            MsgAppResp if index > after.commit_index() => texts::confirms(name, sender, index),
+            MsgAppResp => texts::confirms_committed(name, sender, index),
+            MsgProp => return self.proposal(),
+            MsgReadIndex => texts::read_index(name, sender),
+            MsgReadIndexResp => texts::read_index_response(name, index),
             _ => return None,
-        })
+        }))
     }
 
     /// Returns whether a leader already knew that `follower` has the entry at `index`.

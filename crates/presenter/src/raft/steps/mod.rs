@@ -11,7 +11,8 @@ use smol_str::{SmolStr, format_smolstr};
 
 use crate::events::label;
 use crate::raft::messages::is_peer;
-use crate::raft::{leader, name_of, voters, writes};
+use crate::raft::{leader, name_of, running_members, voters, writes};
+use crate::records::{self, Entry};
 use crate::stepping;
 use orrery_apiserver::Stored;
 use orrery_cluster::{
@@ -20,11 +21,9 @@ use orrery_cluster::{
 use orrery_etcd::raft::{RawNode, Role};
 use orrery_etcd::{self as etcd, Proposal};
 use orrery_i18n::{Message, in_each, raft_steps as texts};
-use orrery_timeline as timeline;
 use orrery_view::Bilingual;
 use orrery_view::story::{ActivityEvent, WriteStage};
 
-type Entry = timeline::Record<Record>;
 type Node = RawNode<Proposal<Stored>>;
 
 /// What one event means.
@@ -111,10 +110,6 @@ pub(crate) fn explain(before: &Cluster, session: &Session) -> Option<RaftStep> {
 
 fn explain_members(before: &Cluster, session: &Session) -> Option<RaftStep> {
     let cluster = session.cluster();
-    let records = || {
-        let records = session.timeline().from(before.next_record());
-        records.take_while(|(id, _)| *id < cluster.next_record()).map(|(_, record)| record)
-    };
     let name = |host| cluster.topology().name(host).as_str();
     let transition = |at: u8| {
         let member = cluster.etcd(at)?;
@@ -123,7 +118,7 @@ fn explain_members(before: &Cluster, session: &Session) -> Option<RaftStep> {
         let name = name(cluster.topology().master(at));
         Some(Transition { cluster, name, before, after, voters, quorum: voters / 2 + 1 })
     };
-    records().find_map(|record| match &record.payload {
+    records::since(session, before.next_record()).find_map(|record| match &record.payload {
         Record::Lost(message) if is_peer(message) => Some(lost(cluster, message)),
         Record::Message(message)
             if [port::ETCD_PEER, port::ETCD_CLIENT].contains(&message.to.port) =>
@@ -276,8 +271,7 @@ impl Transition<'_> {
 /// Lists the election timers that run, those closest to their timeout first.
 fn timers(cluster: &Cluster) -> Option<RaftStep> {
     const LISTED_MAX: usize = 4;
-    let members = (0..cluster.topology().masters()).filter_map(|at| cluster.etcd(at));
-    let running = members.filter(|it| !it.is_paused()).map(|it| it.node());
+    let running = running_members(cluster).filter(|it| !it.is_paused()).map(|it| it.node());
     let mut nodes: Vec<&Node> = running.filter(|it| it.role() != Role::Leader).collect();
     orrery_view::order::sort_by_key(&mut nodes, |it| {
         it.randomized_election_timeout().saturating_sub(it.election_elapsed())

@@ -1,0 +1,37 @@
+//! The records of a session, up to the displayed moment.
+
+use orrery_cluster::{Record, Session};
+use orrery_sim::RecordId;
+use orrery_view::story::ActivityEvent;
+use orrery_view::walkthrough::Step;
+
+use crate::names::instant;
+
+pub(crate) type Entry = orrery_timeline::Record<Record>;
+
+/// Returns the records from `first` up to the displayed moment.
+pub(crate) fn since(session: &Session, first: RecordId) -> impl Iterator<Item = &Entry> {
+    let end = session.cluster().next_record();
+    session.timeline().from(first).take_while(move |(id, _)| *id < end).map(|(_, record)| record)
+}
+
+/// Returns the records before `end`, newest first.
+pub(crate) fn before(session: &Session, end: RecordId) -> impl Iterator<Item = (RecordId, &Entry)> {
+    session.timeline().back_from(RecordId(end.0.saturating_sub(1)))
+}
+
+/// Returns the records up to the displayed moment, newest first.
+pub(crate) fn newest_first(session: &Session) -> impl Iterator<Item = (RecordId, &Entry)> {
+    before(session, session.cluster().next_record())
+}
+
+/// Returns the key whose write to etcd a record reports.
+pub(crate) fn written_key(record: &Entry) -> Option<&str> {
+    let Record::Etcd(_, record) = &record.payload else { return None };
+    record.key().map(|key| key.as_str())
+}
+
+/// Returns the step that shows `event` just after a record.
+pub(crate) fn step_after(session: &Session, record: &Entry, event: ActivityEvent) -> Step {
+    Step::from_event(instant(session.cluster(), record.time), record.position + 1, event)
+}
