@@ -25,6 +25,7 @@ mod raft_sandbox;
 mod raft_writes;
 mod relay;
 mod router;
+pub(crate) mod scripts;
 mod sentences;
 mod server;
 mod shells;
@@ -79,19 +80,15 @@ fn applied_deployment_schedules_its_pods() {
     page.play(10);
     assert_eq!(page.ready("storefront"), 3);
 
-    let pods = page.picture.pods.values();
-    let pod = pods.clone().find(|pod| pod.owner.id.name == "storefront").unwrap().clone();
+    let pod = page.own_pods().next().unwrap().clone();
     page.send(Intent::Select(Some(pod.subject())));
     let view = page.inspector.clone().unwrap();
     let Some(Explanation::Placed(node, 3, _)) = view.answer else { panic!("{:?}", view.answer) };
     assert_eq!(Some(node), pod.node);
     let first = view.causes[0].event().unwrap();
     assert_eq!(*first, ActivityEvent::Applied("deployment.yaml".into()), "{:#?}", view.causes);
-    assert!(
-        view.causes
-            .iter()
-            .any(|cause| matches!(cause.event(), Some(ActivityEvent::Scheduled(3, _))))
-    );
+    let mut events = view.causes.iter().filter_map(Step::event);
+    assert!(events.any(|event| matches!(event, ActivityEvent::Scheduled(3, _))));
     assert!(view.events.iter().any(|event| event.reason == "Scheduled"));
     assert!(view.yaml.contains("nodeName:"));
     let write = view.write.unwrap();
@@ -118,9 +115,7 @@ fn inspector_shows_pod_logs() {
     let mut page = Page::new();
     page.apply("deployment");
     let logs = |page: &Page| {
-        let pods = page.picture.pods.values();
-        let mut matching = pods.filter(|pod| pod.owner.id.name == "storefront");
-        matching.next().map_or(String::new(), |pod| page.host.logs(&pod.subject()))
+        page.own_pods().take(1).map(|it| page.host.logs(&it.subject())).collect::<String>()
     };
     assert_eq!(logs(&page), "");
     page.play(10);
@@ -290,16 +285,11 @@ fn a_change_in_the_past_starts_a_branch() {
 
 #[test]
 fn pods_move_away_from_a_node_that_is_off() {
-    let mut page = Page::new();
-    page.apply("deployment");
-    page.play(10);
+    let mut page = Page::with_storefront();
     page.send(Intent::Fault(Fault::StopHost("node-1".into())));
     page.play(400);
-    let on = |page: &Page| {
-        let pods = page.picture.pods.values().filter(|pod| pod.look == PodDisplayState::Ready);
-        pods.filter(|pod| pod.node.as_deref() == Some("node-1")).count()
-    };
-    assert_eq!(on(&page), 0);
+    let ready = page.picture.pods.values().filter(|pod| pod.look == PodDisplayState::Ready);
+    assert_eq!(ready.filter(|pod| pod.node.as_deref() == Some("node-1")).count(), 0);
     assert_eq!(page.ready("storefront"), 3);
     page.send(Intent::Select(Some(Subject::Object(ObjectId::node("node-1")))));
     let view = page.inspector.unwrap();
@@ -348,9 +338,7 @@ fn causes_of_a_pod_exclude_sibling_pods() {
 
 #[test]
 fn compared_branch_follows_the_displayed_time() {
-    let mut page = Page::new();
-    page.apply("deployment");
-    page.play(10);
+    let mut page = Page::with_storefront();
     let (diverged, end) = (page.clock.time - Duration::from_secs(4), page.clock.time);
     page.seek(SeekTo::Time(diverged));
     page.send(Intent::Fault(Fault::StopHost("node-2".into())));
@@ -382,8 +370,7 @@ fn only_a_generated_name_is_shortened_whoever_owns_the_pod() {
     page.run("kubectl run adopted-by-web --image=nginx --labels=app=web");
     let set = app::tier("web", 80, "").replace("Deployment", "ReplicaSet");
     page.apply_text("web.yaml", &set);
-    page.run("kubectl scale rs web --replicas=2");
-    page.play(5);
+    page.run_for("kubectl scale rs web --replicas=2", 5);
     assert_eq!(page.own_pods().filter(|pod| pod.controller.is_some()).count(), 2);
     for pod in page.own_pods() {
         assert_eq!(pod.short_name(), pod.name.trim_start_matches("web-"));

@@ -2,16 +2,11 @@
 
 use super::*;
 use orrery_cluster::Command;
-use orrery_scenario::{Script, ScriptRunner};
 use orrery_ui_model::panel::Filter;
 use orrery_view::subject::{ObjectId, Subject};
 
 fn run_script(text: &str) -> Session {
-    let (script, errors) = Script::parse(text);
-    assert_eq!(errors, []);
-    let mut runner = ScriptRunner::new(&script);
-    script.steps.iter().for_each(|step| _ = runner.play(step));
-    runner.into_session()
+    crate::tests::scripts::run(text).into_session()
 }
 
 /// Asserts that a panel contains each of `texts`, and none of those prefixed with `!`.

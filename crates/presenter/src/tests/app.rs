@@ -81,11 +81,6 @@ fn open(manifest: &str, script: &str) -> Page {
     page
 }
 
-fn run(page: &mut Page, line: &str, seconds: u64) {
-    page.run(line);
-    page.play(seconds);
-}
-
 fn choose(page: &mut Page, address: &str, need: CallNeed) {
     let caller = page.app.card("api").object.clone().unwrap();
     let choice = CallChoice { caller, address: address.into(), need };
@@ -106,18 +101,18 @@ fn a_failure_comes_back_from_its_root_cause_and_moves_no_card() {
     );
     assert_eq!(plan.place((500.0, 150.0), true).foldable, 1);
 
-    run(&mut page, "traffic start api", 4);
+    page.run_for("traffic start api", 4);
     let edge = page.app.edge("api", "db").unwrap();
     assert!(edge.is_assumed && !edge.is_optional && (23..=27).contains(&edge.rate), "{edge:?}");
     assert_eq!(page.app.view.caption[0], "Requests are being answered.");
 
-    run(&mut page, "kubectl scale deployment db --replicas=0", 8);
+    page.run_for("kubectl scale deployment db --replicas=0", 8);
     assert_eq!(page.app.view.caption[0], "Every request fails. `db` has no ready pod.");
     assert_eq!(page.app.causes(), ["db"]);
     assert!(page.app.view.edges.iter().all(|it| it.failed_percent == 100));
     assert_eq!(page.app.plan(), plan);
 
-    run(&mut page, "kubectl scale deployment db --replicas=7", 30);
+    page.run_for("kubectl scale deployment db --replicas=7", 30);
     assert!(page.app.causes().is_empty());
     let tiles = &page.app.card("db").tiles;
     assert_eq!(tiles.iter().map(|it| it.count).sum::<usize>(), 7);
@@ -197,9 +192,9 @@ fn only_users_inside_the_cluster_call_a_cluster_ip() {
     };
     let mut page = open(&shop(), "");
     assert_eq!(callers(&page), ["Clients api"]);
-    run(&mut page, "kubectl expose deployment api --name=door --type=NodePort", 2);
+    page.run_for("kubectl expose deployment api --name=door --type=NodePort", 2);
     assert_eq!(callers(&page), ["Users api"]);
-    run(&mut page, "traffic start search", 2);
+    page.run_for("traffic start search", 2);
     assert_eq!(callers(&page), ["Users api", "Clients search"]);
 }
 
@@ -212,7 +207,7 @@ fn a_small_application_shows_its_nodes_and_its_services_endpoints() {
     let service = &page.app.view.card("Service/default/api").unwrap().services[0];
     assert_eq!(service.endpoints, [pod.ip.as_str()]);
 
-    run(&mut page, "kubectl scale deployment api --replicas=0", 8);
+    page.run_for("kubectl scale deployment api --replicas=0", 8);
     assert_eq!(
         page.app.view.caption[0],
         "Every request fails. The Service `api` has no ready endpoint."
@@ -239,7 +234,7 @@ fn a_workload_of_any_kind_is_offered_a_service() {
         let mut page = open(manifest.rsplit_once("---").unwrap().0, script);
         let offer = page.traffic.view.targets[0].clone();
         assert!(offer.needs_service && offer.workloads[0].kind == kind, "{offer:?}");
-        run(&mut page, &offer.start, 6);
+        page.run_for(&offer.start, 6);
         assert!(page.traffic.requests.answered > 25 && page.traffic.requests.failed == 0, "{kind}");
         let [target] = &page.traffic.view.targets[..] else { panic!("{kind}") };
         assert!(!target.needs_service && target.workloads == offer.workloads, "{target:?}");
@@ -273,7 +268,7 @@ fn users_request_a_path_that_causes_calls() {
     let mut page = open(&(front + &others.concat()), "");
     let start = page.traffic.view.targets[0].start.clone();
     assert_eq!(start, "traffic start api --path /productpage");
-    run(&mut page, &start, 3);
+    page.run_for(&start, 3);
     assert!(page.app.edge("api", "details").unwrap().is_active);
     let notes =
         &page.app.card("api").calls.iter().find(|it| it.label.contains("details")).unwrap().notes;
@@ -319,7 +314,7 @@ $ new old --annotation=kubernetes.io/ingress.class=nginx\naddon ingress-nginx";
     let publish = r#"kubectl patch service ingress-nginx-controller -n ingress-nginx \
         -p '{"spec": {"type": "NodePort"}}'"#;
     for (line, taken) in [(publish, "own old"), (patch, "own old bare")] {
-        run(&mut page, line, 150);
+        page.run_for(line, 150);
         for name in ["own", "other", "typo", "bare", "old"] {
             let address = &page.picture.objects[&ObjectId::new("Ingress", "default", name)].note;
             assert_eq!(!address.is_empty(), taken.contains(name), "{name}");
@@ -342,11 +337,7 @@ fn a_route_has_the_pods_that_serve_its_gateway() {
         ("gateway entrance", r#"{"gatewayClassName":"istio"}"#, false),
     ];
     for (object, spec, is_served) in edits {
-        run(
-            &mut page,
-            &format!(r#"kubectl patch {object} --type=merge -p '{{"spec":{spec}}}'"#),
-            2,
-        );
+        page.run_for(&format!(r#"kubectl patch {object} --type=merge -p '{{"spec":{spec}}}'"#), 2);
         let card = page.app.view.card("HTTPRoute/default/shop").unwrap();
         assert_eq!(!card.tiles.is_empty(), is_served, "{spec}");
     }

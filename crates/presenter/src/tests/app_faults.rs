@@ -20,8 +20,7 @@ fn choose(page: &mut Page, label: &str) {
     let mut groups = faults(&page.picture, false, Lang::En);
     groups.extend(repairs(&page.picture, Lang::En));
     let item = groups.iter().flat_map(|group| &group.hands).find(|item| item.label == label);
-    page.run(&item.expect(label).command);
-    page.play(60);
+    page.run_for(&item.expect(label).command, 60);
 }
 
 fn has_pod(page: &Page, test: impl Fn(&orrery_view::pod::PodView) -> bool) -> bool {

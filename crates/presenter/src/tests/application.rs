@@ -43,8 +43,7 @@ fn a_typed_application_replaces_the_welcome_and_each_suggestion_works() {
     let mut page = Page::new();
     page.run("kubectl get pods");
     assert_eq!(page.application(), Panel::default());
-    page.run("kubectl create deployment web --image=nginx --replicas=3");
-    page.play(30);
+    page.run_for("kubectl create deployment web --image=nginx --replicas=3", 30);
     assert_eq!(page.headline(&Topic::Application).unwrap().text, "Ready pods: 3 of 3.");
 
     let trace = suggestion(&mut page, "Trace").unwrap();
@@ -56,8 +55,7 @@ fn a_typed_application_replaces_the_welcome_and_each_suggestion_works() {
     assert!(matches!(zoom, ButtonAction::Send(Intent::Zoom(Some(id))) if id.kind == "Pod"));
     assert_eq!(suggestion(&mut page, "Send users"), Some(ButtonAction::SendUsers(None)));
 
-    page.run("kubectl expose deployment web --port=80 && sleep 2 && traffic start web");
-    page.play(10);
+    page.run_for("kubectl expose deployment web --port=80 && sleep 2 && traffic start web", 10);
     assert_eq!(page.problems(), []);
     page.send(Intent::Fault(Fault::StopHost("node-2".into())));
     page.play(10);
@@ -179,15 +177,13 @@ fn blocks_of_web(page: &mut Page) -> Vec<Block> {
 #[test]
 fn a_stuck_rollout_stands_at_its_bounds_and_can_be_rolled_back() {
     let mut page = Page::new();
-    page.run("kubectl create deployment web --image=nginx --replicas=10");
-    page.play(30);
+    page.run_for("kubectl create deployment web --image=nginx --replicas=10", 30);
     let blocks = blocks_of_web(&mut page);
     let [Block::Suggestions(_, buttons)] = &blocks[..] else { panic!("{blocks:?}") };
     let labels: Vec<&str> = buttons.iter().map(|it| it.0.as_str()).collect();
     assert_eq!(labels, ["Send users", "Update the image", "Restart", "Trace", "Look inside"]);
 
-    page.run("kubectl set image deployment/web nginx=nginx:1.999");
-    page.play(30);
+    page.run_for("kubectl set image deployment/web nginx=nginx:1.999", 30);
     let blocks = blocks_of_web(&mut page);
     let [Block::Problem(..), Block::Rollout(bar), Block::Suggestions(_, buttons)] = &blocks[..]
     else {
@@ -288,8 +284,7 @@ fn the_problems_are_exactly_those_of_the_cluster() {
 #[test]
 fn a_crash_is_listed_with_its_last_log_line() {
     let mut page = Page::new();
-    page.run("kubectl run job --image=busybox -- sh -c 'echo no database; exit 1'");
-    page.play(30);
+    page.run_for("kubectl run job --image=busybox -- sh -c 'echo no database; exit 1'", 30);
     assert_eq!(page.problems()[0].message, "Last log line: no database");
 }
 

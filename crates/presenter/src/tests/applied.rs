@@ -10,8 +10,7 @@ fn service(name: &str, port: i32) -> String {
 /// Saves a file, runs kubectl on it, and returns the texts that count as applied.
 fn kubectl(page: &mut Page, verb: &str, file: &str, text: &str) -> Vec<String> {
     page.send(Intent::Save { file: file.into(), text: text.into() });
-    page.run(&format!("kubectl {verb} -f {file}"));
-    page.play(2);
+    page.run_for(&format!("kubectl {verb} -f {file}"), 2);
     page.editor.applied.iter().map(|it| it.text.clone()).collect()
 }
 

@@ -6,17 +6,6 @@ use super::*;
 
 const STAGES: [&str; 7] = ["Proposal", "Append", "Disk", "Majority", "Commit", "Apply", "Response"];
 
-/// Steps until a caption has `end`, and returns the captions from the present one on.
-fn captions_until(page: &mut Page, end: &str) -> Vec<String> {
-    let mut captions = vec![page.caption()];
-    while !captions.last().unwrap().contains(end) {
-        captions.push(page.next_step());
-        assert!(captions.len() < 90, "{captions:#?}");
-    }
-
-    captions
-}
-
 #[test]
 fn a_paused_write_is_stepped_and_its_trace_has_the_same_steps() {
     let typed = || Intent::Type("etcdctl put color blue".into());
@@ -28,7 +17,7 @@ fn a_paused_write_is_stepped_and_its_trace_has_the_same_steps() {
     ] {
         let mut page = Page::in_raft(config);
         page.perform(write);
-        let captions = captions_until(&mut page, "Response");
+        let captions = [vec![page.caption()], page.step_until("Response")].concat();
         assert_eq!(page.output.last().unwrap(), "OK");
         page.send(Intent::Select(Some(Subject::Command(0))));
         let steps = page.details().steps();
@@ -46,9 +35,9 @@ fn the_ticks_before_an_election_are_one_step() {
     let mut page = Page::in_raft(Config::etcd(1, 3, 6));
     assert_eq!(page.raft.startup, page.raft.window.1);
     page.send(Intent::Raft(RaftAction::Member("m3".into(), MemberAction::Crash)));
-    let captions = captions_until(&mut page, "m1 wins term 3 with 2 of 3 votes");
+    let captions = page.step_until("m1 wins term 3 with 2 of 3 votes");
     assert!(
-        captions[1].contains("Election timers") && captions[2].contains("PreVote"),
+        captions[0].contains("Election timers") && captions[1].contains("PreVote"),
         "{captions:#?}"
     );
 }
@@ -57,17 +46,17 @@ fn the_ticks_before_an_election_are_one_step() {
 fn a_crashed_leader_leaves_the_timeline_and_its_restart_is_explained() {
     let mut page = Page::in_raft(Config::etcd(1, 3, 0));
     page.send(Intent::Raft(RaftAction::Member("m3".into(), MemberAction::Crash)));
-    let mut history = crate::timebar::History::default();
-    history.update(&page.host.session);
-    assert_eq!(history.view(&page.host.session, false).terms.last().unwrap().leader, None);
+    assert_eq!(page.lanes.terms.last().unwrap().leader, None);
     page.send(Intent::Fault(Fault::HealAll));
-    history.update(&page.host.session);
-    let markers = history.view(&page.host.session, false).markers.clone();
-    assert_eq!(markers.last().unwrap().kind, MarkerKind::Command, "a repair is no fault");
-    captions_until(&mut page, "m3 asks m1 for a hash");
+    assert_eq!(
+        page.lanes.markers.last().unwrap().kind,
+        MarkerKind::Command,
+        "a repair is no fault"
+    );
+    page.step_until("m3 asks m1 for a hash");
     page.send(Intent::Fold(true));
-    captions_until(&mut page, "m3 publishes its name");
-    captions_until(&mut page, "(m3 up), which changes no key");
+    page.step_until("m3 publishes its name");
+    page.step_until("(m3 up), which changes no key");
 }
 
 #[test]
@@ -75,12 +64,12 @@ fn a_write_to_a_minority_fails_in_view_and_is_overwritten() {
     let mut page = Page::in_raft(Config::etcd(1, 5, 4));
     assert_eq!(page.raft.split().map(|side| side.len()), [2, 3]);
     page.send(Intent::Raft(RaftAction::Groups(page.raft.split().into())));
-    captions_until(&mut page, "but they cannot reach");
+    page.step_until("but they cannot reach");
     page.perform(Intent::Raft(RaftAction::Write));
     page.send(Intent::Fold(true));
-    captions_until(&mut page, "etcdctl ends with an error");
+    page.step_until("etcdctl ends with an error");
     page.send(Intent::Fault(Fault::HealAll));
-    let captions = captions_until(&mut page, "replaces its uncommitted entries");
+    let captions = page.step_until("replaces its uncommitted entries");
     assert!(captions.iter().all(|it| !it.contains("/etcd")), "{captions:#?}");
 }
 
@@ -180,8 +169,7 @@ spec:
 fn an_autoscaler_that_overrides_a_scale_is_named() {
     let mut page = Page::new();
     page.run("kubectl create deployment web --image=nginx && kubectl autoscale deploy/web --max=2");
-    page.run("kubectl scale deploy/web --replicas=5");
-    page.play(17);
+    page.run_for("kubectl scale deploy/web --replicas=5", 17);
     let text = page.headline(&Topic::Outlook).unwrap().text;
     assert_eq!(text, "Autoscaler `web` set the replicas to 2. Its range is 1 to 2.");
     page.send(Intent::Select(Some(ObjectId::new("Deployment", "default", "web").into())));
@@ -231,8 +219,7 @@ fn placeholders_start_no_rollout_and_a_third_party_kind_is_explained() {
     page.play(200);
     let (label, action) = page.problems().remove(0).buttons.remove(0);
     assert_eq!(label, "Provide what is missing");
-    page.run(action.command().unwrap());
-    page.play(15);
+    page.run_for(action.command().unwrap(), 15);
     assert_eq!(page.ready("web"), 3);
     let sets = page.picture.objects.keys().filter(|id| id.kind == "ReplicaSet" && !id.is_system());
     assert_eq!(sets.count(), 1);

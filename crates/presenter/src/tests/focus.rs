@@ -1,6 +1,6 @@
 //! What a lesson's steps choose to show of the picture.
 
-use orrery_scenario::{Script, ScriptRunner};
+use orrery_scenario::Script;
 use orrery_view::focus::{Focus, Part};
 use orrery_view::player::{PlayerStep, PlayerView};
 
@@ -8,13 +8,8 @@ use crate::lesson::Lesson;
 
 /// Plays a narrated lesson, and returns a function from an index to that step.
 fn play(text: &str) -> impl Fn(usize) -> PlayerStep {
-    let (script, errors) = Script::parse(text);
-    assert_eq!(errors, []);
-    let mut runner = ScriptRunner::new(&script);
-    for step in &script.steps {
-        runner.play(step);
-    }
-    let lesson = Lesson::of(&script, &runner).unwrap().view(runner.session());
+    let runner = super::scripts::run(text);
+    let lesson = Lesson::of(&Script::parse(text).0, &runner).unwrap().view(runner.session());
     move |at| PlayerView::narrated(&lesson, at).unwrap().step
 }
 

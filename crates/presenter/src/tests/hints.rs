@@ -5,8 +5,7 @@ use orrery_diagnosis::hints::{RunHint, of_run};
 use super::*;
 
 fn hints(page: &mut Page, line: &str) -> Vec<RunHint> {
-    page.run(line);
-    page.play(2);
+    page.run_for(line, 2);
     let cluster = page.host.session.cluster();
     of_run(cluster, cluster.terminal().runs().newest_first().next().unwrap())
 }
@@ -16,8 +15,7 @@ fn follow_hint(page: &mut Page, line: &str) -> String {
     let found = hints(page, line);
     let [hint] = &found[..] else { panic!("{line}: {found:?}") };
     assert!(page.output.contains(&format!("hint: {}", hint.text[0])), "{:?}", page.output);
-    page.run(&hint.line);
-    page.play(60);
+    page.run_for(&hint.line, 60);
     last_output(page)
 }
 
@@ -34,8 +32,7 @@ fn assert_cured(page: &mut Page, line: &str, expected: &str) {
 fn a_call_from_the_wrong_place_is_repeated_where_it_arrives() {
     let mut page = Page::new();
     page.run("kubectl create deployment web --image=nginx");
-    page.run("kubectl create service nodeport web --tcp=80 --node-port=31000");
-    page.play(30);
+    page.run_for("kubectl create service nodeport web --tcp=80 --node-port=31000", 30);
     for target in ["localhost:31000", "web", "$(kubectl get svc web -o jsonpath={.spec.clusterIP})"]
     {
         let output = follow_hint(&mut page, &format!("curl -H 'A: b c' {target}"));

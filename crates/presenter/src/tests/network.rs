@@ -2,7 +2,7 @@
 
 use super::*;
 use orrery_view::network::{
-    NoEndpoints, PathHop, RequestOutcome, RuleMatch, RulesSync, ServiceSheet,
+    GridPod, NoEndpoints, PathHop, RequestOutcome, RuleMatch, RulesSync, ServiceSheet,
 };
 
 /// Returns a page with a Service's close-up open and an example's pods running.
@@ -18,6 +18,10 @@ fn sheet(page: &Page) -> &ServiceSheet {
     page.network.service.as_ref().unwrap()
 }
 
+fn endpoints(page: &Page) -> impl Iterator<Item = &GridPod> {
+    page.network.endpoints.iter().flat_map(|cell| &cell.pods)
+}
+
 /// Sends requests to the Service as its button does, and waits for the results.
 fn send(page: &mut Page) {
     page.perform(Intent::Run(sheet(page).send_command.clone()));
@@ -25,8 +29,7 @@ fn send(page: &mut Page) {
 
 /// Returns the English captions of the selected walkthrough.
 fn captions(page: &Page) -> Vec<String> {
-    let walkthrough = page.details().walkthrough.as_ref().unwrap();
-    walkthrough.steps.iter().map(|step| plain(&Lang::En.step(&step.content))).collect()
+    page.details().steps().iter().map(|step| plain(&Lang::En.step(&step.content))).collect()
 }
 
 #[test]
@@ -35,17 +38,10 @@ fn twenty_requests_spread_over_the_pods_of_a_service() {
     let web = sheet(&page);
     assert_eq!((web.id.name.as_str(), web.no_endpoints.as_ref(), web.ready), ("web", None, 3));
     assert!(web.send_command.starts_with("kubectl exec shop -- "), "{}", web.send_command);
-    let tiles = page.network.endpoints.iter().flat_map(|cell| &cell.pods);
-    assert_eq!(tiles.count(), 3);
+    assert_eq!(endpoints(&page).count(), 3);
     assert!(page.network.columns.iter().all(|column| column.rules == RulesSync::UpToDate));
     send(&mut page);
-    let received: Vec<u32> = page
-        .network
-        .endpoints
-        .iter()
-        .flat_map(|cell| &cell.pods)
-        .map(|tile| tile.received)
-        .collect();
+    let received: Vec<u32> = endpoints(&page).map(|tile| tile.received).collect();
     assert_eq!(received.iter().sum::<u32>(), 20);
     assert!(received.iter().all(|received| *received > 0), "{received:?}");
     let [request] = &page.network.requests[..] else { panic!("{:#?}", page.network.requests) };
@@ -125,8 +121,7 @@ spec:
     assert_eq!((&guard.allowed_peers[..], guard.allows_all), (&["app=cart".into()][..], false));
     send(&mut page);
     page.play(3);
-    let tiles = page.network.endpoints.iter().flat_map(|cell| &cell.pods);
-    let refused: Vec<_> = tiles.filter_map(|tile| tile.blocked_client.clone()).collect();
+    let refused: Vec<_> = endpoints(&page).filter_map(|tile| tile.blocked_client.clone()).collect();
     assert!(!refused.is_empty() && refused.iter().all(|client| client == "shop"), "{refused:?}");
     page.send(Intent::Select(Some(Subject::Request(page.network.requests[0].id))));
     assert_eq!(page.network.path.as_ref().unwrap().stopped_at, Some(PathHop::Target));
@@ -138,8 +133,7 @@ spec:
 fn client_pod_is_created_if_none_exists_and_deleted_afterwards() {
     let mut page = network_page("deployment");
     let line = "kubectl expose deployment storefront --port=80 --name=front";
-    page.run(line);
-    page.play(2);
+    page.run_for(line, 2);
     send(&mut page);
     let request = &page.network.requests[0];
     assert_eq!((request.from.as_str(), request.to.as_str()), ("caller", "front"));
@@ -166,8 +160,7 @@ fn shell_requests_are_attributed_to_its_pod() {
 #[test]
 fn the_close_up_shows_the_service_that_matters() {
     let mut page = network_page("caller");
-    page.run("kubectl expose deployment web --name=alias --port=81 --target-port=80");
-    page.play(2);
+    page.run_for("kubectl expose deployment web --name=alias --port=81 --target-port=80", 2);
     assert_eq!(sheet(&page).id.name, "alias");
     assert_eq!(sheet(&page).ports, ["81 → 80"]);
     page.run("kubectl exec shop -- wget -qO- web");
@@ -181,11 +174,9 @@ fn the_close_up_shows_the_service_that_matters() {
 #[test]
 fn requests_and_rules_are_shown_without_a_service() {
     let mut page = network_page("caller");
-    page.run("kubectl delete service web");
-    page.play(2);
+    page.run_for("kubectl delete service web", 2);
     assert_eq!(page.network.service, None);
-    let ip =
-        page.network.endpoints.iter().flat_map(|cell| &cell.pods).next().unwrap().pod.ip.clone();
+    let ip = endpoints(&page).next().unwrap().pod.ip.clone();
     page.run(&format!("kubectl exec shop -- wget -qO- {ip}"));
     page.send(Intent::Select(Some(Subject::Request(page.network.requests[0].id))));
     let path = page.network.path.clone().unwrap();

@@ -1,5 +1,8 @@
 //! The fake page that the tests share.
 
+use orrery_view::pod::PodId;
+use orrery_view::pod_detail::{CloseUp, PodDetail};
+
 use super::*;
 
 /// A fake page that stores the changes it receives.
@@ -15,6 +18,7 @@ pub(super) struct Page<H = Presenter> {
     pub network: NetworkView,
     pub raft: Arc<RaftView>,
     pub stream: StreamWindow,
+    pub lanes: Arc<orrery_view::timebar::LanesView>,
     pub output: Vec<String>,
     pub in_container: bool,
     pub flights: Vec<Flight>,
@@ -25,7 +29,8 @@ pub(super) struct Page<H = Presenter> {
     pub paused_notices: usize,
     pub editor: editing::Shown,
     pub app: app::Shown,
-    pub pod_details: pod_truth::Shown,
+    pub pod_details: BTreeMap<PodId, Arc<PodDetail>>,
+    pub close_up: Option<Arc<CloseUp>>,
     pub traffic: traffic::Shown,
 }
 
@@ -38,6 +43,21 @@ impl Page {
     pub(super) fn of(config: Config) -> Self {
         let mut page = Self::with_host(Presenter::with_library(config, library()));
         page.work();
+        page
+    }
+
+    /// Returns a page on which the three pods of the example `deployment` are ready.
+    pub(super) fn with_storefront() -> Self {
+        let mut page = Self::new();
+        page.apply("deployment");
+        page.play(10);
+        page
+    }
+
+    /// Returns a page on which the three pods of the Deployment `web` are ready.
+    pub(super) fn with_web() -> Self {
+        let mut page = Self::new();
+        page.run_for("kubectl create deployment web --image=nginx --replicas=3", 20);
         page
     }
 
@@ -86,6 +106,7 @@ impl<H: Host> Page<H> {
             network: NetworkView::default(),
             raft: Default::default(),
             stream: StreamWindow::default(),
+            lanes: Default::default(),
             output: Vec::new(),
             in_container: false,
             flights: Vec::new(),
@@ -95,7 +116,8 @@ impl<H: Host> Page<H> {
             paused_notices: 0,
             editor: editing::Shown::default(),
             app: app::Shown::default(),
-            pod_details: pod_truth::Shown::default(),
+            pod_details: BTreeMap::new(),
+            close_up: None,
             traffic: traffic::Shown::default(),
         }
     }
@@ -148,13 +170,10 @@ impl<H: Host> Page<H> {
     pub(super) fn drain(&mut self) {
         for change in self.host.changes() {
             self.log.iter_mut().for_each(|log| log.push(change.clone()));
-            self.pod_details.note(&change);
             match change {
                 Change::Picture(change) => self.picture.apply(change),
                 Change::Clock(clock) => self.clock = clock,
-                Change::Comparison(compared) => {
-                    self.comparison = compared.map(|compared| (*compared).clone());
-                }
+                Change::Comparison(compared) => self.comparison = compared.as_deref().cloned(),
                 Change::Inspector(view) => self.inspector = view.map(|view| (*view).clone()),
                 Change::Network(view) => self.network = (*view).clone(),
                 Change::App(view) => self.app.view = view,
@@ -164,6 +183,7 @@ impl<H: Host> Page<H> {
                     self.raft = raft;
                 }
                 Change::Stream(window) => self.stream = window,
+                Change::Lanes(lanes) => self.lanes = lanes,
                 Change::Flights(flights) => self.flights = flights,
                 Change::Player(player) => self.player = player,
                 Change::Overview(overview) => self.overview = overview,
@@ -171,6 +191,9 @@ impl<H: Host> Page<H> {
                 Change::Edited(file) => self.editor.edited.push(file.text),
                 Change::Review(review) => self.editor.review = Some(review),
                 Change::FixPreview(preview) => self.editor.preview = Some(preview),
+                Change::PodDetail(id, Some(detail)) => _ = self.pod_details.insert(id, detail),
+                Change::PodDetail(id, None) => _ = self.pod_details.remove(&id),
+                Change::CloseUp(close_up) => self.close_up = close_up,
                 Change::Step(step) => self.step = step,
                 Change::Notice(Notice::AppliedWhilePaused) => self.paused_notices += 1,
                 Change::Console(ConsoleChange::Clear) => self.output.clear(),
@@ -196,6 +219,12 @@ impl<H: Host> Page<H> {
 
     pub(super) fn run(&mut self, line: &str) {
         self.perform(Intent::Run(line.into()));
+    }
+
+    /// Runs a line, and plays so that it takes effect.
+    pub(super) fn run_for(&mut self, line: &str, seconds: u64) {
+        self.run(line);
+        self.play(seconds);
     }
 
     pub(super) fn open(&mut self, document: impl AsRef<str>) {
@@ -237,6 +266,16 @@ impl<H: Host> Page<H> {
     pub(super) fn next_step(&mut self) -> String {
         self.perform(Intent::Step { grain: StepSize::Message, back: false });
         self.caption()
+    }
+
+    /// Steps until a caption has `end`, and returns the captions.
+    pub(super) fn step_until(&mut self, end: &str) -> Vec<String> {
+        let mut captions = vec![self.next_step()];
+        while !self.caption().contains(end) {
+            captions.push(self.next_step());
+            assert!(captions.len() < 200, "{captions:#?}");
+        }
+        captions
     }
 
     pub(super) fn headline(&mut self, topic: &Topic) -> Option<Headline> {

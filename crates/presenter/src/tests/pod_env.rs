@@ -33,8 +33,7 @@ fn outdated_pod() -> Page {
     page.play(20);
     page.run(r#"kubectl patch configmap shop -p '{"data":{"b":"Sale"}}'"#);
     page.run(r#"kubectl patch secret shop -p '{"stringData":{"a":"rose"}}'"#);
-    page.run("kubectl label pod shop color=green --overwrite");
-    page.play(2);
+    page.run_for("kubectl label pod shop color=green --overwrite", 2);
     page
 }
 

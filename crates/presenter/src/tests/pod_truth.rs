@@ -1,30 +1,11 @@
 //! Seeded simulations that hold a pod's close-up against kubectl and against what happens next.
 
-use orrery_view::pod::PodId;
 use orrery_view::pod_detail::{
-    Action, BackOffKind, CloseUp, ContainerDetail, ContainerRole, ContainerState, PodDetail,
-    ProbeAnswer, ProbeState, VolumeKind,
+    Action, BackOffKind, CloseUp, ContainerDetail, ContainerRole, ContainerState, ProbeAnswer,
+    ProbeState, VolumeKind,
 };
 
 use super::*;
-
-/// The details that the page has.
-#[derive(Default)]
-pub(super) struct Shown {
-    details: BTreeMap<PodId, Arc<PodDetail>>,
-    close_up: Option<Arc<CloseUp>>,
-}
-
-impl Shown {
-    pub(super) fn note(&mut self, change: &Change) {
-        match change.clone() {
-            Change::PodDetail(id, Some(detail)) => _ = self.details.insert(id, detail),
-            Change::PodDetail(id, None) => _ = self.details.remove(&id),
-            Change::CloseUp(close_up) => self.close_up = close_up,
-            _ => {}
-        }
-    }
-}
 
 const SHOP: &str = "\
 apiVersion: v1
@@ -76,7 +57,7 @@ impl Page {
     }
 
     pub(super) fn close_up(&self) -> Arc<CloseUp> {
-        self.pod_details.close_up.clone().expect("a pod is zoomed")
+        self.close_up.clone().expect("a pod is zoomed")
     }
 
     pub(super) fn main_container(&self) -> ContainerDetail {
@@ -127,11 +108,11 @@ fn a_healthy_pod_shows_its_manifest_and_its_skipped_probes() {
     assert_eq!(main.probes[0].action, Action::Http { path: "/ready".into(), port: "8080".into() });
     assert_eq!(main.probes[0].results, [true; 10]);
 
-    assert!(page.pod_details.details.is_empty());
+    assert!(page.pod_details.is_empty());
     page.send(Intent::PodDetails(true));
-    assert_eq!(*page.pod_details.details[&view.pod.id], view.detail);
+    assert_eq!(*page.pod_details[&view.pod.id], view.detail);
     page.send(Intent::PodDetails(false));
-    assert!(page.pod_details.details.is_empty());
+    assert!(page.pod_details.is_empty());
 
     page.run("kubectl debug shop --image=busybox:1.37 --profile=general -- sleep 60");
     let roles: Vec<_> = page.close_up().detail.containers.iter().map(|it| it.role).collect();
@@ -229,8 +210,7 @@ fn a_deleted_pod_stops_as_planned_and_stays_in_the_close_up() {
         let mut page = shop(seed);
         assert_eq!(page.main_container().pre_stop, Some(Action::Sleep(SECOND * 5)));
         let grace = page.close_up().detail.termination.grace;
-        page.run("kubectl delete pod shop --wait=false");
-        page.play(2);
+        page.run_for("kubectl delete pod shop --wait=false", 2);
         let began = page.close_up().detail.termination.began.unwrap();
         assert_eq!(page.main_container().stop.unwrap().sigterm, None);
         assert_eq!(page.close_up().detail.containers[1].stop, None, "the sidecar waits");
@@ -341,11 +321,11 @@ fn pending_static_and_stand_in_pods_have_a_close_up() {
 
     let script = "cluster bare\nnodes 120\n$ kubectl run shop --image=nginx\nwait 5s\n";
     page.open(script);
-    assert_eq!(page.pod_details.close_up, None);
+    assert_eq!(page.close_up, None);
     page.send(Intent::PodDetails(true));
     page.zoom_to("shop");
     assert!(page.close_up().remark[0].starts_with("A stand-in kubelet"));
-    assert!(page.main_container().cpu.used.is_none() && page.pod_details.details.is_empty());
+    assert!(page.main_container().cpu.used.is_none() && page.pod_details.is_empty());
 }
 
 #[test]

@@ -89,11 +89,13 @@ fn the_form_writes_a_profile_and_saves_nothing_beside_an_invalid_value() {
     assert!(page.toasts(invalid).concat().contains("orrery.sim/status: invalid value"));
     assert_eq!(page.host.session.commands().len(), before);
 
-    page.host.send(Intent::WriteProfile(shop(), vec![calls]));
-    let opened = page.host.changes().into_iter().find_map(|change| match change {
-        Change::Open(file) => Some(file.text),
-        _ => None,
-    });
+    let opened =
+        page.record(Intent::WriteProfile(shop(), vec![calls])).into_iter().find_map(|change| {
+            match change {
+                Change::Open(file) => Some(file.text),
+                _ => None,
+            }
+        });
     let text = opened.unwrap();
     assert!(text.contains("memory: 20Mi"), "{text}");
     apply(&mut page, &text);

@@ -110,10 +110,7 @@ fn time_stands_still_if_only_skipped_events_follow() {
 #[test]
 fn crashed_member_stays_down_until_it_is_started() {
     let mut page = Page::in_raft(Config::teaching(7));
-    let leader = |page: &Page| {
-        let leader = page.raft.members.iter().find(|member| member.role == RaftRole::Leader);
-        leader.map(|member| member.name.clone())
-    };
+    let leader = |page: &Page| page.raft.leader().map(|member| member.name.clone());
     let old = leader(&page).expect("a leader was elected");
     page.perform(Intent::Raft(RaftAction::Member(old.clone(), MemberAction::Crash)));
     assert_eq!(page.caption(), format!("You crashed etcd on {old}"));

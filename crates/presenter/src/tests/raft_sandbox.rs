@@ -12,39 +12,23 @@ pub(super) fn split(page: &mut Page) {
     page.send(Intent::Raft(RaftAction::Groups(page.raft.split().into())));
 }
 
-/// Steps until a caption has `end`, and returns the captions.
-pub(super) fn step_until(page: &mut Page, end: &str) -> Vec<String> {
-    let mut captions = vec![page.next_step()];
-    while !page.caption().contains(end) {
-        captions.push(page.next_step());
-        assert!(captions.len() < 200, "{captions:#?}");
-    }
-    captions
-}
-
 fn reloaded(page: &Page) -> Page {
     Page::opened(page.save(OpenAt::Resume).hash)
 }
 
-fn ready_lane(page: &mut Page) -> Vec<orrery_view::timebar::ReadyPoint> {
-    page.host.derived.history.view(&page.host.session, false).ready.clone()
-}
-
 #[test]
 fn the_sandbox_and_the_cluster_outlast_other_views_and_a_reload() {
-    let mut page = Page::new();
-    page.apply("deployment");
-    page.play(10);
+    let mut page = Page::with_storefront();
     let cluster = page.host.report();
-    let lane = ready_lane(&mut page);
+    let lane = page.lanes.ready.clone();
     page.send(Intent::Bench(true));
     page.perform(Intent::Troupe(SandboxMembers::Alone(5)));
     page.perform(Intent::Raft(RaftAction::Write));
-    step_until(&mut page, "Response");
+    page.step_until("Response");
     page.perform(Intent::Step { grain: StepSize::Message, back: true });
     let experiment = page.host.report();
     page.perform(Intent::Bench(false));
-    assert_eq!(ready_lane(&mut page), lane);
+    assert_eq!(page.lanes.ready, lane);
     for mut page in [reloaded(&page), page] {
         for (intent, expected) in [
             (Intent::Bench(true), &experiment),
@@ -66,8 +50,8 @@ fn an_opened_link_has_the_history_of_its_ready_pods() {
     let mut page = Page::new();
     page.apply("deployment");
     page.play(30);
-    let watched = ready_lane(&mut page).pop().unwrap();
-    let opened = ready_lane(&mut reloaded(&page));
+    let watched = page.lanes.ready.last().unwrap();
+    let opened = reloaded(&page).lanes.ready.clone();
     assert!(opened.iter().any(|point| point.wanted == 3 && point.ready == 0), "{opened:?}");
     let last = opened.last().unwrap();
     assert!(last.ready == 3 && last.at.abs_diff(watched.at).as_secs() < 2, "{opened:?}");
@@ -81,7 +65,7 @@ fn the_heartbeats_before_a_timeout_are_one_step_unless_all_are_wanted() {
         };
         let mut page = sandbox(1, members);
         split(&mut page);
-        let captions = step_until(&mut page, "timer runs out");
+        let captions = page.step_until("timer runs out");
         assert_eq!(rounds(&captions), 1, "{captions:#?}");
         assert!(captions.iter().any(|it| it.starts_with("This step folds")), "{captions:#?}");
         for caption in captions.iter().rev().skip(1) {
@@ -89,7 +73,7 @@ fn the_heartbeats_before_a_timeout_are_one_step_unless_all_are_wanted() {
             assert_eq!(page.caption(), *caption);
         }
         page.send(Intent::ShowRepeats(true));
-        assert!(rounds(&step_until(&mut page, "timer runs out")) >= 7);
+        assert!(rounds(&page.step_until("timer runs out")) >= 7);
     }
 }
 
@@ -149,7 +133,7 @@ fn a_write_travels_from_the_client_and_its_answer_back() {
     page.perform(Intent::Raft(RaftAction::Write));
     assert_eq!(page.raft.client_member, Some(2));
     assert_eq!(arrival(&page), (CLIENT, 2, "x=1".into()));
-    step_until(&mut page, "Response");
+    page.step_until("Response");
     assert_eq!(arrival(&page), (2, CLIENT, "OK".into()));
     page.perform(Intent::Step { grain: StepSize::Message, back: true });
     assert_eq!(page.raft.client_messages.len(), 1);
@@ -206,8 +190,8 @@ fn export_gives_the_cluster_behind_the_sandbox_also_after_a_reload() {
 fn no_member_is_highlighted_while_only_timers_advance() {
     let mut page = sandbox(1, 3);
     page.perform(Intent::Raft(RaftAction::Member("m3".into(), MemberAction::Crash)));
-    step_until(&mut page, "Time passes");
+    page.step_until("Time passes");
     assert!(page.step.parts.is_empty());
-    step_until(&mut page, "runs out");
+    page.step_until("runs out");
     assert_eq!(page.step.parts.len(), 1);
 }

@@ -2,7 +2,7 @@
 
 use orrery_view::raft::WriteOutcome;
 
-use super::raft_sandbox::{sandbox, split, step_until};
+use super::raft_sandbox::{sandbox, split};
 use super::*;
 
 fn listed(page: &Page) -> Vec<String> {
@@ -19,12 +19,12 @@ fn a_write_to_the_minority_is_named_as_lost_and_rewinds() {
     split(&mut page);
     page.perform(Intent::Raft(RaftAction::Write));
     let proposed = page.clock.position;
-    step_until(&mut page, "The write x=1 is lost");
+    page.step_until("The write x=1 is lost");
     assert_eq!(page.raft.lost_entries().len(), 1);
     page.perform(Intent::Raft(RaftAction::Write));
-    step_until(&mut page, "Response");
+    page.step_until("Response");
     page.send(Intent::Fault(Fault::HealAll));
-    step_until(&mut page, "That removes the lost write x=1.");
+    page.step_until("That removes the lost write x=1.");
     assert_eq!(listed(&page), ["x=1 lost", "x=2 committed"]);
     page.seek(SeekTo::Position(proposed));
     assert_eq!(listed(&page), ["x=1 pending"]);
@@ -40,7 +40,7 @@ fn a_write_that_has_timed_out_can_still_commit() {
     page.play(6);
     assert_eq!(listed(&page), ["x=1 timed out, may still commit"]);
     page.send(Intent::Raft(RaftAction::Member("m1".into(), MemberAction::Start)));
-    step_until(&mut page, "x=1 takes effect although it has timed out");
+    page.step_until("x=1 takes effect although it has timed out");
     assert_eq!(listed(&page), ["x=1 timed out, but committed"]);
 }
 
@@ -50,8 +50,7 @@ fn a_write_is_refused_before_its_proposal_or_when_it_is_applied() {
     page.run("etcdctl put '' 1");
     assert_eq!(page.caption(), "etcd refuses the write =1 (etcdserver: key is not provided).");
     page.play(1);
-    page.run("etcdctl put a 1 --lease=1f");
-    page.play(1);
+    page.run_for("etcdctl put a 1 --lease=1f", 1);
     assert_eq!(listed(&page)[1], "a=1 refused (etcdserver: requested lease not found)");
 }
 

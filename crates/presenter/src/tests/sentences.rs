@@ -5,9 +5,7 @@ use orrery_view::node::ComponentState;
 use super::*;
 
 fn web_on_a_stopped_node() -> Page {
-    let mut page = Page::new();
-    page.run("kubectl create deployment web --image=nginx --replicas=3");
-    page.play(20);
+    let mut page = Page::with_web();
     page.send(Intent::Select(Some(web())));
     page.send(Intent::Fault(Fault::StopHost("node-2".into())));
     page
@@ -51,8 +49,7 @@ fn kube_proxy_lacks_a_pod_only_if_there_is_none() {
         assert_ne!(proxy(&page), ComponentState::NoPod);
         page.perform(Intent::SkipAhead(Duration::from_millis(50)));
     }
-    page.run("kubectl delete daemonset kube-proxy -n kube-system");
-    page.play(40);
+    page.run_for("kubectl delete daemonset kube-proxy -n kube-system", 40);
     assert_eq!(proxy(&page), ComponentState::NoPod);
 }
 
@@ -107,14 +104,12 @@ fn a_pod_that_does_not_fit_is_offered_the_cordoned_node() {
     let mut page = Page::new();
     page.run("kubectl cordon node-1 && kubectl create deployment web --image=nginx --replicas=0");
     page.run("kubectl set resources deploy/web --requests=cpu=1500m");
-    page.run("kubectl scale deploy/web --replicas=3");
-    page.play(20);
+    page.run_for("kubectl scale deploy/web --replicas=3", 20);
     let blocks = page.host.panel(&Topic::Diagnosis(web()), Lang::En).blocks;
     let Block::Headline(fix) = &blocks[2] else { panic!("{blocks:#?}") };
     assert!(fix.text.starts_with("Node `node-1` is cordoned, so it accepts no pod."), "{fix:?}");
     assert_eq!(fix.buttons[0].0, "Uncordon node-1");
-    page.run(fix.buttons[0].1.command().unwrap());
-    page.play(20);
+    page.run_for(fix.buttons[0].1.command().unwrap(), 20);
     assert_eq!(page.ready("web"), 3);
 }
 
@@ -144,12 +139,9 @@ fn a_link_opens_with_the_same_colors() {
 
 #[test]
 fn a_workload_is_not_called_ready_during_its_rollout() {
-    let mut page = Page::new();
-    page.run("kubectl create deployment web --image=nginx --replicas=3");
-    page.play(20);
+    let mut page = Page::with_web();
     page.send(Intent::Select(Some(web())));
-    page.run("kubectl set image deploy/web nginx=httpd");
-    page.play(1);
+    page.run_for("kubectl set image deploy/web nginx=httpd", 1);
     let answer = |page: &Page| page.details().answer.clone().unwrap();
     assert_eq!(answer(&page), Explanation::RollingOut(1, 3, 3));
     page.play(60);
@@ -202,10 +194,8 @@ fn a_command_in_a_narrated_lesson_runs_until_it_times_out() {
 fn a_drain_that_a_budget_blocks_says_so_and_can_be_stopped() {
     let mut page = Page::new();
     page.run("kubectl create deployment web --image=nginx --replicas=3");
-    page.run("kubectl create pdb web --selector=app=web --min-available=3");
-    page.play(20);
-    page.run("kubectl drain node-1 --ignore-daemonsets");
-    page.play(32);
+    page.run_for("kubectl create pdb web --selector=app=web --min-available=3", 20);
+    page.run_for("kubectl drain node-1 --ignore-daemonsets", 32);
     let node = page.host.panel(&Topic::Diagnosis(Subject::node("node-1")), Lang::En).blocks;
     assert!(format!("{node:?}").contains("kubectl uncordon node-1"), "{node:#?}");
     let mut head = page.headline(&Topic::Outlook).unwrap();

@@ -39,8 +39,7 @@ fn reports(page: &mut Page) -> Vec<String> {
     let mut query = StreamQuery { count: 1000, ..StreamQuery::default() };
     query.filter.kinds.extend([RecordKind::Command]);
     page.perform(Intent::Stream(query));
-    let lanes = page.host.derived.history.view(&page.host.session, false);
-    let events = lanes.markers.iter().map(|marker| &marker.deed);
+    let events = page.lanes.markers.iter().map(|marker| &marker.deed);
     let listed = events.filter(|event| page.stream.rows.iter().any(|row| row.deed == **event));
     listed.map(|event| plain(&Lang::En.event(event))).collect()
 }
@@ -121,8 +120,7 @@ fn a_write_belongs_to_the_command_of_its_own_shell() {
     let mut page = Page::new();
     let slow = "kubectl version; sleep 8; kubectl create configmap late";
     page.run(slow);
-    page.run(WATCH);
-    page.play(10);
+    page.run_for(WATCH, 10);
     page.send(Intent::Select(Some(ObjectId::new("ConfigMap", "default", "late").into())));
     let causes = &page.details().causes;
     assert_eq!(causes[0].event(), Some(&ActivityEvent::Ran(slow.into())));

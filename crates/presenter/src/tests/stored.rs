@@ -74,8 +74,7 @@ fn every_command_that_reaches_the_api_server_shows() {
     let mut wrong = Vec::new();
     for row in COMMANDS.lines() {
         let [line, expected, part] = Vec::from_iter(row.split(" | "))[..] else { panic!("{row}") };
-        page.run(line);
-        page.play(8);
+        page.run_for(line, 8);
         let stored = &page.host.derived.stored;
         let drawn = figures(&stored.contents, Lang::En, (800.0, 300.0));
         let said = stored.command.iter().map(|command| sentence(command, Lang::En));
@@ -93,8 +92,7 @@ fn every_command_that_reaches_the_api_server_shows() {
 #[test]
 fn the_last_command_follows_rewinding_and_branches() {
     let mut page = Page::new();
-    page.run("kubectl get nodes");
-    page.play(1);
+    page.run_for("kubectl get nodes", 1);
     let after_read = page.clock.position - 1;
     page.run("kubectl create ns a");
     page.seek(SeekTo::Position(after_read));
@@ -111,8 +109,7 @@ fn the_last_command_follows_rewinding_and_branches() {
 fn the_requests_of_another_shell_are_not_the_last_commands() {
     let mut page = Page::new();
     page.run("for i in $(seq 90); do kubectl create configmap c$i; sleep 1; done");
-    page.run("sleep 3; kubectl get nodes");
-    page.play(5);
+    page.run_for("sleep 3; kubectl get nodes", 5);
     assert_eq!(label(&page), "read 6 Nodes");
 }
 
@@ -149,8 +146,7 @@ fn a_challenge_shows_neither_its_set_up_nor_its_cause() {
 #[test]
 fn a_cluster_at_rest_sends_nothing() {
     let mut page = Page::new();
-    page.run("kubectl create deployment web --image=nginx");
-    page.play(30);
+    page.run_for("kubectl create deployment web --image=nginx", 30);
     let before = page.host.derived.stored.contents.clone();
     page.play(30);
     assert!(std::sync::Arc::ptr_eq(&before, &page.host.derived.stored.contents));
@@ -159,10 +155,8 @@ fn a_cluster_at_rest_sends_nothing() {
 #[test]
 fn deleted_pods_do_not_displace_their_workload() {
     let mut page = Page::new();
-    page.run("kubectl create deployment web --image=nginx --replicas=10");
-    page.play(10);
-    page.run("kubectl delete pods --all --wait=false");
-    page.play(10);
+    page.run_for("kubectl create deployment web --image=nginx --replicas=10", 10);
+    page.run_for("kubectl delete pods --all --wait=false", 10);
     let all = figures(&page.host.derived.stored.contents, Lang::En, (330.0, 120.0));
     for wanted in ["Deployment web", "deleted"] {
         assert!(all.iter().any(|it| it.label.contains(wanted)), "{wanted}");

@@ -132,8 +132,7 @@ fn the_picture_and_the_effects_hold_against_the_cluster() {
     for seed in seeds("STORED", 4) {
         let mut page = Page::of(Config::teaching(seed));
         let mut rng = Rng::new(seed);
-        page.run("kubectl create namespace team");
-        page.play(1);
+        page.run_for("kubectl create namespace team", 1);
         for _ in 0..30 {
             let (line, id) = random_command(&mut rng);
             let generation = |all: &Objects| all.get(&id).map(|it| it.meta().generation);
@@ -172,12 +171,10 @@ fn the_picture_and_the_effects_hold_against_the_cluster() {
 #[test]
 fn objects_and_pods_beyond_the_limits_are_counted() {
     let mut page = Page::new();
-    page.run("kubectl create deployment app-0 --image=nginx --replicas=160");
-    page.play(15);
+    page.run_for("kubectl create deployment app-0 --image=nginx --replicas=160", 15);
     assert_fits(&page.host.derived.stored.contents);
     assert_eq!(page.host.derived.stored.contents.objects[0].children[0].left_out, 10);
-    page.run("for i in $(seq 210); do kubectl create configmap c$i; done");
-    page.play(30);
+    page.run_for("for i in $(seq 210); do kubectl create configmap c$i; done", 30);
     assert_eq!(page.host.derived.stored.contents.left_out, 11);
     assert_fits(&page.host.derived.stored.contents);
 }

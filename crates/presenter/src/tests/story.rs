@@ -242,8 +242,7 @@ fn the_sentence_on_the_state_counts_the_ready_pods() {
             };
             assert!(text(&page).starts_with(&expected), "{}", text(&page));
         }
-        page.run("kubectl set image deployment/web nginx=nginx:no-such-tag");
-        page.play(15);
+        page.run_for("kubectl set image deployment/web nginx=nginx:no-such-tag", 15);
         let stuck = text(&page);
         assert!(
             stuck.contains("0 new and 4 old are ready") && stuck.contains("ImagePull"),

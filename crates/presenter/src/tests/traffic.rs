@@ -14,7 +14,6 @@ pub(super) struct Shown {
     pub requests: RequestsView,
     rollouts: Arc<Rollouts>,
     pub failure: Option<Arc<FailureView>>,
-    in_lane: u64,
     replayed: Option<(u64, u64)>,
 }
 
@@ -25,7 +24,6 @@ impl Shown {
             Change::Requests(requests) => self.requests = requests,
             Change::Rollouts(rollouts) => self.rollouts = rollouts,
             Change::Failure(failure) => self.failure = failure,
-            Change::Lanes(lanes) => self.in_lane = lanes.requests.failed(),
             Change::Notice(Notice::Replayed(before, after)) => {
                 self.replayed = Some((before, after))
             }
@@ -170,10 +168,10 @@ fn a_stale_rule_is_drawn_on_one_clock_and_a_sleep_fixes_it() {
     let text = manifest("", PROBE);
     let mut page = open(&text, "", RESTART);
     let (failed, end) = (page.traffic.requests.failed, page.clock.time);
-    assert!(failed > 5 && page.traffic.in_lane == failed, "{failed}");
+    assert!(failed > 5 && page.lanes.requests.failed() == failed, "{failed}");
 
     let failure = page.show_failure(2);
-    assert!(page.traffic.requests.failed <= 2 && page.traffic.in_lane == failed);
+    assert!(page.traffic.requests.failed <= 2 && page.lanes.requests.failed() == failed);
     let stream = page.traffic.view.stream.clone().unwrap();
     assert_eq!(stream.rules, Some(("".into(), true)));
     assert_eq!(stream.backends.iter().filter(|it| it.is_in_rules && !it.is_endpoint).count(), 1);

@@ -62,6 +62,14 @@ fn shop(script: &str) -> Page {
     page
 }
 
+/// Opens the shop with traffic to `api`, a minute after the database got an annotation.
+fn with_faulty_database(annotation: &str) -> Page {
+    shop(&format!(
+        "$ kubectl annotate pods -l app=db orrery.sim/{annotation}\nwait 60s\n\
+         $ traffic start api\nwait 3s"
+    ))
+}
+
 pub(super) fn stream(page: &Page) -> StreamView {
     page.traffic.view.stream.clone().unwrap()
 }
@@ -79,8 +87,7 @@ fn sheet(page: &mut Page, service: &str) -> ServiceSheet {
 /// Presses the first repair of a failure, and checks that requests stop failing.
 fn assert_repairs(page: &mut Page, failure: &FailureView) {
     let RepairAction::Run(line) = &failure.repairs[0].action else { panic!("{failure:#?}") };
-    page.run(line);
-    page.play(60);
+    page.run_for(line, 60);
     let before = page.traffic.requests.clone();
     page.play(3);
     assert_eq!(page.traffic.requests.failed, before.failed);
@@ -94,8 +101,7 @@ fn every_path_of_an_ingress_is_drawn_and_can_fail() {
     assert!(services.iter().map(|it| it.name.as_str()).eq(["api", "web"]));
     assert!(backends.iter().filter(|it| it.answered > 0).map(|it| it.route).eq([0, 1]));
 
-    page.run("kubectl scale deployment web --replicas=0");
-    page.play(10);
+    page.run_for("kubectl scale deployment web --replicas=0", 10);
     let failures = page.traffic.requests.dots.iter().filter(|dot| dot.has_failed);
     assert_eq!(failures.map(|dot| dot.route).min(), Some(Some(1)));
     let failure = latest_failure(&mut page);
@@ -124,10 +130,7 @@ fn a_failure_leads_to_the_database_its_line_and_a_repair() {
 
 #[test]
 fn a_database_out_of_memory_shows_its_limit() {
-    let mut page = shop(
-        "$ kubectl annotate pods -l app=db orrery.sim/memory=1Gi\nwait 60s\n\
-         $ traffic start api\nwait 3s",
-    );
+    let mut page = with_faulty_database("memory=1Gi");
     let failure = latest_failure(&mut page);
     assert_eq!(failure.cause[0], "`api` could not reach `db`, whose pod ran out of memory.");
     let root = failure.root_cause.as_ref().unwrap();
@@ -137,10 +140,7 @@ fn a_database_out_of_memory_shows_its_limit() {
 
 #[test]
 fn a_crash_by_an_annotation_is_repaired_by_its_removal() {
-    let mut page = shop(
-        "$ kubectl annotate pods -l app=db orrery.sim/exit-code=1\nwait 60s\n\
-         $ traffic start api\nwait 3s",
-    );
+    let mut page = with_faulty_database("exit-code=1");
     let failure = latest_failure(&mut page);
     assert_eq!(failure.cause[0], "`api` could not reach `db`, whose container had exited.");
     let steps = &failure.root_cause.as_ref().unwrap().steps;
@@ -150,10 +150,7 @@ fn a_crash_by_an_annotation_is_repaired_by_its_removal() {
 
 #[test]
 fn an_injected_crash_is_explained_and_repaired_in_the_present() {
-    let mut page = shop(
-        "$ kubectl annotate pods -l app=db orrery.sim/exit-code=134\nwait 60s\n\
-         $ traffic start api\nwait 3s",
-    );
+    let mut page = with_faulty_database("exit-code=134");
     assert_eq!(page.problems()[0].title, "You crashed `db`");
     page.perform(Intent::Select(Some(Subject::Failure(page.traffic.requests.last_failure))));
     let failure = page.traffic.failure.clone().unwrap();
@@ -171,8 +168,7 @@ fn a_degraded_request_names_its_optional_call() {
     page.perform(Intent::Select(Some(Subject::Degraded)));
     assert!(page.inspector.is_none() && page.traffic.requests.degraded == 0);
 
-    page.run("kubectl scale deployment api --replicas=0");
-    page.play(15);
+    page.run_for("kubectl scale deployment api --replicas=0", 15);
     assert!(page.traffic.requests.failed == 0 && page.traffic.requests.degraded > 0);
     page.perform(Intent::Select(Some(Subject::Degraded)));
     let request = page.traffic.failure.clone().unwrap();
@@ -265,8 +261,7 @@ fn the_menu_has_the_entry_points_first_and_the_database_last() {
     let names: Vec<_> = targets.iter().map(|it| &it.start["traffic start ".len()..]).collect();
     assert_eq!(names, ["ingress/shop", "httproute/site", "web", "api", "db"]);
     assert!(targets[4].only_connects);
-    page.run(&targets[4].start);
-    page.play(2);
+    page.run_for(&targets[4].start, 2);
     assert!(page.traffic.requests.answered > 40 && page.traffic.requests.failed == 0);
 }
 
@@ -278,8 +273,7 @@ fn the_offered_rate_makes_the_autoscaler_add_a_replica() {
     );
     let before = stream(&page).autoscalers[0].clone();
     assert!(before.target == 70 && before.load.unwrap() < 70 && before.replicas == 1, "{before:?}");
-    page.run(&stream(&page).restart(before.crossing_rate.unwrap(), 0));
-    page.play(75);
+    page.run_for(&stream(&page).restart(before.crossing_rate.unwrap(), 0), 75);
     assert!(stream(&page).autoscalers[0].replicas > 1);
 }
 

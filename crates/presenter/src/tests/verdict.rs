@@ -51,8 +51,7 @@ fn live_objects_and_admission_decide() {
     let exported = object("ConfigMap", "name: a, resourceVersion: '5'", "");
     assert!(is_applied(&mut page, &exported));
     assert!(!is_applied(&mut page, &exported));
-    page.run("kubectl create quota few --hard=pods=2");
-    page.play(5);
+    page.run_for("kubectl create quota few --hard=pods=2", 5);
     assert!(!is_applied(&mut page, &(pod("name: b") + &pod("name: c"))));
     page.run("kubectl label ns kube-public pod-security.kubernetes.io/enforce=restricted");
     assert!(!is_applied(&mut page, &pod("name: a, namespace: kube-public")));
@@ -79,8 +78,7 @@ fn the_verdict_follows_commands_and_seeks_and_is_otherwise_not_sent_again() {
     let before = page.host.session.cluster().moment().position;
     assert_eq!(page.edit(&pod("name: a, namespace: a")).verdict, Verdict::Refused);
     assert_eq!(page.host.session.cluster().state_hash(), state);
-    page.run("kubectl create namespace a");
-    page.play(2);
+    page.run_for("kubectl create namespace a", 2);
     assert_eq!(page.editor.review.take().unwrap().verdict, Verdict::Accepted);
     page.play(20);
     assert_eq!(page.editor.review, None);

@@ -36,9 +36,7 @@ fn command_is_traced_step_by_step() {
 
 #[test]
 fn causes_stay_while_rewinding_along_them() {
-    let mut page = Page::new();
-    page.apply("deployment");
-    page.play(10);
+    let mut page = Page::with_storefront();
     let pod = page.picture.pods.values().find(|pod| pod.namespace == "default").unwrap().subject();
     page.send(Intent::Select(Some(pod)));
     let causes = page.inspector.clone().unwrap().causes;

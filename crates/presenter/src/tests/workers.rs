@@ -51,11 +51,9 @@ fn the_buttons_of_a_component_show_its_work() {
         (Topic::Infrastructure(subject(Part::Proxy)), "kube-proxy-"),
         (Topic::NoLogs(subject(Part::Runtime)), "Started containerd.service"),
     ] {
-        let blocks = page.host.panel(&topic, Lang::En).blocks;
-        let Block::Headline(head) = &blocks[0] else { panic!("{blocks:?}") };
-        let Some((_, ButtonAction::Send(intent))) = head.buttons.last() else { panic!("{head:?}") };
+        let (_, button) = page.headline(&topic).unwrap().buttons.pop().unwrap();
         page.output.clear();
-        page.perform(intent.clone());
+        page.press(&button);
         assert!(page.output.iter().any(|line| line.contains(expected)), "{:?}", page.output);
     }
 }
@@ -100,8 +98,7 @@ fn a_drill_hides_which_component_is_down() {
 fn components_take_part_in_traces() {
     let mut page = Page::new();
     page.run("kubectl create deployment web --image=nginx");
-    page.run("kubectl expose deployment web --port=80");
-    page.play(10);
+    page.run_for("kubectl expose deployment web --port=80", 10);
     page.run("kubectl run client --image=busybox --restart=Never -i -- wget -qO- web");
     let mut parts = |command| {
         page.send(Intent::Select(Some(Subject::Command(command))));

@@ -3,13 +3,14 @@
 use orrery_cluster::{Payload, Session};
 use orrery_i18n::Lang;
 use orrery_machines::drills::DRILLS;
-use orrery_scenario::{Script, ScriptRunner};
+use orrery_scenario::ScriptRunner;
 use orrery_view::pod::PodView;
 use orrery_view::story::plain;
 use orrery_view::subject::ObjectId;
 
 use crate::inspector::{InspectContext, object};
 use crate::map::picture::PictureTracker;
+use crate::tests::scripts::{play, run};
 use crate::timebar::History;
 
 /// One pod per node, and a restart of node-3 that is the last thing to happen before the fault.
@@ -29,20 +30,6 @@ const THREE_MASTERS: &str = "cluster kubeadm\nmasters 3\nnodes 3\n\
     $ kubectl create deployment web --image=nginx --replicas=3\n\
     $ kubectl run crash --image=busybox --overrides='{\"spec\":{\"nodeName\":\"node-1\"}}' -- false\n\
     wait 20s\npower off node-2";
-
-/// Plays the steps of `text` that follow `before`, which `runner` has played.
-fn play(runner: &mut ScriptRunner, before: &str, text: &str) {
-    let (script, errors) = Script::parse(&format!("{before}\n{text}"));
-    assert_eq!(errors, []);
-    let played = Script::parse(before).0.steps.len();
-    script.steps[played..].iter().for_each(|step| _ = runner.play(step));
-}
-
-fn run(text: &str) -> ScriptRunner {
-    let mut runner = ScriptRunner::new(&Script::parse(text).0);
-    play(&mut runner, "", text);
-    runner
-}
 
 struct Inspected {
     session: Session,

@@ -8,6 +8,10 @@ use orrery_view::story::plain;
 
 /// Runs each line for its number of seconds on a booted cluster, and returns the last one's trace.
 fn trace(lines: &[(&str, u64)]) -> WalkthroughView {
+    trace_of(lines.len() - 1, lines)
+}
+
+fn trace_of(line: usize, lines: &[(&str, u64)]) -> WalkthroughView {
     let mut session = Session::new(Config::teaching(7));
     let play = |session: &mut Session, seconds| {
         session.play(session.cluster().now() + Duration::from_secs(seconds), u64::MAX);
@@ -22,7 +26,7 @@ fn trace(lines: &[(&str, u64)]) -> WalkthroughView {
         session.execute(command);
         play(&mut session, *seconds);
     }
-    let mut trace = CommandTrace::new(&session, session.commands().len() - 1).unwrap();
+    let mut trace = CommandTrace::new(&session, line).unwrap();
     trace.update(&session);
     trace.view()
 }
@@ -167,19 +171,11 @@ fn crash_loop_is_one_step() {
 #[test]
 fn later_command_has_its_own_trace() {
     let delete = ("kubectl delete pod --all --wait=false", 30);
-    let ([first, _], both) = ([WEB, delete], trace(&[WEB, delete]));
+    let both = trace(&[WEB, delete]);
     assert!(captions(&both).starts_with(
         "kubectl sends a request to the API server\nThe API server on master-2 checks"
     ));
     assert!(captions(&both).contains("agree to delete 2 Pods"));
-    let mut session = Session::new(Config::teaching(7));
-    session.play(session.cluster().now() + Duration::from_secs(20), u64::MAX);
-    for (line, seconds) in [first, delete] {
-        session.execute(Command::Type { line: line.to_owned() });
-        session.play(session.cluster().now() + Duration::from_secs(seconds), u64::MAX);
-    }
-    let mut deployment = CommandTrace::new(&session, 0).unwrap();
-    deployment.update(&session);
-    let steps = captions(&deployment.view());
+    let steps = captions(&trace_of(0, &[WEB, delete]));
     assert!(steps.ends_with("The kubelets report 2 Pods as Running"), "{steps}");
 }

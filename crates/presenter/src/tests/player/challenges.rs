@@ -1,6 +1,6 @@
 //! Tests that a challenge is one screen, and that all that is typed on it counts.
 
-use orrery_scenario::{Script, ScriptRunner};
+use orrery_scenario::Script;
 use orrery_view::grading::{Grade, TaskState};
 
 use super::grading::grades;
@@ -158,11 +158,6 @@ const AFTER_THE_FIX: [[&str; 4]; 5] = [
 fn what_an_explanation_says_of_later_changes_is_true() {
     for [name, change, command, expected] in AFTER_THE_FIX {
         let text = format!("{}beat\nask $ {command}\n$ {change}\n", script(name));
-        let lesson = Script::parse(&text).0;
-        let mut runner = ScriptRunner::new(&lesson);
-        for step in &lesson.steps {
-            runner.play(step);
-        }
-        assert_eq!(runner.answer(), Some(expected), "{name}");
+        assert_eq!(scripts::run(&text).answer(), Some(expected), "{name}");
     }
 }
