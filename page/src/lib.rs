@@ -71,10 +71,12 @@ mod walkthrough;
 mod widgets;
 mod workspace;
 
-use leptos::mount::mount_to;
+use leptos::mount::{UnmountHandle, mount_to};
 use leptos::prelude::*;
+use leptos::tachys::view::Mountable;
 use leptos::task::spawn_local_scoped_with_cancellation;
 use wasm_bindgen::closure::Closure;
+use web_sys::HtmlElement;
 
 use orrery_protocol::remote::DEFAULT_SEED;
 use orrery_protocol::worker::Router;
@@ -90,11 +92,20 @@ use page::Page;
 pub async fn start() {
     let examples = engine::text("examples").await;
     let Some(body) = document().body() else { return };
-    panic::install();
-    let mounted = mount_to(body, move || view! { <App examples=examples/> });
+    let mounted = mount_with(body, examples);
     let unmount = Closure::once_into_js(move || drop(mounted));
     // `index.html` defines this object. Without it, the page stays mounted.
     let _ = js_sys::Reflect::set(&dom::get(&window(), "orrery"), &"unmount".into(), &unmount);
+}
+
+/// Mounts the page in `parent`, without examples. Other programs call it; the page does not.
+pub fn mount(parent: HtmlElement) -> UnmountHandle<impl Mountable> {
+    mount_with(parent, None)
+}
+
+fn mount_with(parent: HtmlElement, examples: Option<String>) -> UnmountHandle<impl Mountable> {
+    panic::install();
+    mount_to(parent, move || view! { <App examples=examples/> })
 }
 
 /// The root component: the page with the cluster that the URL specifies.
