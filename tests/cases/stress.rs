@@ -96,6 +96,7 @@ fine-policy-added 2 all
 fine-scale 2 all
 immutable-field-a 1 crash apply-refused
 immutable-selector-a 1 crash apply-refused
+masked-change-a 1 crash single-replica
 policy-added-a 1 crash policy-blocks
 port-a 1 crash port-moved
 pruned-but-used-a 1 crash breaks-later
@@ -104,12 +105,22 @@ replicas-removed-a 1 crash pods-lost
 service-moved-a 1 crash address-removed
 service-selector-a 1 crash selector-changed";
 
+/// In each of these, a word or an unrelated object could mislead a guess.
+const GUESSES: &str = "\
+foreign-service-a.yaml 1 all
+leader-label-a.yaml 1 rolling-update stops-early
+name-hides-stuck-job.yaml 1 rolling-update job-stuck
+name-hides-wrong-port.yaml 1 crash never-serves
+value-hides-wrong-kind.yaml 1 crash near-miss";
+
 /// The only case of which a part cannot be tested.
 const INCOMPLETE: &str = "unreadable-part-a";
 
 pub(crate) fn trials() -> Vec<Trial> {
     let mut trials = Vec::new();
-    for (kind, table) in [("incidents", INCIDENTS), ("inputs", INPUTS), ("changes", CHANGES)] {
+    let kinds =
+        [("incidents", INCIDENTS), ("inputs", INPUTS), ("changes", CHANGES), ("guesses", GUESSES)];
+    for (kind, table) in kinds {
         for entry in fs::read_dir(folder(kind)).unwrap() {
             let case = entry.unwrap().file_name().into_string().unwrap();
             let name = format!("stress::{kind}/{case}");

@@ -67,6 +67,8 @@ pub fn survey(
     }
     let lacks = Lacks::find(ctx, &live, &mut refusals);
     survey.add_control_plane(ctx);
+    // Any other fault may follow from the objects that a second apply would create.
+    let needs_repeat = refusals.iter().any(|it| it.file.is_some() && it.was_too_early(ctx));
     for refusal in refusals {
         survey.add_refusal(ctx, refusal);
     }
@@ -80,7 +82,7 @@ pub fn survey(
         let is_own = |it: &Diagnosis| it.is_fault() && !lacks.covers(it) && !only_waits(ctx, it);
         // A Service that precedes its workload in a file selects nothing for a moment.
         let is_early = is_creating && ctx.seconds_since(object.meta().creation_timestamp) <= 1;
-        if let Some(found) = found.filter(|it| is_own(it) && !is_early) {
+        if let Some(found) = found.filter(|it| is_own(it) && !is_early && !needs_repeat) {
             survey.add(ctx, object, found);
         }
         for note in unsimulated::notes(ctx, object) {
@@ -177,12 +179,17 @@ impl Survey {
 
     fn add_refusal(&mut self, ctx: Context<'_>, mut refusal: Refusal) {
         self.notes.extend(refusal.take_undefined_kinds(ctx));
-        let Some(file) = refusal.file.filter(|_| !refusal.errors.is_empty()) else { return };
-        let found = ctx.diagnosis(Fault {
-            state: Severity::Failed,
-            cause: texts::apply_refused(&file),
-            fix: texts::APPLY_AGAIN.into(),
-        });
+        let Some(file) = refusal.file.take().filter(|_| !refusal.errors.is_empty()) else { return };
+        let cause = texts::apply_refused(&file);
+        if refusal.was_too_early(ctx) {
+            let fix = texts::CAME_LATER.into();
+            let found = ctx.diagnosis(Fault { state: Severity::Failed, cause, fix });
+            let again = ctx.run(texts::REPEAT_APPLY, refusal.line);
+            self.problems.push(Problem::general(found.remedy(again)));
+            return;
+        }
+        let fix = texts::APPLY_AGAIN.into();
+        let found = ctx.diagnosis(Fault { state: Severity::Failed, cause, fix });
         let edit = ctx.offer(texts::EDIT_FILE, Remedy::EditFile(file));
         self.problems
             .push(Problem::general(found.evidence(&refusal.errors.join("\n")).remedy(edit)));

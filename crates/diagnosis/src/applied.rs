@@ -159,6 +159,16 @@ impl Refusal {
         }
     }
 
+    /// Returns whether every error is about a Namespace that exists by now.
+    pub(crate) fn was_too_early(&self, ctx: Context<'_>) -> bool {
+        let exists = |error: &String| {
+            let missing =
+                error.strip_suffix("\" not found").and_then(|it| it.rsplit_once(" namespaces \""));
+            missing.is_some_and(|(_, name)| ctx.get(Resource::NAMESPACES, "", name).is_some())
+        };
+        !self.absent.is_empty() && !self.errors.is_empty() && self.errors.iter().all(exists)
+    }
+
     /// Replaces the errors about kinds of other projects by notes, which it returns.
     pub(crate) fn take_undefined_kinds(&mut self, ctx: Context<'_>) -> Vec<String> {
         let mut notes = Vec::new();

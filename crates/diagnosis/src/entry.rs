@@ -3,8 +3,9 @@
 use orrery_api::types::Service;
 use orrery_api::{Key, Object, Resource};
 use orrery_app::{Breakage, broken_backends, rules_of};
+use orrery_rules::references::has_field;
 
-use super::{Context, Diagnosis, ObjectRef, service, shell, texts};
+use super::{Context, Diagnosis, ObjectRef, rules, service, shell, texts};
 
 /// Maximum number of an entry's Services that are diagnosed.
 const SERVICES_MAX: usize = 20;
@@ -21,6 +22,7 @@ pub(crate) fn diagnose(ctx: Context<'_>, entry: &Object) -> Option<Diagnosis> {
             }
             _ => return None,
         };
+        let found = rules::explain(ctx, entry, &[Resource::SERVICES, Resource::INGRESSES], found);
         return Some(found.evidence(&broken.location.path.to_string()));
     }
     let mut seen = Vec::new();
@@ -48,7 +50,7 @@ fn missing_backend(ctx: Context<'_>, entry: &Object, name: &str) -> Diagnosis {
     let found = ctx.diagnosis(texts::backend_elsewhere(name, entry.namespace(), other.namespace()));
     // Not every controller follows an ExternalName Service, and this one has no named ports.
     let spec = entry.part("spec");
-    let has_named_port = spec.to_json().contains(r#""port":{"name""#);
+    let has_named_port = has_field(spec, &|key, port| key == "port" && !port.at("name").is_null());
     if spec.at("ingressClassName").text() != "nginx" || has_named_port {
         return found;
     }

@@ -6,7 +6,7 @@ use orrery_app::Template;
 use orrery_app::references::{has_key, required_config};
 use orrery_images::behavior::Behavior;
 
-use super::{Context, Diagnosis, texts};
+use super::{Context, Diagnosis, rules, texts};
 
 /// Returns whether a kubelet's message reports a missing ConfigMap, Secret or key.
 pub(crate) fn is_about_missing(message: &str) -> bool {
@@ -46,5 +46,7 @@ pub(crate) fn diagnose(ctx: Context<'_>, pod: &Object, message: &str) -> Diagnos
         Some((message.contains(key), ctx.diagnosis(texts::missing_key(kind, it.name, key))))
     });
     let first = missing.min_by_key(|(is_reported, _)| !is_reported);
-    first.map_or_else(|| ctx.diagnosis(texts::retrying()), |(_, found)| found)
+    let Some((_, found)) = first else { return ctx.diagnosis(texts::retrying()) };
+    let kinds = [&super::workload::KINDS[..], &[Resource::CONFIGMAPS, Resource::SECRETS]].concat();
+    rules::explain(ctx, pod, &kinds, found)
 }

@@ -128,7 +128,7 @@ fn no_candidate(ctx: Context<'_>, pod: &Pod) -> Option<Diagnosis> {
         };
         return Some(match ctx.list(Resource::NODES, "").any(has_labels) {
             true => ctx.diagnosis(texts::node_affinity()),
-            false => ctx.diagnosis(texts::node_selector(&super::service::pairs(selector))),
+            false => ctx.diagnosis(texts::node_selector(&super::pairs(selector))),
         });
     };
     let repels = |taint: &&Taint| {

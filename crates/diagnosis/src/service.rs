@@ -5,9 +5,10 @@ use orrery_api::types::{Pod, Service, ServicePort};
 use orrery_api::{IntOrString, Object, Resource, Str, StrMap};
 use orrery_app::Template;
 use orrery_images::behavior::Behavior;
+use orrery_rules::near_miss::is_near;
 use orrery_sim::SharedSort;
 
-use super::{Context, Diagnosis, container, pod, texts, workload};
+use super::{Context, Diagnosis, container, pairs, pod, rules, texts, workload};
 
 /// Maximum number of nearly matching pods shown.
 const NEAR_MATCHES_MAX: usize = 3;
@@ -24,11 +25,6 @@ pub(super) fn diagnose(ctx: Context<'_>, object: &Object) -> Option<Diagnosis> {
     // A load balancer's reported failure comes first, and its mere absence last.
     let has_failed = found[1].as_ref().is_some_and(|it| !it.evidence.is_empty());
     found.into_iter().skip(usize::from(has_failed)).flatten().next()
-}
-
-/// Formats labels as `kubectl get -l` takes them.
-pub fn pairs(labels: &StrMap) -> String {
-    labels.iter().map(|(key, value)| format!("{key}={value}")).collect::<Vec<_>>().join(",")
 }
 
 /// A Service's selector beside the labels of one pod.
@@ -75,7 +71,10 @@ pub(super) fn backends(ctx: Context<'_>, object: &Object, service: &Service) -> 
         (true, Some(owner)) => {
             workload::scaled_to_zero(ctx, owner).or_else(|| super::diagnose(ctx, owner))
         }
-        (true, None) => return Some(no_match(ctx, labels, namespace)),
+        (true, None) => {
+            let kinds = [&workload::KINDS[..], &[Resource::PODS, Resource::SERVICES]].concat();
+            return Some(rules::explain(ctx, object, &kinds, no_match(ctx, labels, namespace)));
+        }
     };
     let found = found.unwrap_or_else(|| ctx.diagnosis(texts::pods_starting()));
     Some(found.effect(ctx.format(texts::NO_ENDPOINTS)))
@@ -140,20 +139,11 @@ fn no_match(ctx: Context<'_>, selector: &StrMap, namespace: &str) -> Diagnosis {
 
 /// Returns how well the closest of `labels` resembles a selector's label, and that label.
 fn closest(labels: &StrMap, key: &str, value: &str) -> (usize, Option<String>) {
-    let resembles = |a: &str, b: &str| {
-        let sorted = |text: &str| {
-            let mut bytes = text.to_ascii_lowercase().into_bytes();
-            bytes.shared_sort();
-            bytes
-        };
-        let shared = a.bytes().zip(b.bytes()).take_while(|(a, b)| a == b).count();
-        a.contains(b) || b.contains(a) || shared >= 3 || sorted(a) == sorted(b)
-    };
     let scored = labels.iter().map(|(other_key, other)| {
         let score = match (other_key == key, other == value) {
             (true, true) => 4,
             (false, true) => 2,
-            (true, false) if resembles(other, value) => 3,
+            (true, false) if is_near(value, other) => 3,
             (true, false) => 1,
             (false, false) => 0,
         };
@@ -182,7 +172,7 @@ fn target_ports(ctx: Context<'_>, ports: &[ServicePort], object: &Object) -> Opt
             IntOrString::Int(number) => *number,
             IntOrString::Str(name) => match declared().find(|it| it.name == *name) {
                 Some(named) => named.container_port,
-                None => return Some(ctx.diagnosis(texts::port_name(name, object.name()))),
+                None => return Some(ctx.diagnosis(texts::port_name(name))),
             },
         };
         targets.extend(u16::try_from(number).ok().filter(|_| port.protocol == "TCP"));

@@ -2,6 +2,7 @@
 
 use orrery_api::{Object, Resource, Value};
 use orrery_i18n::application;
+use orrery_rules::references::has_text;
 
 use super::lacks::{Need, pod_spec};
 use super::{Context, Diagnosis, node_labels, shell, texts};
@@ -76,7 +77,9 @@ fn is_required(spec: &Value) -> bool {
 }
 
 fn has_rule(spec: &Value) -> bool {
-    ["topologySpreadConstraints", "affinity"].iter().any(|it| spec.at(it).to_json().contains(ZONE))
+    ["topologySpreadConstraints", "affinity"]
+        .iter()
+        .any(|it| has_text(spec.at(it), &|text| text == ZONE))
 }
 
 /// Returns the commands that scale a workload to zero and back. A rolling restart would count the

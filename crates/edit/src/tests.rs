@@ -1,7 +1,7 @@
 //! Tests for edits in each style of YAML, and in JSON.
 
 use super::*;
-use orrery_api::Path;
+use orrery_manifest::read;
 
 fn parse(text: &str) -> Value {
     read(&format!("it: {text}")).0[0].value.at("it").clone()
@@ -30,8 +30,10 @@ fn a_new_field_follows_the_style_of_its_map() {
         "a:\n- b:\n  - 1\n  d: 3\n  c: 2\n"
     );
     assert_eq!(with("a: {b: 1}\n", "a.c", "{d: [e]}"), "a: {c: {d: [e]}, b: 1}\n");
-    assert_eq!(with("a: {}\nb: 1\n", "a.c", "2"), "a: {c: 2}\nb: 1\n");
-    assert_eq!(with("a:\nb: 1\n", "a.c", "2"), "a: {c: 2}\nb: 1\n");
+    assert_eq!(with("a: {} # none\nb: 1\n", "a.c", "2"), "a: # none\n  c: 2\nb: 1\n");
+    assert_eq!(with("a:\nb: 1\n", "a.c", "2"), "a:\n  c: 2\nb: 1\n");
+    assert_eq!(with("b: 1\n# end\n", "a", "2"), "b: 1\na: 2\n# end\n");
+    assert_eq!(with("# empty\n", "a.b", "2"), "# empty\na:\n  b: 2\n");
     assert_eq!(
         with("{\n  \"a\": 1\n}\n", "b.c", "d"),
         "{\n  \"b\":{\"c\":\"d\"},\n  \"a\": 1\n}\n"
@@ -71,4 +73,49 @@ fn a_document_is_appended_in_the_format_of_the_text() {
 fn an_item_is_added_to_the_end_of_its_list() {
     assert_eq!(with("a:\n  - b: 1\nc: 2\n", "a[1]", "{d: 3}"), "a:\n  - b: 1\n  - d: 3\nc: 2\n");
     assert_eq!(with("a: [1]\n", "a[1]", "2"), "a: [1, 2]\n");
+}
+
+#[test]
+fn a_string_in_flow_style_is_quoted_if_it_must_be() {
+    assert_eq!(with("a: {b: 1}\n", "a.c", "'d, e'"), "a: {c: \"d, e\", b: 1}\n");
+}
+
+#[test]
+fn a_new_map_changes_only_the_entries_that_differ() {
+    let text = "a:\n  b: 1 # one\n  c: 2 # two\n  d: 3 # three\n";
+    assert_eq!(with(text, "a", "{b: 1, c: 4}"), "a:\n  b: 1 # one\n  c: 4 # two\n  # three\n");
+}
+
+#[test]
+fn line_ends_and_a_byte_order_mark_stay() {
+    assert_eq!(with("\u{feff}a: 1\r\nb: 2\nc: 3\r\n", "a", "4"), "\u{feff}a: 4\r\nb: 2\nc: 3\r\n");
+    assert_eq!(with("a: 1\rb: 2\r", "c", "3"), "a: 1\rb: 2\rc: 3\r");
+}
+
+#[test]
+fn keys_and_scalars_are_replaced_together_and_in_order() {
+    let edits = [
+        Edit::Set(Path::parse("c[1]"), "2".into()),
+        Edit::Move(Path::parse("a"), Path::parse("d")),
+        Edit::Set(Path::parse("b"), "y".into()),
+        Edit::Set(Path::parse("d"), 5.into()),
+    ];
+    let edited = apply("a: 1 # 가\nb: 'x'\nc: [1, 2]\n", 0, &edits);
+    assert_eq!(edited.unwrap(), "d: 5 # 가\nb: 'y'\nc: [1, \"2\"]\n");
+}
+
+#[test]
+fn an_entry_is_not_written_anew_at_the_cost_of_digits() {
+    let text = "a:\n- b: 1.10\n- c: 2\n";
+    let edited = set(text, 0, &Path::parse("a").0, &parse("[{b: 1.1}]")).unwrap_or_default();
+    assert!(!edited.contains("1.1\n"), "{edited}");
+}
+
+#[test]
+fn an_object_is_added_to_a_list_and_json_stays_one_document() {
+    let object = parse("{b: 2}");
+    let list = add_object("kind: List\nitems:\n- a: 1\n", 0, &object);
+    assert_eq!(list.unwrap(), "kind: List\nitems:\n- a: 1\n- b: 2\n");
+    let json = add_object("{\"a\": 1}\n", 0, &object).unwrap();
+    assert_eq!(read(&json).0[0].value.at("items").items(), [parse("{a: 1}"), object]);
 }

@@ -12,6 +12,9 @@ crate::texts! {
         "클러스터의 일부만 검사했습니다. 다른 오브젝트는 선택하면 검사합니다.";
     CONTROL_PLANE_DOWN = "The pods that are running keep running.", "이미 실행 중인 파드는 계속 동작합니다.";
     apply_refused(file: &str) = "The last apply of `{file}` failed", "`{file}`의 마지막 적용이 실패했습니다";
+    CAME_LATER = "Some objects came before their Namespace, which exists now. A second apply creates them.",
+        "네임스페이스보다 앞에 있던 오브젝트가 거부되었습니다. 이제 네임스페이스가 있으므로 한 번 더 적용하면 만들어집니다.";
+    REPEAT_APPLY = "Apply again", "다시 적용";
     APPLY_AGAIN = "Correct what kubectl reports, then apply the file again.",
         "kubectl이 알린 오류를 해결한 뒤 파일을 다시 적용하세요.";
     EDIT_FILE = "Go to the file", "파일로 이동";

@@ -53,6 +53,7 @@ pub mod raft_terms;
 #[cfg(test)]
 mod released;
 pub mod repair;
+pub mod rules;
 pub mod sessions;
 mod share;
 pub mod shells;

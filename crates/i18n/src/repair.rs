@@ -91,6 +91,11 @@ crate::texts! {
     invalid_image(image: &str) =
         "`{image}` is not a valid image name, so the kubelet cannot start this container.",
         "`{image}`{은} 올바른 이미지 이름이 아니어서 kubelet이 컨테이너를 시작할 수 없습니다.";
+    repeated_key(key: &str) = "`{key}:` stands twice on this line.",
+        "이 줄에 `{key}:`{이} 두 번 적혀 있습니다.";
+    ONE_KEY = "Remove the second one", "중복된 키 삭제";
+    stray_key(key: &str) = "`{key}` does not belong here: it cuts the block around it in two.",
+        "`{key}`{이} 엉뚱한 위치에 있어 앞뒤 블록이 끊어집니다.";
     NEEDS_QUOTES = "This value has a character that YAML reads as syntax.",
         "이 값에는 YAML이 문법으로 해석하는 문자가 있습니다.";
     QUOTE = "Put the value in quotes", "값을 따옴표로 감싸기";
@@ -125,6 +130,20 @@ crate::texts! {
         "매니페스트는 `apiVersion`과 `kind`가 있는 오브젝트여야 합니다.";
     FRAGMENT = "This is not a whole manifest: it has no `apiVersion`, `kind` or `metadata`.",
         "`apiVersion`, `kind`, `metadata`가 없어 완전한 매니페스트가 아닙니다.";
+    patch_directive(key: &str) =
+        "`{key}` makes this a patch, which needs the manifest that it changes. List both in a \
+        kustomization, and use `kubectl apply -k`.",
+        "`{key}`{이} 있으므로 패치입니다. 원본 매니페스트와 함께 kustomization에 넣고 \
+        `kubectl apply -k`로 적용하세요.";
+    JSON_PATCH = "This is a JSON patch, which needs the manifest that it changes. Use it in a \
+        kustomization, or with `kubectl patch --type=json`.",
+        "JSON 패치이므로 원본 매니페스트가 필요합니다. kustomization에 넣거나 \
+        `kubectl patch --type=json`으로 적용하세요.";
+    incomplete(kind: &str, field: &str) =
+        "This {kind} has no `{field}`, so it is a patch or a fragment. Add the rest of its pod \
+        template, or apply it with its base by `kubectl apply -k`.",
+        "이 {kind}에는 `{field}`{이} 없어 패치이거나 매니페스트의 일부입니다. 파드 템플릿을 마저 \
+        작성하거나, 원본과 함께 `kubectl apply -k`로 적용하세요.";
     COMPOSE = "This looks like a Docker Compose file, which Kubernetes does not read.",
         "Docker Compose 파일로 보입니다. 쿠버네티스는 이 형식을 읽지 않습니다.";
     KUSTOMIZATION = "A Kustomization is applied with `kubectl apply -k`, not as a manifest.",
@@ -216,6 +235,11 @@ crate::texts! {
     LIST_LABELS = "List the labels directly", "레이블만 남기기";
     no_selector(kind: &str) = "This {kind} needs a `selector` that matches the labels of its pods.",
         "이 {kind}에는 파드의 레이블과 일치하는 `selector`가 필요합니다.";
+    no_selector_or_labels(kind: &str) =
+        "This {kind} has no `selector`, and its pods have no labels. It needs both, unless it is a \
+        patch for `kubectl apply -k`.",
+        "이 {kind}에는 `selector`도 파드 레이블도 없습니다. `kubectl apply -k`용 패치가 아니라면 \
+        둘 다 필요합니다.";
     no_labels(selector: &str) = "The selector asks for `{selector}`, which the pod template lacks.",
         "셀렉터가 찾는 `{selector}` 레이블이 파드 템플릿에 없습니다.";
     selector_mismatch(selector: &str, labels: &str) =
@@ -223,20 +247,6 @@ crate::texts! {
         "셀렉터는 `{selector}`인데 파드 템플릿의 레이블은 `{labels}`입니다.";
     select(labels: &str) = "Set the selector to `{labels}`", "셀렉터를 `{labels}`{으로} 설정";
     label_pods(labels: &str) = "Label the pods `{labels}`", "파드 레이블을 `{labels}`{으로} 설정";
-    service_without_selector(name: &str) =
-        "The Service `{name}` has no selector, so Kubernetes puts no pods behind it.",
-        "`{name}` 서비스에 셀렉터가 없어 쿠버네티스가 파드를 연결하지 않습니다.";
-    selects_nothing(selector: &str) =
-        "The Service's selector `{selector}` matches no pod in this file or in its namespace.",
-        "서비스의 셀렉터 `{selector}`에 맞는 파드가 이 파일에도, 네임스페이스에도 없습니다.";
-    other_namespace(namespace: &str) =
-        "A Service selects only pods of its own namespace, but these pods are in `{namespace}`.",
-        "서비스는 같은 네임스페이스의 파드만 선택하는데, 대상 파드는 `{namespace}`에 있습니다.";
-    no_named_port(name: &str) = "`targetPort` is `{name}`, but the pods have no port of that name.",
-        "`targetPort`가 `{name}`인데 파드에 그 이름의 포트가 없습니다.";
-    wrong_target_port(target: i64, ports: &str) =
-        "`targetPort` is {target}, but the pods listen on {ports}.",
-        "`targetPort`는 {target}인데 파드는 {ports} 포트에서 수신합니다.";
     port_range(field: &str) = "`{field}` must be between 1 and 65535.",
         "`{field}`{은} 1~65535 범위여야 합니다.";
     node_port_range(port: i64, range: &str) =
@@ -257,6 +267,10 @@ crate::texts! {
         "API 서버가 {kind} `{name}`{을} 거부합니다.";
     no_namespace(name: &str) = "The namespace `{name}` does not exist.",
         "`{name}` 네임스페이스가 없습니다.";
+    late_namespace(name: &str) =
+        "The Namespace `{name}` comes further down, and kubectl applies a file from the top.",
+        "`{name}` 네임스페이스가 파일 아래쪽에 있습니다. kubectl은 위에서부터 차례로 적용합니다.";
+    MOVE_NAMESPACE = "Move the Namespace above this object", "네임스페이스를 이 오브젝트 위로 이동";
     no_service_account(name: &str) = "The ServiceAccount `{name}` does not exist.",
         "`{name}` 서비스어카운트가 없습니다.";
     immutable(field: &str, kind: &str) =

@@ -8,15 +8,30 @@ use orrery_manifest::{
 };
 use orrery_sim::SharedSort;
 
-use crate::edit::Edit;
 use crate::indentation::{self, Reading};
-use crate::{Finding, Fix, FixedText, Server, object, paste, syntax, template, text};
+use crate::repair::Repair;
+use crate::{Finding, Fix, Offline, Server, object, paste, syntax, template, text, trial};
 
-pub(crate) const FINDINGS_MAX: usize = 100;
-/// How often `fix_all` checks the text again.
-const ROUNDS_MAX: usize = 24;
 /// The most documents in which corrections are tried out.
 const EXPLAINED_MAX: usize = 3;
+
+/// What the findings of a text are for.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Purpose {
+    /// The user reads the first few.
+    Showing,
+    /// All that is refused is fixed, so the rules do not matter.
+    Fixing,
+}
+
+impl Purpose {
+    pub(crate) const fn findings_max(self) -> usize {
+        match self {
+            Self::Showing => 100,
+            Self::Fixing => 10_000,
+        }
+    }
+}
 
 /// Checks a text that is being edited. Reusing it between calls is faster.
 #[derive(Clone, Debug, Default)]
@@ -30,6 +45,7 @@ pub(crate) struct Part<'a> {
     /// The row of the file at which it starts.
     pub(crate) row: usize,
     pub(crate) text: &'a str,
+    pub(crate) lines: Vec<&'a str>,
     pub(crate) documents: Vec<Document>,
     pub(crate) error: Option<SyntaxError>,
     /// Whether it is an image profile, which is not for the cluster.
@@ -70,8 +86,9 @@ fn parts(text: &str) -> Vec<Part<'_>> {
             documents.clear();
             error = None;
         }
-        parts.push(Part { index, row, text, documents, error, is_profile });
-        row += text.lines().count();
+        let lines = text.lines().collect();
+        parts.push(Part { index, row, text, lines, documents, error, is_profile });
+        row += parts[index].lines.len();
     }
     parts
 }
@@ -83,6 +100,18 @@ fn part_at<'a>(parts: &'a [Part<'a>], row: usize) -> &'a Part<'a> {
 impl Checker {
     /// Returns the findings of a text in source order. Image profiles in it are skipped.
     pub fn check(&mut self, text: &str, server: &mut dyn Server) -> Vec<Finding> {
+        let mut findings = self.find(text, server, Purpose::Showing);
+        trial::retain_fixes(&mut findings, text, server);
+        findings
+    }
+
+    /// Returns the findings with fixes that were not tried.
+    pub(crate) fn find(
+        &mut self,
+        text: &str,
+        server: &mut dyn Server,
+        purpose: Purpose,
+    ) -> Vec<Finding> {
         if text.len() > BYTES_MAX {
             return vec![Finding::error(text::row_span(text, 0), say::TOO_LARGE.into())];
         }
@@ -94,12 +123,12 @@ impl Checker {
         let part_of = |span: Span| part_at(parts, text::row_of(span));
         let mut diagnostics = self.diagnoser.diagnose(text);
         diagnostics.retain(|it| !part_of(it.span).is_profile);
-        let mut findings = object::check(parts, &diagnostics, server);
+        let mut findings = object::check(parts, &diagnostics, server, purpose);
         let lines: Vec<&str> = text.lines().collect();
         findings.extend(diagnostics.iter().filter_map(|it| remark(it, &lines)));
         let errors =
             parts.iter().filter_map(|it| Some(syntax::unexplained(it, it.error.as_ref()?)));
-        findings.extend(errors.take(FINDINGS_MAX));
+        findings.extend(errors.take(Purpose::Showing.findings_max()));
 
         let found = artifacts::find(text);
         let mut causes = Vec::new();
@@ -112,39 +141,28 @@ impl Checker {
             causes.push(cause.absorb(parts, &mut findings));
         }
         causes.append(&mut findings);
+        for accepted in causes.iter_mut().filter(|it| it.severity != Severity::Error) {
+            accepted.fixes.iter_mut().for_each(|fix| fix.is_certain = false);
+        }
         causes.shared_sort_by_key(|it| it.severity);
-        causes.truncate(FINDINGS_MAX);
+        causes.truncate(purpose.findings_max());
         causes.shared_sort_by_key(|it| it.span.from);
         causes
     }
+}
 
-    /// Applies the certain fixes, and those that they bring to light.
-    pub fn fix_all(&mut self, text: &str, server: &mut dyn Server) -> FixedText {
-        let mut fixed = FixedText { text: text.to_owned(), labels: Vec::new() };
-        for _ in 0..ROUNDS_MAX {
-            let findings = self.check(&fixed.text, server);
-            let count = fixed.labels.len();
-            for finding in &findings {
-                let Some(fix) = finding.fixes.iter().find(|it| it.is_certain) else { continue };
-                // An edit of lines holds only for the checked text, and outdates all others.
-                let is_by_path = matches!(fix.edit, Edit::Documents(_));
-                if (is_by_path || fixed.labels.len() == count)
-                    && let Some(text) = fix.apply(&fixed.text, &[])
-                {
-                    fixed.text = text;
-                    let label = |at: usize| format!("{} → {}", finding.sentence[at], fix.label[at]);
-                    fixed.labels.push([0, 1].map(label));
-                    if !is_by_path {
-                        break;
-                    }
-                }
-            }
-            if fixed.labels.len() == count {
-                break;
-            }
-        }
-        fixed
-    }
+/// Returns the first error, if copying or an editor has caused it. Its sentence quotes no value.
+pub fn paste_error(text: &str) -> Option<Finding> {
+    let findings = Checker::default().find(text, &mut Offline, Purpose::Fixing);
+    let first = findings.into_iter().find(|it| it.severity == Severity::Error)?;
+    let is_of_paste = matches!(
+        first.fixes.first()?.repair,
+        Repair::RemoveGutter
+            | Repair::KeepManifests
+            | Repair::ReplaceCharacters
+            | Repair::RestoreIndentation
+    );
+    (is_of_paste || first.sentence == say::TABS).then_some(first)
 }
 
 impl RootCause {
@@ -248,7 +266,7 @@ fn lost_indentation(text: &str, malformed: &[&Part]) -> Option<RootCause> {
     let finding = match indentation::read(text) {
         Reading::Intact => return None,
         Reading::Restored { line, .. } => at(line, say::LOST_INDENTATION.into())
-            .with(Fix::new(say::INDENT.into(), Edit::RestoreIndentation)),
+            .with(Fix::new(say::INDENT.into(), Repair::RestoreIndentation)),
         Reading::Unreadable { line } => at(line, say::unreadable_indentation(line)),
         Reading::Ambiguous { line, key, parents } => {
             let parents: Vec<&str> =
@@ -257,7 +275,7 @@ fn lost_indentation(text: &str, malformed: &[&Part]) -> Option<RootCause> {
             for (index, parent) in parents.into_iter().enumerate() {
                 let label =
                     if parent == "." { say::MOVE_TO_TOP.into() } else { say::move_to(parent) };
-                finding.fixes.push(Fix::new(label, Edit::ChooseParent(index)).uncertain());
+                finding.fixes.push(Fix::new(label, Repair::ChooseParent(index)).uncertain());
             }
             finding
         }

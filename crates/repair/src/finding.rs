@@ -3,7 +3,7 @@
 use orrery_i18n::{Bilingual, Lang, Message};
 use orrery_manifest::{Severity, Span};
 
-use crate::edit::Edit;
+use crate::repair::Repair;
 
 /// One cause of trouble in a text.
 #[derive(Clone, PartialEq, Debug)]
@@ -15,6 +15,8 @@ pub struct Finding {
     pub sentence: Bilingual,
     /// Kubernetes' own words; empty if it has none.
     pub original: String,
+    /// The name of its rule, unless it is about a single object or the text.
+    pub rule: Option<&'static str>,
     /// Alternatives, of which the person chooses one.
     pub fixes: Vec<Fix>,
 }
@@ -23,11 +25,11 @@ pub struct Finding {
 #[derive(Clone, PartialEq, Debug)]
 pub struct Fix {
     pub label: Bilingual,
-    /// Whether this is the one sensible reading, and loses nothing that the user wrote.
+    /// Whether this is the one reading of something that is refused, and loses nothing.
     pub is_certain: bool,
     /// The values to ask for.
     pub fields: Vec<Field>,
-    pub(crate) edit: Edit,
+    pub(crate) repair: Repair,
 }
 
 /// An input of a fix's form.
@@ -57,6 +59,7 @@ impl Finding {
             severity: Severity::Error,
             sentence: brief(&sentence),
             original: String::new(),
+            rule: None,
             fixes: Vec::new(),
         }
     }
@@ -77,7 +80,7 @@ impl Finding {
     /// Adds alternatives. Of several, none is certain.
     pub(crate) fn with_choice(mut self, mut fixes: Vec<Fix>) -> Self {
         const CHOICES_MAX: usize = 6;
-        fixes.dedup_by(|a, b| a.edit == b.edit);
+        fixes.dedup_by(|a, b| a.repair == b.repair);
         fixes.truncate(CHOICES_MAX);
         let is_alone = fixes.len() == 1;
         self.fixes.extend(fixes.into_iter().map(|fix| fix.certain_if(is_alone)));
@@ -86,8 +89,8 @@ impl Finding {
 }
 
 impl Fix {
-    pub(crate) fn new(label: Message, edit: Edit) -> Self {
-        Self { label: brief(&label), is_certain: true, fields: Vec::new(), edit }
+    pub(crate) fn new(label: Message, repair: Repair) -> Self {
+        Self { label: brief(&label), is_certain: true, fields: Vec::new(), repair }
     }
 
     pub(crate) fn certain_if(self, condition: bool) -> Self {
@@ -109,8 +112,6 @@ impl Fix {
         for (answer, value) in answers.iter_mut().zip(values) {
             answer.value = value.trim().replace(['\r', '\n'], " ");
         }
-        let plain = crate::text::normalize(text);
-        let fixed = self.edit.apply(&plain, &answers).filter(|fixed| *fixed != plain)?;
-        Some(if text.contains("\r\n") { fixed.replace('\n', "\r\n") } else { fixed })
+        self.repair.apply_keeping_line_ends(text, &answers)
     }
 }

@@ -1,13 +1,15 @@
 //! What the checker asks of a cluster, and the answers that need none.
 
 use orrery_api::{Resource, Status, Value, convert, decode};
+use orrery_images::profile::Profiles;
+use orrery_rules::Live;
 use orrery_validation::{defaults, validate_create, warnings};
 
 /// The server's warnings about an object that it accepts, or its refusal.
 pub type Verdict = Result<Vec<String>, Status>;
 
 /// The cluster that a text would be applied to.
-pub trait Server {
+pub trait Server: Live {
     /// Returns a verdict for each object, as if they were applied in order. The objects are as the
     /// user wrote them, of served kinds, with Lists unpacked.
     fn dry_run(&mut self, objects: &[Value]) -> Vec<Verdict>;
@@ -15,17 +17,21 @@ pub trait Server {
     /// Returns whether a CRD of the cluster serves a kind.
     fn serves(&self, api_version: &str, kind: &str) -> bool;
 
-    /// Returns whether a live pod has all labels of the map `selector`. `namespace` is empty if the
-    /// manifest names none.
-    fn has_pods(&self, namespace: &str, selector: &Value) -> bool;
+    /// Returns the namespace of the objects that name none.
+    fn namespace(&self) -> &str {
+        "default"
+    }
 
-    /// Returns all TCP ports on which the programs of a pod or pod template (`metadata` and `spec`)
-    /// listen; `None` if that is not known.
-    fn listening_ports(&self, template: &Value) -> Option<Vec<u16>>;
+    /// Returns the image profiles that are loaded.
+    fn profiles(&self) -> Profiles {
+        Profiles::default()
+    }
 }
 
 /// An empty cluster that only validates.
 pub struct Offline;
+
+impl Live for Offline {}
 
 impl Server for Offline {
     fn dry_run(&mut self, objects: &[Value]) -> Vec<Verdict> {
@@ -34,14 +40,6 @@ impl Server for Offline {
 
     fn serves(&self, _: &str, _: &str) -> bool {
         false
-    }
-
-    fn has_pods(&self, _: &str, _: &Value) -> bool {
-        false
-    }
-
-    fn listening_ports(&self, _: &Value) -> Option<Vec<u16>> {
-        None
     }
 }
 

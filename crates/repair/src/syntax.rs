@@ -1,11 +1,13 @@
 //! Faults of the YAML itself: tabs, elisions, a missing `---`, and slips in single lines.
 
+use std::ops::Range;
+
 use orrery_api::{Resource, Value, decode};
 use orrery_i18n::{Message, repair as say};
 use orrery_manifest::{SyntaxError, read};
 
 use crate::checker::{Part, RootCause};
-use crate::edit::{Edit, replace_lines};
+use crate::repair::{Repair, replace_lines};
 use crate::text::{self, indent, is_content};
 use crate::{Finding, Fix};
 
@@ -33,7 +35,7 @@ pub(crate) fn check_lines(text: &str, parts: &[&Part]) -> Option<RootCause> {
         let new: NewLines = parts.iter().flat_map(|part| in_file(part, search(part))).collect();
         let span = text::row_span(text, new.first()?.0);
         let rows = new.iter().map(|it| it.0).collect();
-        let fix = Fix::new(label.into(), Edit::Lines(new));
+        let fix = Fix::new(label.into(), Repair::Lines(new));
         let finding = Finding::warning(span, sentence.into()).with(fix);
         Some(RootCause { finding, rows, explains_document: true })
     })
@@ -43,14 +45,22 @@ fn in_file(part: &Part, new: NewLines) -> NewLines {
     new.into_iter().map(|(row, line)| (part.row + row, line)).collect()
 }
 
-/// Returns the document that a part becomes, and the number of its misfits and unread lines.
-fn try_out(part: &Part, new: &NewLines) -> Option<(Value, usize)> {
+/// The document that a part becomes with new lines.
+struct Outcome {
+    value: Value,
+    /// The number of its misfits and unread lines.
+    misfits: usize,
+    /// The rows of each entry that the schema refuses.
+    refused: Vec<Range<usize>>,
+}
+
+fn try_out(part: &Part, new: &NewLines) -> Option<Outcome> {
     let text = replace_lines(part.text, new)?;
+    let lines = text::owned(&text);
     let (mut documents, error) = read(&text);
     // If another error follows further down, the lines above it are judged.
     let mut unread = 0;
     if let Some(error) = error {
-        let lines = text::owned_lines(&text);
         let end = text::row_of(error.at).saturating_sub(1);
         if end <= text::row_of(part.error.as_ref()?.at) + 1 {
             return None;
@@ -63,7 +73,12 @@ fn try_out(part: &Part, new: &NewLines) -> Option<(Value, usize)> {
     let resource = Resource::named(document.value.at("kind").text());
     let decoded = resource.map(|it| decode::examine(it.ty(), &document.value)).unwrap_or_default();
     let misfits = decoded.unknown.len() + decoded.mistakes.len() + document.duplicates.len();
-    Some((document.value, misfits + unread))
+    let paths = decoded.unknown.iter().chain(decoded.mistakes.iter().map(|it| &it.path));
+    let rows = paths.map(|path| document.key_span(path)).map(|span| {
+        let row = text::row_of(span).min(lines.len() - 1);
+        row..text::entry_end(&lines, row, span.from.column.saturating_sub(1) as usize)
+    });
+    Some(Outcome { refused: rows.collect(), value: document.value, misfits: misfits + unread })
 }
 
 /// Expands the tabs of the indentation, to the width at which the document fits best.
@@ -90,7 +105,7 @@ fn tabs(part: &Part) -> NewLines {
         }
         new
     };
-    let misfits = |new: &NewLines| try_out(part, new).map_or(usize::MAX, |it| it.1);
+    let misfits = |new: &NewLines| try_out(part, new).map_or(usize::MAX, |it| it.misfits);
     // Other slips may keep the document from being read at any width.
     let rank =
         |new: &NewLines| (misfits(new), replace_lines(part.text, new).map(|it| stray_keys(&it)));
@@ -209,7 +224,7 @@ pub(crate) fn missing_dash(lines: &[&str], row: usize) -> Option<Fix> {
         return None;
     }
     let new = [&item[..item.len() - text::body(item).len()], line.trim_start()].concat();
-    Some(Fix::new(say::NEW_ITEM.into(), Edit::Lines(vec![(row, new)])).uncertain())
+    Some(Fix::new(say::NEW_ITEM.into(), Repair::Lines(vec![(row, new)])).uncertain())
 }
 
 /// A possible correction of a syntax error.
@@ -245,9 +260,18 @@ fn corrections(lines: &[String], row: usize, number: usize) -> Vec<Correction> {
     let comment = &line[code.len()..];
     let value = text::value(line);
     let head = &code[..code.len() - value.len()];
+    let key = text::key(line);
+    if let Some(rest) = value.strip_prefix(key).and_then(|it| it.strip_prefix(": ")) {
+        let new = vec![(row, format!("{head}{}{comment}", rest.trim_start()))];
+        return vec![Correction {
+            sentence: say::repeated_key(key),
+            label: say::ONE_KEY.into(),
+            new,
+        }];
+    }
     let mut all = line_breaks(line, row).unwrap_or_default();
     // No version or kind has a colon, so quotes cannot help.
-    if !all.is_empty() && matches!(text::key(line), "apiVersion" | "kind") {
+    if !all.is_empty() && matches!(key, "apiVersion" | "kind") {
         return all;
     }
     let mut offer = |sentence: Message, label: Message, value: String| {
@@ -261,13 +285,13 @@ fn corrections(lines: &[String], row: usize, number: usize) -> Vec<Correction> {
     } else if value.starts_with(['*', '@', '`', '%'])
         || value.contains(": ") && !value.starts_with(['{', '['])
     {
-        if text::key(line) == "image" {
+        if key == "image" {
             let image = value.replace(": ", ":");
             offer(say::SPACE_IN_IMAGE.into(), say::change_to(&image), image);
         } else {
             offer(say::NEEDS_QUOTES.into(), say::QUOTE.into(), Value::from(value).to_json());
         }
-    } else if text::key(line).is_empty() {
+    } else if key.is_empty() {
         let (key, rest) = value.split_once([' ', '=']).unwrap_or((value, ""));
         let entry = format!("{key}: {}", rest.trim_start_matches([' ', '=']));
         if text::is_word(key) {
@@ -291,6 +315,20 @@ fn corrections(lines: &[String], row: usize, number: usize) -> Vec<Correction> {
         }
     }
     all
+}
+
+/// Offers to remove a key without a value that has ended the block of the line with the error.
+fn stray_line(part: &Part, lines: &[String]) -> Option<Correction> {
+    let row = text::row_of(part.error.as_ref()?.at);
+    let depth = indent(lines.get(row)?);
+    let stray = lines[..row].iter().rposition(|it| is_content(it) && indent(it) < depth)?;
+    let line = &lines[stray];
+    let is_bare = !text::is_item(line) && text::value(line).is_empty();
+    is_bare.then(|| Correction {
+        sentence: say::stray_key(text::key(line)),
+        label: say::REMOVE_LINE.into(),
+        new: vec![(stray, String::new())],
+    })
 }
 
 /// Returns the finding for a syntax error that nothing explains.
@@ -334,12 +372,19 @@ pub(crate) fn explain(part: &Part, misfits: &[usize]) -> Option<RootCause> {
     if part.text.len() > TRIED_MAX {
         return None;
     }
-    let lines = text::owned_lines(part.text);
+    let lines = text::owned(part.text);
     let rows = suspects(part, &lines, misfits);
     let mut best: Vec<(Value, Correction)> = Vec::new();
     let mut fewest = if part.error.is_some() { usize::MAX } else { 0 };
     for correction in rows.into_iter().flat_map(|it| corrections(&lines, it, part.row + it + 1)) {
-        let Some((value, misfits)) = try_out(part, &correction.new) else { continue };
+        let Some(Outcome { value, misfits, refused }) = try_out(part, &correction.new) else {
+            continue;
+        };
+        let (row, line) = &correction.new[0];
+        let is_moved = line.trim() == lines[*row].trim();
+        if is_moved && refused.iter().any(|rows| rows.contains(row)) {
+            continue;
+        }
         if misfits < fewest {
             fewest = misfits;
             best.clear();
@@ -347,6 +392,11 @@ pub(crate) fn explain(part: &Part, misfits: &[usize]) -> Option<RootCause> {
         if misfits == fewest && best.iter().all(|it| it.0 != value) {
             best.push((value, correction));
         }
+    }
+    if let Some(stray) = stray_line(part, &lines).filter(|_| fewest > 0)
+        && let Some(outcome) = try_out(part, &stray.new).filter(|it| it.misfits == 0)
+    {
+        best = vec![(outcome.value, stray)];
     }
     let first = &best.first()?.1;
     let span = part.in_file(text::row_span(part.text, first.new.first()?.0));
@@ -356,7 +406,7 @@ pub(crate) fn explain(part: &Part, misfits: &[usize]) -> Option<RootCause> {
         let hides_key = new.iter().any(|(row, line)| {
             line.trim() != lines[*row].trim() && text::value(line).contains(": ")
         });
-        Fix::new(label, Edit::Lines(in_file(part, new))).certain_if(fewest == 0 && !hides_key)
+        Fix::new(label, Repair::Lines(in_file(part, new))).certain_if(fewest == 0 && !hides_key)
     });
     let finding = finding.with_choice(fixes.collect());
     Some(RootCause { finding, rows: vec![part.row], explains_document: true })

@@ -1,9 +1,9 @@
 //! Each test damages a sound manifest, and expects the fixes to bring it back.
 
-use orrery_api::Value;
+use orrery_api::{Resource, Value, decode};
 use orrery_manifest::{Severity, read};
 
-use crate::{Checker, Finding, Offline, Server, Verdict};
+use crate::{Checker, Finding, Live, Offline, Server, Verdict};
 
 const APP: &str = r#"apiVersion: apps/v1
 kind: Deployment
@@ -58,11 +58,9 @@ impl Server for Listening {
     fn serves(&self, _: &str, _: &str) -> bool {
         false
     }
+}
 
-    fn has_pods(&self, _: &str, _: &Value) -> bool {
-        false
-    }
-
+impl Live for Listening {
     fn listening_ports(&self, _: &Value) -> Option<Vec<u16>> {
         Some(vec![5000])
     }
@@ -80,6 +78,10 @@ fn only_finding(text: &str) -> Finding {
 
 fn fix_all(text: &str) -> String {
     Checker::default().fix_all(text, &mut Listening).text
+}
+
+fn first_fix(text: &str) -> String {
+    only_finding(text).fixes[0].apply(text, &[]).unwrap()
 }
 
 fn values(text: &str) -> Vec<Value> {
@@ -110,6 +112,7 @@ fn a_slip_has_one_finding_whose_fix_restores_the_text() {
         ("  replicas: 3", "\u{a0}\u{a0}replicas: 3"),
         ("  template:", "  template"),
         ("          periodSeconds", "+          periodSeconds"),
+        ("image: example", "image: image: example"),
         ("imagePullPolicy", "image_pull_policy"),
         ("imagePullPolicy", " imagePullPolicy"),
         ("  image:", "- image:"),
@@ -125,18 +128,115 @@ fn a_slip_has_one_finding_whose_fix_restores_the_text() {
         ("\"1.10\"", "\"1.10"),
         ("Seconds: 60", "Seconds: 1m"),
         ("512Mi", "512MB"),
-        ("512Mi", "512m"),
         ("web # pods", "webs # pods"),
         ("app: web\n", "app: other\n"),
-        ("web # service", "web-app # service"),
-        ("targetPort: 5000", "targetPort: 8080"),
         ("targetPort: 5000", "targetPort: \"5000\""),
-        ("---\n", ""),
     ] {
         let text = APP.replace(right, wrong);
         only_finding(&text);
         assert_eq!(fix_all(&text), APP, "{wrong}");
     }
+}
+
+#[test]
+fn what_the_server_accepts_is_fixed_only_by_choice() {
+    for (right, wrong) in [
+        ("512Mi", "512m"),
+        ("web # service", "web-app # service"),
+        ("targetPort: 5000", "targetPort: 8080"),
+        ("---\n", ""),
+    ] {
+        let text = APP.replace(right, wrong);
+        assert_eq!(only_finding(&text).fixes[0].apply(&text, &[]).unwrap(), APP, "{wrong}");
+        assert_eq!(fix_all(&text), text, "{wrong}");
+        let refused =
+            format!("{text}---\napiVersion: v1\nkind: Namespace\nmetadata: {{name: Blog}}\n");
+        assert_eq!(fix_all(&refused), refused.replace("Blog", "blog"), "{wrong}");
+    }
+}
+
+#[test]
+fn fixing_all_leaves_any_accepted_text_as_it_is() {
+    let mut accepted = 0;
+    for seed in 0..400 {
+        let mut rng = orrery_sim::Rng::new(seed);
+        let words: Vec<&str> = APP.split_inclusive([' ', '\n']).collect();
+        let mut draw = || rng.below(words.len() as u64) as usize;
+        let mut changed = words.clone();
+        changed[draw()] = words[draw()];
+        let text = changed.concat();
+        let (documents, error) = read(&text);
+        let objects: Vec<Value> = documents.into_iter().map(|it| it.value).collect();
+        let is_known = |it: &Value| {
+            let resource = Resource::of_kind(it.at("apiVersion").text(), it.at("kind").text());
+            resource.is_some_and(|kind| decode::examine(kind.ty(), it).unknown.is_empty())
+        };
+        if error.is_none()
+            && objects.iter().all(is_known)
+            && Offline.dry_run(&objects).iter().all(Result::is_ok)
+        {
+            accepted += usize::from(text != APP);
+            assert_eq!(fix_all(&text), text);
+        }
+    }
+    assert!(accepted >= 10, "{accepted}");
+}
+
+#[test]
+fn fixing_all_keeps_values_as_they_are_written() {
+    let map =
+        |data: &str| format!("apiVersion: v1\nkind: ConfigMap\nmetadata: {{name: a}}\n{data}");
+    let list = map("data:\n- BROKERS=a:9092,b:9092\n- OPTIONS=c=1 d=2\n");
+    let right = map("data: {BROKERS: 'a:9092,b:9092', OPTIONS: c=1 d=2}");
+    assert_eq!(values(&fix_all(&list)), values(&right));
+    let ambiguous = map("data: BROKERS=a:9092,b:9092\n");
+    assert_eq!(fix_all(&ambiguous), ambiguous);
+    let with = |args: &str| APP.replace("imagePullPolicy: Always", args);
+    assert_eq!(values(&fix_all(&with("args: 1.10"))), values(&with("args: ['1.10']")));
+}
+
+#[test]
+fn a_thousand_errors_are_fixed_at_once() {
+    let with = |quote: &str| {
+        let variable = |at| format!("\n        - {{name: V{at}, value: {quote}{at}{quote}}}");
+        APP.replace("env:", &format!("env:{}", (0..1000).map(variable).collect::<String>()))
+    };
+    assert_eq!(fix_all(&with("")), with("\""));
+}
+
+#[test]
+fn a_patch_is_called_that_and_is_left_alone() {
+    let head = "apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: web}\nspec:\n";
+    let container =
+        |fields: &str| format!("{head}  template: {{spec: {{containers: [{fields}]}}}}\n");
+    for text in [
+        format!("{head}  replicas: 5\n"),
+        container("{name: web, env: [{name: A, value: b}]}"),
+        container("{name: web, image: example/web:2}"),
+        container("{name: proxy, $patch: delete}"),
+        "- {op: replace, path: /spec/replicas, value: 5}\n".to_owned(),
+    ] {
+        assert!(only_finding(&text).sentence[0].contains("patch"), "{text}");
+        assert_eq!(fix_all(&text), text);
+    }
+}
+
+#[test]
+fn a_stray_key_is_named_and_no_block_is_moved_below_it() {
+    let text = APP.replace("      labels:", "  strategy:\n      labels:");
+    let finding = only_finding(&text);
+    assert_eq!(text.lines().nth(finding.span.from.line as usize - 1), Some("  strategy:"));
+    assert_eq!(finding.fixes.len(), 1);
+    assert_eq!(finding.fixes[0].apply(&text, &[]).unwrap(), APP);
+    assert_eq!(fix_all(&text), text);
+}
+
+#[test]
+fn a_fix_that_writes_a_wrong_value_is_not_offered() {
+    let text = APP.replace("image: example/web:1", "image: name: example/web:1");
+    let finding = only_finding(&text);
+    assert!(finding.fixes.iter().all(|it| !it.label[0].contains("name:example")), "{finding:?}");
+    assert!(!fix_all(&text).contains("name:example"));
 }
 
 #[test]
@@ -193,6 +293,10 @@ fn what_surrounds_the_manifests_is_removed() {
         format!("cat <<EOF | kubectl apply -f -\n{APP}EOF\nservice/front created\n"),
         format!("app.yaml:\n{}Why does it fail?\n", APP.replace("---", "서비스는 다음과 같다.")),
         format!("My file:\n\n{}", each_line(|_, line| format!("    {line}"))),
+        format!(
+            "# Notes\n\n- Save this\n    ```yaml\n{}    ```\n",
+            each_line(|_, it| format!("    {it}"))
+        ),
         format!("1\n2\n3\n4\n{APP}"),
         each_line(|number, line| format!("{number:>6}\t{line}")),
         each_line(|number, line| format!("{number:<4}{line}")),
@@ -275,8 +379,8 @@ fn the_fields_of_a_server_are_removed_from_a_list() {
     let exported = clean.replace("  spec:\n", "    uid: b\n  spec:\n    clusterIP: 10.0.0.9\n")
         + "  status:\n    loadBalancer: {}\n";
     assert_eq!(only_finding(&exported).span.from.line, 8);
-    assert_eq!(fix_all(&exported), clean);
-    assert!(fix_all(&exported.replace("10.0.0.9", "None")).contains("clusterIP: None"));
+    assert_eq!(first_fix(&exported), clean);
+    assert!(first_fix(&exported.replace("10.0.0.9", "None")).contains("clusterIP: None"));
 }
 
 #[test]
@@ -284,7 +388,7 @@ fn json_stays_json() {
     let clean = values(APP).remove(1);
     let mut exported = clean.clone();
     *exported.entry_path(&["metadata", "uid"]) = "a".into();
-    let fixed = fix_all(&exported.to_json_pretty());
+    let fixed = first_fix(&exported.to_json_pretty());
     assert_eq!(orrery_manifest::parse_json(&fixed).ok(), Some(clean));
 }
 

@@ -34,19 +34,7 @@ pub fn with_acceptance(text: &str, finding: &str, reason: &str) -> Option<String
     let within = |namespace: &str| namesakes.iter().find(|(own, ..)| *own == namespace);
     let (_, index, path) = within(namespace).or_else(|| within(""))?;
     let path = path.key("metadata").key("annotations").key(format!("{ACCEPT_PREFIX}{cause}"));
-    let reason = Value::from(reason);
-    orrery_edit::set(text, *index, &path.0, &reason)
-        .or_else(|| set_quoted(text, *index, &path, &reason))
-}
-
-/// Sets a string in double quotes, which a comma or a line break needs within `{}`.
-fn set_quoted(text: &str, index: usize, path: &Path, value: &Value) -> Option<String> {
-    // A string of digits is written in double quotes.
-    let marker = Value::from("918273645546372819");
-    let marked = orrery_edit::set(text, index, &path.0, &marker)?;
-    let edited = marked.replacen(&marker.to_json(), &value.to_json(), 1);
-    let is_set = orrery_edit::value_at(&read(&edited).0.get(index)?.value, &path.0) == value;
-    is_set.then_some(edited)
+    orrery_edit::set(text, *index, &path.0, &reason.into())
 }
 
 /// Returns whether an object is tested as a workload of `kind`, which is empty for any.
@@ -161,13 +149,7 @@ impl Usage {
         self.tested.extend(test.names.iter().cloned());
         let annotations = test.names.iter().flat_map(|it| it.acceptances.clone());
         of_options(&test.options).chain(annotations).for_each(|it| push_new(&mut self.written, it));
-        let mut findings = test.findings();
-        // Once it is accepted, a Service that selects no pod is only a note.
-        let tested: Vec<usize> = test.trials.iter().map(|it| it.subject.index).collect();
-        for dangling in input.dangling_services(&tested) {
-            let at = tested.iter().position(|it| *it == dangling.workload);
-            findings.extend(at.map(|at| (at, Cause::SelectsNoPod)));
-        }
+        let findings = test.findings();
         for acceptance in findings.into_iter().flat_map(|(at, cause)| test.acceptances(at, cause)) {
             push_new(&mut self.used, acceptance);
         }

@@ -50,7 +50,11 @@ fn refusal(input: &Input, item: &Item, output: &str) -> Error {
     let Some(place) = &item.place else {
         return Error(in_each(|lang| format!("{} {output}", error.message(lang))));
     };
-    let output = output.replace("manifest.yaml", &input.sources[place.source].name);
+    let source = &input.sources[place.source];
+    if let Some(error) = crate::input::paste_error(source) {
+        return error;
+    }
+    let output = output.replace("manifest.yaml", &source.name);
     let mut words = output.split([' ', '"', '\n']).map(|it| it.trim_end_matches(':'));
     let field = words.find(|it| it.starts_with("spec.") || it.starts_with("metadata."));
     let field = field.unwrap_or_default();

@@ -211,20 +211,13 @@ impl StressTest {
         let old_of = |trial: &Trial| {
             pairs.iter().filter(|it| it.new == Some(trial.subject.index)).find_map(|it| it.old)
         };
-        let dangling =
-            old.dangling_services(&Vec::from_iter(self.trials.iter().filter_map(old_of)));
         let mut all = Vec::new();
         for (at, trial) in self.trials.iter().enumerate() {
             let Some(index) = old_of(trial) else { continue };
-            let mut subject =
-                Subject::new(old.clone(), self.options.clone(), testbed.clone(), index);
+            let subject = Subject::new(old.clone(), self.options.clone(), testbed.clone(), index);
             if subject.pod_count() > PODS_MAX {
                 self.notes.leave_out(texts::not_compared(&self.names[at].shown));
                 continue;
-            }
-            if !self.is_accepted(at, Cause::SelectsNoPod) {
-                let own = dangling.iter().filter(|it| it.workload == index);
-                own.for_each(|it| subject.add_dangling(it.clone()));
             }
             all.push(Comparison {
                 new: first + at,

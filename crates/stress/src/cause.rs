@@ -73,6 +73,11 @@ causes! {
 }
 
 impl Cause {
+    /// Returns the cause that has a rule's name.
+    pub(crate) fn of_rule(name: &str) -> Self {
+        Self::ALL.iter().copied().find(|it| it.name() == name).unwrap_or(Self::Other)
+    }
+
     /// Explains the cause. `lag` is the longest time that the nodes take to learn of a change.
     pub(crate) fn explanation(self, workload: &str, lag: &str) -> Message {
         match self {

@@ -21,7 +21,8 @@ use orrery_api::{Path, Step, Value};
 use orrery_edit::value_at;
 use orrery_i18n::stress::advice::{self as texts, ProposalText};
 use orrery_i18n::{Message, Texts};
-use orrery_manifest::{read, to_yaml};
+use orrery_manifest::read;
+use orrery_rules::references::has_field;
 use orrery_view::stress::{Source, Tool};
 
 pub(crate) use text::apply_together;
@@ -56,6 +57,15 @@ impl Edit {
             .collect()
     }
 
+    /// Returns the edit that makes it in a text.
+    fn of_text(&self) -> orrery_edit::Edit {
+        let path = Path(self.path.clone());
+        match &self.value {
+            Value::Null => orrery_edit::Edit::Remove(vec![path]),
+            value => orrery_edit::Edit::Set(path, value.clone()),
+        }
+    }
+
     fn is_made_in(&self, object: &Value) -> bool {
         covers(value_at(object, &self.path), &self.value)
     }
@@ -67,19 +77,6 @@ fn covers(value: &Value, wanted: &Value) -> bool {
         Some(fields) => fields.iter().all(|(key, it)| covers(value.at(key), it)),
         None => value == wanted,
     }
-}
-
-/// Returns the place of a field, which is created. An index beyond a list adds an item.
-fn slot<'a>(object: &'a mut Value, path: &[Step]) -> &'a mut Value {
-    path.iter().fold(object, |value, step| match step {
-        Step::Key(key) => value.entry(key),
-        Step::Index(index) => {
-            let items = value.make_list();
-            let index = items.len().min(*index);
-            items.extend((index == items.len()).then_some(Value::Null));
-            &mut items[index]
-        }
-    })
 }
 
 /// What a change is for, which decides how it is judged.
@@ -171,7 +168,7 @@ impl Change {
 }
 
 fn has_labels(edits: &[Edit]) -> bool {
-    edits.iter().any(|it| it.value.to_json().contains("matchLabels"))
+    edits.iter().any(|it| has_field(&it.value, &|key, _| key == "matchLabels"))
 }
 
 /// What a chart or an overlay must render for a change.
@@ -187,13 +184,9 @@ struct Goal<'a> {
 impl<'a> Goal<'a> {
     fn new(change: &'a Change, object: &'a Value, rendered: &[Source]) -> Self {
         let mut wanted = object.clone();
-        for Edit { path, value } in &change.edits {
-            match &path[..] {
-                [parent @ .., Step::Key(key)] if value.is_null() => {
-                    slot(&mut wanted, parent).make_map().remove(key);
-                }
-                _ => *slot(&mut wanted, path) = value.clone(),
-            }
+        for edit in &change.edits {
+            // The removal of a field that is not there changes nothing.
+            _ = edit.of_text().apply_to(&mut wanted);
         }
         Self { change, object, wanted, before: objects(rendered) }
     }
@@ -238,28 +231,4 @@ fn id(object: &Value) -> [&str; 3] {
 /// Returns the same object in another rendering; null if that lacks it.
 fn counterpart<'a>(objects: &'a [Value], object: &Value) -> &'a Value {
     objects.iter().find(|it| id(it) == id(object)).unwrap_or(Value::null())
-}
-
-/// Returns a values file or a kustomization with a field set. A new top-level key goes to its end,
-/// and an empty `{}` or `[]` becomes a block.
-fn with_field(text: &str, path: &[Step], value: &Value) -> Option<String> {
-    let Step::Key(key) = path.first()? else { return None };
-    let mut wanted = parse(text);
-    let is_new = !wanted.as_map().is_some_and(|it| it.contains_key(key));
-    *slot(&mut wanted, path) = value.clone();
-    let mut lines: Vec<String> = text.lines().map(str::to_owned).collect();
-    if is_new {
-        let entry = Value::map([(key.clone(), wanted.at(key).clone())]);
-        lines.extend(to_yaml(&entry).lines().map(str::to_owned));
-    } else if matches!(value, Value::Map(_) | Value::List(_)) {
-        let start = read(text).0.first()?.spot.key_span(path).from;
-        let next = start.line as usize;
-        let own = lines.get_mut(next.checked_sub(1)?)?;
-        *own = own.replacen(": {}", ":", 1).replacen(": []", ":", 1);
-        let indent = " ".repeat(start.column as usize + 1);
-        lines.splice(next..next, to_yaml(value).lines().map(|it| indent.clone() + it));
-    }
-    let newline = if text.contains("\r\n") { "\r\n" } else { "\n" };
-    let in_block = lines.join(newline) + newline;
-    if parse(&in_block) == wanted { Some(in_block) } else { orrery_edit::set(text, 0, path, value) }
 }

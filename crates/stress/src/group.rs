@@ -12,6 +12,7 @@ use orrery_api::types::LabelSelector;
 use orrery_api::{Codec, Key, Resource, Value};
 use orrery_cluster::Machine;
 use orrery_i18n::stress::at_rest as texts;
+use orrery_rules::references::{has_text, has_word};
 use room::Room;
 
 /// The most other workloads that run only because they compete for a quota or for the nodes.
@@ -59,12 +60,13 @@ pub(crate) fn is_addon(workload: &Item) -> bool {
 
 /// Returns the indexes of the Services of others that a workload or its ConfigMaps name.
 pub(crate) fn named_services(input: &Input, workload: &Item) -> Vec<usize> {
-    let spec = workload.pod_spec().to_json();
-    let maps = input.all_of(Resource::CONFIGMAPS).filter(|it| is_used_by(it, workload, &spec));
-    let text = maps.map(|it| it.value.at("data").to_json()).collect::<String>() + &spec;
-    let words: Vec<&str> = text.split(|it: char| !it.is_alphanumeric() && it != '-').collect();
+    let spec = workload.pod_spec();
+    let maps = input.all_of(Resource::CONFIGMAPS).filter(|it| is_used_by(it, workload, spec));
+    let texts: Vec<&Value> = maps.map(|it| it.value.at("data")).chain([spec]).collect();
     let is_named = |it: &Item| {
-        it.resource == Resource::SERVICES && !it.targets(workload) && words.contains(&it.name())
+        it.resource == Resource::SERVICES
+            && !it.targets(workload)
+            && texts.iter().any(|text| has_word(text, &[it.name()]))
     };
     (0..input.items.len()).filter(|at| is_named(&input.items[*at])).collect()
 }
@@ -194,7 +196,7 @@ impl Group {
                 continue;
             }
             let member = &items[next];
-            let spec = member.spec().to_json();
+            let spec = member.spec();
             let shared: Vec<&Item> = items.iter().filter(|it| it.targets(member)).collect();
             let is_coupled = |other: &Item| {
                 shared.iter().any(|it| it.targets(other))
@@ -203,7 +205,7 @@ impl Group {
                     || member.claims().any(|claim| other.claims().any(|it| it == claim))
             };
             for (at, item) in items.iter().enumerate() {
-                self.is_member[at] |= is_used_by(item, member, &spec);
+                self.is_member[at] |= is_used_by(item, member, spec);
                 if !self.is_member[at] && is_lasting(item) && is_coupled(item) {
                     pending.push(at);
                 }
@@ -240,8 +242,8 @@ fn places_by(workload: &Item, other: &Item) -> bool {
     selectors.filter(|it| !it.is_null()).any(matches)
 }
 
-/// Returns whether an object without pods matters to a workload, whose spec is given as JSON.
-pub(crate) fn is_used_by(item: &Item, workload: &Item, spec: &str) -> bool {
+/// Returns whether an object without pods matters to a workload, which has the `spec`.
+pub(crate) fn is_used_by(item: &Item, workload: &Item, spec: &Value) -> bool {
     let is_beside = item.namespace() == workload.namespace();
     match item.kind() {
         _ if item.has_pods() => false,
@@ -250,6 +252,6 @@ pub(crate) fn is_used_by(item: &Item, workload: &Item, spec: &str) -> bool {
         "ClusterRole" | "ClusterRoleBinding" | "Role" | "RoleBinding" | "Ingress" => false,
         "LimitRange" | "ResourceQuota" | "NetworkPolicy" => is_beside,
         _ if item.namespace().is_empty() => true,
-        _ => is_beside && spec.contains(&Value::from(item.name()).to_json()),
+        _ => is_beside && has_text(spec, &|text| text == item.name()),
     }
 }

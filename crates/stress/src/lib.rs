@@ -7,7 +7,8 @@
 //! `suite` has one test for each unit of a repository. A `transition` has the runs from one version
 //! of a workload to the next, and the `baseline` tells which findings the old version has too.
 //!
-//! Invariant: a finding comes from a run that failed, and that run's script fails in the same way.
+//! Invariant: a finding comes from a rule or from a run that failed, and that run's script fails in
+//! the same way.
 
 /// Creates a value of a type that can grow, whose own crate alone may use a struct expression.
 macro_rules! filled {
@@ -57,7 +58,7 @@ use std::sync::Arc;
 
 use baseline::Baseline;
 use cause::Cause;
-use input::{Input, Notes};
+use input::{Input, Item, Notes};
 use limits::PODS_MAX;
 use names::Name;
 use orrery_i18n::stress as texts;
@@ -156,24 +157,13 @@ impl StressTest {
             return Err(refusal);
         }
         admission::check(&input, &testbed.boot(1), &mut notes)?;
-        let mut test =
-            Self { options, names, trials, explored: 0, baseline: None, searches: None, notes };
-        test.assign_dangling_services(&input);
-        Ok(test)
-    }
-
-    /// Gives each Service that selects no pod to its nearest workload. An accepted one is only
-    /// noted, so that the workload still meets its disruptions.
-    fn assign_dangling_services(&mut self, input: &Input) {
-        let tested: Vec<usize> = self.trials.iter().map(|it| it.subject.index).collect();
-        for dangling in input.dangling_services(&tested) {
-            match tested.iter().position(|it| *it == dangling.workload) {
-                Some(at) if !self.is_accepted(at, Cause::SelectsNoPod) => {
-                    self.trials[at].subject.add_dangling(dangling);
-                }
-                _ => self.notes.leave_out(dangling.evidence),
-            }
+        let is_tested =
+            |workload: &Item| trials.iter().any(|it| it.subject.workload().id() == workload.id());
+        for finding in input.findings.iter().filter(|it| !input.reporter(it).is_some_and(is_tested))
+        {
+            notes.leave_out_words(finding.evidence.clone());
         }
+        Ok(Self { options, names, trials, explored: 0, baseline: None, searches: None, notes })
     }
 
     /// Plays every run that is left, on this thread.

@@ -3,9 +3,10 @@
 use super::input::{Input, Item};
 use orrery_api::{Resource, Value};
 use orrery_images::Reference;
+use orrery_rules::references::has_text;
 
-/// The last part of the name of each image whose replicas vote, and the words that its container
-/// has if they do.
+/// The last part of the name of each image whose replicas vote, and what its arguments or variables
+/// have if they do.
 const VOTERS: [(&str, &[&str]); 14] = [
     ("zookeeper", &[]),
     ("cp-zookeeper", &[]),
@@ -37,8 +38,9 @@ pub(crate) fn is_needed(input: &Input, workload: &Item) -> bool {
 fn votes(container: &Value) -> bool {
     let Ok(image) = Reference::parse(container.at("image").text()) else { return false };
     let mut entries = VOTERS.iter().filter(|(name, _)| image.path.rsplit('/').next() == Some(name));
-    entries.any(|(_, words)| {
-        let text = container.to_json().to_lowercase();
-        words.iter().all(|it| text.contains(it))
-    })
+    let has = |word: &&str| {
+        let has_it = |text: &str| text.to_lowercase().contains(word);
+        ["command", "args", "env"].iter().any(|field| has_text(container.at(field), &has_it))
+    };
+    entries.any(|(_, words)| words.iter().all(has))
 }

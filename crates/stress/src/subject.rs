@@ -1,10 +1,9 @@
 //! A workload under test, with the objects that run with it.
 //!
 //! `explore` finds out once whether it works at all. It sends `traffic` to its `ports` under the
-//! input's `policies`, and tests its `routes`, `calls` and `autoscalers`; what fails is a `fault`.
+//! input's `policies`, and tests its `calls`. What fails, or what a rule has found, is a `fault`.
 //! `start` brings it up for the runs of a seed, whose requests come by its `entry`.
 
-mod autoscalers;
 mod calls;
 mod entry;
 mod explore;
@@ -12,7 +11,6 @@ mod fault;
 mod localhost;
 mod policies;
 pub(crate) mod ports;
-mod routes;
 mod start;
 mod traffic;
 
@@ -21,7 +19,7 @@ use std::time::Duration;
 
 use super::draw::{Draw, Times};
 use super::group::{self, Group};
-use super::input::{Dangling, Input, Item};
+use super::input::{Input, Item};
 use super::protocol::Protocol;
 use super::testbed::Testbed;
 use super::words::Words;
@@ -58,8 +56,6 @@ pub(crate) struct Subject {
     target: Option<Target>,
     /// What the requests of users pass on their way there.
     entry: Option<Entry>,
-    /// The Services that select no pod and are nearest to this workload. They fail every run.
-    dangling: Vec<Dangling>,
     faults: Vec<Fault>,
     /// The start of every seed, if the workload does not work with the mildest.
     failed_start: Option<Start>,
@@ -88,7 +84,6 @@ impl Subject {
             members: Vec::new(),
             ports,
             entry: None,
-            dangling: Vec::new(),
             faults: Vec::new(),
             failed_start: None,
             obstacle: None,
@@ -116,12 +111,6 @@ impl Subject {
             *item.value.entry_path(&path) = number.to_string().into();
         }
         other
-    }
-
-    /// Makes a Service that selects no pod part of every run.
-    pub(crate) fn add_dangling(&mut self, dangling: Dangling) {
-        self.group.add_object(&self.input, dangling.service);
-        self.dangling.push(dangling);
     }
 
     /// Makes further items part of every run.

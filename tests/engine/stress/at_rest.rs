@@ -50,7 +50,7 @@ fn update(text: &str, keep_alive: bool) -> (String, String) {
 #[test]
 fn a_rule_needs_its_service_and_its_port() {
     for (backend, cause, evidence) in [
-        ("name: web-svc, port: {number: 80}", "broken-route", "The input has `default/web`"),
+        ("name: web-svc, port: {number: 80}", "broken-route", "Did you mean `web`?"),
         ("name: web, port: {name: http}", "broken-route", "port `http`"),
         ("name: redirect, port: {name: use-annotation}", "", ""),
     ] {
@@ -133,7 +133,7 @@ fn a_route_needs_a_listener_that_accepts_it() {
 #[test]
 fn every_port_for_users_is_called_and_a_scraped_one_is_not() {
     let both = "ports: [{name: metrics, port: 8080}, {name: http, port: 80, targetPort: www}]";
-    expect(&spoiled(&[(PORTS, both)]), "never-serves", "a port named `www`");
+    expect(&spoiled(&[(PORTS, both)]), "never-serves", "no port of that name");
     expect(&spoiled(&[("port: 80,", "protocol: UDP, port: 80,")]), "never-serves", "no TCP");
     let headless = "clusterIP: None\n  ports: [{name: unused, port: 1}]";
     expect(&spoiled(&[(PORTS, headless)]), "", "");
@@ -170,8 +170,8 @@ fn a_call_that_can_never_connect_is_a_finding_of_the_caller() {
     for (url, rules, cause, evidence) in [
         ("http://cart", "ingress: [{from: [{podSelector: {}}]}]", "", ""),
         ("http://cart", "policyTypes: [Egress]", "policy-blocks", "DNS lookup failed"),
-        ("http://cart:8080", "ingress: [{}]", "wrong-address", "has no port 8080"),
-        ("http://carts", "ingress: [{}]", "wrong-address", "The input has `default/cart`"),
+        ("http://cart:8080", "ingress: [{}]", "wrong-address", "The Service has port 80."),
+        ("http://carts", "ingress: [{}]", "wrong-address", "Did you mean `cart`?"),
         ("postgres://db.example.com", "policyTypes: [Egress]", "policy-blocks", "DNS lookup"),
         ("http://payments", "ingress: [{}]", "", ""),
     ] {
@@ -188,7 +188,7 @@ fn an_autoscaler_needs_its_target_and_the_requests_that_it_measures() {
     for (text, name, cause, evidence) in [
         (STURDY, "web", "idle-autoscaler", "container `web` requests none"),
         (&limited, "web", "", ""),
-        (&limited, "web-app", "idle-autoscaler", "`Deployment default/web-app`"),
+        (&limited, "web-app", "idle-autoscaler", "Deployment `web-app` does not exist"),
     ] {
         let target = format!("{{apiVersion: apps/v1, kind: Deployment, name: {name}}}");
         let spec = format!("scaleTargetRef: {target}, minReplicas: 3, maxReplicas: 5");
@@ -230,7 +230,7 @@ data:
     let cart = spoiled(&[(PRE_STOP, "")]).replace("web", "cart");
     let text = format!("{web}---\n{cart}");
     assert_eq!(causes(&report(&text, &[Drain], 1)), ["stops-early"]);
-    expect(&text.replace("//cart", "//cart:81"), "wrong-address", "has no port 81");
+    expect(&text.replace("//cart", "//cart:81"), "wrong-address", "`cart:81`");
 }
 
 #[test]

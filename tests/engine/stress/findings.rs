@@ -228,36 +228,30 @@ fn an_error_names_a_long_argument_in_full() {
 const TYPO: (&str, &str) = ("selector: {app: web}", "selector: {app: wbe}");
 
 #[test]
-fn a_service_that_selects_no_pod_is_a_finding_under_any_disruption() {
-    // A spike does not apply to a workload that merely has no Service.
-    let found = check(&spoiled(&[TYPO]), Spike, "selects-no-pod", "app: wbe", None);
+fn a_service_that_selects_no_pod_is_a_finding_with_a_correction() {
+    let found = check(&spoiled(&[TYPO]), Crash, "selects-no-pod", "app: wbe", Some("app: web"));
     assert_eq!(found.open_findings(), 1);
-    for part in ["selects `app=wbe`", "is `default/web`, whose pods have `app=web`"] {
-        assert!(found.findings[0].evidence.contains(part), "{found:#?}");
-    }
+    let evidence = "Service web: No pod matches the selector `app=wbe`. The pods of Deployment `web` \
+        have `app=web`.";
+    assert_eq!(found.findings[0].evidence, evidence);
     let elsewhere = spoiled(&[("Service\nmetadata: {", "Service\nmetadata: {namespace: shop, ")]);
-    let test = play(&elsewhere, options(&[Crash], 1));
-    let found = test.report(Lang::En);
+    let found = report(&elsewhere, &[Crash], 1);
     assert_eq!(causes(&found), ["selects-no-pod"]);
-    let script = test.script(found.findings[0].worst).unwrap();
-    assert!(script.contains("kubectl describe service web -n shop"), "{script}");
+    assert!(found.findings[0].evidence.contains("`-n shop`"), "{found:#?}");
 }
 
 #[test]
-fn a_service_without_pods_counts_for_its_nearest_workload_unless_it_is_accepted() {
-    let web = spoiled(&[TYPO, ("Service\nmetadata: {name: web", "Service\nmetadata: {name: www")]);
-    let text = format!("{}---\n{web}", STURDY.replace("web", "cart"));
-    let test = |workload: &str, accepted: &str| {
-        let mut options = options(&[Crash], 1);
-        options.workloads = vec![workload.to_owned()];
-        options.accepted = vec![accepted.to_owned()];
-        play(&text, options).report(Lang::En)
-    };
-    assert_eq!(causes(&test("web", "selects-no-pod:cart")), ["selects-no-pod"]);
-    for report in [test("cart", "other"), test("web", "selects-no-pod:web")] {
-        assert!(report.findings.is_empty() && report.rows[0].state == RowState::Tested);
-        assert!(report.not_covered.iter().any(|it| it.contains("`app=wbe`")), "{report:#?}");
-    }
+fn a_service_without_pods_switches_off_no_test() {
+    let single = spoiled(&[TYPO, ("replicas: 3", "replicas: 1")]);
+    let found = report(&single, &[Crash], 1);
+    assert_eq!(causes(&found), ["selects-no-pod", "single-replica"]);
+
+    let mut options = options(&[Crash], 1);
+    options.workloads = vec!["cart".to_owned()];
+    let text = format!("{}---\n{single}", STURDY.replace("web", "cart"));
+    let found = play(&text, options).report(Lang::En);
+    assert!(found.findings.is_empty() && found.rows[0].state == RowState::Tested);
+    assert!(found.not_covered.iter().any(|it| it.contains("`app=wbe`")), "{found:#?}");
 }
 
 /// Returns the sturdy manifest with another probe, and one port for its Service and its container.

@@ -35,6 +35,11 @@ fn each_example_has_its_finding_until_it_is_fixed() {
     let mut wrong = Vec::new();
     for section in page.split("\n## ").skip(1).take_while(|it| !it.starts_with("other\n")) {
         let cause = section.lines().next().unwrap();
+        // The manual's list of rules has the example of a cause that only a rule finds.
+        if !section.contains("```diff") {
+            assert!(orrery_rules::RULES.iter().any(|it| it.name == cause), "{cause}");
+            continue;
+        }
         let diff = code_after(section, "```diff\n");
         let after = without(diff, '-');
         let name = code_after(section, "`--only ");

@@ -24,6 +24,7 @@ mod profiles;
 mod releases;
 #[cfg(feature = "cli")]
 mod repository;
+mod rules;
 mod runs;
 #[cfg(feature = "cli")]
 mod since;

@@ -38,9 +38,9 @@ super::fault_texts! {
         "서비스의 파드가 아직 준비되지 않았습니다",
         "Each pod becomes an endpoint when it is ready.",
         "파드가 준비되면 엔드포인트에 추가됩니다.";
-    port_name(port: &str, pod: &str): Failed,
-        "`targetPort` is `{port}`, but pod `{pod}` has no port of that name",
-        "`targetPort`가 `{port}`인데 파드 `{pod}`에 그런 이름의 포트가 없습니다",
+    port_name(port: &str): Failed,
+        "`targetPort` is `{port}`, but the pods have no port of that name",
+        "`targetPort`가 `{port}`인데 파드에 그런 이름의 포트가 없습니다",
         "Give a `containerPort` this name, or use its number as `targetPort`.",
         "`containerPort`에 이 이름을 붙이거나 `targetPort`에 포트 번호를 쓰세요.";
     target_port(port: &str, open_port: &str): Failed,

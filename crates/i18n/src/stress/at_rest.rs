@@ -2,35 +2,17 @@
 
 // The evidence of a fault.
 crate::texts! {
-    names_missing(object: &str, named: &str, actual: &str) =
-        "{object} names `{named}`, which the input does not have. The input has `{actual}`.",
-        "{object}에서 참조하는 `{named}`{이} 입력에 없습니다. 입력에는 `{actual}`{이} 있습니다.";
-    no_namespace(route: &str, namespace: &str, service: &str, assumed: &str) =
-        "{route} is in the namespace `{namespace}`. Service `{service}` names no namespace, so the test put it into `{assumed}`. If you deploy with `-n {namespace}`, pass that to `orrery check` too.",
-        "{route}의 네임스페이스는 `{namespace}`입니다. `{service}` 서비스는 네임스페이스를 지정하지 않아 `{assumed}`에 배포했습니다. 실제로 `-n {namespace}` 옵션으로 배포한다면 `orrery check`에도 같은 옵션을 지정하세요.";
+    namespace_flag(assumed: &str, named: &str) =
+        "One of the two names no namespace, so the test put it into `{assumed}`. If you deploy with `-n {named}`, pass that to `orrery check` too.",
+        "둘 중 하나는 네임스페이스를 지정하지 않아 `{assumed}`에 배포했습니다. 실제로 `-n {named}` 옵션으로 배포한다면 `orrery check`에도 같은 옵션을 지정하세요.";
     UP_IF_FAST = "The pods do come up with the shortest assumed times, so check how long your app takes to start.",
         "가정한 시간이 가장 짧을 때는 파드가 기동하므로, 실제 앱의 기동 시간을 확인하세요.";
-    no_backend_port(route: &str, service: &str, port: &str, ports: &str) =
-        "{route} names port `{port}`, which Service `{service}` does not have. The Service has `{ports}`.",
-        "{route}에서 참조하는 `{port}` 포트가 서비스 `{service}`에 없습니다. 이 서비스의 포트는 `{ports}`입니다.";
-    backend_target_port(route: &str, service: &str, port: &str) =
-        "{route} names `{port}`, which is a `targetPort` of Service `{service}` and not one of its ports. ingress-nginx tolerates that, but other controllers find no backend.",
-        "{route}에서 참조하는 `{port}` 포트는 서비스 `{service}`의 포트가 아니라 `targetPort`입니다. ingress-nginx는 이를 허용하지만 다른 컨트롤러는 백엔드를 찾지 못합니다.";
-    no_listener(route: &str, gateway: &str, field: &str) =
-        "No listener of Gateway `{gateway}` accepts {route}, because none matches its `{field}`.",
-        "게이트웨이 `{gateway}`에는 {route}의 `{field}` 값에 맞는 리스너가 없어 라우트가 연결되지 않습니다.";
-    no_grant(route: &str, service: &str) =
-        "{route} leads to Service `{service}` in another namespace, and no ReferenceGrant of the input allows that.",
-        "{route}에서 다른 네임스페이스의 서비스 `{service}`{을} 참조하지만, 이를 허용하는 ReferenceGrant가 입력에 없습니다.";
     port_fails(port: &str, reason: &str) =
         "Requests to `{port}` fail: {reason}.",
         "`{port}`에 보낸 요청이 실패합니다: {reason}.";
     no_port_name(port: &str, name: &str, workload: &str) =
         "`{port}` has no endpoints, because no container of `{workload}` has a port named `{name}`.",
         "`{workload}`의 컨테이너에 이름이 `{name}`인 포트가 없어 `{port}`에 엔드포인트가 없습니다.";
-    not_tcp(service: &str) =
-        "Service `{service}` forwards no TCP, but the port that it leads to serves HTTP.",
-        "서비스 `{service}`의 대상 포트는 HTTP를 쓰는데, 이 서비스는 TCP를 전달하지 않습니다.";
     selects_other(service: &str, other: &str, reason: &str) =
         "Service `{service}` also selects the pods of {other}, which refuse its requests: {reason}.",
         "서비스 `{service}`{이} {other}의 파드까지 선택하며, 그 파드는 요청을 거부합니다: {reason}.";
@@ -49,27 +31,6 @@ crate::texts! {
     call_fails(workload: &str, address: &str, source: &str, reason: &str) =
         "`{workload}` cannot connect to `{address}` ({source}): {reason}.",
         "`{workload}`에서 `{address}`({source})에 연결할 수 없습니다: {reason}.";
-    call_near_miss(workload: &str, address: &str, source: &str, service: &str) =
-        "`{workload}` calls `{address}` ({source}), which names no Service of the input. The input has `{service}`.",
-        "`{workload}`에서 호출하는 `{address}`({source})에 해당하는 서비스가 입력에 없습니다. 입력에는 `{service}`{이} 있습니다.";
-    no_request(autoscaler: &str, resource: &str, container: &str) =
-        "Autoscaler `{autoscaler}` measures `{resource}` as a share of the request, and container `{container}` requests none.",
-        "오토스케일러 `{autoscaler}`{은} 요청량 대비 `{resource}` 사용률을 측정하는데, 컨테이너 `{container}`에 요청량이 없습니다.";
-    no_container(autoscaler: &str, container: &str) =
-        "Autoscaler `{autoscaler}` measures container `{container}`, which the pods do not have.",
-        "오토스케일러 `{autoscaler}`{이} 측정하는 컨테이너 `{container}`{이} 파드에 없습니다.";
-    two_autoscalers(first: &str, second: &str, workload: &str) =
-        "Autoscalers `{first}` and `{second}` both target `{workload}`, so neither acts on its metrics (`AmbiguousSelector`).",
-        "오토스케일러 `{first}`, `{second}`의 대상이 모두 `{workload}`이므로 어느 쪽도 메트릭에 따라 동작하지 않습니다(`AmbiguousSelector`).";
-    scales_daemon_set(autoscaler: &str) =
-        "Autoscaler `{autoscaler}` targets a DaemonSet, which cannot be scaled.",
-        "오토스케일러 `{autoscaler}`의 대상은 스케일링할 수 없는 데몬셋입니다.";
-    wrong_group(autoscaler: &str, version: &str, kind: &str) =
-        "Autoscaler `{autoscaler}` looks for its target in `{version}`, and a {kind} is in `apps/v1`.",
-        "오토스케일러 `{autoscaler}`{은} `{version}`에서 대상을 찾지만, {kind}의 API 버전은 `apps/v1`입니다.";
-    fixed_replicas(autoscaler: &str, replicas: i64) =
-        "The minimum and the maximum of autoscaler `{autoscaler}` are both {replicas}.",
-        "오토스케일러 `{autoscaler}`의 최소 레플리카와 최대 레플리카가 모두 {replicas}개입니다.";
 }
 
 // Why a workload is not tested.
@@ -105,8 +66,11 @@ crate::texts! {
     HALF_FULL = "Your workloads fill more than half of the cluster, and ran apart. After an outage, the replacements of their pods may find no room.",
         "워크로드가 클러스터의 절반 넘게 차지하지만 따로 실행했습니다. 실제 장애에서는 대체 파드를 배치할 여유가 없을 수 있습니다.";
     only_scraped(workload: &str) =
-        "The ports of `{workload}` are for monitoring, so only its ready pods were counted.",
-        "`{workload}`: 모니터링용 포트만 있어 준비된 파드 수로만 판정했습니다.";
+        "The ports of `{workload}` look like ports for monitoring, so only its ready pods were counted. If users call one, add its route, or declare the call with `orrery.sim/calls`.",
+        "`{workload}`: 모니터링용으로 보이는 포트만 있어 준비된 파드 수로만 판정했습니다. 사용자가 호출하는 포트라면 라우트를 추가하거나 `orrery.sim/calls`로 호출을 선언하세요.";
+    no_users(workload: &str) =
+        "`{workload}` is named or set up like a background program, so its outages are only info. If users depend on it, add its route, or declare its caller's call with `orrery.sim/calls`.",
+        "`{workload}`: 이름이나 구성이 백그라운드 프로그램처럼 보여 중단을 정보 수준으로만 보고합니다. 사용자가 의존한다면 라우트를 추가하거나, 호출하는 쪽에 `orrery.sim/calls`로 호출을 선언하세요.";
     no_requests(workload: &str) =
         "`{workload}` got no requests during the disruptions, so only its ready pods were counted.",
         "`{workload}`: 장애 중에는 요청을 보내지 않고 준비된 파드 수로만 판정했습니다.";
@@ -122,9 +86,6 @@ crate::texts! {
     clients_assumed(port: &str) =
         "NetworkPolicies admit only some clients to `{port}`. The test assumes that the real ones are among them.",
         "네트워크 폴리시가 일부 클라이언트에만 `{port}` 접근을 허용합니다. 실제 클라이언트가 여기에 포함된다고 가정했습니다.";
-    backend_elsewhere(route: &str, service: &str) =
-        "{route} leads to Service `{service}`, which is not in the input. That rule was not tested.",
-        "{route}의 백엔드인 서비스 `{service}`{이} 입력에 없어 해당 규칙은 테스트하지 않았습니다.";
     call_outside(workload: &str, address: &str) =
         "`{workload}` calls `{address}`, which is outside the input and is assumed to answer.",
         "`{workload}`에서 호출하는 `{address}` 주소는 입력에 없으므로 정상 응답한다고 가정했습니다.";

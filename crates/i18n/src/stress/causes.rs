@@ -88,8 +88,8 @@ crate::texts! {
         "`publishNotReadyAddresses` 때문에 기동 중이거나 종료 중이거나 유실된 `{workload}`의 파드도 엔드포인트에 남습니다.";
     SELECTS_NO_POD = "A Service selects no pod", "서비스가 선택하는 파드가 없음";
     selects_no_pod(workload: &str) =
-        "The Service has no endpoints, so every request to it fails. It may be meant for `{workload}`, so no disruption was run on that workload.",
-        "서비스에 엔드포인트가 없어 모든 요청이 실패합니다. `{workload}`에 연결하려던 서비스일 수 있어, 이 워크로드에는 장애를 주입하지 않았습니다.";
+        "The Service has no endpoints, so every request to it fails. It was probably meant for `{workload}`.",
+        "서비스에 엔드포인트가 없어 모든 요청이 실패합니다. `{workload}`에 연결하려던 서비스로 보입니다.";
     NEVER_UP = "The workload never comes up", "워크로드가 기동하지 못함";
     never_up(workload: &str) =
         "The pods of `{workload}` were not all ready and steady after 10 minutes, so no disruption was run with these seeds.",

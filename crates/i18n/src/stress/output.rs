@@ -34,6 +34,7 @@ crate::texts! {
         "{findings}은 `--fix`로 파일을 수정할 수 있습니다. 수정 내용은 `--diff`로 확인하세요.";
     CUT = "This report was cut to fit a comment. `orrery check --verbose` prints all of it.",
         "댓글 길이 제한에 맞춰 일부를 생략했습니다. 전체 내용은 `orrery check --verbose`로 확인하세요.";
+    GUESSES = "Guesses", "추정한 내용";
     ACCEPTED = "Accepted findings", "허용된 발견 사항";
     OLD = "Findings that the old version has too", "이전 버전에도 있는 발견 사항";
     FIXED = "Findings that only the old version has", "이전 버전에만 있는 발견 사항";

@@ -239,9 +239,6 @@ crate::texts! {
     PLACE = "Place", "위치";
     SEEN = "Seen", "관찰";
     ASSUMED = "Assumed", "가정";
-    dangling(service: &str, selector: &str, workload: &str, labels: &str) =
-        "Service `{service}` selects `{selector}`, which matches no pod of the input in its namespace. The nearest workload is `{workload}`, whose pods have `{labels}`.",
-        "서비스 `{service}`의 셀렉터 `{selector}`{과} 일치하는 파드가 입력의 같은 네임스페이스에 없습니다. 가장 비슷한 워크로드는 `{workload}`이며, 파드 레이블은 `{labels}`입니다.";
     drawn(seed: u32, startup: &str, request: &str, lag: &str) =
         "Seed {seed}: the app starts in {startup}, a request takes {request}, and the data plane learns after {lag}, plus up to 1 s in kube-proxy.",
         "시드 {seed}: 기동 {startup}, 요청 처리 {request}, 데이터 플레인 반영 지연 {lag}(kube-proxy에서 최대 1초 추가)";

@@ -62,6 +62,9 @@ crate::texts! {
     no_template(name: &str) =
         "The Argo Rollout `{name}` is not tested, because the input lacks its pod template. Add the workload that its `workloadRef` names.",
         "Argo Rollout `{name}`{은} 입력에 파드 템플릿이 없어 테스트하지 않았습니다. `workloadRef`가 가리키는 워크로드를 함께 넣으세요.";
+    sidecar_is_stopped(job: &str, container: &str) =
+        "{job}: `{container}` does not exit by itself, and the pod seems to stop it, so the Job is assumed to end. To be sure, make that container a native sidecar.",
+        "{job}: `{container}` 컨테이너는 스스로 종료하지 않지만 파드가 종료시키는 것으로 보여 잡이 끝난다고 가정했습니다. 확실히 하려면 네이티브 사이드카로 바꾸세요.";
     ARGO_RELEASES = "Argo's release steps are not simulated", "Argo의 릴리스 단계는 시뮬레이션하지 않음";
 }
 
@@ -71,16 +74,4 @@ crate::texts! {
         "줄 끝이 CR뿐이어서 kubectl이 이 파일의 문서를 모두 읽지 못합니다. 줄 끝을 LF나 CRLF로 바꿔 저장하세요.";
     UNREADABLE_SECRET = "This document is not valid YAML. Its text is not shown, because it may hold a password. Quote any value that has special characters.",
         "이 문서는 올바른 YAML이 아닙니다. 비밀번호가 있을 수 있어 내용은 표시하지 않습니다. 특수 문자가 있는 값은 따옴표로 감싸세요.";
-    misnamed(kind: &str, wanted: &str, found: &str) =
-        "The pods need the {kind} `{wanted}`, which the input lacks. The input has `{found}`, which nothing uses.",
-        "파드에 필요한 {kind} `{wanted}`{이} 입력에 없습니다. 입력에 있는 `{found}`{은} 어디에서도 쓰이지 않습니다.";
-    misplaced(kind: &str, name: &str, wanted: &str, found: &str) =
-        "The pods need the {kind} `{name}` in the namespace `{wanted}`, but the input has it in `{found}`.",
-        "파드에 필요한 {kind} `{name}`{이} `{wanted}` 네임스페이스가 아니라 `{found}`에 있습니다.";
-    misplaced_without_flag(kind: &str, name: &str, wanted: &str, found: &str, flag: &str) =
-        "The pods need the {kind} `{name}` in the namespace `{wanted}`, but it is in `{found}`. If you deploy with `-n {flag}`, pass that to `orrery check` too.",
-        "파드에 필요한 {kind} `{name}`{이} `{wanted}` 네임스페이스가 아니라 `{found}`에 있습니다. 실제로 `-n {flag}` 옵션으로 배포한다면 `orrery check`에도 같은 옵션을 지정하세요.";
-    missing_key(kind: &str, name: &str, key: &str) =
-        "The pods need the key `{key}`, which the {kind} `{name}` lacks.",
-        "파드에 필요한 `{key}` 키가 {kind} `{name}`에 없습니다.";
 }

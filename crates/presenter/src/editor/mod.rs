@@ -89,6 +89,7 @@ fn error(span: manifest::Span, sentence: &orrery_i18n::Message) -> Finding {
         severity: manifest::Severity::Error,
         sentence: in_each(|lang| sentence.text(lang)),
         original: String::new(),
+        rule: None,
         fixes: Vec::new(),
     }
 }
@@ -107,6 +108,7 @@ fn profile_finding(found: &manifest::Diagnostic) -> Finding {
         severity: found.severity,
         sentence: hints.map(|hint| format!("{}{hint}", found.issue)),
         original: String::new(),
+        rule: None,
         fixes: Vec::new(),
     }
 }

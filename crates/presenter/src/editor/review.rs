@@ -20,7 +20,7 @@ use orrery_manifest::{Severity, Span, read_lossy};
 use orrery_protocol::host::Change;
 use orrery_repair::{Checker, Finding, FixedText, Offline, Server};
 use orrery_scenario::{diagnose_profile, user_file};
-use orrery_sim::SharedSort;
+use orrery_sim::{SharedSort, VecSet};
 use orrery_view::editor::{FileView, is_on_machine};
 use orrery_view::review::{Review, Verdict, fingerprint};
 
@@ -38,7 +38,8 @@ pub(crate) struct Reviewer {
     /// The conditions under which `dry_run` holds.
     conditions: Option<Conditions>,
     targets: Vec<Target>,
-    has_read_pods: bool,
+    /// The resources whose other objects matter to the file.
+    read: VecSet<Resource>,
     /// The last result of `live_versions`.
     versions: Vec<Option<u64>>,
     /// The first frame at which a running simulation causes another check.
@@ -104,7 +105,7 @@ impl Reviewer {
         }
         self.findings.clear();
         self.targets.clear();
-        self.has_read_pods = false;
+        self.read = VecSet::default();
         let lesson = check_lesson(&file.name, &file.text);
         // On a machine, only static pod manifests are checked.
         let is_manifest = !is_on_machine(&file.name) || file.name.contains("/manifests/");
@@ -131,9 +132,9 @@ impl Reviewer {
     /// Returns the versions of the live objects that only this file depends on.
     fn live_versions(&self, session: &Session) -> Vec<Option<u64>> {
         let Some(server) = ready_apiserver(session.cluster()) else { return Vec::new() };
-        let pods = server.collection(Resource::PODS).filter(|_| self.has_read_pods);
+        let others = self.read.iter().map(|it| Some(server.collection(*it)?.version()));
         let targets = self.targets.iter().map(|it| it.version(server));
-        targets.chain([pods.map(|all| all.version())]).collect()
+        targets.chain(others).collect()
     }
 
     fn is_booting(&self) -> bool {
@@ -173,7 +174,7 @@ impl Reviewer {
             None => Verdict::NoServer,
         };
         self.findings.shared_sort_by_key(|it| (!is_error(it), it.span.from));
-        self.has_read_pods = live.is_some_and(|it| it.has_read_pods.get());
+        self.read = live.map(|it| it.read.into_inner()).unwrap_or_default();
         self.targets = self.dry_run.targets();
         verdict
     }
@@ -205,6 +206,7 @@ fn is_error(finding: &Finding) -> bool {
 
 /// Removes the fixes, and the warnings that kubectl would not print.
 fn hide_causes(findings: &mut Vec<Finding>) {
+    findings.retain(|it| it.rule.is_none());
     findings.retain(|it| it.severity != Severity::Warning || !it.original.is_empty());
     for finding in findings {
         finding.fixes.clear();

@@ -4,14 +4,15 @@ use std::cell::Cell;
 
 use super::dry_run::DryRun;
 use orrery_api::types::{ObjectMeta, PodSpec};
-use orrery_api::{Codec, Object, Resource, StrMap, Value};
+use orrery_api::{Codec, Key, Object, Resource, StrMap, Value};
 use orrery_apiserver::Apiserver;
 use orrery_apiserver::rehearsal::{self, Rehearsal};
 use orrery_cluster::Cluster;
 use orrery_images::behavior::Behavior;
 use orrery_images::profile::Profiles;
 use orrery_kubectl::apply::requests::Requests;
-use orrery_repair::{Server, Verdict};
+use orrery_repair::{Live, Server, Verdict};
+use orrery_sim::VecSet;
 
 /// Maximum number of pods that a selector is tried on. Among more, it is taken to match.
 const PODS_MAX: usize = 2000;
@@ -25,8 +26,8 @@ pub(super) struct LiveServer<'a> {
     /// The loaded image profiles, and the file's own.
     profiles: &'a Profiles,
     pub dry_run: &'a mut DryRun,
-    /// Whether an answer depends on the pods.
-    pub has_read_pods: Cell<bool>,
+    /// The resources on whose objects an answer depends.
+    pub read: Cell<VecSet<Resource>>,
 }
 
 /// Returns the most up-to-date apiserver that is ready.
@@ -46,8 +47,14 @@ impl<'a> LiveServer<'a> {
         let apiserver = ready_apiserver(cluster)?;
         let kubectl =
             Requests::new(cluster.terminal().kubeconfig()?, rehearsal::served(apiserver))?;
-        let has_read_pods = Cell::new(false);
-        Some(Self { cluster, apiserver, kubectl, file, profiles, dry_run, has_read_pods })
+        let read = Cell::default();
+        Some(Self { cluster, apiserver, kubectl, file, profiles, dry_run, read })
+    }
+
+    fn note_read(&self, resource: Resource) {
+        let mut read = self.read.take();
+        read.insert(resource);
+        self.read.set(read);
     }
 }
 
@@ -62,8 +69,26 @@ impl Server for LiveServer<'_> {
         served.any(|it| it.info().kind == kind && it.api_version() == api_version)
     }
 
+    fn namespace(&self) -> &str {
+        &self.kubectl.env().globals.namespace
+    }
+
+    fn profiles(&self) -> Profiles {
+        self.profiles.clone()
+    }
+}
+
+impl Live for LiveServer<'_> {
+    fn has(&self, resource: Resource, namespace: &str, name: &str) -> bool {
+        self.note_read(resource);
+        self.apiserver.collection(resource).is_some_and(|all| match name {
+            "" => all.in_namespace(namespace).next().is_some(),
+            _ => all.get(&Key::new(namespace, name)).is_some(),
+        })
+    }
+
     fn has_pods(&self, namespace: &str, selector: &Value) -> bool {
-        self.has_read_pods.set(true);
+        self.note_read(Resource::PODS);
         let Some(all) = self.apiserver.collection(Resource::PODS) else { return false };
         let wanted = StrMap::load(selector);
         let matches = |pod: &Object| {
@@ -71,8 +96,8 @@ impl Server for LiveServer<'_> {
                 .iter()
                 .all(|(key, value)| pod.meta().labels.get(key).is_some_and(|it| it == value))
         };
-        let default = self.kubectl.env().globals.namespace.as_str();
-        let pods = all.in_namespace(if namespace.is_empty() { default } else { namespace });
+        let pods =
+            all.in_namespace(if namespace.is_empty() { self.namespace() } else { namespace });
         pods.enumerate().any(|(at, pod)| at == PODS_MAX || matches(pod))
     }
 

@@ -44,17 +44,23 @@ impl User {
                 println!("line {}: {}", problem.from.line, problem.message[0]);
                 problem.fixes.iter().for_each(|it| println!("  [{}] {:?}", it.label[0], it.fields));
             }
+            let mut problems = review.diagnostics.iter().filter(|it| it.severity != Severity::Note);
             if review.has_certain_fixes() {
                 user.fix(None)?;
             } else if review.diagnostics.iter().any(is_ambiguous) {
                 println!("The paste is ambiguous.");
                 return Ok(());
-            } else if let Some(choice) = review.diagnostics.iter().find_map(first_fix) {
+            } else if let Some(choice) = problems.find_map(first_fix) {
                 user.fix(Some(choice))?;
             } else if user.applied != user.text {
                 user.apply();
             } else if !user.press_remedy() {
                 let Some(fault) = user.fault() else { return Ok(()) };
+                // A fault shows that what a note assumes is wrong.
+                if let Some(choice) = review.diagnostics.iter().find_map(first_fix) {
+                    user.fix(Some(choice))?;
+                    continue;
+                }
                 waits += 1;
                 if waits == WAITS_MAX {
                     println!("{}", user.text);
@@ -174,8 +180,7 @@ fn is_ambiguous(problem: &Diagnostic) -> bool {
 }
 
 fn first_fix(problem: &Diagnostic) -> Option<FixChoice> {
-    let fix = problem.fixes.first().filter(|_| problem.severity != Severity::Note)?;
-    Some(fix.choose(problem.from))
+    Some(problem.fixes.first()?.choose(problem.from))
 }
 
 #[test]
@@ -204,6 +209,58 @@ fn a_missing_namespace_or_account_is_named_once() {
     assert_eq!(page.edit(LEDGER).diagnostics.len(), 1);
     let review = page.edit(&LEDGER.replace("books", "default"));
     assert_eq!(review.diagnostics[0].message[0], "The ServiceAccount `clerk` does not exist.");
+}
+
+const BOOKS: &str = "---\napiVersion: v1\nkind: Namespace\nmetadata: {name: books}\n";
+
+#[test]
+fn a_namespace_at_the_end_is_moved_up_or_needs_a_second_apply() {
+    let sound = LEDGER.replace("  serviceAccountName: clerk\n", "");
+    let sound = sound.replace("persistentVolumeClaim: {claimName: pages}", "emptyDir: {}");
+    let text = format!("{sound}{BOOKS}");
+    let mut page = Page::new();
+    assert!(page.edit(&text).diagnostics[0].message[0].ends_with("applies a file from the top."));
+    let moved = format!("{}---\n{sound}", &BOOKS[4..]);
+    assert_eq!(page.preview(&text, None).text, Some(moved));
+
+    page.send(Intent::Apply { file: FILE.into(), text });
+    page.play(WAIT_SECONDS);
+    let panel = page.host.panel(&Topic::Application, Lang::En);
+    let buttons: Vec<_> = panel.problems().flat_map(|it| &it.buttons).collect();
+    let [(label, ButtonAction::Send(intent))] = &buttons[..] else { panic!("{buttons:?}") };
+    assert_eq!(label, "Apply again");
+    page.send(intent.clone());
+    page.play(WAIT_SECONDS);
+    assert_eq!(page.host.panel(&Topic::Application, Lang::En).problems().count(), 0);
+}
+
+#[test]
+fn details_words_a_near_miss_as_the_editor_does() {
+    let rules = orrery_rules::RULES.into_iter();
+    for rule in rules.filter(|it| ["selects-no-pod", "near-miss"].contains(&it.name)) {
+        let text = rule.faulty();
+        let mut page = Page::new();
+        let sentence = page.edit(&text).diagnostics[0].message[0].clone();
+        let (headline, detail) = sentence.split_once(". ").unwrap();
+        page.send(Intent::Apply { file: FILE.into(), text });
+        page.play(WAIT_SECONDS);
+        let panel = page.host.panel(&Topic::Application, Lang::En);
+        let shown: Vec<String> =
+            panel.problems().map(|it| format!("{}: {}", it.title, it.text)).collect();
+        assert!(
+            shown.iter().any(|it| it.starts_with(headline) && it.contains(detail)),
+            "{shown:?}"
+        );
+    }
+}
+
+#[test]
+fn an_object_of_the_cluster_is_no_near_miss() {
+    let near_miss = orrery_rules::RULES.into_iter().find(|it| it.name == "near-miss").unwrap();
+    let mut page = Page::new();
+    assert_eq!(page.edit(&near_miss.faulty()).diagnostics.len(), 1);
+    assert!(page.succeeds("kubectl create configmap worker-setings"));
+    assert_eq!(page.edit(&near_miss.faulty()).diagnostics, []);
 }
 
 #[test]

@@ -8,7 +8,7 @@ use orrery_api::{Resource, Value};
 use super::INDENT;
 use super::line::Line;
 use super::nesting::{Nesting, Place};
-use crate::object::is_slip;
+use orrery_rules::near_miss::is_slip;
 
 /// The most readings that are compared. Each open question doubles their number.
 const READINGS_MAX: usize = 128;

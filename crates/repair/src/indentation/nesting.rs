@@ -4,7 +4,7 @@ use orrery_api::schema::{Ty, Type};
 use orrery_api::{Quantity, Str, Value};
 
 use super::line::Content;
-use crate::object::is_slip;
+use orrery_rules::near_miss::is_slip;
 
 /// One way to nest the lines so far.
 #[derive(Clone)]

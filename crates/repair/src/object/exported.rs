@@ -1,10 +1,11 @@
 //! The fields that a server wrote into an object that was exported with `kubectl get -o yaml`.
 
 use orrery_api::{Path, Status};
+use orrery_edit::Edit;
 use orrery_i18n::repair as say;
 
 use super::{Object, entries, has, name_of};
-use crate::edit::{Change, DocumentEdit, Edit};
+use crate::repair::{DocumentEdit, Repair};
 use crate::{Finding, Fix};
 
 /// The fields of `metadata` that show that an object was exported.
@@ -82,11 +83,11 @@ pub(super) fn check(objects: &[Object]) -> Option<Finding> {
             paths.extend(own.iter().map(|path| object.in_document(path)));
         }
         if !paths.is_empty() {
-            let edit = items[0].edit(vec![Change::Remove(paths)]);
-            edits.push(DocumentEdit { root: Path::default(), ..edit });
+            let changes = vec![Edit::Remove(paths)];
+            edits.push(DocumentEdit { changes, ..items[0].edit(Vec::new()) });
         }
     }
-    Some(finding?.with(Fix::new(say::REMOVE_SERVER_FIELDS.into(), Edit::Documents(edits))))
+    Some(finding?.with(Fix::new(say::REMOVE_SERVER_FIELDS.into(), Repair::Documents(edits))))
 }
 
 /// Returns whether the server refuses an object for the fields of another server.

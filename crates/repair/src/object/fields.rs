@@ -2,12 +2,13 @@
 
 use orrery_api::schema::Ty;
 use orrery_api::{Path, Value};
+use orrery_edit::Edit;
 use orrery_i18n::repair as say;
 use orrery_manifest::Issue;
 use orrery_sim::SharedSort;
 
 use super::{Object, below, entries, has, is_scalar, is_slip, item, meant, name_of, parent};
-use crate::edit::{Change, Edit};
+use crate::repair::Repair;
 use crate::{Finding, Fix};
 
 /// How far a field is moved at most. A level counts 1, or 2 if it has to be created.
@@ -47,9 +48,9 @@ pub(super) fn check(object: &Object, unknown: &[Path]) -> Vec<Finding> {
     findings
 }
 
-fn only_changes(finding: &mut Finding) -> Option<&mut Vec<Change>> {
+fn only_changes(finding: &mut Finding) -> Option<&mut Vec<Edit>> {
     match &mut finding.fixes[..] {
-        [Fix { edit: Edit::Documents(edits), is_certain: true, .. }] => {
+        [Fix { repair: Repair::Documents(edits), is_certain: true, .. }] => {
             Some(&mut edits.first_mut()?.changes)
         }
         _ => None,
@@ -57,8 +58,8 @@ fn only_changes(finding: &mut Finding) -> Option<&mut Vec<Change>> {
 }
 
 /// Returns the old and the new parent of a moved field.
-fn route(changes: &[Change]) -> Option<[Path; 2]> {
-    let Change::Move(from, to) = changes.first()? else { return None };
+fn route(changes: &[Edit]) -> Option<[Path; 2]> {
+    let Edit::Move(from, to) = changes.first()? else { return None };
     (name_of(from) == name_of(to)).then(|| [parent(from), parent(to)])
 }
 
@@ -76,7 +77,7 @@ fn explain(object: &Object, path: &Path) -> Finding {
         && matches!(ports, Value::Null | Value::List(_))
     {
         let to = item(&owner.key("ports"), ports.items().len()).key("containerPort");
-        let fix = object.fix(say::move_to("ports"), vec![Change::Move(path.clone(), to)]);
+        let fix = object.fix(say::move_to("ports"), vec![Edit::Move(path.clone(), to)]);
         return error(say::CONTAINER_PORT.into()).with(fix);
     }
     let names: Vec<&str> = ty.fields.iter().map(|field| field.name).collect();
@@ -88,7 +89,7 @@ fn explain(object: &Object, path: &Path) -> Finding {
     if let Some(right) = similar
         && (places.is_empty() || is_sure && ty.field(right).is_some_and(|it| fits(it.ty, value)))
     {
-        let change = Change::Move(path.clone(), owner.key(right));
+        let change = Edit::Move(path.clone(), owner.key(right));
         let fix = object.fix(say::change_to(right), vec![change]);
         return match is_sure {
             true => error(say::misspelled(name, right)).with(fix),
@@ -100,7 +101,7 @@ fn explain(object: &Object, path: &Path) -> Finding {
             [] => say::MOVE_TO_TOP.into(),
             _ => say::move_to(&place.to_string()),
         };
-        object.fix(label, vec![Change::Move(path.clone(), place.key(name))])
+        object.fix(label, vec![Edit::Move(path.clone(), place.key(name))])
     };
     match &places[..] {
         [] if ty.name == "ObjectMeta" && is_scalar(value) && is_free(object, &owner, name) => {

@@ -1,11 +1,11 @@
 //! A missing, misspelled or outdated `kind` or `apiVersion`.
 
 use orrery_api::{Path, Resource, Value, decode};
+use orrery_edit::Edit;
 use orrery_i18n::repair as say;
 use orrery_manifest::Issue;
 
 use super::{Object, entries, is_slip, meant, versions};
-use crate::edit::Change;
 use crate::{Finding, Server, text};
 
 /// The kinds that are offered for a manifest that has none.
@@ -15,7 +15,10 @@ const COMMON_KINDS: &str = "pod svc deploy sts ds job cj cm secret ing pvc pv hp
 pub(super) fn check(object: &Object, all: &[Object], server: &dyn Server) -> Option<Finding> {
     let start = || object.key_span(&Path::default());
     if object.value.as_map().is_none() {
-        return Some(Finding::error(start(), say::NOT_AN_OBJECT.into()));
+        let mut items = object.value.items().iter();
+        let is_patch = items.any(|it| !it.at("op").is_null() && !it.at("path").is_null());
+        let sentence = if is_patch { say::JSON_PATCH } else { say::NOT_AN_OBJECT };
+        return Some(Finding::error(start(), sentence.into()));
     }
     for (name, issue) in [("apiVersion", Issue::NoApiVersion), ("kind", Issue::NoKind)] {
         if object.value.at(name).is_null()
@@ -24,7 +27,7 @@ pub(super) fn check(object: &Object, all: &[Object], server: &dyn Server) -> Opt
         {
             let from = Path::default().key(key);
             let finding = Finding::error(object.key_span(&from), say::misspelled(key, name));
-            let fix = object.fix(say::change_to(name), vec![Change::Move(from, Path::parse(name))]);
+            let fix = object.fix(say::change_to(name), vec![Edit::Move(from, Path::parse(name))]);
             return Some(finding.quoting(&issue).with(fix));
         }
     }
@@ -41,6 +44,12 @@ pub(super) fn check(object: &Object, all: &[Object], server: &dyn Server) -> Opt
         _ => Issue::UnknownKind { kind: kind.into(), api_version: version.into() },
     };
     Some(unknown_kind(object, version, kind).quoting(&issue))
+}
+
+/// Returns whether an object is of another project, whose kind may share a built-in one's name.
+pub(super) fn is_custom(object: &Object) -> bool {
+    let group = object.get("apiVersion").text().split_once('/').unwrap_or_default().0;
+    group.contains('.') && !Resource::served().any(|it| is_slip(group, it.info().group))
 }
 
 /// Returns whether an object is a CRD that serves `kind` in `api_version`.
@@ -60,7 +69,7 @@ fn missing_kind(object: &Object) -> Finding {
             let path = Path::parse(key);
             let finding = Finding::error(object.key_span(&path), say::kind_as(key, kind));
             let changes =
-                vec![Change::Move(path, kind_path.clone()), Change::Set(kind_path, kind.into())];
+                vec![Edit::Move(path, kind_path.clone()), Edit::Set(kind_path, kind.into())];
             return finding.with(object.fix(say::change_to(&format!("kind: {kind}")), changes));
         }
     }
@@ -90,9 +99,7 @@ fn unknown_kind(object: &Object, version: &str, kind: &str) -> Finding {
         }
         _ => {}
     }
-    // Another project's kind may share its name with a built-in one.
-    let group = version.split_once('/').unwrap_or_default().0;
-    if group.contains('.') && !Resource::served().any(|it| is_slip(group, it.info().group)) {
+    if is_custom(object) {
         return error(say::no_definition(kind, version));
     }
     let kinds: Vec<&str> = Resource::served().map(|it| it.info().kind).collect();

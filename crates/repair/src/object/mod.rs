@@ -1,24 +1,27 @@
-//! Checks of parsed objects: their kind, fields and values, their selectors, the server's verdict.
+//! Checks of parsed objects: their kind, fields and values, the server's verdict, and the rules.
 
 mod exported;
 mod fields;
 mod header;
 mod image;
-mod no_selector;
+mod patch;
 mod refusal;
+mod rules;
 mod selector;
-mod service;
 mod values;
 mod versions;
 
+use std::collections::BTreeSet;
+
 use orrery_api::schema::{Ty, Type};
-use orrery_api::{Path, Resource, Step, Value, decode};
-use orrery_edit::value_at;
+use orrery_api::{Path, Resource, Status, Step, Value, decode};
+use orrery_edit::{Edit, has, value_at};
 use orrery_i18n::{Message, repair as say};
 use orrery_manifest::{Diagnostic, Issue, Severity, Span};
+use orrery_rules::near_miss::is_slip;
 
-use crate::checker::{FINDINGS_MAX, Part};
-use crate::edit::{Change, DocumentEdit, Edit};
+use crate::checker::{Part, Purpose};
+use crate::repair::{DocumentEdit, Repair};
 use crate::{Finding, Fix, Server, text};
 
 /// A document, or an item of a List.
@@ -30,16 +33,8 @@ struct Object<'a> {
     value: &'a Value,
     /// `None` unless its kind and version are built in.
     resource: Option<Resource>,
-}
-
-/// Returns whether a value has a path, even if null is there.
-pub(crate) fn has(value: &Value, path: &[Step]) -> bool {
-    let Some((last, parent)) = path.split_last() else { return true };
-    let parent = value_at(value, parent);
-    match last {
-        Step::Key(key) => parent.as_map().is_some_and(|it| it.contains_key(key)),
-        Step::Index(index) => *index < parent.items().len(),
-    }
+    /// The most findings that are worth making.
+    findings_max: usize,
 }
 
 fn parent(path: &Path) -> Path {
@@ -83,19 +78,6 @@ fn shown(value: &Value) -> String {
         }
         other => other.to_json(),
     }
-}
-
-/// Returns whether two names differ by no more than case, punctuation and a slip or two.
-pub(crate) fn is_slip(written: &str, name: &str) -> bool {
-    const COSTS: orrery_diff::EditCosts = orrery_diff::EditCosts { edit: 1, case: 0, swap: 1 };
-    let written = written.replace(['-', '_', ' '], "");
-    let allowed = match name.len() {
-        0..4 => 0,
-        4..10 => 1,
-        _ => 2,
-    };
-    written.len().abs_diff(name.len()) <= allowed
-        && orrery_diff::edit_distance(&written, name, COSTS) <= allowed
 }
 
 /// Returns the name that was probably meant.
@@ -169,7 +151,7 @@ impl<'a> Object<'a> {
     /// Returns a scalar as it was typed: `1.10` and `yes`, not `1.1` and `true`.
     fn written(&self, path: &Path) -> String {
         let span = self.part.documents[self.document].value_span(&self.in_document(path));
-        let line = self.part.text.lines().nth(text::row_of(span)).unwrap_or_default();
+        let line = self.part.lines.get(text::row_of(span)).copied().unwrap_or_default();
         let before_end = line.chars().take(span.to.column.saturating_sub(1) as usize);
         let typed: String = before_end.skip(span.from.column.saturating_sub(1) as usize).collect();
         let value = self.at(path);
@@ -177,13 +159,13 @@ impl<'a> Object<'a> {
         if is_literal { typed } else { shown(value) }
     }
 
-    fn edit(&self, changes: Vec<Change>) -> DocumentEdit {
-        let root = self.root.clone();
-        DocumentEdit { part: self.part.index, document: self.document, root, changes }
+    fn edit(&self, changes: Vec<Edit>) -> DocumentEdit {
+        let changes = changes.iter().map(|it| it.below(&self.root.0)).collect();
+        DocumentEdit { part: self.part.index, document: self.document, changes }
     }
 
-    fn fix(&self, label: Message, changes: Vec<Change>) -> Fix {
-        Fix::new(label, Edit::Documents(vec![self.edit(changes)]))
+    fn fix(&self, label: Message, changes: Vec<Edit>) -> Fix {
+        Fix::new(label, Repair::Documents(vec![self.edit(changes)]))
     }
 
     fn setting(&self, path: &Path, value: Value) -> Fix {
@@ -191,27 +173,28 @@ impl<'a> Object<'a> {
             Value::Null => say::add(name_of(path), &shown(&value)),
             _ => say::change_to(&shown(&value)),
         };
-        self.fix(label, vec![Change::Set(path.clone(), value)])
+        self.fix(label, vec![Edit::Set(path.clone(), value)])
     }
 
     fn removal(&self, path: &Path) -> Fix {
-        self.fix(say::remove(name_of(path)), vec![Change::Remove(vec![path.clone()])]).uncertain()
+        self.fix(say::remove(name_of(path)), vec![Edit::Remove(vec![path.clone()])]).uncertain()
     }
 
     fn question(&self, path: &Path, suggestion: &str) -> Fix {
         let field = crate::Field { name: name_of(path).into(), value: suggestion.into() };
-        self.fix(say::enter(name_of(path)), vec![Change::Ask(path.clone())]).asking(vec![field])
+        let repair = Repair::Answer(self.edit(vec![Edit::Set(path.clone(), Value::Null)]));
+        Fix::new(say::enter(name_of(path)), repair).asking(vec![field])
     }
 }
 
-fn objects<'a>(parts: &'a [Part<'a>]) -> Vec<Object<'a>> {
+fn objects<'a>(parts: &'a [Part<'a>], findings_max: usize) -> Vec<Object<'a>> {
     let mut objects = Vec::new();
     for part in parts {
         for (document, whole) in part.documents.iter().map(|it| &it.value).enumerate() {
             let mut add = |root: Path, value: &'a Value| {
                 let kind = value.at("kind").text();
                 let resource = Resource::of_kind(value.at("apiVersion").text(), kind);
-                objects.push(Object { part, document, root, value, resource });
+                objects.push(Object { part, document, root, value, resource, findings_max });
             };
             let items = Path::parse("items");
             if whole.at("kind").text().ends_with("List") && has(whole, &items.0) {
@@ -236,7 +219,8 @@ fn check_shape(object: &Object, all: &[Object], server: &dyn Server) -> Vec<Find
         return header::check(object, all, server).into_iter().collect();
     };
     let decoded = decode::examine(resource.ty(), object.value);
-    if let Some(finding) = versions::check_old_fields(object, &decoded.unknown) {
+    let whole = patch::check_directives(object, &decoded.unknown);
+    if let Some(finding) = whole.or_else(|| versions::check_old_fields(object, &decoded.unknown)) {
         return vec![finding];
     }
     let mut findings = fields::check(object, &decoded.unknown);
@@ -244,8 +228,13 @@ fn check_shape(object: &Object, all: &[Object], server: &dyn Server) -> Vec<Find
     findings
 }
 
-pub(crate) fn check(parts: &[Part], known: &[Diagnostic], server: &mut dyn Server) -> Vec<Finding> {
-    let mut objects = objects(parts);
+pub(crate) fn check(
+    parts: &[Part],
+    known: &[Diagnostic],
+    server: &mut dyn Server,
+    purpose: Purpose,
+) -> Vec<Finding> {
+    let mut objects = objects(parts, purpose.findings_max());
     for diagnostic in known {
         if let Issue::NotServed(kind) = &diagnostic.issue {
             objects.retain(|it| it.kind() != kind);
@@ -253,55 +242,76 @@ pub(crate) fn check(parts: &[Part], known: &[Diagnostic], server: &mut dyn Serve
     }
     let mut findings = Vec::new();
     let mut decodable = Vec::new();
-    // Whether the labels and ports of all pods of the text are known.
-    let mut knows_pods = parts.iter().all(|part| part.error.is_none());
+    // Whether the objects say what is meant, so that the rules can compare them.
+    let mut is_readable = parts.iter().all(|part| part.error.is_none());
     for object in &objects {
         let found = check_shape(object, &objects, server);
         if found.is_empty() {
             decodable.push(object);
-        } else if object.resource.is_none() || selector::pod_template(object).is_some() {
-            knows_pods = false;
+        } else if !header::is_custom(object) {
+            is_readable = false;
         }
         findings.extend(found);
-        if findings.len() >= FINDINGS_MAX {
+        if findings.len() >= purpose.findings_max() {
             return findings;
         }
     }
-    let mut exported = exported::check(&objects);
-    let values: Vec<Value> = decodable.iter().map(|it| it.value.clone()).collect();
-    for (object, verdict) in decodable.iter().zip(server.dry_run(&values)) {
-        let status = match verdict {
-            Ok(warnings) => {
-                findings.extend(warnings.iter().map(|it| refusal::warning(object, it)));
-                findings.extend(values::check_millibytes(object));
-                findings.extend(image::check(object));
+    let verdicts = Verdicts::of(&decodable, &objects, server);
+    findings.extend(verdicts.findings);
+    // The server also warns of a size in thousandths, but has no fix.
+    let fixable: BTreeSet<_> =
+        findings.iter().filter(|it| !it.fixes.is_empty()).map(|it| it.span.from).collect();
+    findings.retain(|it| it.severity != Severity::Hint || !fixable.contains(&it.span.from));
+    if purpose == Purpose::Showing && is_readable && !verdicts.has_invalid {
+        findings.extend(rules::check(&objects, server));
+    }
+    findings
+}
+
+/// What the server says of the objects that it can decode.
+#[derive(Default)]
+struct Verdicts {
+    findings: Vec<Finding>,
+    /// Whether it refuses a field of any.
+    has_invalid: bool,
+}
+
+impl Verdicts {
+    fn of(decodable: &[&Object], all: &[Object], server: &mut dyn Server) -> Self {
+        let mut verdicts = Self::default();
+        let mut exported = exported::check(all);
+        let mut refusals: Vec<Status> = Vec::new();
+        let values: Vec<Value> = decodable.iter().map(|it| it.value.clone()).collect();
+        for (object, verdict) in decodable.iter().zip(server.dry_run(&values)) {
+            let findings = &mut verdicts.findings;
+            let status = match verdict {
+                Ok(warnings) => {
+                    findings.extend(warnings.iter().map(|it| refusal::warning(object, it)));
+                    findings.extend(values::check_millibytes(object));
+                    findings.extend(image::check(object));
+                    continue;
+                }
+                Err(status) => status,
+            };
+            // A missing namespace is one cause, however many objects go into it.
+            if status.is_not_found() && refusals.iter().any(|it| it.message == status.message) {
                 continue;
             }
-            Err(status) => status,
-        };
-        // A missing namespace is one cause, however many objects go into it.
-        if status.is_not_found() && findings.iter().any(|it| it.original == status.to_string()) {
-            continue;
+            verdicts.has_invalid |= !status.causes.is_empty();
+            let explained = exported.as_mut().filter(|_| exported::explains(object, &status));
+            if let Some(finding) = explained {
+                finding.severity = Severity::Error;
+                finding.original = status.message.to_string();
+            } else if let Some(finding) = patch::check_refusal(object, &status) {
+                findings.push(finding);
+            } else if refusals.len() < object.findings_max {
+                let mismatch = selector::check(object, all, &status, server);
+                findings.extend(refusal::check(object, all, &status, mismatch.is_some()));
+                findings.extend(mismatch);
+            }
+            refusals.push(status);
         }
-        if let Some(finding) = exported.as_mut().filter(|_| exported::explains(object, &status)) {
-            finding.severity = Severity::Error;
-            finding.original = status.message.to_string();
-        } else if findings.iter().filter(|it| it.severity == Severity::Error).count() < FINDINGS_MAX
-        {
-            let mismatch = selector::check(object, &objects, &status, server);
-            knows_pods &= mismatch.is_none();
-            findings.extend(refusal::check(object, &objects, &status, mismatch.is_some()));
-            findings.extend(mismatch);
-        }
+        verdicts.findings.extend(exported);
+        verdicts
     }
-    findings.extend(exported);
-    if knows_pods {
-        findings.extend(service::check(&decodable, server));
-        findings.extend(no_selector::check(&decodable));
-    }
-    // The server also warns of a size in thousandths, but has no fix.
-    let fixable: Vec<Span> =
-        findings.iter().filter(|it| !it.fixes.is_empty()).map(|it| it.span).collect();
-    findings.retain(|it| it.severity != Severity::Hint || !fixable.contains(&it.span));
-    findings
 }

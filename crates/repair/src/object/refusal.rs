@@ -1,13 +1,13 @@
 //! The server's refusals and warnings, at their lines and in plain words.
 
 use orrery_api::{Cause, Path, Status, Step, Value};
+use orrery_edit::Edit;
 use orrery_i18n::{Message, repair as say};
 use orrery_manifest::Severity;
 
 use super::{Object, below, entries, has, is_scalar, is_slip, item, meant, name_of, parent};
 use super::{selector, shown, values};
-use crate::checker::FINDINGS_MAX;
-use crate::edit::{Change, Edit};
+use crate::repair::Repair;
 use crate::template::suggest;
 use crate::{Finding, Fix, text};
 
@@ -27,14 +27,15 @@ pub(super) fn check(
     skips_selector: bool,
 ) -> Vec<Finding> {
     if status.causes.is_empty() {
-        return vec![without_field(object, status).quoting(status)];
+        let finding = late_namespace(object, all, status);
+        return vec![finding.unwrap_or_else(|| without_field(object, status).quoting(status))];
     }
     if let Some(finding) = split_item(object, status) {
         return vec![finding.quoting(status)];
     }
     let mut findings = values::check_millibytes(object);
     let mut seen: Vec<Path> = Vec::new();
-    for cause in status.causes.iter().take(FINDINGS_MAX) {
+    for cause in status.causes.iter().take(object.findings_max) {
         if let Some(size) = findings.first_mut().filter(|it| it.severity == Severity::Warning)
             && cause.message.contains("memory limit")
         {
@@ -59,6 +60,24 @@ pub(super) fn check(
         seen.push(path);
     }
     findings
+}
+
+/// Explains that an object's Namespace comes after it.
+fn late_namespace(object: &Object, all: &[Object], status: &Status) -> Option<Finding> {
+    let is_its = |it: &&Object| it.kind() == "Namespace" && it.name() == object.namespace();
+    let namespace = all.iter().find(is_its)?;
+    let is_later =
+        namespace.key_span(&Path::default()).from > object.key_span(&Path::default()).from;
+    if !is_later || !status.is_not_found() || status.name != object.namespace() {
+        return None;
+    }
+    let span = object.span(&Path::parse("metadata.namespace"));
+    let finding = Finding::error(span, say::late_namespace(namespace.name()));
+    if namespace.part.index == object.part.index {
+        return Some(finding);
+    }
+    let repair = Repair::MoveUp { part: namespace.part.index, above: object.part.index };
+    Some(finding.quoting(status).with(Fix::new(say::MOVE_NAMESPACE.into(), repair)))
 }
 
 fn without_field(object: &Object, status: &Status) -> Finding {
@@ -102,7 +121,7 @@ fn locate(object: &Object, cause: &Cause) -> Path {
 
 /// Finds a list item that a needless dash has cut in two.
 fn split_item(object: &Object, status: &Status) -> Option<Finding> {
-    status.causes.iter().take(FINDINGS_MAX).find_map(|cause| {
+    status.causes.iter().take(object.findings_max).find_map(|cause| {
         let field = Path::parse(&cause.field);
         let owner = parent(&field);
         let Step::Index(index) = *owner.0.last()? else { return None };
@@ -119,7 +138,7 @@ fn split_item(object: &Object, status: &Status) -> Option<Finding> {
         }
         items.remove(index);
         let finding = Finding::error(object.span(&owner), say::extra_dash(name_of(&list)));
-        let change = Change::Set(list, items.into());
+        let change = Edit::Set(list, items.into());
         Some(finding.with(object.fix(say::JOIN_ITEMS.into(), vec![change])))
     })
 }
@@ -223,7 +242,7 @@ impl Refusal<'_> {
         let Some(right) = meant(name, &["cpu", "memory", "ephemeral-storage"]) else {
             return finding.with(object.removal(path));
         };
-        let change = Change::Move(path.clone(), parent(path).key(right));
+        let change = Edit::Move(path.clone(), parent(path).key(right));
         finding.with(object.fix(say::change_to(right), vec![change]))
     }
 
@@ -238,7 +257,7 @@ impl Refusal<'_> {
         {
             let from = owner.key(*key);
             let finding = Finding::error(object.key_span(&from), say::misspelled(key, name));
-            let change = Change::Move(from, path.clone());
+            let change = Edit::Move(from, path.clone());
             return finding.with(object.fix(say::change_to(name), vec![change]));
         }
         let finding = self.error(say::missing(&path.to_string()));
@@ -274,8 +293,7 @@ impl Refusal<'_> {
             None if cause.message.contains("allocated") => say::node_port_taken(port),
             None => say::invalid_value("nodePort", &port.to_string()),
         };
-        let removal =
-            object.fix(say::ANY_NODE_PORT.into(), vec![Change::Remove(vec![path.clone()])]);
+        let removal = object.fix(say::ANY_NODE_PORT.into(), vec![Edit::Remove(vec![path.clone()])]);
         let near = 30_000 + port.rem_euclid(1000);
         let suggestion = if near == port { near + 1 } else { near };
         let question = object.question(path, &suggestion.to_string());
@@ -293,7 +311,7 @@ impl Refusal<'_> {
             volumes.iter().take(4).map(|it| self.set(it.at("name").clone())).collect();
         let volume =
             Value::map([("name", name.into()), ("emptyDir", orrery_api::Fields::new().into())]);
-        let change = Change::Set(item(&list, volumes.len()), volume);
+        let change = Edit::Set(item(&list, volumes.len()), volume);
         fixes.push(object.fix(say::ADD_VOLUME.into(), vec![change]).uncertain());
         finding.with_choice(fixes)
     }
@@ -327,11 +345,12 @@ impl Refusal<'_> {
                 let is_free = matches!(name_of(&parent(path)), "env" | "labels" | "matchLabels");
                 is_field && !is_free && is_reference(name_of(path)) && object.at(path).text() == old
             });
-            let changes = paths.into_iter().map(|path| Change::Set(path, new.as_str().into()));
+            let changes = paths.into_iter().map(|path| Edit::Set(path, new.as_str().into()));
             edits.push(object.edit(changes.collect()));
         }
         edits.retain(|edit| !edit.changes.is_empty());
-        finding.with(Fix::new(say::change_to(&new), Edit::Documents(edits)).certain_if(is_certain))
+        finding
+            .with(Fix::new(say::change_to(&new), Repair::Documents(edits)).certain_if(is_certain))
     }
 }
 

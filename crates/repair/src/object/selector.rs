@@ -1,10 +1,10 @@
 //! A workload whose selector and pod labels are missing or disagree.
 
 use orrery_api::{Cause, Path, Status, Value};
+use orrery_edit::Edit;
 use orrery_i18n::repair as say;
 
 use super::{Object, entries, shown};
-use crate::edit::Change;
 use crate::{Finding, Server};
 
 /// Returns the path of the `metadata` and `spec` of an object's pods.
@@ -19,23 +19,23 @@ pub(super) fn pod_template(object: &Object) -> Option<Path> {
 }
 
 /// Returns whether a selector has labels, all of which are among `labels`.
-pub(super) fn selects(selector: &Value, labels: &Value) -> bool {
+fn selects(selector: &Value, labels: &Value) -> bool {
     let wanted = selector.as_map().filter(|it| !it.is_empty());
     wanted.is_some_and(|it| it.iter().all(|(key, value)| labels.at(key) == value))
 }
 
 /// Returns a selector for `labels`, with the old keys if possible, and the changes that set it.
-pub(super) fn retarget(path: &Path, selector: &Value, labels: &Value) -> (Value, Vec<Change>) {
+fn retarget(path: &Path, selector: &Value, labels: &Value) -> (Value, Vec<Edit>) {
     let mut new = Value::Null;
     let mut changes = Vec::new();
     for (key, old) in entries(selector) {
         let label = labels.at(key);
         if label.is_null() {
-            return (labels.clone(), vec![Change::Set(path.clone(), labels.clone())]);
+            return (labels.clone(), vec![Edit::Set(path.clone(), labels.clone())]);
         }
         *new.entry(key) = label.clone();
         if label != old {
-            changes.push(Change::Set(path.key(key), label.clone()));
+            changes.push(Edit::Set(path.key(key), label.clone()));
         }
     }
     (new, changes)
@@ -69,22 +69,24 @@ pub(super) fn check(
         let by_name = Value::map([("app", object.name().into())]);
         let written = [labels, object.get("metadata.labels")].into_iter().find(|it| !it.is_empty());
         let new = written.unwrap_or(&by_name);
-        let mut changes = vec![Change::Set(selector_path.clone(), new.clone())];
+        let mut changes = vec![Edit::Set(selector_path.clone(), new.clone())];
         if labels.is_empty() {
-            changes.insert(0, Change::Set(labels_path, new.clone()));
+            changes.insert(0, Edit::Set(labels_path, new.clone()));
         }
         let fix = object.fix(say::select(&shown(new)), changes);
-        let fix = fix.certain_if(written.is_some() || !object.name().is_empty());
-        return Some(error(&selector_path, say::no_selector(object.kind())).with(fix));
+        let sentence =
+            if labels.is_empty() { say::no_selector_or_labels } else { say::no_selector };
+        let finding = error(&selector_path, sentence(object.kind()));
+        return Some(finding.with(fix.certain_if(!labels.is_empty())));
     }
     let mut lacking = entries(selector);
     lacking.retain(|(key, value)| labels.at(key) != *value);
-    let changes = lacking.iter().map(|(key, it)| Change::Set(labels_path.key(*key), (*it).clone()));
+    let changes = lacking.iter().map(|(key, it)| Edit::Set(labels_path.key(*key), (*it).clone()));
     let relabel = object.fix(say::label_pods(&shown(selector)), changes.collect());
     let Some((key, _)) = lacking.iter().find(|(key, _)| !labels.at(key).is_null()) else {
         return Some(error(&labels_path, say::no_labels(&shown(selector))).with(relabel));
     };
-    // The side that the cluster, a Service or the workload itself agrees with is the right one.
+    // The side that the cluster or a Service agrees with is the right one. Names only suggest one.
     let support = |side: &Value| {
         let is_served =
             |it: &Object| it.kind() == "Service" && it.get("spec.selector").at(key) == side.at(key);
@@ -99,11 +101,13 @@ pub(super) fn check(
     let (new, changes) = retarget(&selector_path, selector, labels);
     let reselect = object.fix(say::select(&shown(&new)), changes);
     let sentence = say::selector_mismatch(&shown(selector), &shown(labels));
-    let order = support(selector).cmp(&support(labels));
-    Some(if order.is_lt() {
-        error(&selector_path.key(*key), sentence).with(reselect).with(relabel.uncertain())
-    } else {
-        let relabel = relabel.certain_if(order.is_gt());
-        error(&labels_path.key(*key), sentence).with(relabel).with(reselect.uncertain())
-    })
+    let of_selector = support(selector);
+    let of_labels = support(labels);
+    let is_certain = of_selector[..2] != of_labels[..2];
+    let (path, first, second) = match of_selector < of_labels {
+        true => (selector_path, reselect, relabel),
+        false => (labels_path, relabel, reselect),
+    };
+    let finding = error(&path.key(*key), sentence);
+    Some(finding.with(first.certain_if(is_certain)).with(second.uncertain()))
 }

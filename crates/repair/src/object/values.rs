@@ -3,15 +3,14 @@
 use orrery_api::decode::DecodeError;
 use orrery_api::schema::Ty;
 use orrery_api::{Fields, Path, Quantity, Value, base64};
+use orrery_edit::Edit;
 use orrery_i18n::repair as say;
 
 use super::{Object, below, entries, is_scalar, name_of, parent, selector, shown};
-use crate::checker::FINDINGS_MAX;
-use crate::edit::Change;
 use crate::{Finding, Fix, text};
 
 pub(super) fn check(object: &Object, mistakes: &[DecodeError]) -> Vec<Finding> {
-    let mistakes = mistakes.iter().take(FINDINGS_MAX);
+    let mistakes = mistakes.iter().take(object.findings_max);
     mistakes.map(|it| explain(object, &it.path).quoting(&it.text)).collect()
 }
 
@@ -29,7 +28,7 @@ fn explain(object: &Object, path: &Path) -> Finding {
         }
         _ if !is_scalar(value) => nested(object, path),
         Some(Ty::Text) => {
-            let change = Change::Set(path.clone(), written.as_str().into());
+            let change = Edit::Set(path.clone(), written.as_str().into());
             error(say::needs_text(name, &written)).with(object.fix(say::QUOTE.into(), vec![change]))
         }
         Some(Ty::Int32 | Ty::Int64) => {
@@ -49,7 +48,7 @@ fn explain(object: &Object, path: &Path) -> Finding {
         }
         Some(Ty::Bytes) => {
             // The value may also be base64 that was cut short.
-            let change = Change::Set(path.clone(), base64::encode_text(&written).into());
+            let change = Edit::Set(path.clone(), base64::encode_text(&written).into());
             let fix = object.fix(say::ENCODE.into(), vec![change]).uncertain();
             error(say::needs_base64(name)).with(fix)
         }
@@ -64,7 +63,7 @@ fn nested(object: &Object, path: &Path) -> Finding {
     let value = object.at(path);
     let error = |sentence| Finding::error(object.span(path), sentence);
     if name == "matchLabels" && entries(object.at(&owner)).len() == 1 {
-        let fix = object.fix(say::LIST_LABELS.into(), vec![Change::Set(owner, value.clone())]);
+        let fix = object.fix(say::LIST_LABELS.into(), vec![Edit::Set(owner, value.clone())]);
         return error(say::plain_selector(name_of(&parent(path)))).with(fix);
     }
     // A field that is indented too far ends up among the labels.
@@ -78,7 +77,7 @@ fn nested(object: &Object, path: &Path) -> Finding {
                 [] => say::MOVE_TO_TOP.into(),
                 _ => say::move_to(&place.to_string()),
             };
-            let fix = object.fix(label, vec![Change::Move(path.clone(), to)]);
+            let fix = object.fix(label, vec![Edit::Move(path.clone(), to)]);
             return error(say::too_deep(name)).with(fix);
         }
     }
@@ -137,7 +136,7 @@ fn as_list(object: &Object, path: &Path, item: Ty) -> Option<Fix> {
     let value = object.at(path);
     let name = name_of(path);
     let fix = |items: Vec<Value>| {
-        object.fix(say::MAKE_LIST.into(), vec![Change::Set(path.clone(), items.into())])
+        object.fix(say::MAKE_LIST.into(), vec![Edit::Set(path.clone(), items.into())])
     };
     if let Some(fields) = value.as_map() {
         if name == "env" && !fields.contains_key("name") {
@@ -162,7 +161,8 @@ fn as_list(object: &Object, path: &Path, item: Ty) -> Option<Fix> {
         let is_certain = name == "command" && !needs_shell;
         return Some(fix(words.into_iter().map(Value::from).collect()).certain_if(is_certain));
     }
-    Some(fix(vec![value.clone()]).certain_if(!line.contains([' ', ','])))
+    let only = if matches!(item, Ty::Text) { line.as_str().into() } else { value.clone() };
+    Some(fix(vec![only]).certain_if(!line.contains([' ', ','])))
 }
 
 fn as_map(object: &Object, path: &Path, ty: Ty) -> Option<Fix> {
@@ -170,13 +170,14 @@ fn as_map(object: &Object, path: &Path, ty: Ty) -> Option<Fix> {
     if let Value::List(items) = value {
         let mut merged = Fields::new();
         for item in items.iter() {
-            for (key, value) in pairs(item.text()).as_ref().unwrap_or(item).as_map()?.iter() {
+            let written = pair(item.text()).map(|(key, value)| Value::map([(key, value.into())]));
+            for (key, value) in written.as_ref().unwrap_or(item).as_map()?.iter() {
                 if merged.insert(key.clone(), value.clone()).is_some() {
                     return None;
                 }
             }
         }
-        let change = Change::Set(path.clone(), merged.into());
+        let change = Edit::Set(path.clone(), merged.into());
         return Some(object.fix(say::MAKE_MAP.into(), vec![change]));
     }
     let set = |value: Value| object.setting(path, value);
@@ -192,8 +193,10 @@ fn as_map(object: &Object, path: &Path, ty: Ty) -> Option<Fix> {
     let under = |key: &str| set(Value::map([(key, value.clone())])).certain_if(is_plain);
     let Ty::Object(id) = ty else {
         let is_labels = matches!(name_of(path), "labels" | "matchLabels" | "selector");
+        // Only a label's value has no comma and no space.
+        let is_certain = is_labels || !value.text().contains([',', ' ']);
         return pairs(value.text())
-            .map(set)
+            .map(|it| set(it).certain_if(is_certain))
             .or_else(|| is_labels.then(|| under("app").uncertain()));
     };
     Some(match id.get().name {
@@ -213,11 +216,16 @@ fn as_map(object: &Object, path: &Path, ty: Ty) -> Option<Fix> {
     })
 }
 
+/// Splits `KEY=VALUE` or `KEY:VALUE` at its first sign.
+fn pair(text: &str) -> Option<(&str, &str)> {
+    text.split_once(['=', ':']).filter(|it| text::is_word(it.0))
+}
+
 /// Reads `app=web,tier=front`.
 fn pairs(text: &str) -> Option<Value> {
     let mut fields = Fields::new();
-    for pair in text.split([',', ' ']).filter(|it| !it.is_empty()) {
-        let (key, value) = pair.split_once(['=', ':']).filter(|it| text::is_word(it.0))?;
+    for written in text.split([',', ' ']).filter(|it| !it.is_empty()) {
+        let (key, value) = pair(written)?;
         fields.insert(key, value.into());
     }
     (!fields.is_empty()).then(|| fields.into())

@@ -1,12 +1,12 @@
 //! Converts a manifest of a removed API version, as the deprecated API migration guide describes.
 
 use orrery_api::{Path, Resource, Value};
+use orrery_edit::Edit;
 use orrery_i18n::repair as say;
 use orrery_manifest::Issue;
 
 use super::{Object, below, name_of};
 use crate::Finding;
-use crate::edit::Change;
 
 /// Returns the finding for an object whose kind is served, but not in its version.
 pub(super) fn check(object: &Object, resource: Resource) -> Finding {
@@ -25,7 +25,7 @@ pub(super) fn check(object: &Object, resource: Resource) -> Finding {
     let fix = if conversions.is_empty() {
         object.setting(&path, new.into())
     } else {
-        let version = vec![Change::Set(path.clone(), new.as_str().into())];
+        let version = vec![Edit::Set(path.clone(), new.as_str().into())];
         object.fix(say::convert_to(&new), [version, conversions].concat())
     };
     let keeps_meaning = match kind {
@@ -45,7 +45,7 @@ pub(super) fn check_old_fields(object: &Object, unknown: &[Path]) -> Option<Find
     }
     let changes = conversions(object);
     let path = changes.iter().find_map(|change| match change {
-        Change::Move(from, _) if unknown.contains(from) => Some(from),
+        Edit::Move(from, _) if unknown.contains(from) => Some(from),
         _ => None,
     })?;
     let finding = Finding::error(object.key_span(path), say::old_field(name_of(path), version));
@@ -53,7 +53,7 @@ pub(super) fn check_old_fields(object: &Object, unknown: &[Path]) -> Option<Find
     Some(finding.with(object.fix(say::convert_to(version), changes)))
 }
 
-fn conversions(object: &Object) -> Vec<Change> {
+fn conversions(object: &Object) -> Vec<Edit> {
     let mut conversion = Conversion { object, changes: Vec::new() };
     let spec = Path::parse("spec");
     match object.kind() {
@@ -67,7 +67,7 @@ fn conversions(object: &Object) -> Vec<Change> {
 
 struct Conversion<'a> {
     object: &'a Object<'a>,
-    changes: Vec<Change>,
+    changes: Vec<Edit>,
 }
 
 impl Conversion<'_> {
@@ -76,7 +76,7 @@ impl Conversion<'_> {
         let from = base.key(from);
         let is_present = !self.object.at(&from).is_null();
         if is_present {
-            self.changes.push(Change::Move(from, below(base, to)));
+            self.changes.push(Edit::Move(from, below(base, to)));
         }
         is_present
     }
@@ -84,7 +84,7 @@ impl Conversion<'_> {
     fn set_default(&mut self, base: &Path, field: &str, value: Value) {
         let path = below(base, field);
         if self.object.at(&path).is_null() {
-            self.changes.push(Change::Set(path, value));
+            self.changes.push(Edit::Set(path, value));
         }
     }
 
@@ -95,7 +95,7 @@ impl Conversion<'_> {
         }
         for path in [spec.key("rollbackTo"), spec.key("templateGeneration")] {
             if !self.object.at(&path).is_null() {
-                self.changes.push(Change::Remove(vec![path]));
+                self.changes.push(Edit::Remove(vec![path]));
             }
         }
     }
@@ -137,7 +137,7 @@ impl Conversion<'_> {
         let target = spec.key("scaleTargetRef");
         let version = self.object.at(&target).at("apiVersion").text();
         if version == "extensions/v1beta1" || version.starts_with("apps/v1beta") {
-            self.changes.push(Change::Set(target.key("apiVersion"), "apps/v1".into()));
+            self.changes.push(Edit::Set(target.key("apiVersion"), "apps/v1".into()));
         }
     }
 

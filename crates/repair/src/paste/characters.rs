@@ -4,7 +4,7 @@ use orrery_i18n::repair as say;
 use orrery_manifest::artifacts::{Artifact, Found, Lookalike};
 
 use crate::checker::RootCause;
-use crate::edit::Edit;
+use crate::repair::Repair;
 use crate::{Finding, Fix, text};
 
 /// Returns one cause for all characters that can be replaced, and one for undecoded bytes.
@@ -25,7 +25,7 @@ pub(crate) fn check(found: &[Found]) -> Vec<RootCause> {
             }
             _ => say::PROMPT.into(),
         };
-        let fix = Fix::new(say::replace_characters(replaceable.len()), Edit::ReplaceCharacters);
+        let fix = Fix::new(say::replace_characters(replaceable.len()), Repair::ReplaceCharacters);
         causes.push(RootCause {
             finding: Finding::warning(first.span, sentence).with(fix),
             rows: replaceable.iter().map(|it| text::row_of(it.span)).collect(),

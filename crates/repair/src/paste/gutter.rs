@@ -2,7 +2,7 @@
 
 use orrery_i18n::repair as say;
 
-use crate::edit::Edit;
+use crate::repair::Repair;
 use crate::{Finding, Fix, text};
 
 /// Returns what follows the gutter of a line, if it has one.
@@ -47,12 +47,12 @@ fn first_added_row(text: &str) -> Option<usize> {
 pub(crate) fn check(text: &str) -> Option<Finding> {
     let row =
         if is_interleaved(text) { 0 } else { first_row(text).or_else(|| first_added_row(text))? };
-    let fix = Fix::new(say::REMOVE_GUTTER.into(), Edit::RemoveGutter);
+    let fix = Fix::new(say::REMOVE_GUTTER.into(), Repair::RemoveGutter);
     Some(Finding::error(text::row_span(text, row), say::GUTTER.into()).with(fix))
 }
 
 pub(crate) fn remove(text: &str) -> Option<String> {
-    let mut lines = text::owned_lines(text);
+    let mut lines = text::owned(text);
     if is_interleaved(text) {
         lines.retain(|line| line.parse::<u32>().is_err());
         return Some(text::join(&lines));

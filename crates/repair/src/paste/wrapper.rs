@@ -6,7 +6,7 @@ use orrery_i18n::repair as say;
 use orrery_manifest::artifacts::Lookalike;
 use orrery_manifest::{Document, read};
 
-use crate::edit::Edit;
+use crate::repair::Repair;
 use crate::text::{self, indent, is_content};
 use crate::{Finding, Fix};
 
@@ -19,7 +19,7 @@ fn is_one_of(word: &str, words: &[&str]) -> bool {
 }
 
 fn is_fence(line: &str) -> bool {
-    line.trim_start().starts_with("```") || line.trim_start().starts_with("~~~")
+    text::body(line).starts_with("```") || text::body(line).starts_with("~~~")
 }
 
 /// Returns whether a manifest can start with a line.
@@ -94,8 +94,8 @@ fn is_field(line: &str) -> bool {
         && !text::value(line).contains(' ')
 }
 
-/// Returns how many of `lines` are YAML.
-fn yaml_length(lines: &[&str]) -> usize {
+/// Returns how many of `lines` are YAML. `structure` has them without their block scalars.
+fn yaml_length(lines: &[&str], structure: &[&str]) -> usize {
     let mut base = None;
     let mut is_nested = false;
     let mut is_in_flat_scalar = false;
@@ -107,6 +107,9 @@ fn yaml_length(lines: &[&str]) -> usize {
         }
         if !is_content(line) {
             continue;
+        }
+        if is_fence(structure[row]) {
+            return row;
         }
         let is_first = base.is_none();
         if indent(line) > *base.get_or_insert(indent(line)) {
@@ -152,12 +155,13 @@ struct Layout<'a> {
 impl<'a> Layout<'a> {
     fn read(text: &'a str) -> Self {
         let lines: Vec<&str> = text.lines().collect();
+        let structure = text::structure(text);
         let mut manifests = Vec::new();
         let mut foreign = Vec::new();
         let mut is_markdown = false;
         let mut row = 0;
         while row < lines.len() {
-            let end = row + yaml_length(&lines[row..]);
+            let end = row + yaml_length(&lines[row..], &structure[row..]);
             manifests.push(row..end);
             let Some(line) = lines.get(end) else { break };
             row = end + 1;
@@ -172,7 +176,8 @@ impl<'a> Layout<'a> {
         let is_wrapped = !foreign.is_empty();
         manifests.retain(|rows| {
             let is_own = |line: &&str| {
-                is_one_of(text::key(line), &ROOT_KEYS[1..3]) || line.contains("\"kind\":")
+                is_one_of(text::key(line), &ROOT_KEYS[1..3]) && !text::is_item(line)
+                    || line.contains("\"kind\":")
             };
             let is_manifest = lines[rows.clone()].iter().any(is_own);
             if is_wrapped && !is_manifest {
@@ -207,7 +212,7 @@ fn after_caption(line: &str) -> Option<&str> {
 
 /// Turns a caption or backticks that are joined to a manifest into a fence.
 fn with_fences(text: &str) -> String {
-    let mut lines = text::owned_lines(text);
+    let mut lines = text::owned(text);
     let mut is_open = false;
     for (line, structure) in lines.iter_mut().zip(text::structure(text)) {
         let inner = structure.trim().trim_start_matches('`');
@@ -252,7 +257,7 @@ pub(crate) fn check(text: &str) -> Option<Finding> {
         is_field(line) || is_heredoc(line) && names_namespace
     };
     let loses_something = foreign.iter().any(|row| matters(lines[*row]));
-    let fix = Fix::new(label.into(), Edit::KeepManifests).certain_if(!loses_something);
+    let fix = Fix::new(label.into(), Repair::KeepManifests).certain_if(!loses_something);
     let original = error.map(|it| it.problem).unwrap_or_default();
     Some(Finding::error(text::row_span(text, first), sentence).quoting(&original).with(fix))
 }

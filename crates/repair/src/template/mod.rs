@@ -12,7 +12,7 @@ use orrery_i18n::repair as say;
 use orrery_manifest::artifacts::{self, Artifact, Found};
 
 use crate::checker::{RootCause, is_profile};
-use crate::edit::Edit;
+use crate::repair::Repair;
 use crate::{Field, Finding, Fix, text};
 
 /// The most fields of a form. Further values take their suggestions.
@@ -91,7 +91,7 @@ pub(crate) fn check(text: &str, found: &[Found]) -> Option<RootCause> {
             [first, ..] if !has_actions => say::placeholders(form.fields.len(), &first.name),
             _ => say::TEMPLATE.into(),
         };
-        let fix = Fix::new(say::FILL_IN.into(), Edit::FillTemplate).asking(form.fields);
+        let fix = Fix::new(say::FILL_IN.into(), Repair::FillTemplate).asking(form.fields);
         Finding::warning(span, sentence).with(fix)
     };
     Some(RootCause { finding, rows, explains_document: false })

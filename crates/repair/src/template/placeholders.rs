@@ -45,7 +45,7 @@ fn variable(rest: &str) -> Option<&str> {
 
 /// Returns the filled text, which has the same lines, and the rows that had placeholders.
 pub(super) fn fill(text: &str, known: &[Line], form: &mut Form) -> (String, Vec<usize>) {
-    let mut lines = text::owned_lines(text);
+    let mut lines = text::owned(text);
     let mut rows = Vec::new();
     // The enclosing keys with their columns.
     let mut keys: Vec<(usize, &str)> = Vec::new();

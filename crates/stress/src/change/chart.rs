@@ -5,7 +5,7 @@
 mod knobs;
 
 use super::overlay::with_file;
-use super::{Applied, Edit, Goal, Rewrite, counterpart, has_labels, id, objects, with_field};
+use super::{Applied, Edit, Goal, Rewrite, counterpart, has_labels, id, objects};
 use crate::input::{Input, Place};
 use crate::render::render;
 use knobs::Knobs;
@@ -149,7 +149,7 @@ fn render_with(recipe: &Recipe, values: &[Edit]) -> Option<Applied> {
     let file = recipe.values.last().or(own).unwrap_or(&new);
     let mut edited = file.text.clone();
     for Edit { path, value } in values {
-        edited = with_field(&edited, path, value)?;
+        edited = orrery_edit::set(&edited, 0, path, value)?;
     }
     let mut changed = recipe.clone();
     if changed.values.pop().is_some() || own.is_none() {

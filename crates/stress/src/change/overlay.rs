@@ -2,7 +2,7 @@
 //!
 //! Invariant: a patch is returned only if the kustomization renders the change with it.
 
-use super::{Applied, Edit, Goal, Rewrite, counterpart, id, objects, parse, with_field};
+use super::{Applied, Edit, Goal, Rewrite, counterpart, id, objects, parse};
 use crate::render::render;
 use orrery_api::{Path, Step, Value};
 use orrery_edit::value_at;
@@ -26,7 +26,7 @@ pub(super) fn patch(goal: &Goal<'_>, recipe: &Recipe, index: &str) -> Option<App
         for (at, entry) in kustomization.at("replicas").items().iter().enumerate() {
             if id(goal.object)[2].contains(entry.at("name").text()) {
                 let path = Path::parse(&format!("replicas[{at}].count")).0;
-                let edited = with_field(&file.text, &path, &edit.value);
+                let edited = orrery_edit::set(&file.text, 0, &path, &edit.value);
                 attempts.push((edited, texts::edit_count(index)));
             }
         }
@@ -61,7 +61,7 @@ pub(super) fn with_file(recipe: &Recipe, file: Source) -> Recipe {
 
 fn with_item(text: &str, list: &str, item: &Value) -> Option<String> {
     let count = parse(text).at(list).items().len();
-    with_field(text, &[Step::Key(list.into()), Step::Index(count)], item)
+    orrery_edit::set(text, 0, &[Step::Key(list.into()), Step::Index(count)], item)
 }
 
 /// Returns the name and the namespace that an object has before the kustomization changes them.

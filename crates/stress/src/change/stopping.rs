@@ -6,6 +6,7 @@ use crate::subject::Subject;
 use orrery_api::Value;
 use orrery_diagnosis::advice::{self, SLEEP_MIN};
 use orrery_i18n::stress::advice::{self as texts, ProposalText};
+use orrery_rules::references::has_text;
 
 const DEFAULT_GRACE: i64 = 30;
 const SLEEP_MAX: i64 = 86_400;
@@ -34,11 +35,16 @@ impl Subject {
     pub(super) fn sidecars(&self) -> Vec<usize> {
         let containers = self.workload().containers();
         let (server, settings) = self.server();
-        let settings = settings.to_json();
+        let names = |port: &Value| {
+            let number = port.to_json();
+            let has_number =
+                |text: &str| text.split(|c: char| !c.is_ascii_digit()).any(|it| it == number);
+            ["command", "args", "env"].iter().any(|field| has_text(settings.at(field), &has_number))
+        };
         let others = (0..containers.len()).filter(|it| *it != server);
         let is_named = |index: &usize| {
             let mut ports = containers[*index].at("ports").items().iter();
-            ports.any(|it| settings.contains(&it.at("containerPort").to_json()))
+            ports.any(|it| names(it.at("containerPort")))
         };
         let named: Vec<usize> = others.clone().filter(is_named).collect();
         if named.is_empty() { others.collect() } else { named }

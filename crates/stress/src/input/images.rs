@@ -1,11 +1,11 @@
 //! Stand-ins for images that a pipeline fills in, builds, or keeps in a registry of its own.
 
 use super::item::containers_mut;
-use super::near_miss::is_typo;
 use super::{Item, Notes};
 use orrery_i18n::stress::supply as texts;
 use orrery_images::profile::Profiles;
 use orrery_kubelet::cri::{Reference, catalog_images, resolve};
+use orrery_rules::near_miss::is_slip;
 
 pub(super) fn supply(items: &mut [Item], profiles: &Profiles, notes: &mut Notes) {
     for container in items.iter_mut().filter_map(Item::pod_spec_mut).flat_map(containers_mut) {
@@ -40,7 +40,7 @@ fn is_provided_elsewhere(image: &str) -> bool {
         return has_capitals || has_marks;
     }
     match reference.official() {
-        Some(name) => !catalog_images().any(|known| is_typo(name, known)),
+        Some(name) => !catalog_images().any(|known| is_slip(name, known)),
         None => reference.domain != "registry.k8s.io",
     }
 }

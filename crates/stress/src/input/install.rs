@@ -45,8 +45,8 @@ impl Input {
 
     /// Returns the kinds and names that miss an object of the input, and so get no placeholder.
     pub(crate) fn misnamed(&self) -> Vec<String> {
-        let misses = self.near_misses.iter();
-        misses.map(|it| format!("{} `{}`", it.resource.info().kind, it.name)).collect()
+        let misses = self.nearly_missed();
+        misses.map(|it| format!("{} `{}`", it.resource.info().kind, it.key.name())).collect()
     }
 }
 

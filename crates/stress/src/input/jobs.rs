@@ -6,7 +6,9 @@ use std::cmp::Reverse;
 
 use super::{Input, Item};
 use orrery_api::{Resource, Value};
+use orrery_i18n::stress::supply as texts;
 use orrery_images::Reference;
+use orrery_rules::references::{has_field, has_word};
 
 /// The images whose own program runs until it is stopped.
 const DAEMONS: &str = "alloydb-auth-proxy cloud-sql-proxy cloudsql-proxy gce-proxy haproxy \
@@ -14,9 +16,9 @@ const DAEMONS: &str = "alloydb-auth-proxy cloud-sql-proxy cloudsql-proxy gce-pro
     opentelemetry-collector-contrib pgbouncer proxysql redis statsd-exporter";
 /// The commands that do nothing, forever.
 const IDLE: [&str; 3] = ["sleep infinity", "sleep inf", "tail -f /dev/null"];
-/// Words in a pod template that show a way to stop a sidecar.
-const STOPPERS: [&str; 5] =
-    ["quitquitquit", "shareprocessnamespace", "shutdown", "kill", "kubexit"];
+/// Words in a container's command or variables that show a way to stop a sidecar.
+const STOPPERS: [&str; 7] =
+    ["--quitquitquit", "quitquitquit", "shutdown", "kill", "killall", "pkill", "kubexit"];
 
 #[derive(Clone, Debug)]
 pub(crate) struct Job {
@@ -61,8 +63,19 @@ fn is_daemon(container: &Value) -> bool {
     runs_own_program && DAEMONS.split(' ').any(|it| image.path.rsplit('/').next() == Some(it))
 }
 
+/// Returns whether a Job shows a way to stop its sidecars.
+fn may_stop_sidecars(job: &Item) -> bool {
+    let mut settings =
+        job.containers().iter().flat_map(|it| ["command", "args", "env"].map(|field| it.at(field)));
+    // Some controllers stop the sidecars that an annotation names.
+    let annotations = job.template().at("metadata").at("annotations");
+    job.pod_spec().at("shareProcessNamespace").as_bool() == Some(true)
+        || has_field(annotations, &|key, _| key.ends_with("sidecars"))
+        || settings.any(|it| has_word(it, &STOPPERS))
+}
+
 impl Input {
-    pub(super) fn find_jobs(&self) -> Vec<Job> {
+    pub(super) fn find_jobs(&mut self) {
         let mut counts = vec![0; self.items.len()];
         let mut jobs = Vec::new();
         for (item, job) in self.items.iter().enumerate().filter(|(_, it)| runs_in_release(it)) {
@@ -70,21 +83,21 @@ impl Input {
             let owner = workloads.min_by_key(|(at, it)| (Reverse(kinship(job, it)), counts[*at]));
             let Some((owner, _)) = owner else { break };
             counts[owner] += 1;
-            jobs.push(Job { item, owner, endless: self.endless_container(job).map(str::to_owned) });
+            let mut endless = self.endless_container(job).map(str::to_owned);
+            if let Some(container) = endless.take_if(|_| may_stop_sidecars(job)) {
+                self.notes.guess(texts::sidecar_is_stopped(&job.label(), &container));
+            }
+            jobs.push(Job { item, owner, endless });
         }
-        jobs
+        self.jobs = jobs;
     }
 
-    /// Returns a container that plainly never exits, unless the manifest provides for that.
+    /// Returns a container that plainly never exits, unless the Job is cut off in time.
     fn endless_container<'a>(&self, job: &'a Item) -> Option<&'a str> {
         let has_sidecar = job.containers().len() > 1;
         let is_cut_off = job.spec().at("concurrencyPolicy").text() == "Replace"
-            || job.spec().to_json().contains("activeDeadlineSeconds");
-        let template = job.template().to_json().to_lowercase();
-        // Some controllers stop the sidecars that an annotation names.
-        let is_stopped = STOPPERS.iter().any(|it| template.contains(it))
-            || job.template().at("metadata").at("annotations").to_json().contains("sidecars");
-        if is_stopped || job.hook().is_none() && (is_cut_off || !has_sidecar) {
+            || has_field(job.spec(), &|key, _| key == "activeDeadlineSeconds");
+        if job.hook().is_none() && (is_cut_off || !has_sidecar) {
             return None;
         }
         let mut containers = job.containers().iter().zip(&job.behaviors);

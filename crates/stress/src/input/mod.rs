@@ -2,9 +2,9 @@
 //!
 //! `item` is one object. `stand_ins` replaces what the test cluster lacks, and `notes` collects
 //! what the report lists beside its result. `origin` finds a rendered field in the user's files.
-//! `dangling` finds the Services that select no pod, and `relations` the workloads of the others.
+//! `findings` has what the rules find, and `relations` the workloads of each Service.
 //! `custom` replaces Argo's and KEDA's resources, and `hooks` reads those of Helm and Argo CD.
-//! `near_miss` tells a misnamed object from one that is kept elsewhere, for which `images`,
+//! `references` finds what a name refers to. For an object that is kept elsewhere, `images`,
 //! `storage` and `install` supply another. `assumed` replaces commands, and `secrets` passwords.
 //! `profiles` gives each container its behavior. `jobs` and `argo` say what a release does.
 //! `namespace` finds the one that `-n` would name.
@@ -14,17 +14,17 @@
 mod argo;
 mod assumed;
 mod custom;
-mod dangling;
+mod findings;
 mod hooks;
 mod images;
 mod install;
 mod item;
 mod jobs;
 mod namespace;
-mod near_miss;
 mod notes;
 mod origin;
 mod profiles;
+mod references;
 mod relations;
 mod secrets;
 mod stand_ins;
@@ -45,12 +45,12 @@ use orrery_sim::VecSet;
 use orrery_view::stress::Source;
 
 pub(crate) use custom::Custom;
-pub(crate) use dangling::Dangling;
+pub(crate) use findings::RuleFinding;
 pub(crate) use install::{add_placeholders, make_room};
 pub(crate) use item::{Item, Place, ingress_class};
 pub(crate) use jobs::Job;
-pub(crate) use near_miss::{Host, NearMiss};
 pub(crate) use notes::Notes;
+pub(crate) use references::Host;
 pub(crate) use relations::Route;
 pub(crate) use secrets::{Placeholders, scan};
 
@@ -79,8 +79,8 @@ pub(crate) struct Input {
     pub items: Vec<Item>,
     /// The custom resources, which are not applied.
     pub custom: Vec<Custom>,
-    /// The references of pods that miss an object of the input. They get no placeholder.
-    pub near_misses: Vec<NearMiss>,
+    /// What the rules find, other than what they assume.
+    pub findings: Vec<RuleFinding>,
     /// The Jobs and CronJobs that run in a release.
     pub jobs: Vec<Job>,
     pub app: Arc<relations::Application>,
@@ -134,9 +134,13 @@ impl Input {
         implied.iter().for_each(|it| input.notes.add(texts::supply::implied_namespace(it)));
         let namespace = implied.as_deref().unwrap_or(namespace);
         input.namespace = namespace.to_owned();
-        for (place, value) in objects {
-            let added = input.add(place.clone(), value, namespace);
-            added.map_err(|error| error.at(&input.locate(&place, "")))?;
+        for (place, value) in &objects {
+            let added = input.add(place.clone(), value.clone(), namespace);
+            let explain = |error: Error| {
+                let source = &input.sources[place.source];
+                paste_error(source).unwrap_or_else(|| error.at(&input.locate(place, "")))
+            };
+            added.map_err(explain)?;
         }
         if input.items.len() > OBJECTS_MAX {
             return Err(Error::new(texts::too_many_objects(input.items.len(), OBJECTS_MAX)));
@@ -158,12 +162,12 @@ impl Input {
             profiles::describe(item, &written, &mut input.notes);
         }
         profiles::note_unused(&input.items, &written, &mut input.notes);
+        input.apply_rules(objects, &written);
         input.note_idle_selectors();
         input.supply_storage();
         stand_ins::add(&mut input.items, &mut input.notes);
-        input.near_misses = input.find_near_misses();
         input.assume_jobs();
-        input.jobs = input.find_jobs();
+        input.find_jobs();
         Ok(input)
     }
 
@@ -357,7 +361,14 @@ fn parse(source: &Source) -> Result<Vec<Document>, Error> {
     if has_bare_return && read(&text.replace('\r', "\n")).0.len() > documents.len() {
         return Err(Error::new(texts::supply::BARE_RETURNS).at(&source.name));
     }
-    error.map_or(Ok(documents), |it| Err(secrets::syntax_error(source, &it)))
+    let Some(error) = error else { return Ok(documents) };
+    Err(paste_error(source).unwrap_or_else(|| secrets::syntax_error(source, &error)))
+}
+
+/// Returns what copying has done to a file, in the editor's words.
+pub(crate) fn paste_error(source: &Source) -> Option<Error> {
+    let finding = orrery_repair::paste_error(&source.text)?;
+    Some(Error(finding.sentence).at(&format!("{}:{}", source.name, finding.span.from.line)))
 }
 
 /// Returns whether an object, as it is written, comes from a real cluster.

@@ -15,6 +15,7 @@ pub(crate) struct Notes {
     pub without_template: Vec<orrery_api::Key>,
     added: Vec<Words>,
     not_covered: Vec<Words>,
+    guesses: Vec<Words>,
     not_tested: Vec<Words>,
     /// The notes of which there is one for all objects of a kind: its wording, kind and names.
     by_kind: Vec<(Note, String, Vec<String>)>,
@@ -35,6 +36,16 @@ impl Notes {
         push_new(&mut self.not_covered, words);
     }
 
+    /// Notes a guess that leaves out a check or lowers a severity. It names its override.
+    pub(crate) fn guess(&mut self, message: impl Into<Message>) {
+        self.guess_words(both(message));
+    }
+
+    pub(crate) fn guess_words(&mut self, words: Words) {
+        push_new(&mut self.guesses, words.clone());
+        self.leave_out_words(words);
+    }
+
     /// Notes an object that the result does not cover.
     pub(crate) fn name(&mut self, note: Note, kind: &str, name: &str) {
         match self.by_kind.iter_mut().find(|it| it.1 == kind && it.0(kind) == note(kind)) {
@@ -47,6 +58,7 @@ impl Notes {
     pub(crate) fn extend(&mut self, other: Self) {
         other.added.into_iter().for_each(|it| push_new(&mut self.added, it));
         other.not_covered.into_iter().for_each(|it| self.leave_out_words(it));
+        other.guesses.into_iter().for_each(|it| self.guess_words(it));
         other.not_tested.into_iter().for_each(|it| self.not_tested_words(it));
         for (note, kind, names) in other.by_kind {
             names.iter().for_each(|name| self.name(note, &kind, name));
@@ -74,6 +86,10 @@ impl Notes {
 
     pub(crate) fn untested(&self, lang: Lang) -> Vec<String> {
         self.not_tested.iter().map(|it| lang.pick(it).clone()).collect()
+    }
+
+    pub(crate) fn guesses(&self, lang: Lang) -> Vec<String> {
+        self.guesses.iter().map(|it| lang.pick(it).clone()).collect()
     }
 
     pub(crate) fn added(&self, lang: Lang) -> Vec<String> {

@@ -4,7 +4,7 @@
 use super::item::containers_mut;
 use super::{Custom, Input, Item, Place};
 use orrery_api::{Key, Object, Resource, Value};
-use orrery_app::{BrokenReference, Call, Graph, Manifests, ObjectRef, Rule, Sources, Workload};
+use orrery_app::{Call, Graph, Manifests, ObjectRef, Rule, Sources, Workload};
 use orrery_images::profile::Profiles;
 
 const GATEWAY_GROUP: &str = "gateway.networking.k8s.io";
@@ -23,8 +23,6 @@ pub(crate) struct Route {
     pub key: Key,
     pub value: Value,
     pub rules: Vec<Rule>,
-    /// Its backends whose Service or port the input lacks.
-    pub broken: Vec<BrokenReference>,
 }
 
 impl Route {
@@ -35,7 +33,6 @@ impl Route {
             key: object.key(),
             value: value.clone(),
             rules: orrery_app::rules_of(objects, &object),
-            broken: orrery_app::broken_backends(objects, &object),
         }
     }
 

@@ -11,12 +11,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use self::fields::Masker;
 use self::scan::{Scanner, first_folder, is_opaque, names_password};
 use super::item::field_mut;
-use super::near_miss::has_text;
 use super::{Input, Item, Notes, Place};
 use crate::words::Error;
 use orrery_api::{Resource, Step, Value, base64};
 use orrery_i18n::stress as texts;
 use orrery_manifest::SyntaxError;
+use orrery_rules::references::has_text;
 use orrery_view::stress::Source;
 
 const MASK: &str = "placeholder";

@@ -61,8 +61,9 @@ impl Input {
         for at in 0..self.items.len() {
             let item = self.items[at].clone();
             for claim in item.references().iter().filter(|it| it.resource == resource) {
+                let id = orrery_app::ObjectRef::new(resource, item.namespace(), claim.name);
                 if self.referred(&item, resource, claim.name).is_some()
-                    || self.near_miss(at, claim).is_some()
+                    || self.nearly_missed().any(|it| *it == id)
                 {
                     continue;
                 }

@@ -131,7 +131,12 @@ fn findings(page: &mut Page, report: &Report, lang: Lang, watch: Watch<'_>, styl
 
 /// Writes the last lines of a short report, which say what it leaves out.
 fn closing(page: &mut Page, report: &Report, lang: Lang) {
-    if !report.findings.is_empty() {
+    let has_runs = report.rows.iter().any(|it| !it.runs.is_empty());
+    let has_guesses = has_runs && !report.guesses.is_empty();
+    if has_guesses {
+        page.list(&List { heading: output::GUESSES, items: report.guesses.clone() }, lang);
+    }
+    if has_guesses || !report.findings.is_empty() {
         page.line("");
     }
     page.wrap("", &summary::scope(report, lang).unwrap_or_default());
@@ -145,7 +150,7 @@ fn closing(page: &mut Page, report: &Report, lang: Lang) {
     let not_covered = summary::not_covered(report, lang);
     match not_covered.items.len() {
         // Without runs, these notes are all that there is to say.
-        _ if report.rows.iter().all(|it| it.runs.is_empty()) => page.list(&not_covered, lang),
+        _ if !has_runs => page.list(&not_covered, lang),
         0 => page.wrap("", word(lang, output::VERBOSE)),
         count => {
             let notes = texts::count(lang, count, output::notes);

@@ -51,6 +51,7 @@ impl Joined {
         all.setup = setup(&all.options, all.workloads.len(), &self.sizes, lang);
         all.summary = summary(&all.rows, lang);
         all.added = self.notes(|it| &it.added);
+        all.guesses = self.notes(|it| &it.guesses);
         all.not_covered = [self.notes(|it| &it.not_covered), pick(skipped)].concat();
         all.not_tested = [pick(not_tested), self.notes(|it| &it.not_tested)].concat();
         let tested = self.units.iter().filter(|(_, report)| !report.rows.is_empty());

@@ -62,6 +62,7 @@ pub(crate) fn build(test: &StressTest, lang: Lang) -> Report {
         not_tested: test.notes.untested(lang),
         unused_acceptances: Usage::of(test).unused(lang),
         added: test.notes.added(lang),
+        guesses: test.notes.guesses(lang),
         not_covered: test.notes.not_covered(lang),
     });
     if test.baseline.is_some() {

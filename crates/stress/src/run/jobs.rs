@@ -17,6 +17,7 @@ use orrery_diagnosis::shell::{namespace_flag, word};
 use orrery_i18n::Message;
 use orrery_i18n::stress::release as texts;
 use orrery_manifest::to_yaml;
+use orrery_rules::references::has_text;
 use orrery_scenario::user_file::template_path;
 
 /// The longest time for which a release waits for one Job.
@@ -60,7 +61,7 @@ impl<'a> Jobs<'a> {
             let once = single_run(job, written, number);
             let is_judged = supply(subject, driver, &once).is_ok()
                 && job.owner == subject.index
-                && subject.input.near_misses.iter().all(|it| it.item != job.item);
+                && !subject.input.has_near_miss(written);
             left.push_back(Task { job, written, once, is_judged });
         }
         Self { left, ..Self::default() }
@@ -145,12 +146,11 @@ fn single_run(job: &Job, written: &Item, number: usize) -> Item {
 
 /// Creates the objects that a Job needs and the cluster lacks.
 fn supply(subject: &Subject, driver: &mut Driver, job: &Item) -> Result<(), String> {
-    let spec = job.pod_spec().to_json();
     let is_needed = |item: &&Item| match item.kind() {
         "Namespace" => item.name() == job.namespace(),
         "ConfigMap" | "Secret" | "ServiceAccount" | "PersistentVolumeClaim" => {
             item.namespace() == job.namespace()
-                && spec.contains(&Value::from(item.name()).to_json())
+                && has_text(job.pod_spec(), &|text| text == item.name())
         }
         _ => false,
     };

@@ -13,6 +13,7 @@ use orrery_cluster::steady::{Cause as RequestCause, Failure, Symptom};
 use orrery_i18n::stress::at_rest as texts;
 use orrery_images::overrides::PREFIX;
 use orrery_network_policy::{Refusal, Way};
+use orrery_rules::references::has_word;
 use orrery_view::stress::Severity;
 
 /// The longest name of an annotation after its prefix.
@@ -47,7 +48,7 @@ fn may_allow_dns(rule: &Value) -> bool {
     let is_elsewhere =
         |peer: &Value| !peer.at("namespaceSelector").is_null() || !peer.at("ipBlock").is_null();
     match rule.at("ports").items() {
-        [] => ["kube-system", "dns"].iter().any(|it| rule.to_json().contains(it)),
+        [] => has_word(rule, &["kube-system", "kube-dns", "coredns", "dns", "node-local-dns"]),
         ports => ports.iter().any(is_dns) && rule.at("to").items().iter().any(is_elsewhere),
     }
 }
@@ -160,7 +161,7 @@ impl Subject {
         let mut wider = self.clone();
         for call in &workload.calls {
             if matches!(call.callee, Callee::Outside { .. } | Callee::Missing { .. }) {
-                self.check_unknown_host(&input, call);
+                self.note_unknown_host(&input, call);
                 // Whatever answers there, the pod must be allowed to look up its name.
                 if call.is_required && call.host.parse::<std::net::Ipv4Addr>().is_err() {
                     calls
@@ -243,32 +244,15 @@ impl Subject {
         self.add_call_fault(call, fault);
     }
 
-    /// Adds a fault if a host is a near miss of a Service. Any other host is taken to answer.
-    fn check_unknown_host(&mut self, input: &Input, call: &Call) {
-        let workload = &input.items[self.index];
-        let meant = call.near_miss().and_then(|it| input.item(Resource::SERVICES, it));
-        let is_meant = |service: &&Item| {
-            let key = service.key();
-            let mut labels = call.host.split('.');
-            // The input may well be applied to the namespace that the address names.
-            let may_be_there = labels.next() == Some(service.name())
-                && labels.next().is_some_and(|it| it != service.namespace() && it != "svc")
-                && self.options.namespace == "default"
-                && input.written_namespace(service).is_empty();
-            !may_be_there && input.calls_of(workload).iter().all(|it| it.service() != Some(&key))
-        };
-        let name = workload.name();
-        let Some(meant) =
-            meant.filter(is_meant).filter(|_| call.source.kind != SourceKind::Catalog)
-        else {
-            if call.is_required || meant.is_some() {
-                self.add_gap(texts::call_outside(name, &call.label()));
-            }
-            return;
-        };
-        let source = call.source.to_string();
-        let evidence = texts::call_near_miss(name, &call.label(), &source, meant.key().as_str());
-        self.add_call_fault(call, self.wrong_address(call, evidence));
+    /// Notes a host that is taken to answer. The rules report one that is a near miss of a Service.
+    fn note_unknown_host(&mut self, input: &Input, call: &Call) {
+        let location = &call.source.location;
+        let holder = input.item(location.object.resource, &location.object.key);
+        let place = holder.and_then(|it| it.place_of(&location.path.0));
+        let is_fault = place.is_some_and(|it| input.finding_at(it, &location.path).is_some());
+        if !is_fault && (call.is_required || call.near_miss().is_some()) {
+            self.add_gap(texts::call_outside(self.workload().name(), &call.label()));
+        }
     }
 
     pub(super) fn wrong_address(&self, call: &Call, evidence: orrery_i18n::Message) -> Fault {
@@ -280,6 +264,6 @@ impl Subject {
 
     pub(super) fn add_call_fault(&mut self, call: &Call, fault: Fault) {
         let severity = if call.is_required { Severity::Error } else { Severity::Warning };
-        self.add_fault(Fault { severity, ..fault });
+        self.add_observed(Fault { severity, ..fault });
     }
 }

@@ -13,8 +13,6 @@ use crate::limits::PODS_MAX;
 use crate::words::{Words, both, in_each, say};
 use orrery_api::types::Pod;
 use orrery_api::{Object, Resource};
-use orrery_diagnosis::shell::{namespace_flag, word};
-use orrery_diff::{EditCosts, edit_distance};
 use orrery_i18n::stress::{self as report, at_rest as texts};
 
 /// Returns whether any container of a pod has run.
@@ -29,62 +27,21 @@ fn has_run(pod: &Object) -> bool {
 impl Subject {
     /// Starts the workload, and tests every way to it and from it. Returns the last start.
     pub(crate) fn explore(&mut self) -> Start {
-        self.check_references();
-        self.check_routes();
+        self.add_rule_findings();
         self.check_localhost();
         let mut start = self.bring_up();
-        self.check_autoscalers(&start.driver);
         if start.trouble.is_some() {
             self.explain_failed_start(&mut start);
         } else {
             self.check_calls(&start);
             start = self.check_ports(start);
         }
-        if let Some(fault) = self.fault_at_rest(Cause::SelectsNoPod) {
-            start.trouble = Some(fault.trouble(false));
-            // Whoever opens the run sees them in the terminal.
-            for service in self.dangling.iter().map(|it| &self.input.items[it.service]) {
-                let target = word(service.name()) + &namespace_flag(service.namespace());
-                _ = start.driver.run(format!("kubectl describe service {target}"));
-            }
-        }
         self.failed_start = start.trouble.is_some().then(|| start.clone());
         start
     }
 
-    /// Adds the selectors and the names that miss an object of the input.
-    fn check_references(&mut self) {
-        let input = self.input.clone();
-        for dangling in self.dangling.clone() {
-            let place = &input.items[dangling.service].place;
-            let fault = Fault::new(Cause::SelectsNoPod, place, "spec.selector", dangling.evidence);
-            self.add_fault(fault);
-        }
-        for miss in &input.near_misses {
-            let item = &input.items[miss.item];
-            if miss.item == self.index
-                || !item.is_workload() && self.is_nearest(item.namespace(), item.name())
-            {
-                // The report of a missing key is that of any pod that does not start.
-                let is_own_key = miss.is_key && miss.item == self.index;
-                let cause = if is_own_key { Cause::NeverUp } else { Cause::NearMiss };
-                let fault = Fault::new(cause, &item.place, &miss.field, miss.evidence.clone());
-                self.add_fault(Fault { correction: miss.correction.clone(), ..fault });
-            }
-        }
-    }
-
-    /// Returns whether this workload reports the faults of an object that belongs to none.
-    pub(super) fn is_nearest(&self, namespace: &str, name: &str) -> bool {
-        let workloads = self.input.items.iter().filter(|it| it.is_workload());
-        let nearest = workloads.min_by_key(|it| {
-            (it.namespace() != namespace, edit_distance(name, it.name(), EditCosts::LEVENSHTEIN))
-        });
-        nearest.is_some_and(|it| it.id() == self.workload().id())
-    }
-
     fn misnames_object(&self) -> bool {
-        self.input.near_misses.iter().any(|it| it.item == self.index)
+        self.input.has_near_miss(self.workload())
     }
 
     /// Deploys the workload, with more of the input for as long as it does not come up.
@@ -172,6 +129,7 @@ impl Subject {
         if start.trouble.is_none() {
             self.note_traffic(name, notes);
             self.note_entry(name, notes);
+            self.note_users(name, notes);
         }
         self.gaps.iter().for_each(|it| notes.leave_out_words(it.clone()));
         self.group.write_notes(&self.input, &self.testbed.workers, notes);

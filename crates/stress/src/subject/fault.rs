@@ -2,9 +2,10 @@
 
 use super::Subject;
 use crate::cause::Cause;
-use crate::input::Place;
+use crate::input::{Place, RuleFinding};
 use crate::words::{Words, both, push_new};
-use orrery_api::Value;
+use orrery_api::{Path, Value};
+use orrery_app::Breakage;
 use orrery_i18n::Message;
 use orrery_view::stress::Severity;
 
@@ -41,6 +42,51 @@ impl Fault {
 }
 
 impl Subject {
+    /// Adds the findings of the rules that this workload reports.
+    pub(super) fn add_rule_findings(&mut self) {
+        let input = self.input.clone();
+        let workload = &input.items[self.index];
+        for RuleFinding { found, place, evidence, .. } in input.findings_of(workload) {
+            let cause = match found.lack {
+                // The report of a missing key is that of any pod that does not start.
+                Some(Breakage::MissingKey(..))
+                    if workload.place_of(&found.field.0) == Some(place) =>
+                {
+                    Cause::NeverUp
+                }
+                _ => Cause::of_rule(found.rule),
+            };
+            let severity = match found.severity {
+                orrery_rules::Severity::Error => Severity::Error,
+                orrery_rules::Severity::Warning => Severity::Warning,
+                _ => Severity::Info,
+            };
+            let correction = match &found.fixes[..] {
+                [only] if only.field == found.field => Some(only.value.clone()),
+                _ => None,
+            };
+            self.add_fault(Fault {
+                cause,
+                severity,
+                evidence: evidence.clone(),
+                place: Some(place.clone()),
+                field: found.field.to_string(),
+                correction,
+                count: 1,
+            });
+        }
+    }
+
+    /// Adds a fault that a run has shown. If a rule knows it too, it gets the rule's words.
+    pub(super) fn add_observed(&mut self, mut fault: Fault) {
+        let field = Path::parse(&fault.field);
+        let known = fault.place.as_ref().and_then(|it| self.input.finding_at(it, &field));
+        if let Some(known) = known.filter(|it| it.found.rule == fault.cause.name()) {
+            fault.evidence.clone_from(&known.evidence);
+        }
+        self.add_fault(fault);
+    }
+
     /// Returns at most one fault for each cause.
     pub(crate) fn faults_at_rest(&self) -> &[Fault] {
         &self.faults

@@ -1,8 +1,7 @@
 //! The ports of a workload's Services, and who would call each of them.
 
-use super::{Fault, Subject};
-use crate::cause::Cause;
-use crate::input::{Input, Item, Route};
+use super::Subject;
+use crate::input::{Input, Item, Notes, Route};
 use orrery_api::labels::Selector;
 use orrery_api::types::LabelSelector;
 use orrery_api::{Codec, Key, Resource, StrMap, Value};
@@ -212,8 +211,9 @@ impl Port {
         // An application's only port often has its metrics too.
         let is_controller = has_word(workload.name(), "operator controller exporter");
         let is_usual = self.target.is_some_and(|it| matches!(it, 9090..=9199 | 9201..=10259));
-        let is_scraped = has_word(name, SCRAPED_WORDS)
-            || !is_exposed && has_word(ending, "metrics exporter")
+        let is_named_so =
+            has_word(name, SCRAPED_WORDS) || !is_exposed && has_word(ending, "metrics exporter");
+        let is_scraped = is_named_so && !self.misses_server(input, workload)
             || !is_exposed
                 && (is_controller || is_usual && !is_for_users)
                 && self.has_scraper(input, workload);
@@ -243,6 +243,20 @@ impl Port {
             () if is_placeholder => Demand::Unused,
             () => Demand::Unknown,
         }
+    }
+
+    /// Returns whether it leads to no declared port, while no Service leads to one that is declared
+    /// for clients. Its name is then no reason to leave it untested.
+    fn misses_server(&self, input: &Input, workload: &Item) -> bool {
+        let services = || input.targeting(Resource::SERVICES, workload);
+        let is_unused = |declared: &Value| {
+            let mut ports = services().flat_map(|it| it.spec().at("ports").items());
+            !has_word(declared.at("name").text(), SCRAPED_WORDS)
+                && !ports.any(|it| is_named_by(declared, target_of(it)))
+        };
+        !has_port(workload, target_of(&self.value))
+            && declared_ports(workload).any(is_unused)
+            && !self.has_scraper(input, workload)
     }
 
     /// Returns whether an annotation or a ServiceMonitor tells Prometheus to scrape it.
@@ -291,6 +305,15 @@ impl Subject {
                 .any(|it| !it.at("hostPort").is_null() && is_for_users(it))
     }
 
+    /// Notes that a workload's findings are only info because of what it is taken to do.
+    pub(super) fn note_users(&self, name: &str, notes: &mut Notes) {
+        let could_serve = self.ports.iter().any(|it| it.demand < Demand::Webhook);
+        if could_serve && works_in_background(&self.input, self.workload()) && !self.serves_users()
+        {
+            notes.guess(texts::no_users(name));
+        }
+    }
+
     /// Returns whether the real app may fail `GET /`, as an API, a proxy or a store often does.
     pub(crate) fn may_lack_root_page(&self) -> bool {
         let image = self.server().1.at("image").text().rsplit('/').next().unwrap_or_default();
@@ -306,37 +329,6 @@ impl Subject {
         let first = self.behavior().and_then(|it| it.ports().first().copied());
         self.is_well_known()
             && first.is_some_and(|(port, protocol)| protocol == Protocol::Tcp && port != DNS_PORT)
-    }
-
-    /// Adds a fault if the only way to a port that a probe calls by HTTP is not TCP.
-    pub(super) fn check_protocols(&mut self) {
-        let input = self.input.clone();
-        let workload = &input.items[self.index];
-        let probes = workload
-            .containers()
-            .iter()
-            .flat_map(|it| [it.at("readinessProbe"), it.at("livenessProbe")]);
-        let probed: Vec<&Value> =
-            probes.filter_map(|it| declaration(workload, it.at("httpGet").at("port"))).collect();
-        let mut declared = containers(workload.pod_spec()).flat_map(|it| it.at("ports").items());
-        if !self.ports.is_empty() || !declared.all(is_tcp) {
-            return;
-        }
-        for service in input.targeting(Resource::SERVICES, workload) {
-            let is_wrong = |port: &Value| {
-                !is_tcp(port) && probed.iter().any(|it| is_named_by(it, target_of(port)))
-            };
-            if let Some(at) = service.spec().at("ports").items().iter().position(is_wrong) {
-                let field = format!("spec.ports[{at}].protocol");
-                let fault = Fault::new(
-                    Cause::NeverServes,
-                    &service.place,
-                    &field,
-                    texts::not_tcp(service.name()),
-                );
-                self.add_fault(Fault { correction: Some("TCP".into()), ..fault });
-            }
-        }
     }
 
     /// Returns the ports for clients that the pods declare, and that a Service does not use.

@@ -139,7 +139,6 @@ impl Subject {
         if ports.len() > PORTS_MAX {
             self.add_gap(texts::many_ports(self.workload().name(), PORTS_MAX));
         }
-        self.check_protocols();
         let mut chosen = None;
         for port in ports.iter().take(PORTS_MAX) {
             let mut target = Target::new(port);
@@ -160,7 +159,7 @@ impl Subject {
                 Answer::Broken(fault) => {
                     start.trouble = Some(fault.trouble(true));
                     let is_error = fault.severity == Severity::Error;
-                    self.add_fault(fault);
+                    self.add_observed(fault);
                     if !is_error {
                         continue;
                     }
@@ -310,11 +309,11 @@ impl Subject {
 
     pub(super) fn note_traffic(&self, name: &str, notes: &mut Notes) {
         let Some(target) = &self.target else {
-            return notes.leave_out(match self.ports.first() {
-                None => report::no_service(name),
-                Some(port) if port.is_scraped() => texts::only_scraped(name),
-                Some(_) => texts::no_requests(name),
-            });
+            return match self.ports.first() {
+                None => notes.leave_out(report::no_service(name)),
+                Some(port) if port.is_scraped() => notes.guess(texts::only_scraped(name)),
+                Some(_) => notes.leave_out(texts::no_requests(name)),
+            };
         };
         if target.needs_policy {
             notes.add(report::open_policy(name));

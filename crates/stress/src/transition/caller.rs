@@ -9,6 +9,7 @@ use crate::input::Item;
 use crate::subject::STAND_IN;
 use orrery_api::{Key, Resource, Value};
 use orrery_app::Call;
+use orrery_rules::references::has_field;
 
 const LABEL: &str = "stress-test/caller";
 const PORT: i64 = 8080;
@@ -62,7 +63,10 @@ impl Caller {
             });
             let configured =
                 made.filter_map(Call::annotation_address).collect::<Vec<_>>().join(", ");
-            let is_reloaded = item.value.at("metadata").to_json().contains("reloader.stakater.com");
+            let is_reloaded = has_field(item.value.at("metadata"), &|key, _| {
+                key.split_once('/')
+                    .is_some_and(|(domain, _)| domain.ends_with("reloader.stakater.com"))
+            });
             let is_same = std::mem::replace(&mut template, item.template()) == item.template();
             let pods = match versions.last().cloned().flatten() {
                 Some(before) if is_same && !is_reloaded => Pods { configured, ..before },

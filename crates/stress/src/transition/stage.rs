@@ -67,8 +67,8 @@ impl Stage {
             needs.extend(policies.filter(|it| it.namespace() == caller.namespace()));
         }
         for job in self.jobs() {
-            let spec = job.spec().to_json();
-            needs.extend(input.items.iter().filter(|it| is_used_by(it, job, &spec)));
+            let spec = job.spec();
+            needs.extend(input.items.iter().filter(|it| is_used_by(it, job, spec)));
         }
         needs.into_iter().map(Item::reference).collect()
     }

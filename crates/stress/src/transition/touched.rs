@@ -12,6 +12,10 @@ use orrery_api::types::LabelSelector;
 use orrery_api::{Codec, Key, Resource, Value};
 use orrery_app::ObjectRef;
 use orrery_diff::{EditCosts, edit_distance};
+use orrery_rules::references::has_field;
+
+const CLAIM_FIELDS: [&str; 3] =
+    ["persistentVolumeClaim", "volumeClaimTemplate", "volumeClaimTemplates"];
 
 /// The kinds whose objects can be meant for a workload that they miss.
 const POINTERS: [&str; 7] = [
@@ -93,7 +97,8 @@ fn surroundings<'a>(input: &'a Input, workload: &'a Item) -> Vec<&'a Value> {
     let peers: Vec<&Item> = callers_of(input, &services).chain(callees).chain([workload]).collect();
     let jobs = input.jobs.iter().filter(|it| input.items[it.owner].id() == workload.id());
     let owners = jobs.map(|it| &input.items[it.item]).chain([workload]);
-    let owners: Vec<(&Item, String)> = owners.map(|it| (it, it.spec().to_json())).collect();
+    let owners: Vec<&Item> = owners.collect();
+    let has_claims = |owner: &&Item| has_field(owner.spec(), &|key, _| CLAIM_FIELDS.contains(&key));
     let shared: Vec<&Item> = input.items.iter().filter(|it| it.targets(workload)).collect();
     let matters = |item: &&Item| match item.kind() {
         "NetworkPolicy" => {
@@ -103,14 +108,15 @@ fn surroundings<'a>(input: &'a Input, workload: &'a Item) -> Vec<&'a Value> {
         }
         "Namespace" => peers.iter().any(|it| it.namespace() == item.name()),
         "Service" if called.contains(&&item.key()) => true,
-        "StorageClass" | "PersistentVolume" => owners.iter().any(|it| it.1.contains("olumeClaim")),
+        "StorageClass" | "PersistentVolume" => owners.iter().any(has_claims),
         _ if shared.iter().any(|it| it.targets(item)) => true,
-        _ => owners.iter().any(|(it, spec)| it.id() == item.id() || is_used_by(item, it, spec)),
+        _ => owners.iter().any(|it| it.id() == item.id() || is_used_by(item, it, it.spec())),
     };
     let routes = input.app.routes.iter();
     let routes = routes.filter(|it| it.backends().any(|(key, _)| services.contains(key)));
     let items = input.items.iter().filter(matters).map(|it| &it.value);
-    items.chain(routes.map(|it| &it.value)).collect()
+    let faulty = input.findings_of(workload).map(|it| input.written(&it.place));
+    items.chain(routes.map(|it| &it.value)).chain(faulty).collect()
 }
 
 /// Returns each call to a workload, with the labels of its caller if a policy may read them.
@@ -187,7 +193,6 @@ impl Versions {
     /// each with the nearest old workload.
     fn strays(&self) -> Vec<(usize, ObjectRef)> {
         let old = &self.old;
-        let specs: Vec<_> = workloads(old).map(|(_, it)| (it, it.spec().to_json())).collect();
         let is_at_risk = |item: &&Item| {
             let new = self.new.item(item.resource, &item.key()).filter(|it| it.place.is_some());
             let differs =
@@ -204,7 +209,7 @@ impl Versions {
         let items = old.items.iter().filter(|it| it.place.is_some() && !it.is_workload());
         let items = items.filter(|it| it.hook().is_none()).filter(is_at_risk);
         let unused =
-            items.filter(|item| !specs.iter().any(|(it, spec)| is_used_by(item, it, spec)));
+            items.filter(|item| !workloads(old).any(|(_, it)| is_used_by(item, it, it.spec())));
         let with_owner = |item: &Item| {
             let (owner, _) = workloads(old).min_by_key(|(_, it)| {
                 let distance = edit_distance(item.name(), it.name(), EditCosts::LEVENSHTEIN);

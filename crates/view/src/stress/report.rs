@@ -379,6 +379,9 @@ pub struct Report {
     pub unused_acceptances: Vec<String>,
     /// What the test added to the input, or changed in its own copy.
     pub added: Vec<String>,
+    /// The notes of `not_covered` that rest on a guess, each with its override.
+    #[serde(default)]
+    pub guesses: Vec<String>,
     /// What the input has that the result does not cover.
     pub not_covered: Vec<String>,
     /// The number of rows of each kind, in one sentence.

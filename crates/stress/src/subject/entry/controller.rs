@@ -4,8 +4,8 @@ use super::wait_for_pods;
 use crate::driver::Driver;
 use crate::input::ingress_class;
 use crate::input::{Input, Item, Route};
+use crate::subject::Subject;
 use crate::subject::ports::Port;
-use crate::subject::{Subject, routes};
 use crate::testbed::addon;
 use orrery_api::{Key, Resource, Value};
 use orrery_i18n::Message;
@@ -80,7 +80,7 @@ type Wanted<'a> = &'a dyn Fn(&str, &Value) -> bool;
 pub(super) fn routes_to<'a>(input: &'a Input, port: &'a Port) -> impl Iterator<Item = &'a Route> {
     input.app.routes.iter().filter(|route| {
         route.backends().any(|(key, number)| *key == port.written && *number == port.number())
-            && routes::is_served(input, route, &port.written)
+            && input.is_served(route, &port.written)
     })
 }
 
@@ -254,8 +254,7 @@ impl Rules {
         let (first, _) = route.backends().find(|(key, _)| services.contains(key))?;
         let is_wanted =
             |name: &str, _: &Value| services.contains(&Key::new(first.namespace(), name));
-        routes::is_served(input, route, first)
-            .then(|| Self::narrowed(input, route, first, &is_wanted))
+        input.is_served(route, first).then(|| Self::narrowed(input, route, first, &is_wanted))
     }
 
     fn narrowed(

@@ -3,7 +3,6 @@
 use std::sync::Arc;
 
 use crate::input::{Input, Item, Place, is_dumped};
-use crate::transition::diff::item_of;
 use orrery_api::{Path, Value};
 use orrery_cluster::portable::stripped;
 use orrery_edit::value_at;
@@ -48,7 +47,11 @@ pub(super) fn edited<'a>(
                 let path = Path([&place.prefix[..], &path.0].concat());
                 let documents = read(text).0;
                 let present = value_at(&documents.get(place.document)?.value, &path.0);
-                rewrite(text, place.document, &path, [present, value])?;
+                *text = match value {
+                    _ if present == value => continue,
+                    Value::Null => orrery_edit::remove(text, place.document, &path.0)?,
+                    _ => orrery_edit::set(text, place.document, &path.0, value)?,
+                };
             }
             Edit::Add { file, object } => {
                 let used = || version.items.iter().filter_map(|it| Some(it.place.as_ref()?.source));
@@ -61,26 +64,4 @@ pub(super) fn edited<'a>(
         return Some(version.clone());
     }
     Input::load_with(sources, &version.namespace, version.placeholders.clone()).ok().map(Arc::new)
-}
-
-/// Changes only the parts of a field that differ, so that its comments stay.
-fn rewrite(text: &mut String, document: usize, path: &Path, [old, new]: [&Value; 2]) -> Option<()> {
-    match (old, new) {
-        _ if old == new => {}
-        (_, Value::Null) => *text = orrery_edit::remove(text, document, &path.0)?,
-        (Value::Map(old), Value::Map(new)) => {
-            let removed = old.iter().filter(|(key, _)| !new.contains_key(key));
-            for (key, _) in new.iter().chain(removed) {
-                rewrite(text, document, &path.key(key.clone()), [old.at(key), new.at(key)])?;
-            }
-        }
-        (Value::List(old), Value::List(new)) if old.len() <= new.len() => {
-            for (at, item) in new.iter().enumerate() {
-                let present = old.get(at).unwrap_or(Value::null());
-                rewrite(text, document, &item_of(path, at), [present, item])?;
-            }
-        }
-        _ => *text = orrery_edit::set(text, document, &path.0, new)?,
-    }
-    Some(())
 }

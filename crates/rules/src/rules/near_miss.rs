@@ -1,0 +1,191 @@
+//! A pod that needs an object or a key that the application nearly has.
+
+use orrery_api::{Key, Resource, Value};
+use orrery_app::references::{Reference, containers};
+use orrery_app::{Breakage, ObjectRef};
+use orrery_i18n::{diagnosis, rules as texts};
+
+use crate::application::{Application, Manifest};
+use crate::near_miss::is_near;
+use crate::references::{has_field, has_text, makes_secret, required, template_path};
+use crate::{Finding, Rule};
+
+pub(super) const RULE: Rule = Rule {
+    name: "near-miss",
+    about: [
+        "A pod needs a ConfigMap, a Secret, a claim, a ServiceAccount or a PriorityClass that the \
+         files have under a similar name, as another kind, in another namespace, or without the \
+         needed key. An object that is not near anything is taken to be kept elsewhere.",
+        "파드에 필요한 컨피그맵, 시크릿, 클레임, 서비스어카운트, PriorityClass가 파일에는 비슷한 이름이나 \
+         다른 kind, 다른 네임스페이스로 정의되어 있거나, 필요한 키가 빠져 있습니다. 비슷한 오브젝트가 \
+         전혀 없다면 다른 곳에 정의되어 있다고 봅니다.",
+    ],
+    example: " ---
+ apiVersion: apps/v1
+ kind: Deployment
+ metadata: {name: worker}
+ spec:
+   selector: {matchLabels: {app: worker}}
+   template:
+     metadata: {labels: {app: worker}}
+     spec:
+       containers:
+       - name: worker
+         image: acme/worker:1
+-        envFrom: [{configMapRef: {name: worker-setings}}]
++        envFrom: [{configMapRef: {name: worker-settings}}]
+ ---
+ apiVersion: v1
+ kind: ConfigMap
+ metadata: {name: worker-settings}
+",
+    check,
+};
+
+/// The annotations by which an object asks a controller to copy it into other namespaces.
+const COPIERS: [&str; 3] = ["reflector.", "replicator.", "kubed."];
+
+fn check(app: &Application<'_>, workload: &Manifest) -> Vec<Finding> {
+    let template: String = template_path(workload.kind()).iter().flat_map(|it| [it, "."]).collect();
+    let judge = |reference: &Reference<'_>| {
+        let Reference { resource, name, .. } = *reference;
+        let namespace = if resource.info().namespaced { workload.namespace() } else { "" };
+        let mut custom = app.manifests.iter().filter(|it| it.object.is_none());
+        let is_maker = |it: &Manifest| it.namespace() == namespace && makes_secret(&it.value, name);
+        if resource == Resource::SECRETS && custom.any(is_maker) {
+            return None;
+        }
+        let field = template.clone() + &reference.field;
+        let id = ObjectRef::new(resource, namespace, name);
+        match app.get(resource, &id.key) {
+            Some(object) => missing_key(workload, &field, reference, object, id),
+            None => missing_object(app, workload, &field, id),
+        }
+    };
+    required(&workload.value).iter().filter_map(judge).collect()
+}
+
+fn missing_key(
+    workload: &Manifest,
+    field: &str,
+    reference: &Reference<'_>,
+    object: &Manifest,
+    id: ObjectRef,
+) -> Option<Finding> {
+    let maps = ["data", "stringData", "binaryData"].map(|it| object.value.at(it).as_map());
+    let entries = maps.into_iter().flatten().flat_map(|it| it.iter());
+    let keys: Vec<&str> = entries.map(|(key, _)| key.as_str()).collect();
+    // A program fills a Secret that is deployed empty.
+    if object.is(Resource::SECRETS) && keys.is_empty() {
+        return None;
+    }
+    let index = reference.keys.iter().position(|key| !keys.contains(key))?;
+    let key = reference.keys[index];
+    let (source, _) = field.rsplit_once('.')?;
+    let field = match source.ends_with("KeyRef") {
+        true => format!("{source}.key"),
+        false => format!("{source}.items[{index}].key"),
+    };
+    let headline = diagnosis::missing_key(object.kind(), object.name(), key).cause;
+    let lack = Some(Breakage::MissingKey(id, key.into()));
+    let finding = Finding { lack, ..Finding::new(workload, &field, headline) };
+    Some(match keys.into_iter().find(|it| is_near(key, it) || is_near(it, key)) {
+        Some(meant) => finding.detail(texts::did_you_mean(meant)).offer(meant),
+        None => finding,
+    })
+}
+
+fn missing_object(
+    app: &Application<'_>,
+    workload: &Manifest,
+    field: &str,
+    id: ObjectRef,
+) -> Option<Finding> {
+    let name = id.key.name();
+    let namespace = id.key.namespace();
+    let headline = diagnosis::missing(id.resource.info().kind, name, namespace).cause;
+    let lack = Some(Breakage::MissingObject(id.clone()));
+    let finding = Finding { lack, ..Finding::new(workload, field, headline) };
+    let others = app.all_of(id.resource);
+    let mut beside = others.clone().filter(|it| it.namespace() == namespace);
+    let finding = if let Some(it) = beside.find(|it| is_near(name, it.name()) && !is_used(app, it))
+    {
+        finding.detail(texts::did_you_mean(it.name())).meant(it).offer(it.name())
+    } else if let Some(twin) = unused_secret(app, &id.key).filter(|_| is_config_map(&id)) {
+        finding.detail(texts::IS_SECRET).meant(twin)
+    } else {
+        let namesake = others.clone().find(|it| it.name() == name && !is_copied(it))?;
+        finding.detail(texts::in_namespace(namesake.namespace())).meant(namesake)
+    };
+    (!app.context.live.has(id.resource, namespace, name)).then_some(finding)
+}
+
+fn is_config_map(id: &ObjectRef) -> bool {
+    id.resource == Resource::CONFIGMAPS
+}
+
+/// Returns the Secret of a name, unless any field refers to it.
+fn unused_secret<'a>(app: &'a Application<'_>, key: &Key) -> Option<&'a Manifest> {
+    let is_named = |it: &Value| it.at("name").text() == key.name() || it.text() == key.name();
+    let names_it = |field: &str, value: &Value| {
+        field.to_ascii_lowercase().contains("secret")
+            && (is_named(value) || value.items().iter().any(is_named))
+    };
+    let is_used = || app.manifests.iter().any(|it| has_field(it.spec(), &names_it));
+    app.get(Resource::SECRETS, key).filter(|_| !is_used())
+}
+
+/// Returns whether a pod, an Ingress or a custom resource names an object.
+fn is_used(app: &Application<'_>, object: &Manifest) -> bool {
+    let is_name = |text: &str| text.rsplit(['=', '/']).next() == Some(object.name());
+    let names_it = |value: &Value| has_text(value, &is_name);
+    app.manifests.iter().any(|user| {
+        if user.object.is_none() && user.pod_labels.is_none() || user.is_gateway_route() {
+            return names_it(user.spec());
+        }
+        let settings = containers(user.pod_spec());
+        let settings = settings.flat_map(|it| ["args", "env", "envFrom"].map(|field| it.at(field)));
+        let others = [user.pod_spec().at("imagePullSecrets"), user.spec().at("tls")];
+        let is_reference = |it: &Reference<'_>| object.is(it.resource) && it.name == object.name();
+        ["", user.namespace()].contains(&object.namespace())
+            && (required(&user.value).iter().any(is_reference)
+                || settings.chain(others).any(names_it))
+    })
+}
+
+fn is_copied(object: &Manifest) -> bool {
+    let annotations = object.value.at("metadata").at("annotations").as_map();
+    let mut keys = annotations.into_iter().flat_map(|it| it.iter()).map(|(key, _)| key);
+    keys.any(|key| COPIERS.iter().any(|it| key.starts_with(it)))
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::tests::{WEB, findings};
+    use orrery_i18n::Lang;
+
+    #[test]
+    fn a_reference_that_misses_an_object_of_the_files_is_a_fault() {
+        let secret =
+            "---\n{apiVersion: v1, kind: Secret, metadata: {name: login}, data: {user: YQ==}}";
+        let role = "env: [{name: ROLE, value: secretary}]";
+        for (fields, expected) in [
+            ("envFrom: [{secretRef: {name: login}}]", None),
+            ("envFrom: [{secretRef: {name: vault}}]", None),
+            ("envFrom: [{secretRef: {name: logins, optional: true}}]", None),
+            ("envFrom: [{secretRef: {name: logins}}, {secretRef: {name: login}}]", None),
+            ("envFrom: [{configMapRef: {name: login}}, {secretRef: {name: login}}]", None),
+            ("envFrom: [{secretRef: {name: logins}}]", Some("`login`")),
+            (
+                &format!("envFrom: [{{configMapRef: {{name: login}}}}]\n        {role}"),
+                Some("Secret"),
+            ),
+            ("env: [{valueFrom: {secretKeyRef: {name: login, key: usre}}}]", Some("`user`")),
+        ] {
+            let text = WEB.replace("image", &format!("{fields}\n        image")) + secret;
+            let details = findings(&text).into_iter().filter_map(|it| it.detail);
+            let said: String = details.map(|it| it.text(Lang::En)).collect();
+            assert!(expected.map_or(said.is_empty(), |it| said.contains(it)), "{fields}: {said}");
+        }
+    }
+}
