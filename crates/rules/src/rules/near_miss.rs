@@ -6,19 +6,21 @@ use orrery_app::{Breakage, ObjectRef};
 use orrery_i18n::{diagnosis, rules as texts};
 
 use crate::application::{Application, Manifest};
-use crate::near_miss::is_near;
+use crate::near_miss::{is_near, is_slip};
 use crate::references::{has_field, has_text, makes_secret, required, template_path};
-use crate::{Finding, Rule};
+use crate::{Finding, Rule, Severity};
 
 pub(super) const RULE: Rule = Rule {
     name: "near-miss",
     about: [
         "A pod needs a ConfigMap, a Secret, a claim, a ServiceAccount or a PriorityClass that the \
          files have under a similar name, as another kind, in another namespace, or without the \
-         needed key. An object that is not near anything is taken to be kept elsewhere.",
+         needed key. An object that is not near anything is taken to be kept elsewhere. So is one \
+         whose near miss is in use, and Orrery says so.",
         "파드에 필요한 컨피그맵, 시크릿, 클레임, 서비스어카운트, PriorityClass가 파일에는 비슷한 이름이나 \
          다른 kind, 다른 네임스페이스로 정의되어 있거나, 필요한 키가 빠져 있습니다. 비슷한 오브젝트가 \
-         전혀 없다면 다른 곳에 정의되어 있다고 봅니다.",
+         전혀 없다면 다른 곳에 정의되어 있다고 봅니다. 비슷한 오브젝트가 이미 쓰이고 있을 때도 그렇게 \
+         가정하고, 그 사실을 알립니다.",
     ],
     example: " ---
  apiVersion: apps/v1
@@ -107,15 +109,17 @@ fn missing_object(
     let lack = Some(Breakage::MissingObject(id.clone()));
     let finding = Finding { lack, ..Finding::new(workload, field, headline) };
     let others = app.all_of(id.resource);
-    let mut beside = others.clone().filter(|it| it.namespace() == namespace);
-    let finding = if let Some(it) = beside.find(|it| is_near(name, it.name()) && !is_used(app, it))
-    {
+    let beside = others.clone().filter(|it| it.namespace() == namespace);
+    let unused = beside.clone().find(|it| is_near(name, it.name()) && !is_used(app, it));
+    let finding = if let Some(it) = unused {
         finding.detail(texts::did_you_mean(it.name())).meant(it).offer(it.name())
     } else if let Some(twin) = unused_secret(app, &id.key).filter(|_| is_config_map(&id)) {
         finding.detail(texts::IS_SECRET).meant(twin)
-    } else {
-        let namesake = others.clone().find(|it| it.name() == name && !is_copied(it))?;
+    } else if let Some(namesake) = others.clone().find(|it| it.name() == name && !is_copied(it)) {
         finding.detail(texts::in_namespace(namesake.namespace())).meant(namesake)
+    } else {
+        let used = beside.map(Manifest::name).find(|it| is_slip(name, it))?;
+        finding.severity(Severity::Assumed).detail(texts::slip_or_elsewhere(used)).offer(used)
     };
     (!app.context.live.has(id.resource, namespace, name)).then_some(finding)
 }
@@ -173,7 +177,8 @@ mod tests {
             ("envFrom: [{secretRef: {name: login}}]", None),
             ("envFrom: [{secretRef: {name: vault}}]", None),
             ("envFrom: [{secretRef: {name: logins, optional: true}}]", None),
-            ("envFrom: [{secretRef: {name: logins}}, {secretRef: {name: login}}]", None),
+            ("envFrom: [{secretRef: {name: lgoin}}, {secretRef: {name: login}}]", Some("assumes")),
+            ("envFrom: [{secretRef: {name: login-api}}, {secretRef: {name: login}}]", None),
             ("envFrom: [{configMapRef: {name: login}}, {secretRef: {name: login}}]", None),
             ("envFrom: [{secretRef: {name: logins}}]", Some("`login`")),
             (
