@@ -23,6 +23,8 @@ const DETAIL_MAX: usize = 80;
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Failure {
     Status,
+    /// The status of a proxy whose backend fails.
+    Gateway,
     Refused,
     PortName,
     Protocol,
@@ -117,11 +119,15 @@ fn of_failure(
     let action = action(it, spec);
     let found = ctx.diagnosis(match kind {
         Failure::Status => texts::probe_status(probe.0, container, &detail, &action),
+        Failure::Gateway => texts::probe_gateway(probe.0, container, &detail, &action),
         Failure::Refused => texts::probe_refused(probe.0, container, &detail, &action),
         Failure::PortName => texts::probe_port_name(probe.0, container, &detail),
         Failure::Protocol => texts::probe_protocol(probe.0, container, &detail),
         Failure::Host => texts::probe_host(probe.0, container, &detail),
-        Failure::Other => texts::probe_other(probe.0, container, &detail, &action),
+        Failure::Other => match unexpanded(it, spec) {
+            Some(variable) => texts::probe_variable(probe.0, container, &detail, variable),
+            None => texts::probe_other(probe.0, container, &detail, &action),
+        },
     });
     let behavior = it.behavior(ctx);
     let overrides = behavior.overrides();
@@ -161,6 +167,7 @@ fn classify(
     let has = |part: &str| response.contains(part);
     let is_node = matches!(host, "localhost" | "127.0.0.1" | "::1") && !it.pod.spec.host_network;
     let (kind, detail) = match response.split_once("statuscode: ") {
+        Some((_, code @ ("502" | "504"))) => return (Failure::Gateway, format!("HTTP {code}")),
         Some((_, code)) => return (Failure::Status, format!("HTTP {code}")),
         None if has("strconv.Atoi") => (Failure::PortName, connection(spec, "port").text()),
         None if is_node || !host.is_empty() && (has("no such host") || has("not simulated")) => {
@@ -178,6 +185,22 @@ fn classify(
         }
     };
     (kind, shorten(detail, DETAIL_MAX))
+}
+
+/// Returns a variable of the container that an exec probe without a shell writes as `$NAME`.
+fn unexpanded<'a>(it: PodContainer<'a>, probe: &Value) -> Option<&'a str> {
+    let words: Vec<&str> = probe.at("exec").at("command").items().iter().map(Value::text).collect();
+    if words.iter().any(|word| matches!(word.rsplit('/').next(), Some("sh" | "ash" | "bash"))) {
+        return None;
+    }
+    let uses = words.iter().flat_map(|word| word.split('$').skip(1));
+    let names: Vec<&str> = uses
+        .filter_map(|rest| {
+            rest.trim_start_matches('{').split(|c: char| !c.is_alphanumeric() && c != '_').next()
+        })
+        .collect();
+    let mut defined = it.spec.other("env")?.items().iter().map(|it| it.at("name").text());
+    defined.find(|name| names.contains(name))
 }
 
 /// Returns a field of a probe that connects to a port; null for an exec probe.

@@ -178,6 +178,16 @@ super::fault_texts! {
         "`{container}`의 `{probe}`{이} 실패합니다: {response}",
         "`{action}` must return a status from 200 to 399. Point the probe at a path that the program serves.",
         "`{action}`의 응답 코드는 200~399여야 합니다. 프로그램이 실제로 제공하는 경로를 프로브에 지정하세요.";
+    probe_gateway(probe: &str, container: &str, response: &str, action: &str): NotReady,
+        "The `{probe}` of `{container}` fails: {response}",
+        "`{container}`의 `{probe}`{이} 실패합니다: {response}",
+        "A proxy gives this status when the server behind it fails. Check the server to which `{action}` is forwarded.",
+        "프록시가 뒤쪽 서버의 응답을 받지 못할 때 돌려주는 응답 코드입니다. `{action}` 요청을 전달받는 서버를 확인하세요.";
+    probe_variable(probe: &str, container: &str, response: &str, variable: &str): NotReady,
+        "The `{probe}` of `{container}` fails: {response}",
+        "`{container}`의 `{probe}`{이} 실패합니다: {response}",
+        "An `exec` probe starts no shell, so nothing expands `${variable}`. Run the command with `sh -c`.",
+        "`exec` 프로브는 셸을 거치지 않으므로 `${variable}` 변수가 치환되지 않습니다. 명령을 `sh -c`로 실행하세요.";
     probe_refused(probe: &str, container: &str, response: &str, action: &str): NotReady,
         "The `{probe}` of `{container}` fails: {response}",
         "`{container}`의 `{probe}`{이} 실패합니다: {response}",
