@@ -9,11 +9,13 @@ use super::applied::{self, Refusal};
 use super::placeholders::Placeholders;
 use super::{
     Context, Diagnosis, ImageEdit, Remedy, Severity, creation, missing_images, needs, node_labels,
-    zones,
+    rules, zones,
 };
 
 /// Maximum number of things that one click adds.
 const NEEDS_MAX: usize = 40;
+/// Maximum number of needs that are named as possible typos.
+const DOUBTS_MAX: usize = 3;
 
 /// One thing that the cluster lacks.
 pub(crate) struct Need {
@@ -134,7 +136,23 @@ impl Lacks {
         let retries: Vec<String> =
             live.iter().filter_map(|it| creation::retry_command(ctx, it)).collect();
         let remedy = remedy(&self.needs, &self.repeats, &retries);
-        Some(found.fix(&ctx.format(fix)).remedy(ctx.offer(texts::PROVIDE, remedy)))
+        let fix = self.doubts(ctx, live, &found.cause) + &ctx.format(fix);
+        Some(found.fix(&fix).remedy(ctx.offer(texts::PROVIDE, remedy)))
+    }
+
+    /// Returns the sentences about the needs that may be typos, which a placeholder would hide.
+    fn doubts(&self, ctx: Context<'_>, live: &[&Object], headline: &str) -> String {
+        let mut near_misses = rules::near_misses(ctx, live);
+        near_misses.dedup();
+        let mut text = String::new();
+        for [cause, meant] in near_misses.iter().take(DOUBTS_MAX) {
+            if cause == headline {
+                text += &format!("{meant} ");
+            } else if self.needs.iter().flat_map(|it| &it.faults).any(|it| it.cause == *cause) {
+                text += &format!("{cause}. {meant} ");
+            }
+        }
+        text
     }
 }
 

@@ -1,7 +1,9 @@
 //! The rules' findings about live objects, so that Details words a fault as the editor does.
 
+use std::collections::BTreeSet;
+
 use orrery_api::{Object, Resource, Value};
-use orrery_rules::{NoCluster, Severity};
+use orrery_rules::{Finding, NoCluster, Severity};
 
 use super::{Context, Diagnosis};
 
@@ -31,4 +33,21 @@ pub(crate) fn explain(
         Some(detail) => Diagnosis { fix: format!("{} {}", ctx.format(detail), found.fix), ..found },
         None => found,
     }
+}
+
+/// Returns the objects and keys that the user's objects lack and nearly have: for each, the fault
+/// and what was probably meant.
+pub(crate) fn near_misses(ctx: Context<'_>, live: &[&Object]) -> Vec<[String; 2]> {
+    let mut objects: Vec<Value> = live.iter().map(|it| it.to_value()).collect();
+    let namespaces: BTreeSet<&str> = live.iter().map(|it| it.namespace()).collect();
+    for kind in [Resource::CONFIGMAPS, Resource::SECRETS, Resource::SERVICEACCOUNTS] {
+        let all = namespaces.iter().flat_map(|it| ctx.list(kind, it));
+        objects.extend(all.take(OBJECTS_MAX).map(Object::to_value));
+    }
+    let profiles = ctx.cluster.profiles();
+    let context = orrery_rules::Context { namespace: "default", profiles, live: &NoCluster };
+    let mut findings = orrery_rules::check_references(&objects, context);
+    findings.retain(|it| it.severity != Severity::Assumed);
+    let sentences = |it: Finding| Some([ctx.format(it.headline), ctx.format(it.detail?)]);
+    findings.into_iter().filter_map(sentences).collect()
 }

@@ -52,6 +52,13 @@ pub fn check_first(objects: &[Value], context: Context<'_>) -> Vec<Finding> {
     found.map(|it| Finding { fixes: Vec::new(), ..it }).collect()
 }
 
+/// Returns the references of pods that nearly match an object, without fixes.
+pub fn check_references(objects: &[Value], context: Context<'_>) -> Vec<Finding> {
+    let app = Application::new(objects, context);
+    let found = app.manifests.iter().flat_map(|it| rules::NEAR_MISS.find(&app, it));
+    found.map(|it| Finding { fixes: Vec::new(), ..it }).collect()
+}
+
 fn find(objects: &[Value], context: Context<'_>) -> Vec<Finding> {
     let app = Application::new(objects, context);
     let own = app.manifests.iter().filter(|it| !it.is_controlled());

@@ -24,6 +24,8 @@ pub const RULES: [&Rule; 6] = [
     &idle_autoscaler::RULE,
 ];
 
+pub(crate) const NEAR_MISS: &Rule = &near_miss::RULE;
+
 pub struct Rule {
     /// Its name in reports, and in the list of accepted findings.
     pub name: &'static str,
@@ -35,12 +37,14 @@ pub struct Rule {
     check: fn(&Application<'_>, &Manifest) -> Vec<Finding>,
 }
 
+impl Rule {
+    pub(crate) fn find(&self, app: &Application<'_>, object: &Manifest) -> Vec<Finding> {
+        let found = (self.check)(app, object).into_iter();
+        found.map(|it| Finding { rule: self.name, ..it }).collect()
+    }
+}
+
 /// Returns the findings of every rule for one object.
 pub(crate) fn check(app: &Application<'_>, object: &Manifest) -> Vec<Finding> {
-    let mut findings = Vec::new();
-    for rule in RULES {
-        let found = (rule.check)(app, object).into_iter();
-        findings.extend(found.map(|it| Finding { rule: rule.name, ..it }));
-    }
-    findings
+    RULES.iter().flat_map(|rule| rule.find(app, object)).collect()
 }
