@@ -9,9 +9,10 @@
 // that sends no cache headers: `first-cluster`, until the live cluster is up; `first-pod`, until a
 // pod runs after immediately pressing Apply and skipping its story.
 // `return-cluster` is `first-cluster` on a second visit, from a host that allows caching.
-// `large-10000`, `large-150000`, `boutique` and `stress-test` run only when they are named.
+// `large-10000`, `large-150000`, `boutique`, `findings-boutique` and `stress-test` run only when they
+// are named.
 
-import { measureBoutique } from "./lib/app-benchmark.mjs";
+import { measureBoutique, measureFindings } from "./lib/app-benchmark.mjs";
 import { Connection } from "./lib/connection.mjs";
 import { largeBenchmarks, measureLarge } from "./lib/large-benchmarks.mjs";
 import { Playground } from "./lib/playground.mjs";
@@ -26,10 +27,13 @@ const runningPod = { selector: ".pod__face", text: "Running" };
 const connection = new Connection({ bitsPerSecond: 10_000_000, roundTripMs: 20 });
 
 const requested = process.argv.slice(2);
-const outside = [...startupBenchmarks, ...Object.keys(largeBenchmarks), "stress-test", "boutique", "return-cluster"];
+const outside = [...startupBenchmarks, ...Object.keys(largeBenchmarks), "stress-test", "boutique", "findings-boutique", "return-cluster"];
 const inPage = requested.filter((name) => !outside.includes(name));
 
 if (requested.includes("boutique")) await open(new Playground(), measureBoutique);
+if (requested.includes("findings-boutique")) {
+  await open(new Playground(), (playground) => playground.visit({}, measureFindings));
+}
 if (requested.includes("stress-test")) {
   await open(new Playground(), (playground) => playground.visit({}, measureStress));
 }

@@ -22,8 +22,9 @@ pub fn run_benchmarks(args: &[String]) -> Result<()> {
         return run(tools::cargo().args(native.split_whitespace()).args(names));
     }
     // These time the page from outside, so they get the engine that visitors download.
-    let is_outside =
-        |name: &&String| ["first-", "large-", "stress-"].iter().any(|it| name.starts_with(it));
+    let is_outside = |name: &&String| {
+        ["findings-", "first-", "large-", "stress-"].iter().any(|it| name.starts_with(it))
+    };
     let is_shipped = !names.is_empty() && names.iter().all(is_outside);
     let profile = if is_shipped { Profile::Release } else { Profile::Bench };
     page::build_page(profile, &page::dist())?;

@@ -7,6 +7,7 @@
 mod autoscaling;
 mod deploy;
 mod editor;
+mod fix_all;
 mod growth;
 mod history;
 mod http;
@@ -22,6 +23,7 @@ use std::fmt;
 use std::time::Duration;
 
 pub use editor::{TYPED, keystrokes};
+pub use fix_all::NAME as FIX_ALL_GROWTH;
 pub use growth::growth_loads;
 pub use orrery_sim::percentile;
 
@@ -124,6 +126,13 @@ impl Suite {
 
     /// Runs the benchmark `name`, or returns `None` if there is none.
     pub fn measure(&mut self, name: &str) -> Option<Figure> {
+        if name == fix_all::NAME {
+            return Some(Figure {
+                name: fix_all::NAME,
+                value: fix_all::growth(self.meter),
+                unit: "x",
+            });
+        }
         if growth_loads().any(|load| load == name) {
             return growth::ratios(self.meter, Some(name)).pop();
         }

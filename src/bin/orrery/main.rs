@@ -274,7 +274,7 @@ fn run_benchmarks(names: &[String]) -> CommandResult {
 
 fn benchmark_names() -> impl Iterator<Item = &'static str> {
     let of_engine = bench::NAMES.into_iter().chain(bench::growth_loads());
-    of_engine.chain(check::bench::NAMES).chain([PAGE_BROTLI])
+    of_engine.chain(check::bench::NAMES).chain([bench::FIX_ALL_GROWTH, PAGE_BROTLI])
 }
 
 /// The benchmark that reports the page's brotli-compressed size, excluding lazily loaded files.
