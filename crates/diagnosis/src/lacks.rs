@@ -15,7 +15,7 @@ use super::{
 /// Maximum number of things that one click adds.
 const NEEDS_MAX: usize = 40;
 /// Maximum number of needs that are named as possible typos.
-const DOUBTS_MAX: usize = 3;
+const TYPOS_MAX: usize = 3;
 
 /// One thing that the cluster lacks.
 pub(crate) struct Need {
@@ -136,16 +136,16 @@ impl Lacks {
         let retries: Vec<String> =
             live.iter().filter_map(|it| creation::retry_command(ctx, it)).collect();
         let remedy = remedy(&self.needs, &self.repeats, &retries);
-        let fix = self.doubts(ctx, live, &found.cause) + &ctx.format(fix);
+        let fix = self.typos(ctx, live, &found.cause) + &ctx.format(fix);
         Some(found.fix(&fix).remedy(ctx.offer(texts::PROVIDE, remedy)))
     }
 
     /// Returns the sentences about the needs that may be typos, which a placeholder would hide.
-    fn doubts(&self, ctx: Context<'_>, live: &[&Object], headline: &str) -> String {
+    fn typos(&self, ctx: Context<'_>, live: &[&Object], headline: &str) -> String {
         let mut near_misses = rules::near_misses(ctx, live);
         near_misses.dedup();
         let mut text = String::new();
-        for [cause, meant] in near_misses.iter().take(DOUBTS_MAX) {
+        for [cause, meant] in near_misses.iter().take(TYPOS_MAX) {
             if cause == headline {
                 text += &format!("{meant} ");
             } else if self.needs.iter().flat_map(|it| &it.faults).any(|it| it.cause == *cause) {
