@@ -1,8 +1,9 @@
 //! The rules that find what is wrong between the objects of an application.
 //!
-//! The editor, Details and `orrery check` all call [`check`], and so show the same [`Finding`] in
-//! the same words. Each file of `rules` holds one rule. They read the `application`, and share one
-//! definition of a [`near_miss`].
+//! The editor and `orrery check` call [`check`], and so show the same [`Finding`] in the same
+//! words. Details takes its sentences from [`check_first`] and [`check_references`]. Each file of
+//! `rules` holds one rule. They read the `application`, and share one definition of a
+//! [`near_miss`].
 //!
 //! Invariant: a rule reads fields, and a fix is returned only if it removes its finding and causes
 //! no other.
