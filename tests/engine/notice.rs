@@ -12,9 +12,11 @@ const SOURCE_DIRS: [&str; 4] = ["crates", "page/src", "src", "style"];
 /// The extensions of code and of Orrery's own formats.
 const CODE: [&str; 8] = [".case", ".css", ".js", ".md", ".mjs", ".rs", ".support", ".toml"];
 /// The data files that were written for Orrery.
-const OWN_DATA: [&str; 6] = [
+const OWN_DATA: [&str; 8] = [
     "crates/helm/src/charts/redis.txt",
     "crates/helm/src/charts/web.txt",
+    "crates/images/src/images/conventions.txt",
+    "crates/images/src/images/servers.txt",
     "crates/scenario/src/link/dictionary.txt",
     "crates/userland/src/tools/jq/yq.jq",
     "page/src/icons.svg",

@@ -8,22 +8,19 @@ mod tests;
 
 use std::time::Duration;
 
-use orrery_api::Value;
+use orrery_api::types::{ObjectMeta, PodSpec};
+use orrery_api::{Codec, Value};
 use orrery_cluster::ZONE_LABEL;
 use orrery_i18n::{Texts, stress::advice as texts};
-use orrery_images::Protocol;
+use orrery_images::behavior::Behavior;
+use orrery_images::facts::Property;
+use orrery_images::profile::Profiles;
+use orrery_images::{Protocol, Reference, conventions};
 
 /// The shortest sleep that is advised, in seconds: real load balancers are slower than rules.
 pub const SLEEP_MIN: i64 = 5;
 const SLEEP_MARGIN: i64 = 2;
 const PROBE_PERIOD: i64 = 2;
-/// Images that keep their data in the container unless they are set up otherwise.
-const STORES: &str = "alertmanager cassandra clickhouse-server consul couchdb elasticsearch etcd \
-    ghost gitea grafana influxdb jenkins kafka keycloak loki mariadb meilisearch memcached minio \
-    mongo mongodb mysql n8n nats neo4j nextcloud opensearch postgres postgresql prometheus \
-    pushgateway qdrant rabbitmq redis registry solr tempo valkey vault wordpress zipkin zookeeper";
-/// Words in the name of a program whose copies would each do the same work.
-const LONERS: &str = "beat celerybeat clock cron operator scheduler singleton";
 
 /// Why two pods of a workload should not run side by side.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -41,24 +38,29 @@ pub enum Obstacle {
 impl Obstacle {
     /// Reads a workload that has `replicas` pods. `is_shared` tells whether several nodes can
     /// mount the claim of a name.
-    pub fn of(workload: &Value, replicas: i64, is_shared: &dyn Fn(&str) -> bool) -> Option<Self> {
+    pub fn of(
+        workload: &Value,
+        replicas: i64,
+        profiles: &Profiles,
+        is_shared: &dyn Fn(&str) -> bool,
+    ) -> Option<Self> {
         let spec = workload.at("spec");
         let pod = spec.at("template").at("spec");
         let volumes = pod.at("volumes").items().iter();
         let mut claims =
             volumes.filter_map(|it| it.at("persistentVolumeClaim").at("claimName").as_str());
-        let mut containers = pod.at("containers").items().iter();
         if !claims.all(is_shared) || !spec.at("volumeClaimTemplates").is_empty() {
             Some(Self::OwnDisk)
         } else if replicas > 1 {
             None
         } else if runs_once(workload) {
             Some(Self::RunsOnce)
-        } else if containers.any(|it| is_store(it) || has_data_folder(it, pod)) {
+        } else if may_keep_data(spec.at("template"), profiles) {
             Some(Self::MayKeepData)
         } else {
-            let is_loner = has_word(workload.at("metadata").at("name").text(), LONERS);
-            (is_loner && elects_leader(pod) != Some(true)).then_some(Self::MayRunOnce)
+            let acts_alone =
+                conventions::SINGLE_PROGRAMS.is_in(workload.at("metadata").at("name").text());
+            (acts_alone && elects_leader(pod) != Some(true)).then_some(Self::MayRunOnce)
         }
     }
 
@@ -114,14 +116,29 @@ pub fn has_word(text: &str, words: &str) -> bool {
     text.split(['-', '_', '.', '/']).any(|word| words.split(' ').any(|it| it == word))
 }
 
-fn is_store(container: &Value) -> bool {
-    let image = container.at("image").text().rsplit('/').next().unwrap_or_default();
-    let program = image.split([':', '@']).next().unwrap_or_default();
+/// Returns whether a pod template has a program that is known to keep data, or looks like one.
+fn may_keep_data(template: &Value, profiles: &Profiles) -> bool {
+    let pod = template.at("spec");
+    let spec = PodSpec::load(pod);
+    let meta = ObjectMeta::load(template.at("metadata"));
+    spec.containers.iter().zip(pod.at("containers").items()).any(|(container, value)| {
+        let behavior = Behavior::of(container, &spec, &meta, profiles);
+        let looks_so = || {
+            has_port_of_store(value, &behavior)
+                || settings(value).any(|it| conventions::EMBEDDED_DATABASES.is_in(&it))
+                || has_data_folder(value, pod)
+        };
+        behavior.has(Property::KeepsData).is_some()
+            || !behavior.denies(Property::KeepsData) && looks_so()
+    })
+}
+
+fn has_port_of_store(container: &Value, behavior: &Behavior) -> bool {
+    let image = Reference::parse(container.at("image").text());
+    let is_proxy = behavior.has(Property::Forwards).is_some()
+        || image.is_ok_and(|it| conventions::PROXY_IMAGES.is_in(&it.path));
     let mut ports = container.at("ports").items().iter();
-    let is_proxy = has_word(program, "proxy haproxy pgbouncer exporter coredns dnsmasq unbound");
-    STORES.split(' ').any(|it| it == program)
-        || !is_proxy && ports.any(|it| protocol_of(it) == Some(Protocol::Tcp))
-        || settings(container).any(|it| it.contains("sqlite") || it.contains("jdbc:h2:"))
+    !is_proxy && ports.any(|it| protocol_of(it) == Some(Protocol::Tcp))
 }
 
 /// Returns whether a container writes to a volume of its pod or node that is named like data.
@@ -135,8 +152,8 @@ fn has_data_folder(container: &Value, pod: &Value) -> bool {
         let names = [mount.at("name").text(), mount.at("mountPath").text()].join("/");
         is_local
             && mount.at("readOnly").as_bool() != Some(true)
-            && (names.contains("/var/lib/") || has_word(&names, "data db storage state uploads"))
-            && !has_word(&names, "cache tmp temp log logs nginx")
+            && conventions::DATA_FOLDERS.is_in(&names)
+            && !conventions::SCRATCH_FOLDERS.is_in(&names)
     })
 }
 

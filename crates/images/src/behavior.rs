@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use super::assumed::{self, Expectations};
 use super::calls::{self, DeclaredCall};
+use super::facts::{KnownProgram, Property};
 use super::images::{Image, ResolvedImage, base_name};
 use super::overrides::{self, Overrides};
 use super::profile::settings::{Described, Items, Setting};
@@ -41,6 +42,8 @@ pub struct Behavior {
     overrides: Overrides,
     /// The facts that annotations and profiles state, except calls.
     stated: Vec<Fact>,
+    /// What the catalog says of the program that the image is named after.
+    properties: Vec<(Property, Origin)>,
     /// The declared calls, strongest origin first.
     calls: Vec<(DeclaredCall, Origin)>,
     /// The ports that it has unless an annotation or a profile states them.
@@ -109,6 +112,7 @@ impl Behavior {
             image,
             overrides: Overrides::default(),
             stated: Vec::new(),
+            properties: Vec::new(),
             calls: Vec::new(),
             default_ports: Vec::new(),
             runs_own_program,
@@ -116,6 +120,10 @@ impl Behavior {
             runs_to_completion: assumed::runs_to_completion(container, pod, meta),
         };
         behavior.add_default_ports(container, pod, &argv);
+        if let Some(program) = KnownProgram::of(&container.image).filter(|_| runs_own_program) {
+            let held = Property::ALL.into_iter().filter(|it| program.has(*it, container));
+            behavior.properties.extend(held.map(|it| (it, program.origin())));
+        }
         let is_lasting =
             is_sidecar(container) || pod.containers.iter().any(|it| it.name == container.name);
         let mut layers = profiles.layers(&container.image);
@@ -224,6 +232,20 @@ impl Behavior {
         self.stated.iter().find(|fact| fact.key == key)
     }
 
+    /// Returns who says that the program has a property; `None` if nobody does, or if a profile
+    /// denies it.
+    pub fn has(&self, property: Property) -> Option<Origin> {
+        if let Some(fact) = self.stated(property.key()) {
+            return (fact.value == "true").then(|| fact.origin.clone());
+        }
+        self.properties.iter().find(|(it, _)| *it == property).map(|(_, origin)| origin.clone())
+    }
+
+    /// Returns whether a profile says that the program lacks a property, which ends any guess.
+    pub fn denies(&self, property: Property) -> bool {
+        self.stated(property.key()).is_some_and(|fact| fact.value == "false")
+    }
+
     /// Returns its facts. Each call is one, with its variables as they are written.
     pub fn facts(&self) -> Vec<Fact> {
         let mut facts = self.default_facts();
@@ -264,6 +286,11 @@ impl Behavior {
         } else if is_unknown && self.overrides.exit().is_none() {
             add("exit-code", "0".to_owned(), Origin::Assumption);
             add("exit-after", format!("{:?}", assumed::RUN_TIME), Origin::Assumption);
+        }
+        // The catalog's `needs-majority` does not change the simulated program, as a profile's does.
+        let shown = self.properties.iter().filter(|(it, _)| *it != Property::NeedsMajority);
+        for (property, origin) in shown {
+            add(property.key(), "true".to_owned(), origin.clone());
         }
         facts
     }

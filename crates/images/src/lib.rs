@@ -16,10 +16,14 @@ pub mod calls;
 pub mod capabilities;
 mod container;
 mod container_config;
+#[doc(hidden)]
+pub mod conventions;
 mod coredns;
 mod databases;
 mod dependencies;
 mod disk;
+#[doc(hidden)]
+pub mod facts;
 mod flannel;
 mod hidden_files;
 mod http;
@@ -46,6 +50,7 @@ mod processes;
 #[doc(hidden)]
 pub mod profile;
 pub mod proxies;
+mod records;
 mod reference;
 mod requests;
 mod servers;

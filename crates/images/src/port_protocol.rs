@@ -1,32 +1,8 @@
 //! What a manifest tells of a port's protocol.
 
+use super::conventions::{self, Server};
 use super::listeners::Protocol;
 
-/// The ports of databases, brokers, caches and other servers that speak no HTTP, by usual name.
-const NOT_HTTP: [(&str, &[u16]); 22] = [
-    ("amqp", &[5671, 5672]),
-    ("cql", &[9042]),
-    ("dns", &[53]),
-    ("kafka", &[9092]),
-    ("ldap", &[389, 636]),
-    ("mariadb", &[]),
-    ("memcache", &[11211]),
-    ("mongo", &[27017]),
-    ("mqtt", &[1883, 8883]),
-    ("mssql", &[1433]),
-    ("mysql", &[3306]),
-    ("nats", &[4222]),
-    ("openwire", &[61616]),
-    ("oracle", &[1521]),
-    ("pgbouncer", &[6432]),
-    ("postgres", &[5432]),
-    ("pulsar", &[6650]),
-    ("redis", &[6379, 26379]),
-    ("smtp", &[25, 465, 587]),
-    ("ssh", &[22]),
-    ("valkey", &[]),
-    ("zookeeper", &[2181]),
-];
 /// The ports that are registered for HTTP.
 const HTTP_PORTS: [u16; 3] = [80, 8008, 8080];
 
@@ -42,7 +18,7 @@ impl Protocol {
         }
         let has = |ports: &[u16]| numbers.iter().any(|it| ports.contains(it));
         // The number comes first, because `helm create` calls every port `http`.
-        if NOT_HTTP.iter().any(|(_, ports)| has(ports)) {
+        if numbers.iter().filter_map(|it| Server::on_port(*it)).any(|it| !it.speaks_http()) {
             return Some(Self::Tcp);
         }
         let named = names.iter().filter_map(|name| Self::of_port_name(name));
@@ -56,9 +32,9 @@ impl Protocol {
     /// Reads a port's name or `appProtocol`, such as `tcp-postgresql` or `http-metrics`.
     fn of_port_name(name: &str) -> Option<Self> {
         let name = name.to_ascii_lowercase();
-        let words = || name.split(['-', '/']);
+        let words = || conventions::words(&name);
         let has = |wanted: &[&str]| words().any(|it| wanted.contains(&it));
-        let is_http = has(&["http", "web", "metrics"]);
+        let is_http = conventions::HTTP_PORTS.is_in(&name);
         if has(&["grpc"]) && !is_http {
             Some(Self::Grpc)
         } else if has(&["https", "wss"]) {
@@ -67,10 +43,9 @@ impl Protocol {
             Some(Self::Any)
         } else if is_http {
             Some(Self::Http)
-        } else if has(&["admin", "exporter", "express", "ui"]) {
-            // `redis-exporter` is a program beside Redis.
+        } else if conventions::COMPANION_PORTS.is_in(&name) {
             None
-        } else if words().any(|word| NOT_HTTP.iter().any(|(name, _)| word.starts_with(name))) {
+        } else if words().filter_map(Server::named).any(|it| !it.speaks_http()) {
             Some(Self::Tcp)
         } else {
             has(&["tcp"]).then_some(Self::Any)

@@ -3,7 +3,8 @@
 use orrery_api::Typed;
 use orrery_api::types::Service;
 use orrery_images::behavior::Behavior;
-use orrery_images::{Image, Reference};
+use orrery_images::facts::Property;
+use orrery_images::{Image, Reference, conventions};
 
 use super::address::{self, hinted_port, is_database_port};
 use super::inputs::Input;
@@ -11,20 +12,18 @@ use super::mentions::{self, Mention, base_name};
 use super::{Caller, is_apiserver, nginx, resolve};
 use crate::{Call, Callee};
 
-/// The words that end the name of a database's image.
-const DATABASES: &str = "db database postgres postgresql postgis timescaledb pgvector mysql \
-    mariadb percona mssql mongo mongodb redis valkey memcached cassandra couchdb cockroach";
-
-/// Returns whether an image is a database. Its variables often come from a ConfigMap that it shares
-/// with its clients.
-fn is_database(image: &str) -> bool {
-    let Ok(reference) = Reference::parse(image) else { return false };
-    let name = reference.path.trim_end_matches("-server").trim_end_matches("/server");
-    // An application can be named after its database, as `petclinic-mysql` is.
-    name.ends_with("-db") || DATABASES.split(' ').any(|it| it == base_name(name))
-}
-
 impl Caller<'_> {
+    /// Returns whether the program is a database. Its variables often come from a ConfigMap that it
+    /// shares with its clients.
+    fn is_database(&self) -> bool {
+        let is_named_so = || {
+            let reference = Reference::parse(&self.inputs.container.image);
+            reference.is_ok_and(|it| conventions::DATABASE_NAMES.ends(&it.path))
+        };
+        self.behavior.has(Property::Database).is_some()
+            || !self.behavior.denies(Property::Database) && is_named_so()
+    }
+
     pub(super) fn assumed_calls(&self) -> Vec<Call> {
         let mut calls: Vec<Call> = Vec::new();
         for mention in self.mentions() {
@@ -54,7 +53,7 @@ impl Caller<'_> {
             files.iter().partition(|it| nginx::is_config(it));
         let mut inputs = Vec::new();
         if self.behavior.may_have_unknown_calls() {
-            if !is_database(image) {
+            if !self.is_database() {
                 inputs.extend(&self.inputs.variables);
             }
             inputs.extend(&arguments);

@@ -30,7 +30,8 @@ fn what_runs_once_or_keeps_data_gets_no_second_pod() {
         let pod = format!("{{containers: [{{{container}}}], volumes: [{volume}]}}");
         let spec = format!("{{strategy: {{{strategy}}}, template: {{spec: {pod}}}}}");
         let workload = parse(&format!("{{metadata: {{name: {name}}}, spec: {spec}}}"));
-        let with = |replicas| Obstacle::of(&workload, replicas, &|it| it == "shared");
+        let profiles = Profiles::default();
+        let with = |replicas| Obstacle::of(&workload, replicas, &profiles, &|it| it == "shared");
         assert_eq!(with(1), expected, "{spec}");
         assert_eq!(with(3), expected.filter(|it| *it == OwnDisk), "{spec}");
     }

@@ -62,7 +62,8 @@ pub(super) fn obstacle(findings: &Findings, workload: &Object) -> Option<Obstacl
         spec.containers.iter().flat_map(|it| Behavior::of(it, &spec, &meta, profiles).ports());
     let is_entrance = findings.failure.plan.is_ingress && findings.failure.root == 0;
     let is_store = replicas == 1 && !is_entrance && ports.any(|it| it.1 == Protocol::Tcp);
-    Obstacle::of(&value, replicas, &is_shared).or(is_store.then_some(Obstacle::MayKeepData))
+    Obstacle::of(&value, replicas, profiles, &is_shared)
+        .or(is_store.then_some(Obstacle::MayKeepData))
 }
 
 /// Returns the commands that remove the annotations that make the pod exit, if it has any.

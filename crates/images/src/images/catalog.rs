@@ -4,6 +4,7 @@ use std::sync::LazyLock;
 
 use crate::Reference;
 use crate::listeners::Protocol;
+use crate::records::{self, Record};
 use crate::shutdown::OnSigterm;
 use orrery_sim::{Duration, VecMap};
 
@@ -25,15 +26,13 @@ pub enum ImageBase {
 pub struct Image {
     /// The repository; without a registry for Docker Hub.
     pub name: &'static str,
-    record: &'static Record,
+    entry: &'static Entry,
 }
 
 /// The fields of one image.
-#[derive(PartialEq, Debug, Default)]
-struct Record {
-    name: &'static str,
-    /// The items of each field. Few names are equally long, so a scan beats a map.
-    fields: Vec<(&'static str, Vec<&'static str>)>,
+#[derive(PartialEq, Debug)]
+struct Entry {
+    record: Record,
     ports: Vec<u16>,
 }
 
@@ -48,7 +47,15 @@ pub struct ServerTiming {
     pub(crate) on_sigterm: Option<OnSigterm>,
 }
 
-static RECORDS: LazyLock<Vec<Record>> = LazyLock::new(|| parse(include_str!("catalog.txt")));
+const TEXT: &str = include_str!("catalog.txt");
+
+static ENTRIES: LazyLock<Vec<Entry>> = LazyLock::new(|| {
+    let entry = |record: Record| {
+        let number = |port: &&str| port.split('/').next()?.parse().ok();
+        Entry { ports: record.list("ports").iter().filter_map(number).collect(), record }
+    };
+    records::parse(TEXT).into_iter().map(entry).collect()
+});
 
 /// The images by repository path, including their `also` paths.
 static BY_PATH: LazyLock<VecMap<&'static str, Image>> = LazyLock::new(|| {
@@ -63,30 +70,6 @@ static BY_PATH: LazyLock<VecMap<&'static str, Image>> = LazyLock::new(|| {
     by_path
 });
 
-fn parse(text: &'static str) -> Vec<Record> {
-    let mut records: Vec<Record> = Vec::new();
-    for line in text.lines().filter(|line| !line.starts_with('#')) {
-        let Some((name, fields)) = line.split_once(' ') else { continue };
-        if !name.is_empty() {
-            records.push(Record { name, ..Record::default() });
-        }
-        let Some(record) = records.last_mut() else { continue };
-        if let Some(body) = fields.strip_prefix(" body ") {
-            record.fields.push(("body", vec![body]));
-            continue;
-        }
-        for field in fields.trim_start().split(" | ") {
-            let (key, value) = field.split_once(' ').unwrap_or((field, ""));
-            if key == "ports" {
-                let number = |port: &str| port.split('/').next()?.parse().ok();
-                record.ports = value.split(',').filter_map(number).collect::<Vec<u16>>();
-            }
-            record.fields.push((key, value.split(',').collect()));
-        }
-    }
-    records
-}
-
 /// Returns the last component of a path.
 pub(crate) fn base_name(path: &str) -> &str {
     &path[path.bytes().rposition(|byte| byte == b'/').map_or(0, |at| at + 1)..]
@@ -95,7 +78,7 @@ pub(crate) fn base_name(path: &str) -> &str {
 impl Image {
     /// Returns every image of the catalog.
     pub fn all() -> impl Iterator<Item = Self> {
-        RECORDS.iter().map(|record| Self { name: record.name, record })
+        ENTRIES.iter().map(|entry| Self { name: entry.record.name, entry })
     }
 
     /// Looks up an image by reference.
@@ -119,8 +102,7 @@ impl Image {
 
     /// Returns the items of a field; empty if the image lacks it.
     pub fn list(self, field: &str) -> &'static [&'static str] {
-        let found = self.record.fields.iter().rfind(|(name, _)| *name == field);
-        found.map_or(&[], |(_, items)| items)
+        self.entry.record.list(field)
     }
 
     /// Returns the first item of a field.
@@ -172,7 +154,7 @@ impl Image {
 
     /// Returns the server's default ports.
     pub fn ports(self) -> &'static [u16] {
-        &self.record.ports
+        &self.entry.ports
     }
 
     /// Returns the protocol of the server's port with this index in [`Self::ports`].
@@ -202,20 +184,10 @@ mod tests {
 
     #[test]
     fn every_field_is_documented_and_well_formed() {
-        let header: Vec<_> =
-            include_str!("catalog.txt").lines().filter(|it| it.starts_with('#')).collect();
-        let is_documented = |key: &str| {
-            let mentions = [format!("# {key} "), format!("`{key}`")];
-            header.iter().any(|line| mentions.iter().any(|mention| line.contains(mention)))
-        };
-        assert!(RECORDS.is_sorted_by(|a, b| a.name < b.name));
+        records::assert_well_formed(TEXT);
         for image in Image::all() {
             let name = image.name;
             assert_eq!(Image::find(name), Some(image), "{name} has a path of its own");
-            assert!(
-                image.record.fields.iter().map(|(name, _)| name).all(|key| is_documented(key)),
-                "{name}"
-            );
             assert_eq!(image.server().is_some(), image.text("server").is_some(), "{name}");
             assert_eq!(image.ports().len(), image.list("ports").len(), "{name}");
             assert!(image.ports().is_empty() || image.server().and(image.program()).is_some());

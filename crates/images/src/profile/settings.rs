@@ -3,13 +3,14 @@
 use std::sync::Arc;
 
 use crate::calls::DeclaredCall;
+use crate::facts::Property;
 use crate::images::Toolset;
 use crate::overrides::{Overrides, duration};
 use orrery_api::Str;
 use orrery_sim::Duration;
 
 /// The keys that no annotation has, each with an example of its value.
-pub(super) const KEYS: [(&str, &str); 12] = [
+pub(super) const KEYS: [(&str, &str); 17] = [
     ("responses", "[{path: /, body: hello}]"),
     ("request-log", "{method} {path}"),
     ("files", "{/tmp/ready: ok}"),
@@ -22,6 +23,11 @@ pub(super) const KEYS: [(&str, &str); 12] = [
     ("probes-need-calls", "true"),
     ("startup-needs-calls", "wait"),
     ("needs-majority", "true"),
+    ("keeps-data", "true"),
+    ("never-exits", "true"),
+    ("serves-users", "false"),
+    ("forwards", "true"),
+    ("database", "true"),
 ];
 
 /// One key of an entry, with its value.
@@ -137,6 +143,9 @@ impl Setting {
                 };
             }
             ("needs-majority", _) => described.needs_majority = text.parse().ok()?,
+            (key, _) if Property::ALL.iter().any(|it| it.key() == key) => {
+                _ = text.parse::<bool>().ok()?;
+            }
             (key, _) => overrides.set(key, text)?,
         }
         described.is_known |= matches!(self.key, "ports" | "log" | "response" | "responses");

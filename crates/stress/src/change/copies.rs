@@ -30,7 +30,7 @@ impl Subject {
         let most = most.unwrap_or_else(|| self.input.replicas(workload));
         let elects = advice::elects_leader(workload.pod_spec()) == Some(true);
         let shares_work = elects || advice::has_word(workload.name(), WORKERS);
-        match Obstacle::of(self.template_owner(), most, &is_shared) {
+        match Obstacle::of(self.template_owner(), most, &self.input.profiles, &is_shared) {
             None if most > 1 => None,
             None if self.must_run_once() => Some(Obstacle::RunsOnce),
             None if self.is_known_store() || has_unknown_disk => Some(Obstacle::MayKeepData),
