@@ -4,6 +4,7 @@ use super::program::{Addon, ProgramContext};
 use super::{
     certgen, cloud, csi, fluent_bit, gateway, local_path, metallb, metrics, nginx, websites,
 };
+use orrery_api::types::Container;
 use orrery_sim::Rng;
 
 /// Declares the programs, each with the suffix of its image repository.
@@ -21,7 +22,7 @@ macro_rules! installed {
         impl Installed {
             /// Creates the programs of a container; none if its image is unknown.
             pub(crate) fn begin(ctx: &ProgramContext, rng: &Rng) -> Vec<Self> {
-                let known = ctx.manifest().and_then(|manifest| known(&manifest.image));
+                let known = ctx.manifest().and_then(run_by);
                 let mut all = Vec::new();
                 $(if known == Some($repository) {
                     all.push(Self::$name(<$program>::begin(ctx, rng.split("luck"))));
@@ -72,6 +73,16 @@ installed! {
 /// [`crate::second_scheduler`] says so.
 pub fn is_known(image: &str) -> bool {
     known(image).is_some_and(|repository| repository != crate::scheduler::REPOSITORY)
+}
+
+/// Returns the entry of `REPOSITORIES` whose program a container runs. A scheduler is often built
+/// into an image of one's own, so its command tells.
+pub(crate) fn run_by(container: &Container) -> Option<&'static str> {
+    let program = container.command.first().or(container.args.first());
+    match program.and_then(|it| it.rsplit('/').next()) {
+        Some(crate::scheduler::REPOSITORY) => Some(crate::scheduler::REPOSITORY),
+        _ => known(&container.image),
+    }
 }
 
 /// Returns the entry of `REPOSITORIES` that matches an image, ignoring registry, tag and digest.

@@ -55,8 +55,7 @@ pub fn second_scheduler(
     ctx: &ProgramContext,
     config_maps: Option<&Collection>,
 ) -> Option<ProgramContext> {
-    let container =
-        ctx.manifest().filter(|it| crate::installed::known(&it.image) == Some(REPOSITORY))?;
+    let container = ctx.manifest().filter(|it| crate::installed::run_by(it) == Some(REPOSITORY))?;
     let mut args = container.command.iter().chain(container.args.iter());
     let path = args.clone().skip_while(|arg| *arg != "--config").nth(1).map(Str::as_str);
     let path = path.or_else(|| args.find_map(|arg| arg.strip_prefix("--config=")))?;

@@ -3,6 +3,7 @@
 use std::fmt;
 
 use orrery_api::{Key, Str};
+use orrery_images::calls::Restriction;
 
 use crate::Location;
 
@@ -19,12 +20,17 @@ pub struct Call {
     pub path: Str,
     /// The path prefixes of the requests that cause the call; empty if all do.
     pub on_paths: Vec<Str>,
+    /// What else a request needs in order to cause the call.
+    pub only: Restriction,
     pub callee: Callee,
     /// The ExternalName Service that the host names. `callee` is then what that Service names.
     pub alias: Option<Key>,
     pub is_required: bool,
     /// Orrery's simulation of the program makes the call, so traffic must not make it again.
     pub is_made_by_program: bool,
+    /// It is optional and assumed, and its Service never existed, so traffic does not make it.
+    /// Programs often name add-ons, such as a tracer, that they do well without.
+    pub is_skipped: bool,
     pub source: CallSource,
 }
 
@@ -39,7 +45,7 @@ pub enum Callee {
         /// A Service with a similar name and a fitting port.
         near_miss: Option<Key>,
     },
-    /// A declared name in the cluster that no Service has, or a deleted Service. The call fails.
+    /// A name that only the cluster's DNS could know, and that no Service has. The call fails.
     Missing {
         near_miss: Option<Key>,
     },
@@ -110,6 +116,18 @@ impl Call {
     /// Returns the Service that is called.
     pub fn service(&self) -> Option<&Key> {
         if let Callee::Service(key) = &self.callee { Some(key) } else { None }
+    }
+
+    /// Returns the Service that a caller in `namespace` lacks. Its name may come from a Secret.
+    pub fn missing_service(&self, namespace: &str) -> Option<Key> {
+        let mut labels = self.host.split('.');
+        let name = labels.next().filter(|_| matches!(self.callee, Callee::Missing { .. }))?;
+        Some(Key::new(labels.next().filter(|it| *it != "svc").unwrap_or(namespace), name))
+    }
+
+    /// Returns whether a request for a path may cause the call.
+    pub fn is_on_path(&self, path: &str) -> bool {
+        self.on_paths.is_empty() || self.on_paths.iter().any(|it| path.starts_with(it.as_str()))
     }
 
     /// Returns the Service that was probably meant, if the host matches none.

@@ -9,6 +9,7 @@
 mod call;
 mod calls;
 mod graph;
+pub mod near_miss;
 mod objects;
 mod pattern;
 pub mod references;
@@ -16,14 +17,14 @@ mod rules;
 mod template;
 
 pub use call::{Call, CallSource, Callee, SourceKind};
-pub use calls::{calls_of, calls_of_pod, name_difference};
+pub use calls::{calls_of, calls_of_pod};
 pub use graph::{
     Attachment, Breakage, BrokenReference, Entry, EntryKind, Graph, Service, Workload,
 };
 pub use objects::{Location, Manifests, ObjectRef, Objects, Sources, top_owner, workload_of};
 pub use orrery_images::calls::CALLS_MAX;
-pub use rules::{Rule, broken_backends, rules_of};
-pub use template::{Template, workloads_behind};
+pub use rules::{Rule, USE_REGEX, broken_backends, glob_prefix, rules_of};
+pub use template::{Template, template_path, workloads_behind};
 
 #[cfg(test)]
 mod tests;

@@ -25,6 +25,11 @@ pub trait Objects {
         None
     }
 
+    /// Returns the configuration by which the nginx that runs in a container forwards requests.
+    fn proxy_config(&self, _pod: &Object, _container: &str) -> Option<String> {
+        None
+    }
+
     /// Returns the objects of a custom resource whose definition is not among the objects.
     fn custom(&self, _group: &str, _plural: &str) -> Option<&Collection> {
         None

@@ -10,6 +10,8 @@ pub(crate) const GATEWAY_GROUP: &str = "gateway.networking.k8s.io";
 /// The most hosts of an HTTPRoute, as in the Gateway API.
 const HOSTNAMES_MAX: usize = 16;
 const FORCE_TLS: &str = "nginx.ingress.kubernetes.io/force-ssl-redirect";
+const REWRITE: &str = "nginx.ingress.kubernetes.io/rewrite-target";
+pub const USE_REGEX: &str = "nginx.ingress.kubernetes.io/use-regex";
 
 /// One host and path of an entry.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
@@ -21,6 +23,9 @@ pub struct Rule {
     /// A path that matches, with the query that the match needs. It is empty for a default backend
     /// that gets no request, because every host has a rule for `/`.
     pub request_path: Str,
+    /// True if the path is written as a pattern, and ingress-nginx would take it literally. The
+    /// request's path is then one that the pattern was meant to match.
+    pub is_pattern_unread: bool,
     /// The headers that the match needs.
     pub headers: Vec<(Str, Str)>,
     /// The method that the match needs; empty if any will do.
@@ -83,6 +88,12 @@ fn accepted_by(condition: &Value) -> Str {
     }
 }
 
+/// Returns the part before the `*` of a path such as `/books*`, which a cloud's balancer takes for
+/// a prefix.
+pub fn glob_prefix(path: &str) -> Option<&str> {
+    path.strip_suffix('*').filter(|it| !it.contains(['*', '(']) && !it.ends_with(['.', ']']))
+}
+
 fn absolute(path: &str) -> String {
     format!("/{}", path.strip_prefix('/').unwrap_or(path))
 }
@@ -93,13 +104,21 @@ impl<'a> Reader<'a> {
         for (at, rule) in spec.at("rules").items().iter().enumerate() {
             let host = rule.at("host").text();
             let is_tls = self.uses_tls(host);
+            let uses_regex = self.uses_regex(host);
             for (index, item) in rule.at("http").at("paths").items().iter().enumerate() {
                 let field = format!("spec.rules[{at}].http.paths[{index}].backend");
                 let path = absolute(item.at("path").text());
                 let backends = self.ingress_backend(item.at("backend"), &field);
+                let is_pattern_unread = !uses_regex && path.contains(['*', '(']);
+                let request_path = match glob_prefix(&path) {
+                    Some(prefix) if !uses_regex => prefix.to_owned(),
+                    _ if uses_regex || is_pattern_unread => example(&path),
+                    _ => path.clone(),
+                };
                 self.rules.push(Rule {
                     host: host.into(),
-                    request_path: absolute(&example(&path)).into(),
+                    request_path: absolute(&request_path).into(),
+                    is_pattern_unread,
                     path: path.into(),
                     is_tls,
                     backends,
@@ -130,6 +149,18 @@ impl<'a> Reader<'a> {
         }
         let mut hosts = written.iter().map(|it| it.at("host").text());
         hosts.find(|host| !self.rules.iter().any(|it| it.host == *host && it.request_path == "/"))
+    }
+
+    /// Returns whether ingress-nginx reads the paths of a host as regular expressions. It does so
+    /// for all of them if any Ingress of the host asks for it.
+    fn uses_regex(&self, host: &str) -> bool {
+        let asks = |ingress: &Object| {
+            let mut rules = ingress.part("spec").at("rules").items().iter();
+            let has_host = rules.any(|it| it.at("host").text() == host);
+            let rewrites = ingress.meta().annotation(REWRITE).is_some_and(|it| !it.is_empty());
+            has_host && (rewrites || ingress.meta().annotation(USE_REGEX) == Some("true"))
+        };
+        asks(self.entry) || self.objects.list(Resource::INGRESSES, "").into_iter().any(asks)
     }
 
     /// Returns whether users reach a host by HTTPS. ingress-nginx redirects them there if any

@@ -98,6 +98,15 @@ impl<'a> Template<'a> {
     }
 }
 
+/// Returns the keys that lead from an object of a kind to its pod template. A pod is its own.
+pub fn template_path(kind: &str) -> &'static [&'static str] {
+    match kind {
+        "Pod" => &[],
+        "CronJob" => &["spec", "jobTemplate", "spec", "template"],
+        _ => &["spec", "template"],
+    }
+}
+
 /// Returns the path of a workload's pod template, with a final dot.
 fn prefix(workload: &Object) -> &'static str {
     match workload.resource() {

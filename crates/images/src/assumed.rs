@@ -10,7 +10,7 @@ mod ports;
 pub use self::ports::{leads_to, protocol, selects};
 use super::disk::Disks;
 use super::hidden_files::{self, StartFile};
-use super::images::{BINARY, Image, ServerTiming, base_name};
+use super::images::{BINARY, ResolvedImage, ServerTiming, base_name};
 use super::is_sidecar;
 use super::listeners::{Handler, Listener, Protocol};
 use super::view::View;
@@ -165,7 +165,7 @@ impl Expectations {
         let others = others.filter(|other| other.name != container.name);
         let serves = |other: &Container, port: &u16| {
             declared_ports(other).any(|declared| declared == *port)
-                || Image::find(&other.image).is_some_and(|image| image.ports().contains(port))
+                || ResolvedImage::of(other).known().is_some_and(|it| it.ports().contains(port))
         };
         let mut ports: Vec<u16> = declared_ports(container).collect();
         for handler in handlers(container) {
@@ -195,6 +195,21 @@ pub(super) fn is_toolbox(container: &Container) -> bool {
     container.ports.is_empty() && container.args.is_empty() && is_on("stdinOnce") && is_on("tty")
 }
 
+/// Returns the entrypoint of an unknown image. It is assumed to have one if the first argument is a
+/// mounted file, which is then a script or the program's configuration.
+pub(super) fn entrypoint(container: &Container) -> &'static [&'static str] {
+    let Some(first) = container.args.first() else { return &[] };
+    let holds_it = |mount: &Value| {
+        let rest = first.strip_prefix(mount.at("mountPath").text().trim_end_matches('/'));
+        rest.is_some_and(|it| it.is_empty() || it.starts_with('/'))
+    };
+    match container.volume_mounts.iter().any(holds_it) {
+        true if first.ends_with(".sh") => &["bash"],
+        true => &["app"],
+        false => &[],
+    }
+}
+
 /// Returns whether an image's program is simulated outside its container, as an add-on.
 #[doc(hidden)]
 pub fn is_addon(image: &str) -> bool {
@@ -212,6 +227,7 @@ impl View<'_> {
         let is_first = !std::mem::replace(&mut container.has_logged_notice, true);
         if is_first
             && !is_addon(&container.config.image)
+            && !container.config.expected.names("kube-scheduler")
             && container.overrides.0.log.is_empty()
             && container.described().is_none_or(|it| it.request_log.is_empty())
         {

@@ -98,7 +98,7 @@ impl Behavior {
         meta: &ObjectMeta,
         profiles: &Profiles,
     ) -> Self {
-        let image = ResolvedImage::new(&container.image);
+        let image = ResolvedImage::of(container);
         let argv = argv_with(container, &[], || image.known());
         let has_command = !container.command.is_empty() || !container.args.is_empty();
         let runs_plain_tools = argv.first().is_some_and(|it| base_name(it) == "tail")
@@ -252,9 +252,10 @@ impl Behavior {
         facts.retain(|fact| self.stated.iter().all(|it| !replaces(it.key, fact.key)));
         facts.extend_from_slice(&self.stated);
         for (call, origin) in &self.calls {
-            let value = match call.on_paths.is_empty() {
-                true => call.to_string(),
-                false => format!("{call} ({})", call.on_paths.join(", ")),
+            let conditions = call.only.describe().chain(call.on_paths.iter().map(Str::to_string));
+            let value = match conditions.collect::<Vec<_>>().join(", ") {
+                conditions if conditions.is_empty() => call.to_string(),
+                conditions => format!("{call} ({conditions})"),
             };
             facts.push(Fact { key: overrides::CALLS.0, value, origin: origin.clone() });
         }

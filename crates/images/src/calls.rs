@@ -3,7 +3,7 @@
 use std::fmt;
 
 use super::template;
-use orrery_api::{Str, quote};
+use orrery_api::{HttpRequest, Str, quote};
 use orrery_manifest::nearest;
 
 /// The most calls in one list.
@@ -31,6 +31,31 @@ pub struct DeclaredCall {
     pub need: Need,
     /// The path prefixes of the requests that cause it; empty for all.
     pub on_paths: Vec<Str>,
+    pub only: Restriction,
+}
+
+/// What a request needs, besides its path, in order to cause a call. An empty list allows all.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub struct Restriction {
+    pub methods: Vec<Str>,
+    pub ports: Vec<u16>,
+    /// The path prefixes that cause no call.
+    pub except: Vec<Str>,
+}
+
+impl Restriction {
+    /// Returns its parts, such as `POST`, `:8443` and `!/static/`.
+    pub fn describe(&self) -> impl Iterator<Item = String> {
+        let methods = self.methods.iter().map(Str::to_string);
+        let ports = self.ports.iter().map(|it| format!(":{it}"));
+        methods.chain(ports).chain(self.except.iter().map(|it| format!("!{it}")))
+    }
+
+    pub fn allows(&self, request: &HttpRequest, port: u16) -> bool {
+        (self.methods.is_empty() || self.methods.contains(&request.method))
+            && (self.ports.is_empty() || self.ports.contains(&port))
+            && !self.except.iter().any(|prefix| request.path.starts_with(prefix.as_str()))
+    }
 }
 
 /// Parses a list such as `api:8000, cache:6379 optional`.
@@ -85,6 +110,7 @@ impl DeclaredCall {
             path: Str::default(),
             need,
             on_paths: Vec::new(),
+            only: Restriction::default(),
         })
     }
 
@@ -113,7 +139,14 @@ impl DeclaredCall {
             (None, _) => None,
         };
         let host = host.to_ascii_lowercase().into();
-        Ok(Self { host, port, path: path.into(), need, on_paths: Vec::new() })
+        Ok(Self {
+            host,
+            port,
+            path: path.into(),
+            need,
+            on_paths: Vec::new(),
+            only: Restriction::default(),
+        })
     }
 
     /// Fills in the variables of its address. Returns `None` if the result is no address.
@@ -129,7 +162,7 @@ impl DeclaredCall {
             Self::to(before, self.need).ok().filter(|call| call.port.is_some())
         };
         let call = Self::to(address, self.need).ok().or_else(with_own_port)?;
-        Some(Self { on_paths: self.on_paths.clone(), ..call })
+        Some(Self { on_paths: self.on_paths.clone(), only: self.only.clone(), ..call })
     }
 }
 

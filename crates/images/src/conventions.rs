@@ -45,6 +45,8 @@ conventions! {
     DATABASE_NAMES = "database-names";
     HOSTLESS_SCHEMES = "hostless-schemes";
     SWITCH_VALUES = "switch-values";
+    NAME_FILLERS = "name-fillers";
+    PUBLIC_REGISTRIES = "public-registries";
     HTTP_PORTS = "http-ports";
     COMPANION_PORTS = "companion-ports";
     SINGLE_PROGRAMS = "single-programs";

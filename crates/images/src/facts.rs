@@ -29,16 +29,19 @@ pub enum Property {
     Forwards,
     /// It is a database, which calls no address of its variables.
     Database,
+    /// It resolves the names that match no Service outside the cluster, as by a search domain.
+    ResolvesOutside,
 }
 
 impl Property {
-    pub const ALL: [Self; 6] = [
+    pub const ALL: [Self; 7] = [
         Self::KeepsData,
         Self::NeverExits,
         Self::NeedsMajority,
         Self::ServesUsers,
         Self::Forwards,
         Self::Database,
+        Self::ResolvesOutside,
     ];
 
     /// Returns its key in a profile and in the catalog.
@@ -50,6 +53,7 @@ impl Property {
             Self::ServesUsers => "serves-users",
             Self::Forwards => "forwards",
             Self::Database => "database",
+            Self::ResolvesOutside => "resolves-outside",
         }
     }
 }

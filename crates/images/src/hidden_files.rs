@@ -52,7 +52,7 @@ fn directory_of(image: &ResolvedImage, program: &str) -> Option<&'static str> {
 
 /// Returns the files that a container needs to start, as far as their paths are known.
 fn needed(container: &Container) -> Vec<StartFile> {
-    let image = ResolvedImage::new(&container.image);
+    let image = ResolvedImage::of(container);
     let field = |name| image.known().and_then(|it: Image| it.text(name));
     let cwd = container.other("workingDir").map(Value::text).or(field("dir")).unwrap_or("/");
     let argv = super::argv_with(container, &[], || image.known());

@@ -76,7 +76,16 @@ pub(crate) fn missing_script(name: &str, path: &str) -> ProgramState {
 
 /// Runs `python -m http.server [PORT] [--bind ADDRESS] [--directory DIR]`.
 fn http_server(view: &mut View<'_>, args: &[Str]) -> ProgramState {
-    let port = args.iter().find(|arg| arg.parse::<u16>().is_ok()).map_or("8000", Str::as_str);
+    let is_flag = |at: usize| args[at].starts_with('-');
+    let takes_value = |at: usize| is_flag(at) && !args[at].contains('=') && args[at] != "--cgi";
+    let operand = (0..args.len()).find(|at| !is_flag(*at) && (*at == 0 || !takes_value(at - 1)));
+    let port = operand.map_or("8000", |at| args[at].as_str());
+    if port.parse::<u16>().is_err() {
+        return failed(
+            2,
+            format!("server.py: error: argument port: invalid int value: '{port}'\n"),
+        );
+    }
     let host = option(args, "--bind").or(option(args, "-b")).unwrap_or("0.0.0.0");
     let dir = option(args, "--directory").or(option(args, "-d")).unwrap_or(".");
     let dir = absolute_path(&view.container().config.directory, dir);

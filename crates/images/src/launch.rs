@@ -176,6 +176,11 @@ pub(crate) fn start(
                 Err(start) => start,
             }
         }
+        "fortio" | "k6" | "locust" | "siege" | "vegeta" | "wrk"
+            if is_main && (config.image.is_assumed() || !config.ports.is_empty()) =>
+        {
+            start_unknown(view, argv)
+        }
         "fortio" if args.first() != Some(&"server") => not_simulated(&argv.join(" ")),
         "k6" | "locust" | "siege" | "vegeta" | "wrk" => not_simulated(name),
         "stress" => stress(view, id, &args),

@@ -90,7 +90,7 @@ use orrery_api::{Codec, Str, Value};
 
 /// Returns a container's argv: its `command` and `args`, or the image's defaults.
 pub fn argv(container: &Container, env: &[(Str, Str)]) -> Vec<Str> {
-    argv_with(container, env, || Image::find(&container.image))
+    argv_with(container, env, || ResolvedImage::of(container).known())
 }
 
 /// Does what [`argv`] does, and calls `image` if it needs the container's entry in the catalog.
@@ -110,7 +110,7 @@ fn argv_with(
         }
         _ if assumed::is_toolbox(container) => (&[][..], &["sh"][..]),
         // The program of an unknown image is unknown too, so it is called `app`.
-        _ => (&[][..], &["app"][..]),
+        _ => (assumed::entrypoint(container), &["app"][..]),
     };
     // An entrypoint script passes flags and a configuration file on to the default program.
     let is_option = |arg: &Str| arg.starts_with('-') || arg.ends_with(".conf");

@@ -5,6 +5,7 @@
 
 use super::launch::done;
 use super::view::View;
+use orrery_api::Str;
 use orrery_sim::Duration;
 use orrery_userland::shell::quote;
 use orrery_userland::{ProgramState, Stream, World};
@@ -13,10 +14,13 @@ use orrery_userland::{ProgramState, Stream, World};
 const PI_TIME: Duration = Duration::from_secs(5);
 const PI_DIGITS_MAX: usize = 5000;
 
+/// Gives the value of one of the container's variables.
+type Variables<'a> = &'a dyn Fn(&str) -> Option<Str>;
+
 /// Runs the code of an interpreter, or returns `None` if it is not understood.
 pub(crate) fn run(view: &mut View<'_>, interpreter: &str, code: &str) -> Option<ProgramState> {
     if interpreter != "perl" {
-        let script = to_shell(interpreter, code)?;
+        let script = to_shell(interpreter, code, &|name| view.env_var(name).cloned())?;
         return Some(ProgramState::Exec(["sh", "-c", &script].map(Into::into).into()));
     }
     let digits: usize = argument(code.trim().strip_prefix("print ")?, &["bpi"])?.parse().ok()?;
@@ -44,8 +48,21 @@ fn literal(text: &str) -> Option<&str> {
     text[1..].strip_suffix(mark).filter(|inner| !inner.contains([mark, '\\']))
 }
 
+/// Evaluates an exit code: a number, or Python's `int` of a literal or a variable.
+fn number(expression: &str, variable: Variables<'_>) -> Option<u8> {
+    let Some(inner) = argument(expression, &["int"]) else { return expression.parse().ok() };
+    let Some(lookup) = argument(inner, &["os.environ.get", "os.getenv"]) else {
+        return literal(inner).unwrap_or(inner).parse().ok();
+    };
+    let (name, default) = lookup.split_once(',').unwrap_or((lookup, ""));
+    match variable(literal(name.trim())?) {
+        Some(value) => value.parse().ok(),
+        None => literal(default.trim()).unwrap_or(default.trim()).parse().ok(),
+    }
+}
+
 /// Translates code into a shell script with the same effect.
-fn to_shell(interpreter: &str, code: &str) -> Option<String> {
+fn to_shell(interpreter: &str, code: &str, variable: Variables<'_>) -> Option<String> {
     let (print, sleep, exit): (&[&str], &[&str], &[&str]) = match interpreter {
         "python" | "python3" => (&["print"], &["time.sleep"], &["exit", "sys.exit"]),
         "node" => (&["console.log"], &[], &["process.exit"]),
@@ -73,7 +90,7 @@ fn to_shell(interpreter: &str, code: &str) -> Option<String> {
         } else if let Some(seconds) = argument(statement, sleep) {
             format!("sleep {}\n", Some(seconds).filter(is_number)?)
         } else {
-            format!("exit {}\n", argument(statement, exit)?.parse::<u8>().ok()?)
+            format!("exit {}\n", number(argument(statement, exit)?, variable)?)
         };
     }
     Some(script)
@@ -133,6 +150,12 @@ mod tests {
 
     #[test]
     fn only_code_that_is_wholly_understood_runs() {
+        let variable = |name: &str| (name == "CODE").then(|| Str::from("4"));
+        let to_shell = |interpreter, code| to_shell(interpreter, code, &variable);
+        let with_default = "import os; exit(int(os.environ.get('OTHER', '3')))";
+        assert_eq!(to_shell("python", with_default).unwrap(), "exit 3\n");
+        let from_variable = "import os; exit(int(os.getenv('CODE')))";
+        assert_eq!(to_shell("python", from_variable).unwrap(), "exit 4\n");
         let script =
             to_shell("python", "import sys, time; print('a b'); time.sleep(1.5); sys.exit(3)");
         assert_eq!(script.unwrap(), "printf '%s\\n' a\\ b\nsleep 1.5\nexit 3\n");

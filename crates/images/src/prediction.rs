@@ -75,7 +75,7 @@ impl Program {
         if overrides::has_any(meta) || !is_pid1 {
             return None;
         }
-        let image = ResolvedImage::new(&container.image);
+        let image = ResolvedImage::of(container);
         let argv = argv_with(container, &[], || image.known());
         if let [program, duration] = &argv[..]
             && program == "sleep"

@@ -13,12 +13,12 @@ pub(crate) struct Record {
 
 impl Record {
     /// Returns the items of a field; empty if the record lacks it.
-    pub fn list(&self, field: &str) -> &[&'static str] {
+    pub(crate) fn list(&self, field: &str) -> &[&'static str] {
         let found = self.fields.iter().rfind(|(name, _)| *name == field);
         found.map_or(&[], |(_, items)| items)
     }
 
-    pub fn has(&self, field: &str) -> bool {
+    pub(crate) fn has(&self, field: &str) -> bool {
         !self.list(field).is_empty()
     }
 }

@@ -81,13 +81,21 @@ pub(crate) fn start(
         |key: &str| lines().filter_map(|line| line.trim().strip_prefix(key)).next_back();
     let first = flag_of(image, "port-flag", args).or(from_env).or(from_file("port "));
     let first = first.or_else(|| args.iter().find_map(|arg| arg.strip_prefix("port=")));
-    let first = first.and_then(|port| port.parse().ok());
+    let first = match first.map(str::trim).filter(|it| !it.is_empty()).map(|it| (it, it.parse())) {
+        Some((text, Err(_))) => return failed(1, format!("{name}: invalid port \"{text}\"\n")),
+        first => first.and_then(|(_, port)| port.ok()),
+    };
     let bind = flag_of(image, "bind-flag", args).or(from_file("bind "));
     let is_loopback = bind.is_some_and(|addresses| addresses.split([',', ' ']).all(is_loopback));
     let since = view.now + timing.ready_after;
     for (at, default) in image.ports().iter().enumerate() {
         let port = first.filter(|_| at == 0).unwrap_or(*default);
         if let Err(error) = view.check_bind(port) {
+            // Its configuration, which is not read, may well name other ports.
+            if image.is_configurable() && !config.ports.is_empty() && !config.ports.contains(&port)
+            {
+                continue;
+            }
             return failed(1, format!("{name}: bind to port {port}: {}\n", error.errno().1));
         }
         let handler = match name {
@@ -125,9 +133,14 @@ fn log_start_line(view: &mut View<'_>, image: Image, port: Option<u16>) {
     }
 }
 
+/// Returns the port of `PORT` or `HOST:PORT`. A URL, such as that of a Service link, has none.
+pub(crate) fn port_of(address: &str) -> Option<u16> {
+    address.rsplit(':').next().filter(|_| !address.contains("://"))?.parse().ok()
+}
+
 /// Starts an HTTP server on `address`, which is `PORT` or `HOST:PORT`.
 pub(crate) fn serve(view: &mut View<'_>, address: &str, handler: Handler) -> ProgramState {
-    let Some(port) = address.rsplit(':').next().and_then(|port| port.parse().ok()) else {
+    let Some(port) = port_of(address) else {
         return failed(1, format!("bad address '{address}'\n"));
     };
     if let Err(error) = view.check_bind(port) {

@@ -4,6 +4,7 @@
 //! pkg/kubelet/network/dns and pkg/volume (configmap, secret, downwardapi, projected, emptydir).
 
 mod capabilities;
+pub(crate) mod env_files;
 mod hostname;
 mod hosts;
 mod report;
@@ -82,7 +83,7 @@ pub(crate) fn build_process_env(
         name: container.name.clone(),
         pod_name: pod.meta().name.clone(),
         started,
-        image: images::ResolvedImage::new(&container.image),
+        image: images::ResolvedImage::of(container),
         directory: match setting("workingDir") {
             "" => images::directory(&container.image).into(),
             path => path.into(),

@@ -52,6 +52,7 @@ impl PodWorker {
             services: host.objects.services().cloned(),
             objects: host.objects.snapshot(&self.object_refs),
             mounted: self.mounted_objects(host),
+            from_files: container_env::env_files::read(self, at, host).unwrap_or_default(),
         }
     }
 

@@ -79,7 +79,6 @@ mod volume_expansion;
 mod volume_manager;
 mod worker;
 
-#[doc(hidden)]
 pub use assumed_ports::PortContext;
 pub use backoff::Waits;
 pub use config::{Config, Costs};
@@ -97,6 +96,9 @@ pub use server::stats::Used;
 pub use standin::StandIns;
 pub use sync_loop::Kubelet;
 pub use timer::Timer;
+#[doc(hidden)]
+#[doc(hidden)]
+pub use volume_manager::unsimulated_source as unsimulated_volume_source;
 
 #[cfg(test)]
 mod tests;

@@ -324,6 +324,7 @@ impl PodWorker {
             return self.fail_image(at, reason, message, host, out);
         }
         let error = missing.or_else(|| container_env::verify_run_as_non_root(&self.pod, container));
+        let error = error.or_else(|| container_env::env_files::read(self, at, host).err());
         let error = error.or_else(|| container_env::verify_references(self, at, host, out.now()));
         let error = error.map(|error| ("CreateContainerConfigError", error));
         match error

@@ -125,6 +125,23 @@ fn setup_failed(volume: &str, reason: impl std::fmt::Display) -> MountError {
     MountError::Failed(format!("MountVolume.SetUp failed for volume \"{volume}\" : {reason}"))
 }
 
+/// Returns the source of a volume or of a PersistentVolume's spec, if that needs a storage system
+/// that Orrery does not simulate.
+pub fn unsimulated_source(volume: &Value) -> Option<&'static str> {
+    const SOURCES: &str = "awsElasticBlockStore azureDisk azureFile cephfs cinder fc flexVolume \
+        flocker gcePersistentDisk gitRepo glusterfs iscsi photonPersistentDisk portworxVolume \
+        quobyte rbd scaleIO storageos vsphereVolume";
+    SOURCES.split(' ').find(|source| !volume.at(source).is_null())
+}
+
+/// Fails for a volume or a PersistentVolume's spec whose storage system does not exist here.
+fn check_simulated(name: &str, volume: &Value) -> Result<(), MountError> {
+    match unsimulated_source(volume) {
+        Some(source) => Err(setup_failed(name, format!("{source} volumes are not simulated"))),
+        None => Ok(()),
+    }
+}
+
 /// Returns `now - by`, saturating at zero.
 pub(super) fn time_before(now: Time, by: Duration) -> Time {
     Time::from_micros(now.as_micros().saturating_sub(by.as_micros() as u64))
@@ -147,6 +164,7 @@ impl VolumeResolver<'_> {
     /// Validates an inline `hostPath`, `nfs` or `csi` volume.
     fn check_inline_volume(&mut self, volume: &Value) -> Result<Option<(Str, Str)>, MountError> {
         let name = volume.at("name").text();
+        check_simulated(name, volume)?;
         if !volume.at("nfs").is_null() {
             return Ok(Some((self.mount_nfs(name, volume.at("nfs"))?, Str::default())));
         }
@@ -266,6 +284,7 @@ impl VolumeResolver<'_> {
     ) -> Result<Option<(Str, Str)>, MountError> {
         let (name, value) = (volume.name(), volume.to_value());
         let spec = value.at("spec");
+        check_simulated(name, spec)?;
         let (path, local) =
             (spec.at_path(&["hostPath", "path"]).text(), spec.at_path(&["local", "path"]).text());
         if !local.is_empty() && self.check_host_path(local, "Directory").is_err() {

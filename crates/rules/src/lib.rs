@@ -11,7 +11,6 @@
 mod application;
 mod finding;
 pub mod manual;
-pub mod near_miss;
 pub mod references;
 mod rules;
 #[cfg(test)]
@@ -25,6 +24,7 @@ use orrery_sim::SharedSort;
 
 pub use application::{Context, Live, NoCluster};
 pub use finding::{Finding, Fix, Severity};
+pub use orrery_app::near_miss;
 pub use rules::{RULES, Rule, pairs};
 
 /// The most fixes that one check tries. It offers no others.

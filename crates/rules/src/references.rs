@@ -2,15 +2,7 @@
 
 use orrery_api::{Resource, Value};
 use orrery_app::references::{Reference, required_config};
-
-/// Returns the path of a kind's pod template. A pod is its own.
-pub fn template_path(kind: &str) -> &'static [&'static str] {
-    match kind {
-        "Pod" => &[],
-        "CronJob" => &["spec", "jobTemplate", "spec", "template"],
-        _ => &["spec", "template"],
-    }
-}
+pub use orrery_app::template_path;
 
 /// Returns the references without which the pods of an object cannot start.
 pub fn required(object: &Value) -> Vec<Reference<'_>> {

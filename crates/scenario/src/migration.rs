@@ -6,6 +6,7 @@
 //! Invariant: the result is an ordinary session, which saves and replays like any other.
 
 mod endless;
+mod outside;
 
 use std::time::Duration;
 
@@ -49,6 +50,8 @@ pub(super) struct Migration {
     refuses_open_quotes: bool,
     /// Whether the commands in [`endless`] were errors.
     refuses_endless: bool,
+    /// Whether the session may need the profile of [`outside`].
+    takes_names_as_outside: bool,
     /// One entry per branch of the session.
     branches: Vec<SavedBranch>,
     /// The number of the current step's phases that are done.
@@ -68,7 +71,8 @@ struct SavedBranch {
 }
 
 impl Migration {
-    pub(crate) fn new(version: &str) -> Self {
+    /// `has_tasks` marks an attempt at a lesson, whose checks would refuse an added profile.
+    pub(crate) fn new(version: &str, has_tasks: bool) -> Self {
         let (has_contexts, branches) = (version != WITHOUT_CONTEXTS, vec![SavedBranch::default()]);
         let refuses_open_quotes = matches!(version.as_bytes(), [b'0', b'.', b'0'..=b'7', b'.', ..]);
         let refuses_endless = refuses_open_quotes || version.starts_with("0.8.");
@@ -76,6 +80,7 @@ impl Migration {
             has_contexts,
             refuses_open_quotes,
             refuses_endless,
+            takes_names_as_outside: outside::takes_names_as_outside(version) && !has_tasks,
             branches,
             phase: 0,
             redraws_drill: false,
@@ -100,12 +105,18 @@ impl Migration {
             (Action::At { .. }, 0) => session.seek_head(),
             (Action::At { moment, .. }, 1) => {
                 let issued = self.branches[last].commands.len();
+                return Ok(Some(Pending::Idle(self.time_of(session, last, issued, *moment))));
+            }
+            (Action::At { moment, .. }, 2) => {
+                self.keep_names_outside(session, *moment);
+                let issued = self.branches[last].commands.len();
                 return Ok(Some(Pending::Play(self.time_of(session, last, issued, *moment))));
             }
-            (Action::At { command, .. }, 2) => {
+            (Action::At { command, .. }, 3) => {
                 return Ok(Some(Pending::Idle(self.deadline(session, command.as_ref(), context))));
             }
             (Action::At { moment, command }, _) => {
+                self.keep_names_outside(session, *moment);
                 self.branches[last].head = Some(*moment);
                 if let Some(command) = command {
                     let command = self.convert(command, session.cluster(), context);
@@ -127,6 +138,21 @@ impl Migration {
             _ => return self.complete(),
         }
         Ok(Some(Pending::Seek))
+    }
+
+    /// Loads the profile of [`outside`] if it is needed, as if the session had done so before the
+    /// step at `next`.
+    fn keep_names_outside(&mut self, session: &mut Session, next: Moment) {
+        let Some(branch) = self.branches.last_mut() else { return };
+        let Some(previous) = branch.commands.last().copied() else { return };
+        if !self.takes_names_as_outside || previous.position + 1 >= next.position {
+            return;
+        }
+        if let Some(command) = outside::profile(session.cluster()) {
+            let time = session.cluster().now().max(previous.time).min(next.time);
+            branch.commands.push(Moment { time, position: previous.position + 1 });
+            session.execute(command);
+        }
     }
 
     fn complete(&mut self) -> Result<Option<Pending>, ()> {

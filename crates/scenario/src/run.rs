@@ -134,7 +134,7 @@ impl ScriptRunner {
             lesson_step_starts: Vec::new(),
             awaited: None,
             contexts: script.contexts.clone(),
-            migration: script.other_version().map(Migration::new),
+            migration: script.other_version().map(|it| Migration::new(it, has_tasks)),
         }
     }
 

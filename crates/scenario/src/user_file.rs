@@ -5,6 +5,7 @@
 
 use orrery_api::types::{ObjectMeta, PodSpec};
 use orrery_api::{Codec, Step, Value, parse_duration};
+pub use orrery_app::template_path;
 use orrery_cluster::Command;
 use orrery_images::overrides::{self, PREFIX};
 use orrery_images::profile;
@@ -72,15 +73,6 @@ pub fn load(loaded: &mut profile::Profiles, name: &str, text: &str) -> Option<Di
 /// Returns the first reason why the profile of a file cannot be loaded beside `loaded`.
 pub fn profile_error(loaded: &profile::Profiles, name: &str, text: &str) -> Option<Diagnostic> {
     load(&mut loaded.clone(), name, &split(text)?.profile)
-}
-
-/// Returns the path from an object to its pod template; empty for a pod.
-pub fn template_path(kind: &str) -> &'static [&'static str] {
-    match kind {
-        "Pod" => &[],
-        "CronJob" => &["spec", "jobTemplate", "spec", "template"],
-        _ => &["spec", "template"],
-    }
 }
 
 /// Returns the path of each invalid `orrery.sim/` annotation of an object, with what is wrong.

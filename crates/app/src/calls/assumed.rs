@@ -1,7 +1,7 @@
 //! Decides which of the addresses that a container receives are calls.
 
-use orrery_api::Typed;
 use orrery_api::types::Service;
+use orrery_api::{Str, Typed};
 use orrery_images::behavior::Behavior;
 use orrery_images::facts::Property;
 use orrery_images::{Image, Reference, conventions};
@@ -10,7 +10,7 @@ use super::address::{self, hinted_port, is_database_port};
 use super::inputs::Input;
 use super::mentions::{self, Mention, base_name};
 use super::{Caller, is_apiserver, nginx, resolve};
-use crate::{Call, Callee};
+use crate::{Call, Callee, SourceKind};
 
 impl Caller<'_> {
     /// Returns whether the program is a database. Its variables often come from a ConfigMap that it
@@ -60,6 +60,7 @@ impl Caller<'_> {
             inputs.extend(files);
             let mut found = nginx::mentions(&proxy_files, false);
             found.extend(mentions::in_settings(&inputs));
+            found.retain(|it| !self.names_variable(it));
             return found;
         }
         // A simulated program reads only the files that its command or its image names.
@@ -72,7 +73,44 @@ impl Caller<'_> {
         if Image::find(image).is_some_and(|it| it.like() == "nginx") {
             let mut read = proxy_files;
             read.retain(|it| it.name.starts_with("/etc/nginx/") || is_named(it));
-            found.extend(nginx::mentions(&read, true));
+            read.extend(arguments.iter().filter(|it| nginx::is_config(it)));
+            let written = nginx::mentions(&read, true);
+            found.extend(match self.resolver.running_proxy(&self.inputs.container.name) {
+                Some(config) => self.forwarded_by(&config, &written, &arguments),
+                None => written,
+            });
+        }
+        found
+    }
+
+    /// Returns whether an address is code that reads a variable, as `process.env.DB_HOST` is.
+    fn names_variable(&self, mention: &Mention) -> bool {
+        let Some((_, last)) = mention.address.host.rsplit_once('.') else { return false };
+        last.contains('_')
+            || mention.source.kind == SourceKind::Args
+                && self.inputs.variables.iter().any(|it| it.name.eq_ignore_ascii_case(last))
+    }
+
+    /// Returns the addresses of a running nginx, each with the place where the manifests name it.
+    fn forwarded_by(&self, config: &str, written: &[Mention], arguments: &[Input]) -> Vec<Mention> {
+        let loaded = Input {
+            kind: SourceKind::File { name: "nginx.conf".into(), line: 1 },
+            name: Str::default(),
+            text: config.into(),
+            public: config.into(),
+            location: self.inputs.location("image"),
+        };
+        let mut found = nginx::mentions(&[&loaded], true);
+        for mention in &mut found {
+            let address = &mention.address;
+            let same = written.iter().filter(|it| it.address.host == address.host);
+            let same = same.min_by_key(|it| it.proxied_path != mention.proxied_path);
+            let mut inputs = arguments.iter().chain(&self.inputs.variables);
+            let holder = inputs.find(|it| it.text.to_ascii_lowercase().contains(&*address.host));
+            let of_holder = holder.map(|it| Mention::new(address.clone(), it, 1).source);
+            if let Some(source) = same.map(|it| it.source.clone()).or(of_holder) {
+                mention.source = source;
+            }
         }
         found
     }
@@ -108,13 +146,18 @@ impl Caller<'_> {
             if !mention.is_certain && !names_database {
                 return None;
             }
-            call.port = stated.or(hinted_port(&mention.key)).unwrap_or(0);
-            self.classify_unmatched(&mut call);
+            let is_inside = self.resolver.is_cluster_name(&call.host);
+            let of_host = || hinted_port(&call.host).filter(|_| is_inside);
+            call.port = stated.or(hinted_port(&mention.key)).or_else(of_host).unwrap_or(0);
+            call.is_required = is_inside && call.port == 0 && is_of_database(&mention.key);
         }
         // The simulated nginx answers with an error if it cannot forward a request.
         call.is_required |= is_database_port(call.port)
             || address.scheme_port().is_some_and(is_database_port)
             || call.is_made_by_program && mention.proxied_path.is_some();
+        if service.is_none() && call.callee != Callee::Loopback {
+            self.classify_unmatched(&mut call);
+        }
         Some(call)
     }
 
@@ -134,9 +177,8 @@ impl Caller<'_> {
     fn loopback_port(&self, stated: Option<u16>, key: &str) -> Option<u16> {
         self.others().next()?;
         let served = self.ports_of_others();
-        let is_of_database =
-            address::stem(key).is_some_and(|it| it.contains("DB") || it.contains("DATABASE"));
-        let database = served.iter().copied().find(|it| is_of_database && is_database_port(*it));
+        let database =
+            served.iter().copied().find(|it| is_of_database(key) && is_database_port(*it));
         let port = stated.or(hinted_port(key)).or(database)?;
         let is_own = self.behavior.ports().iter().any(|(own, _)| *own == port);
         // Nothing is known of where a sidecar such as a database proxy listens.
@@ -145,9 +187,15 @@ impl Caller<'_> {
     }
 }
 
+/// Returns whether a key such as `DB_HOST` holds the address of a database.
+fn is_of_database(key: &str) -> bool {
+    address::stem(key).is_some_and(|it| conventions::DATABASE_NAMES.ends(it))
+}
+
 /// Adds another mention of the same callee and port to a call.
 fn merge(known: &mut Call, other: Call) {
     known.is_required |= other.is_required;
+    known.is_skipped &= other.is_skipped;
     let without_pod = |call: &Call| call.host.split_once('.').map(|(_, rest)| rest.to_owned());
     // A client that is given a list of replicas needs only one of them.
     if known.host != other.host

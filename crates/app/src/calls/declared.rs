@@ -61,6 +61,7 @@ impl Caller<'_> {
         let (mut call, service) = self.call_to(&declared.host, source);
         call.path = declared.path.clone();
         call.on_paths.clone_from(&declared.on_paths);
+        call.only.clone_from(&declared.only);
         call.is_required = declared.need == Need::Required;
         let known = weaker.iter().find(|it| it.has_same_callee(&call) && !are_peers(it, &call));
         let hint = hinted_port(&call.host);
@@ -96,6 +97,7 @@ impl Calls {
                 other.port == call.port
                     && other.path == call.path
                     && other.on_paths == call.on_paths
+                    && other.only == call.only
                     && (other_at < at || !is_missing(other))
             };
             let mut all = self.made.iter().chain(&self.removed).enumerate();

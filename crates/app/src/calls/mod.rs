@@ -16,13 +16,14 @@ mod settings;
 use orrery_api::types::{Container, Service};
 use orrery_api::{Key, Object, Str, Typed};
 use orrery_images::behavior::Behavior;
+use orrery_images::calls::Restriction;
+use orrery_images::facts::Property;
 use orrery_images::is_sidecar;
 use orrery_sim::SharedSort;
 
 use crate::{CALLS_MAX, Call, CallSource, Callee, Sources, Template, top_owner};
 use inputs::Inputs;
 use resolve::Resolver;
-pub use resolve::name_difference;
 
 /// Gives the variables with which the container of this name started, if it runs.
 type StartedEnv<'a> = &'a dyn Fn(&str) -> Option<Vec<(Str, Str)>>;
@@ -126,6 +127,7 @@ impl Call {
             && self.port == other.port
             && self.path == other.path
             && self.on_paths == other.on_paths
+            && self.only == other.only
     }
 
     fn has_same_callee(&self, other: &Self) -> bool {
@@ -153,10 +155,12 @@ impl Caller<'_> {
             port: 0,
             path: Str::default(),
             on_paths: Vec::new(),
+            only: Restriction::default(),
             callee,
             alias,
             is_required: false,
             is_made_by_program: false,
+            is_skipped: false,
             source,
         };
         (call, service)
@@ -172,10 +176,15 @@ impl Caller<'_> {
             return;
         }
         let is_really_dialed = !call.is_assumed() || call.is_made_by_program;
-        call.callee = match is_really_dialed && self.resolver.is_cluster_name(&call.host) {
-            true => Callee::Missing { near_miss },
-            false => Callee::Outside { near_miss },
-        };
+        let may_be_outside = !is_really_dialed
+            && (self.resolver.has_other_search_path()
+                || self.behavior.has(Property::ResolvesOutside).is_some());
+        if may_be_outside || !self.resolver.is_cluster_name(&call.host) {
+            call.callee = Callee::Outside { near_miss };
+        } else {
+            call.callee = Callee::Missing { near_miss };
+            call.is_skipped = !is_really_dialed && !call.is_required;
+        }
     }
 
     /// Returns the behavior of the pod's other containers.

@@ -3,10 +3,11 @@
 use std::net::Ipv4Addr;
 
 use orrery_api::types::{Service, ServicePort};
-use orrery_api::{IntOrString, Key, Object, Resource, Typed};
+use orrery_api::{IntOrString, Key, Object, Resource, Typed, Value};
 use orrery_diff::{EditCosts, edit_distance};
 
 use super::address::is_database_port;
+use crate::near_miss::{is_near, is_near_unused};
 use crate::{Objects, Template};
 
 /// The most Services of the pod's namespace, and of the cluster, that one address is compared with.
@@ -139,6 +140,36 @@ impl<'a> Resolver<'a> {
         qualified(host).is_some() || host.ends_with(".cluster.local") || is_namespace
     }
 
+    /// Returns whether the pods search other domains than the cluster's for a short name.
+    pub(super) fn has_other_search_path(self) -> bool {
+        let spec = &self.template.spec;
+        let policy = spec.other("dnsPolicy").map_or("", Value::text);
+        matches!(policy, "Default" | "None")
+            || spec.host_network && policy != "ClusterFirstWithHostNet"
+            || spec.other("dnsConfig").is_some_and(|it| !it.at("searches").is_empty())
+    }
+
+    /// Returns how the nginx of a container forwards requests, in the pod itself or else in the
+    /// workload's newest pod in which it runs.
+    pub(super) fn running_proxy(self, container: &str) -> Option<String> {
+        let Template { workload, meta, .. } = self.template;
+        let pods = self.objects.collection(Resource::PODS)?;
+        let own =
+            pods.get(&Key::new(&meta.namespace, &meta.name)).filter(|it| it.uid() == meta.uid);
+        if let Some(pod) = own {
+            return self.objects.proxy_config(pod, container);
+        }
+        let prefix = workload.key();
+        let named = pods.starting_at(&prefix).take(COMPARED_MAX);
+        let named = named.take_while(|(key, _)| key.as_str().starts_with(prefix.as_str()));
+        let running = named.filter_map(|(_, pod)| {
+            let config = self.objects.proxy_config(pod, container)?;
+            let is_own = crate::top_owner(self.objects, pod).uid() == workload.uid();
+            is_own.then_some((pod.meta().creation_timestamp, config))
+        });
+        running.max_by_key(|(created, _)| *created).map(|(_, config)| config)
+    }
+
     pub(super) fn is_own(self, service: &Typed<Service>) -> bool {
         service.namespace() == self.template.meta.namespace
             && self.template.is_selected_by(&service.spec.selector)
@@ -184,7 +215,7 @@ impl<'a> Resolver<'a> {
         let name = host.split('.').next()?.replace('_', "-");
         let scored = self.neighbors().filter_map(Object::typed::<Service>).filter_map(|service| {
             let has_misspelled_namespace =
-                || service.name() == name && name_difference(domain, service.namespace()).is_some();
+                || service.name() == name && is_near(domain, service.namespace());
             if !is_inside && !has_misspelled_namespace() {
                 return None;
             }
@@ -198,33 +229,9 @@ impl<'a> Resolver<'a> {
             {
                 return None;
             }
-            Some((name_difference(&name, service.name())?, service.key()))
+            let distance = || edit_distance(&name, service.name(), EditCosts::LEVENSHTEIN);
+            is_near_unused(&name, service.name()).then(|| (distance(), service.key()))
         });
         scored.min_by_key(|(difference, _)| *difference).map(|(_, key)| key)
     }
-}
-
-/// Removes an ending that says nothing about which Service is meant.
-fn essence(name: &str) -> &str {
-    let short = ["service", "svc", "server", "srv"].iter().find_map(|it| name.strip_suffix(it));
-    short.map(|it| it.trim_end_matches('-')).filter(|it| !it.is_empty()).unwrap_or(name)
-}
-
-/// Returns how much two names differ, if they are similar.
-pub fn name_difference(written: &str, actual: &str) -> Option<usize> {
-    let mut names = [essence(written), essence(actual)];
-    if names[0].len() > names[1].len() {
-        names.reverse();
-    }
-    let [short, long] = names;
-    let costs = EditCosts { swap: 1, ..EditCosts::LEVENSHTEIN };
-    let typos = edit_distance(written, actual, costs);
-    let typos_allowed = match short.len() {
-        0..=1 => 0,
-        2..=7 => 1,
-        _ => 2,
-    };
-    let is_part = short.split('-').all(|word| long.split('-').any(|it| it == word))
-        || short.len() >= 4 && long.starts_with(short) && long.len() <= short.len() + 2;
-    (typos <= typos_allowed || is_part).then_some(typos)
 }

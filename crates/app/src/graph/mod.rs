@@ -2,6 +2,7 @@
 
 mod build;
 mod label_index;
+mod reach;
 
 use std::sync::Arc;
 

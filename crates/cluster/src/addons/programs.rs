@@ -47,7 +47,6 @@ impl Cluster {
     fn addon_context(&self, ctx: ProgramContext, image: &str) -> Option<ProgramContext> {
         match addons::is_known(image) {
             true => Some(ctx),
-            false if !image.contains("kube-scheduler") => None,
             false => addons::second_scheduler(&ctx, self.collection(Resource::CONFIGMAPS)),
         }
     }

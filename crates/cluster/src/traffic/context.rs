@@ -11,6 +11,7 @@ use crate::hosts::{Hosts, Master, furthest_apiserver};
 use crate::simulator::Simulator;
 use crate::topology::{Topology, port};
 use crate::{AnySink, Config};
+use orrery_api::types::Pod;
 use orrery_api::{Collection, Key, Object, Resource};
 use orrery_app::{Objects, Sources};
 use orrery_cloud::Cloud;
@@ -62,6 +63,11 @@ impl Objects for View<'_> {
 
     fn deleted_service(&self, key: &Key) -> Option<&Object> {
         self.traffic.deleted_services.get(key)
+    }
+
+    fn proxy_config(&self, pod: &Object, container: &str) -> Option<String> {
+        let host = self.topology.host(&pod.get::<Pod>()?.spec.node_name)?;
+        self.hosts.last_kubelet(host)?.runtime().pod(pod.uid())?.inside()?.proxy_config(container)
     }
 
     fn custom(&self, group: &str, plural: &str) -> Option<&Collection> {

@@ -252,7 +252,7 @@ impl DataPlane<'_> {
         let makes_calls = |container: &Str| {
             let mut all = calls.iter().flat_map(|calls| &calls.all);
             !callers.contains(container)
-                && all.any(|it| it.is_caused_by(container, &fetch.request.path))
+                && all.any(|it| it.is_caused_by(container, &fetch.request, port))
         };
         let is_user = request.steady.is_some() && self.config.has_outside_users;
         let handling = Handling {

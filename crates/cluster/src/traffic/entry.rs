@@ -19,6 +19,10 @@ impl Objects for Cluster {
         self.traffic.deleted_services.get(key)
     }
 
+    fn proxy_config(&self, pod: &Object, container: &str) -> Option<String> {
+        self.traffic_view().proxy_config(pod, container)
+    }
+
     fn custom(&self, group: &str, plural: &str) -> Option<&Collection> {
         Self::collection(self, self.traffic_view().custom_resource(group, plural)?)
     }

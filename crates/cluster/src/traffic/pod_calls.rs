@@ -9,7 +9,7 @@ use super::routing::PacketSource;
 use super::spans::SPAN_HEADER;
 use super::{CallError, CallTrace, DataPlane};
 use orrery_api::types::{Pod, Service, Uid};
-use orrery_api::{Collection, HttpRequest, Object, Resource, Str};
+use orrery_api::{Collection, HttpRequest, Object, Resource};
 use orrery_app::{Call, Callee, ObjectRef};
 use orrery_sim::{Duration, HostId, Map, Time};
 use orrery_userland::net::Fetch;
@@ -58,13 +58,13 @@ impl PreparedCall {
         }
     }
 
-    /// Returns whether a container makes it for a request with this path.
-    pub(super) fn is_caused_by(&self, container: &str, path: &str) -> bool {
+    /// Returns whether a container makes it for a request to one of its ports.
+    pub(super) fn is_caused_by(&self, container: &str, request: &HttpRequest, port: u16) -> bool {
         let call = &self.call;
-        let has_path = |prefix: &Str| path.starts_with(prefix.as_str());
         call.container == container
             && !call.is_made_by_program
-            && (call.on_paths.is_empty() || call.on_paths.iter().any(has_path))
+            && call.is_on_path(&request.path)
+            && call.only.allows(request, port)
     }
 }
 
@@ -136,6 +136,7 @@ impl DataPlane<'_> {
         let services = view.collection(Resource::SERVICES);
         let prepare = |call: Call| match call.callee {
             Callee::Outside { .. } => None,
+            _ if call.is_skipped => None,
             _ => Some(PreparedCall::new(call, services)),
         };
         let calls = orrery_app::calls_of_pod(&view.app_sources(), pod, &env);

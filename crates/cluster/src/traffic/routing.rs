@@ -128,14 +128,21 @@ impl DataPlane<'_> {
                 self.record_hop(trace, Hop::Reached(pod.name().into(), port));
                 return Destination::Pod(host, pod, port);
             }
-            return self.route_unserved(source.host, flow, trace);
+            // Endpoints that name an address say that a server is there.
+            return self.route_unserved(source.host, flow, ip != to, trace);
         };
         self.record_hop(trace, Hop::Reached(pod.name().into(), port));
         Destination::Pod(host, pod, port)
     }
 
     /// Routes a packet from `host` for which nothing in the cluster listens.
-    fn route_unserved(&mut self, host: HostId, flow: Flow, trace: &mut CallTrace) -> Destination {
+    fn route_unserved(
+        &mut self,
+        host: HostId,
+        flow: Flow,
+        is_endpoint: bool,
+        trace: &mut CallTrace,
+    ) -> Destination {
         let ip = flow.to;
         let is_virtual = self.view().host_for_virtual_ip(ip).is_some();
         let (error, destination) = match ip.octets() {
@@ -147,14 +154,27 @@ impl DataPlane<'_> {
             [192, 168, ..] if self.topology.host_at(ip).is_none() => {
                 (self.view().diagnose_unannounced_ip(ip), Destination::Refused)
             }
-            [192, 168, ..] => (CallError::ClosedAt(flow.port, ip), Destination::Refused),
             _ if self.cloud.is_some_and(|cloud| cloud.balancer_at(ip).is_some()) => {
                 (self.view().diagnose_unannounced_ip(ip), Destination::Dropped)
+            }
+            _ if self.topology.host_at(ip).is_some() => {
+                (CallError::ClosedAt(flow.port, ip), Destination::Refused)
+            }
+            _ if self.is_unused(ip) && !is_endpoint => {
+                (CallError::NoMachineAt(ip), Destination::Dropped)
             }
             _ => return Destination::Immediate(external_response(ip)),
         };
         self.record_hop(trace, Hop::Failed(error));
         destination
+    }
+
+    /// Returns whether an address is private, and belongs to no machine and no load balancer.
+    fn is_unused(&self, ip: Ipv4Addr) -> bool {
+        ip.is_private()
+            && self.topology.host_at(ip).is_none()
+            && self.view().host_for_virtual_ip(ip).is_none()
+            && self.cloud.is_none_or(|cloud| cloud.balancer_at(ip).is_none())
     }
 
     /// Returns the Service at a packet's destination, as a node's rules know it.
@@ -234,6 +254,10 @@ impl DataPlane<'_> {
             None => match self.view().dead_node_at(ip) {
                 Some(node) => {
                     self.record_hop(trace, Hop::Failed(CallError::Silent(node)));
+                    Destination::Dropped
+                }
+                None if self.is_unused(ip) => {
+                    self.record_hop(trace, Hop::Failed(CallError::NoMachineAt(ip)));
                     Destination::Dropped
                 }
                 None => Destination::Immediate(external_response(ip)),

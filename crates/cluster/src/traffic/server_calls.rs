@@ -148,6 +148,7 @@ impl DataPlane<'_> {
 
     fn make_calls(&mut self, span: SpanId, request: &Request, calling: &mut Calling) -> Progress {
         let NetRequest::Http(fetch) = &request.intent else { return Progress::Finished };
+        let port = request.connection.as_ref().map_or(0, |it| it.port);
         let now = self.sim.now;
         while calling.waits_until.is_none() {
             if let Some(last) = calling.awaited.last().and_then(|it| self.traffic.spans.node(*it)) {
@@ -162,7 +163,7 @@ impl DataPlane<'_> {
             let calls = &calling.calls;
             let container = calling.held.container();
             let mut left = (calling.next..calls.all.len())
-                .filter(|index| calls.all[*index].is_caused_by(container, &fetch.request.path))
+                .filter(|index| calls.all[*index].is_caused_by(container, &fetch.request, port))
                 .peekable();
             if let Some(index) = left.next_if(|index| calls.all[*index].call.is_required) {
                 calling.awaited.extend(self.send_call(span, calls, index));

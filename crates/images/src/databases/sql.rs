@@ -138,7 +138,9 @@ impl Session<'_> {
             ["delete", "from", _, ..] => {
                 let mut table = self.table(&name(2))?;
                 let before = table.rows.len();
-                let is_match = table.condition(&tokens[3..]);
+                let Some(is_match) = table.condition(&tokens[3..]) else {
+                    return Ok(skipped::notice(&keys));
+                };
                 table.rows.retain(|row| !is_match(row));
                 let deleted = before - table.rows.len();
                 self.store(&table)?;
@@ -296,7 +298,8 @@ impl Session<'_> {
         let mut added = 0;
         for row in split_commas(&tokens[values + 1..]) {
             let Some((inner, _)) = parenthesized(row) else { return Err(self.syntax_error("")) };
-            let given: Vec<String> = split_commas(inner).into_iter().map(literal).collect();
+            let given: Option<Vec<String>> = split_commas(inner).into_iter().map(literal).collect();
+            let Some(given) = given else { return Ok(skipped::notice(&["insert"])) };
             // An omitted first column auto-increments, like a primary key.
             let next = (table.rows.len() + 1).to_string();
             let value = |(at, column): (usize, &String)| {
@@ -319,14 +322,16 @@ impl Session<'_> {
     fn update(&mut self, name: &str, tokens: &[Token]) -> Result<StatementResult, String> {
         let mut table = self.table(name)?;
         let end = tokens.iter().position(|token| token.is("where")).unwrap_or(tokens.len());
-        let is_match = table.condition(&tokens[end..]);
         let mut changed = 0;
         let sets = split_commas(tokens.get(1..end).unwrap_or_default());
         let at = |set: &&[Token]| {
             let column = table.column(set[0].text())?;
-            Some((column, literal(set.get(2..)?)))
+            Some((column, literal(set.get(2..)?)?))
         };
-        let sets: Vec<(usize, String)> = sets.iter().filter_map(at).collect();
+        let sets: Option<Vec<(usize, String)>> = sets.iter().map(at).collect();
+        let Some((sets, is_match)) = sets.zip(table.condition(&tokens[end..])) else {
+            return Ok(skipped::notice(&["update"]));
+        };
         for row in table.rows.iter_mut().filter(|row| is_match(row)) {
             for (column, value) in &sets {
                 row[*column].clone_from(value);
@@ -341,14 +346,17 @@ impl Session<'_> {
         let from = tokens.iter().position(|token| token.is("from"));
         let select_list = split_commas(&tokens[..from.unwrap_or(tokens.len())]);
         let Some(from) = from else {
-            let title = |part: &&[Token]| part.iter().map(token_text).collect::<String>();
-            let titles = select_list.iter().map(title).collect();
-            let row = select_list.into_iter().map(|part| self.evaluate(part)).collect();
-            return Ok(StatementResult::Rows(titles, vec![row]));
+            let cells: Option<(Vec<_>, Vec<_>)> =
+                select_list.into_iter().map(|part| self.evaluate(part)).collect();
+            let rows = |(titles, row)| StatementResult::Rows(titles, vec![row]);
+            return Ok(cells.map_or_else(|| skipped::notice(&["select"]), rows));
         };
         let mut table = self.table(tokens.get(from + 1).map_or("", Token::text))?;
         let rest = tokens.get(from + 2..).unwrap_or_default();
-        let is_match = table.condition(rest);
+        let is_grouped = rest.iter().any(|it| it.is("group"));
+        let Some(is_match) = table.condition(rest).filter(|_| !is_grouped) else {
+            return Ok(skipped::notice(&["select"]));
+        };
         table.rows.retain(|row| is_match(row));
         if let Some(at) = rest.iter().position(|token| token.is("order"))
             && let Some(column) = rest.get(at + 2).and_then(|it| table.column(it.text()))
@@ -370,8 +378,9 @@ impl Session<'_> {
         for part in select_list {
             match table.column(part[0].text()) {
                 _ if part[0] == Token::Punct('*') => columns.extend(0..table.columns.len()),
+                _ if part.len() > 1 => return Ok(skipped::notice(&["select"])),
                 Some(column) => columns.push(column),
-                None if part.len() > 1 || part[0].text().contains('.') => {
+                None if part[0].text().contains(['.', '@']) || literal(part).is_some() => {
                     return Ok(skipped::notice(&["select"]));
                 }
                 None => {
@@ -389,16 +398,30 @@ impl Session<'_> {
         Ok(StatementResult::Rows(pick(&table.columns), table.rows.iter().map(pick).collect()))
     }
 
-    /// Evaluates an expression in a `SELECT` without `FROM`.
-    fn evaluate(&self, part: &[Token]) -> String {
-        match part[0].text().to_lowercase().as_str() {
-            "database" | "current_database" => self.database.clone(),
-            "user" | "current_user" => match self.dialect {
-                Dialect::MySql => "root@localhost".to_owned(),
-                Dialect::Postgres => "postgres".to_owned(),
-            },
-            _ => literal(part),
+    /// Returns the title and the value of an expression in a `SELECT` without `FROM`; `None` if
+    /// it is not simulated.
+    fn evaluate(&self, part: &[Token]) -> Option<(String, String)> {
+        if let [expression @ .., keyword, alias] = part
+            && keyword.is("as")
+        {
+            return Some((alias.text().to_owned(), self.value_of(expression)?));
         }
+        Some((part.iter().map(token_text).collect(), self.value_of(part)?))
+    }
+
+    fn value_of(&self, expression: &[Token]) -> Option<String> {
+        let function = match expression {
+            [name] | [name, Token::Punct('('), Token::Punct(')')] => name,
+            _ => return None,
+        };
+        if function.is("database") || function.is("current_database") {
+            return Some(self.database.clone());
+        }
+        if function.is("user") || function.is("current_user") {
+            let is_mysql = self.dialect == Dialect::MySql;
+            return Some(if is_mysql { "root@localhost" } else { "postgres" }.to_owned());
+        }
+        literal(expression)
     }
 }
 
@@ -407,8 +430,9 @@ impl Table {
         self.columns.iter().position(|column| column.eq_ignore_ascii_case(name))
     }
 
-    /// Returns the row predicate of a `WHERE` clause: all of its comparisons must hold.
-    fn condition(&self, tokens: &[Token]) -> impl Fn(&Vec<String>) -> bool + use<> {
+    /// Returns the row predicate of a `WHERE` clause, if that only joins comparisons of a column
+    /// and a literal with `AND`.
+    fn condition(&self, tokens: &[Token]) -> Option<impl Fn(&Vec<String>) -> bool + use<>> {
         let from =
             tokens.iter().position(|token| token.is("where")).map_or(tokens.len(), |at| at + 1);
         let ends =
@@ -418,10 +442,13 @@ impl Table {
         let one = |part: &[Token]| {
             let [left, operator @ .., right] = part else { return None };
             let operator: String = operator.iter().map(token_text).collect();
-            Some((self.column(left.text())?, operator, right.text().to_owned()))
+            let is_known = ["=", "<>", "!=", "<", ">", "<=", ">="].contains(&operator.as_str());
+            let value = literal(std::slice::from_ref(right)).filter(|_| is_known)?;
+            Some((self.column(left.text())?, operator, value))
         };
-        let all: Vec<_> = rest[..end].split(|token| token.is("and")).filter_map(one).collect();
-        move |row| {
+        let parts = rest[..end].split(|token| token.is("and")).filter(|it| !it.is_empty());
+        let all: Vec<_> = parts.map(one).collect::<Option<_>>()?;
+        Some(move |row: &Vec<String>| {
             all.iter().all(|(column, mark, value)| {
                 let order = match (row[*column].parse::<i64>(), value.parse::<i64>()) {
                     (Ok(a), Ok(b)) => a.cmp(&b),
@@ -436,7 +463,7 @@ impl Table {
                     _ => order.is_eq(),
                 }
             })
-        }
+        })
     }
 }
 
@@ -447,8 +474,13 @@ fn column(title: &str, values: Vec<String>) -> StatementResult {
     )
 }
 
-fn literal(part: &[Token]) -> String {
-    part.first().map_or(String::new(), |token| token.text().replace(['\t', '\n'], " "))
+/// Returns the value of a string, a number or a constant; `None` for any other expression.
+fn literal(part: &[Token]) -> Option<String> {
+    let [token] = part else { return None };
+    let is_literal = matches!(token, Token::Text(_))
+        || token.text().parse::<f64>().is_ok()
+        || ["null", "true", "false"].iter().any(|it| token.is(it));
+    is_literal.then(|| token.text().replace(['\t', '\n'], " "))
 }
 
 fn token_text(token: &Token) -> String {

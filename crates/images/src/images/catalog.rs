@@ -2,10 +2,10 @@
 
 use std::sync::LazyLock;
 
-use crate::Reference;
 use crate::listeners::Protocol;
 use crate::records::{self, Record};
 use crate::shutdown::OnSigterm;
+use crate::{Reference, conventions};
 use orrery_sim::{Duration, VecMap};
 
 /// An image's base layer.
@@ -88,6 +88,23 @@ impl Image {
 
     /// Looks up an image by its repository path on any registry, so that mirrors are recognized.
     pub fn of(reference: &Reference) -> Option<Self> {
+        Self::with_path_of(reference).filter(|it| !it.is_namesake(reference))
+    }
+
+    /// Returns whether a reference has only the name of this official image, as
+    /// `registry.acme.io/nginx` has. A mirror keeps `library/` in the path.
+    fn is_namesake(self, reference: &Reference) -> bool {
+        !self.name.contains('/')
+            && !reference.path.contains('/')
+            && !conventions::PUBLIC_REGISTRIES.contains(&reference.domain)
+    }
+
+    /// Returns whether a reference is a private image with the name of an official one.
+    pub(crate) fn has_namesake(reference: &Reference) -> bool {
+        Self::with_path_of(reference).is_some_and(|it| it.is_namesake(reference))
+    }
+
+    fn with_path_of(reference: &Reference) -> Option<Self> {
         // An `fpm` tag runs another server than the image's other tags.
         if reference.tag.as_ref().is_some_and(|tag| tag.contains("fpm")) {
             return None;
@@ -204,6 +221,9 @@ mod tests {
             ("quay.io/calico/node", Some("calico/node")),
             ("quay.io/team/node", None),
             ("team/nginx", None),
+            ("registry.acme.io/nginx:2", None),
+            ("registry.acme.io/library/nginx", Some("nginx")),
+            ("registry.acme.io/kube-scheduler", Some("registry.k8s.io/kube-scheduler")),
         ] {
             assert_eq!(Image::find(image).map(|it| it.name), expected, "{image}");
         }

@@ -13,8 +13,9 @@ pub(crate) use self::files::{BINARY, account_files};
 pub(crate) use self::tools::is_tool;
 use self::tools::{ONLY_IN_FULL_TAGS, base_has};
 pub(crate) use self::toolset::Toolset;
-use super::Reference;
+use super::{Reference, assumed};
 use orrery_api::Str;
+use orrery_api::types::Container;
 use orrery_sim::Duration;
 use orrery_userland::Flavour;
 
@@ -47,6 +48,21 @@ impl ResolvedImage {
             toolset: Toolset::default(),
             base: if is_alpine { Some(ImageBase::Alpine) } else { base },
         }
+    }
+
+    /// Resolves a container's image. A server whose arguments Orrery does not read is an unknown
+    /// image if they have evidently moved it: the container declares none of its ports.
+    pub fn of(container: &Container) -> Self {
+        let image = Self::new(&container.image);
+        let Some(known) = image.known.filter(|it| it.is_configurable()) else { return image };
+        let has_arguments = !container.command.is_empty() || !container.args.is_empty();
+        let mut declared = container.ports.iter().map(|it| it.container_port);
+        let is_usual = |port: i32| known.ports().iter().any(|it| i32::from(*it) == port);
+        let has_moved = !container.ports.is_empty() && !declared.any(is_usual);
+        if has_arguments && has_moved && !assumed::is_addon(&container.image) {
+            return Self { known: None, base: None, ..image };
+        }
+        image
     }
 
     /// Returns the image's entry in the catalog.

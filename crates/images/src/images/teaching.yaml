@@ -29,30 +29,67 @@ images:
   responses:
   - {path: /*, body: "Hey there, this is {host}. Your IP is ::ffff:{client}."}
 - image: luksa/kiada
-  log: ["Kiada {tag} starting...", "Local hostname is {host}"]
+  log:
+  - "Kiada - Kubernetes in Action Demo Application"
+  - "---------------------------------------------"
+  - "Kiada {tag} starting..."
+  - "Pod name is $(POD_NAME:-unknown-pod)"
+  - "Local hostname is {host}"
+  - "Local IP is $(POD_IP:-0.0.0.0)"
+  - "Running on node $(NODE_NAME:-unknown-node)"
+  - "Node IP is $(NODE_IP:-0.0.0.0)"
+  - "Status message is $(INITIAL_STATUS_MESSAGE)"
+  - "URL of the quote service is $(QUOTE_URL:-localhost:8080/quote)"
+  - "URL of the quiz service is $(QUIZ_URL:-localhost:8080dummy/quiz)"
+  - "Listening on port {--listen-port|=8080}"
   request-log: "Received request for {path} from ::ffff:{client}"
   responses:
   - path: /
     body: &kiada |
-      Request processed by Kiada {tag} running in pod "$(POD_NAME:-unknown)" on node "$(NODE_NAME:-unknown)".
-      Pod hostname: {host}; Pod IP: $(POD_IP:-unknown); Node IP: $(NODE_IP:-unknown); Client IP: ::ffff:{client}
+      Request processed by Kiada {tag} running in pod "$(POD_NAME:-unknown-pod)" on node "$(NODE_NAME:-unknown-node)".
+      Pod hostname: {host}; Pod IP: $(POD_IP:-0.0.0.0); Node IP: $(NODE_IP:-0.0.0.0); Client IP: ::ffff:{client}
       $(INITIAL_STATUS_MESSAGE)
   - {path: /text, body: *kiada}
   - {path: /html, body: *kiada}
   - {path: /healthz/ready, body: Ready}
+  - {path: /stylesheet.css, body: &file The files of this image are not simulated.}
+  - {path: /favicon.ico, body: *file}
+  - {path: /cover.png, body: *file}
+  - {path: /javascript.js, body: *file}
   - {path: /proxy/*, status: 501, body: this path of the server is not simulated}
   - {path: /*, status: 404, body: "{path} not found"}
   # A failed call becomes a notice in the page.
   calls:
-  - $(QUOTE_URL) optional
-  - $(QUIZ_URL)/questions/random optional
-  - $(NODE_AGENT_URL) optional
+  - {to: $(QUOTE_URL) optional, except: &static [/stylesheet.css, /javascript.js, /favicon.ico, /cover.png, /healthz]}
+  - {to: $(QUIZ_URL)/questions/random optional, except: *static}
+  - {to: $(NODE_AGENT_URL) optional, except: *static}
+- image: luksa/kiada:0.4
+  log:
+  - Kiada - Kubernetes in Action Demo Application
+  - "---------------------------------------------"
+  - "Kiada {tag} starting..."
+  - Pod name is $(POD_NAME:-unknown-pod)
+  - "Local hostname is {host}"
+  - Local IP is $(POD_IP:-0.0.0.0)
+  - Running on node $(NODE_NAME:-unknown-node)
+  - Node IP is $(NODE_IP:-0.0.0.0)
+  - Status message is $(INITIAL_STATUS_MESSAGE)
+  - "Listening on port {--listen-port|=8080}"
 - image: [luksa/kiada:0.1*, luksa/kiada:0.2, luksa/kiada:0.3]
+  log:
+  - Kiada - Kubernetes in Action Demo Application
+  - "---------------------------------------------"
+  - "Kiada {tag} starting..."
+  - "Local hostname is {host}"
+  - "Listening on port {--listen-port|=8080}"
   responses:
   - path: /
     body: &early 'Kiada version {tag}. Request processed by "{host}". Client IP: ::ffff:{client}'
   - {path: /text, body: *early}
   - {path: /html, body: *early}
+  - {path: /stylesheet.css, body: *file}
+  - {path: /favicon.ico, body: *file}
+  - {path: /cover.png, body: *file}
   - {path: /*, status: 404, body: "{path} not found"}
 - image: [luksa/kiada:0.1*, luksa/kiada:0.2]
   on-sigterm: ignore
@@ -61,7 +98,8 @@ images:
   fail-response: This version of the app is configured to fail after 30s.
 - image: luksa/kiada-ssl-proxy
   ports: [8443/https, 9901/http]
-  calls: [127.0.0.1:8080]
+  calls:
+  - {to: "127.0.0.1:8080", ports: [8443]}
 - image: luksa/quiz-api
   log: Quiz API Server {tag} starting...
 - image: luksa/quiz-api:0.1
@@ -83,6 +121,7 @@ images:
   log: " * Running on http://0.0.0.0:80/"
   responses:
   - {path: /, body: "RNG running on {host}"}
+  request-time: 100ms
   on-sigterm: ignore
 - image: dockercoins/hasher
   ports: [80/http]
@@ -129,7 +168,9 @@ images:
   - {path: /static/*, body: The files of this image are not simulated.}
   - {path: /*, status: 404}
   on-sigterm: drain
-  calls: [redis:6379 optional]
+  calls:
+  - redis:6379 optional
+  - {to: "redis:6379", methods: [POST]}
 - image: dockersamples/examplevotingapp_result
   log: App running on port $(PORT:-80)
   calls: [db:5432 optional]
@@ -166,5 +207,6 @@ images:
 # From docker-library/wordpress. Every PHP page needs the database once one is configured.
 - image: wordpress
   calls:
-  - $(WORDPRESS_DB_HOST):3306
+  - to: $(WORDPRESS_DB_HOST):3306
+    except: [/wp-content/, /wp-includes/, /wp-admin/css/, /wp-admin/images/, /wp-admin/js/, /license.txt, /readme.html]
   probes-need-calls: true

@@ -21,7 +21,7 @@ use super::capabilities::SETGID_SETUID;
 use super::images::{ResolvedImage, base_name};
 use super::launch::{done, failed};
 use super::listeners::{BindError, Handler, Listener, Protocol, is_loopback};
-use super::servers::option;
+use super::servers::{option, port_of};
 use super::startup::slash_timestamp;
 use super::view::View;
 use orrery_api::Str;
@@ -62,7 +62,7 @@ impl Site {
 fn listen_port(listen: &Directive) -> Option<u16> {
     let address = listen.arg(1);
     let is_host_only = address.parse::<Ipv4Addr>().is_ok() || address == "localhost";
-    if is_host_only { Some(80) } else { address.rsplit(':').next()?.parse().ok() }
+    if is_host_only { Some(80) } else { port_of(address) }
 }
 
 /// Returns the nginx version in an image.

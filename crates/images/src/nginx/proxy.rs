@@ -149,6 +149,25 @@ impl Site {
         }
     }
 
+    /// Returns the parts of the configuration that forward requests, in nginx's syntax.
+    pub(crate) fn proxy_config(&self) -> String {
+        let mut text = String::new();
+        for block in self.main.descendants() {
+            let wanted: &[&str] = match block.name() {
+                "upstream" => &["server"],
+                "location" => &["set", "proxy_pass", "grpc_pass", "fastcgi_pass", "uwsgi_pass"],
+                "server" => &["set"],
+                _ => continue,
+            };
+            text += &format!("{} {{\n", block.args.join(" "));
+            for inner in block.block().iter().filter(|it| wanted.contains(&it.name())) {
+                text += &format!("{};\n", inner.args.join(" "));
+            }
+            text += "}\n";
+        }
+        text
+    }
+
     fn address(&self, authority: &str) -> Option<Ipv4Addr> {
         self.addresses.iter().find(|(host, _)| host == host_of(authority)).map(|(_, ip)| *ip)
     }

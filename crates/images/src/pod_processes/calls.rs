@@ -9,6 +9,17 @@ use orrery_userland::ProgramState;
 use orrery_userland::net::NetResult;
 
 impl PodProcesses {
+    /// Returns the parts of its configuration by which a container's nginx forwards requests;
+    /// `None` unless nginx is serving there.
+    #[doc(hidden)]
+    pub fn proxy_config(&self, container: &str) -> Option<String> {
+        let container = self.containers[self.at(container)?].as_ref()?;
+        container.listeners.iter().find_map(|it| match &it.handler {
+            crate::listeners::Handler::Nginx(site) => Some(site.proxy_config()),
+            _ => None,
+        })
+    }
+
     /// Returns whether any call is waiting to be taken.
     pub fn has_calls(&self) -> bool {
         !self.calls.pending.is_empty()

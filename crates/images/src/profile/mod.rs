@@ -234,7 +234,7 @@ impl Profiles {
         }
         let Ok(reference) = Reference::parse(image) else { return layers };
         let path = short_path(&reference);
-        if !built_in.is_empty() {
+        if !built_in.is_empty() && !Image::has_namesake(&reference) {
             let known = Image::of(&reference).and_then(|it| Reference::parse(it.name).ok());
             let usual_path = known.as_ref().map_or(path, short_path);
             let is_repository = |it: &Pattern| it.path == path || it.path == usual_path;

@@ -2,7 +2,7 @@
 
 use super::settings::{self, Described, Items, Response, Setting};
 use super::{API_VERSION, Entry, KIND, Pattern};
-use crate::calls::{self, CALLS_MAX, DeclaredCall};
+use crate::calls::{self, CALLS_MAX, DeclaredCall, Restriction};
 use crate::overrides::{self, Overrides};
 use crate::{Protocol, template};
 use orrery_api::{Path, Step, Str, Value, quote};
@@ -322,26 +322,49 @@ impl<'a> Reader<'a> {
         Some(files)
     }
 
+    /// Reads the items of a field, if it is written.
+    fn list<T>(
+        &mut self,
+        node: &Node<'a>,
+        key: &str,
+        read: fn(&mut Self, &Node<'_>) -> Option<T>,
+    ) -> Vec<T> {
+        let items = node.get(key).map(|it| self.items(&it, ITEMS_MAX)).unwrap_or_default();
+        items.iter().filter_map(|it| read(self, it)).collect()
+    }
+
+    fn prefix(&mut self, node: &Node<'_>) -> Option<Str> {
+        Some(self.request_path(node)?.trim_end_matches('*').into())
+    }
+
+    fn method(&mut self, node: &Node<'_>) -> Option<Str> {
+        Some(self.text(node)?.to_ascii_uppercase().into())
+    }
+
+    fn port(&mut self, node: &Node<'_>) -> Option<u16> {
+        let port = self.text(node)?.parse().ok();
+        self.require(port.is_some(), node, "expected a port's number")?;
+        port
+    }
+
     fn calls(&mut self, node: &Node<'a>) -> Vec<(DeclaredCall, u32)> {
         let mut all = Vec::new();
         for mut item in self.items(node, CALLS_MAX) {
             let mut on_paths = Vec::new();
+            let mut only = Restriction::default();
             if item.value.as_map().is_some() {
-                self.check_fields(&item, &["to", "paths"]);
-                for path in
-                    item.get("paths").map(|it| self.items(&it, ITEMS_MAX)).unwrap_or_default()
-                {
-                    on_paths.extend(
-                        self.request_path(&path).map(|it| Str::from(it.trim_end_matches('*'))),
-                    );
-                }
+                self.check_fields(&item, &["to", "paths", "except", "methods", "ports"]);
+                on_paths = self.list(&item, "paths", Self::prefix);
+                only.except = self.list(&item, "except", Self::prefix);
+                only.methods = self.list(&item, "methods", Self::method);
+                only.ports = self.list(&item, "ports", Self::port);
                 item = item.at("to");
             }
             match calls::parse_list(&self.text(&item).unwrap_or_default()) {
                 Ok(calls) => {
                     for call in calls {
                         all.push((
-                            DeclaredCall { on_paths: on_paths.clone(), ..call },
+                            DeclaredCall { on_paths: on_paths.clone(), only: only.clone(), ..call },
                             self.line(&item),
                         ));
                     }

@@ -10,7 +10,7 @@ use orrery_api::Str;
 use orrery_sim::Duration;
 
 /// The keys that no annotation has, each with an example of its value.
-pub(super) const KEYS: [(&str, &str); 17] = [
+pub(super) const KEYS: [(&str, &str); 18] = [
     ("responses", "[{path: /, body: hello}]"),
     ("request-log", "{method} {path}"),
     ("files", "{/tmp/ready: ok}"),
@@ -28,6 +28,7 @@ pub(super) const KEYS: [(&str, &str); 17] = [
     ("serves-users", "false"),
     ("forwards", "true"),
     ("database", "true"),
+    ("resolves-outside", "true"),
 ];
 
 /// One key of an entry, with its value.

@@ -91,7 +91,7 @@ pub(super) fn define(
         tokens: &worker.tokens,
         started,
     };
-    builder.definitions(inputs.services.as_ref().or(host.objects.services()))
+    builder.definitions(inputs.services.as_ref().or(host.objects.services()), &inputs.from_files)
 }
 
 /// Returns whether a variable has a `fieldRef` or a `resourceFieldRef`.
@@ -138,7 +138,11 @@ fn charge_references(text: &str, vars: &[(Str, Str)], bytes_left: &mut usize) ->
 }
 
 impl ContainerEnvBuilder<'_> {
-    fn definitions(&self, services: Option<&Collection>) -> Option<Definitions> {
+    fn definitions(
+        &self,
+        services: Option<&Collection>,
+        from_files: &[(Str, Str)],
+    ) -> Option<Definitions> {
         let mut bytes_left = ARG_MAX;
         let mut defined = Definitions::default();
         defined.push("PATH", PATH.into(), Origin::Implicit);
@@ -161,6 +165,10 @@ impl ContainerEnvBuilder<'_> {
                     let text = entry.at("value").text();
                     charge_references(text, &defined.all, &mut bytes_left)?;
                     Some((expanded(text, &defined.all).into(), Origin::Pod))
+                }
+                from if !from.at("fileKeyRef").is_null() => {
+                    let read = from_files.iter().rfind(|(name, _)| name == entry.at("name").text());
+                    read.map(|(_, value)| (value.clone(), Origin::Pod))
                 }
                 from => self.value_from(from),
             };

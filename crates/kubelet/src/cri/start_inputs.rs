@@ -6,7 +6,7 @@
 use std::sync::Arc;
 
 use orrery_api::types::Pod;
-use orrery_api::{Collection, Object, Typed};
+use orrery_api::{Collection, Object, Str, Typed};
 
 #[derive(Clone, Debug)]
 pub(crate) struct StartInputs {
@@ -18,6 +18,8 @@ pub(crate) struct StartInputs {
     pub objects: Arc<[Object]>,
     /// Their versions in the pod's volumes, which may be older.
     pub mounted: Arc<[Object]>,
+    /// The variables that were read from files.
+    pub from_files: Vec<(Str, Str)>,
 }
 
 impl PartialEq for StartInputs {
@@ -27,5 +29,6 @@ impl PartialEq for StartInputs {
             && version(self) == version(other)
             && self.objects == other.objects
             && self.mounted == other.mounted
+            && self.from_files == other.from_files
     }
 }

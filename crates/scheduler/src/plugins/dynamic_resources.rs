@@ -1,9 +1,12 @@
-//! DynamicResources: dynamic resource allocation. No simulated pod has resource claims, so only the
-//! plugin's behavior for pods without claims is implemented.
+//! DynamicResources: dynamic resource allocation. No device is simulated, so a pod with resource
+//! claims fits no node.
 //!
 //! Models pkg/scheduler/framework/plugins/dynamicresources/dynamicresources.go.
 
-use crate::framework::{Ctx, Plugin, PostFilter, PostFilterContext, PostFiltered, PreScore, Score};
+use crate::framework::{
+    Ctx, Plugin, PostFilter, PostFilterContext, PostFiltered, PreFilter, PreFiltered, PreScore,
+    Score, Status,
+};
 use crate::node_info::NodeInfo;
 use orrery_api::Str;
 
@@ -16,12 +19,26 @@ impl Plugin for DynamicResources {
         "DynamicResources"
     }
 
+    fn as_pre_filter(&self) -> Option<&dyn PreFilter> {
+        Some(self)
+    }
+
     fn as_post_filter(&self) -> Option<&dyn PostFilter> {
         Some(self)
     }
 
     fn as_pre_score(&self) -> Option<&dyn PreScore> {
         Some(self)
+    }
+}
+
+impl PreFilter for DynamicResources {
+    fn pre_filter<'a>(&self, ctx: &Ctx<'a>) -> PreFiltered<'a> {
+        const REASON: &str = "cannot allocate all claims (devices are not simulated)";
+        match ctx.pod.spec().resource_claims.is_empty() {
+            true => PreFiltered::Skip,
+            false => PreFiltered::Refused(Status::unresolvable(Str::new_static(REASON))),
+        }
     }
 }
 

@@ -211,7 +211,8 @@ impl Process {
         let name = &argv[0];
         let basename = name.rsplit('/').next().unwrap_or_default().to_owned();
         let is_path = name.contains('/');
-        let dir = name.rsplit_once('/').map_or("", |(dir, _)| dir);
+        let path = if is_path { absolute_path(&self.shell.cwd, name) } else { String::new() };
+        let dir = path.rsplit_once('/').map_or("", |(dir, _)| dir);
         let is_installed = BUILTIN_TOOLS.contains(&basename.as_str()) && !is_path
             || kernel.world.has_program(&basename) && (!is_path || BIN_DIRS.contains(&dir));
         if is_path && !is_installed && self.run_file(argv, kernel) {

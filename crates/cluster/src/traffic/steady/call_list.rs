@@ -1,7 +1,7 @@
 //! `traffic calls`: the known calls of the workloads, and whether each would connect now.
 
 use crate::traffic::{CallError, DataPlane};
-use orrery_api::{Key, Value};
+use orrery_api::Value;
 use orrery_app::{Call, Callee, Graph, Workload};
 use orrery_machines::tools::text::columns;
 
@@ -15,13 +15,6 @@ struct Row<'a> {
 }
 
 impl Row<'_> {
-    fn near_miss(&self) -> Option<&Key> {
-        match &self.call.callee {
-            Callee::Outside { near_miss } | Callee::Missing { near_miss } => near_miss.as_ref(),
-            _ => None,
-        }
-    }
-
     fn is_outside(&self) -> bool {
         matches!(self.call.callee, Callee::Outside { .. })
     }
@@ -29,6 +22,7 @@ impl Row<'_> {
     /// Returns the list of the JSON output that it belongs to.
     fn list(&self) -> &'static str {
         match self.call.callee {
+            _ if self.call.is_skipped => "skipped",
             Callee::Service(_) | Callee::Missing { .. } => "calls",
             Callee::Loopback => "loopback",
             Callee::Outside { .. } => "outside",
@@ -64,7 +58,7 @@ impl Row<'_> {
         if let Err(error) = result {
             *value.entry("error") = error.to_string().into();
         }
-        if let Some(service) = self.near_miss() {
+        if let Some(service) = call.near_miss() {
             *value.entry("nearMiss") = service.name().into();
         }
         value
@@ -74,10 +68,11 @@ impl Row<'_> {
         let Self { caller, call, result } = self;
         let mut connects = match result {
             _ if self.is_outside() => "taken to work: it matches no Service".to_owned(),
+            _ if call.is_skipped => "not made: it is optional, and matches no Service".to_owned(),
             Ok(()) => "yes".to_owned(),
             Err(error) => format!("no: {error}"),
         };
-        if let Some(service) = self.near_miss() {
+        if let Some(service) = call.near_miss() {
             connects += &format!("; did you mean {}.{}?", service.name(), service.namespace());
         }
         let assumed = if call.is_assumed() { "assumed from " } else { "" };
@@ -111,7 +106,7 @@ impl DataPlane<'_> {
             let list = |name: &'static str| {
                 (name, rows.iter().filter(|row| row.list() == name).map(Row::to_value).collect())
             };
-            let value = Value::map(["calls", "loopback", "outside"].map(list));
+            let value = Value::map(["calls", "loopback", "outside", "skipped"].map(list));
             return value.to_json_pretty().trim_end().to_owned() + "\n";
         }
         if rows.is_empty() {

@@ -64,7 +64,8 @@ pub(super) fn statements(text: &str, dialect: Dialect) -> Vec<(usize, Vec<Token>
             }
             '\'' | '"' | '`' => {
                 let (len, inner) = quoted(rest, c, dialect);
-                (len, Some(if c == '\'' { Token::Text(inner) } else { Token::Word(inner) }))
+                let is_text = c == '\'' || c == '"' && dialect == Dialect::MySql;
+                (len, Some(if is_text { Token::Text(inner) } else { Token::Word(inner) }))
             }
             _ if c.is_alphanumeric() || "_@-\\".contains(c) => {
                 let is_end = |it: char| !it.is_alphanumeric() && !"_@.-".contains(it);

@@ -4,10 +4,8 @@
 
 use orrery_api::StrMap;
 use orrery_diff::{EditCosts, edit_distance};
+use orrery_images::conventions::{self, Server};
 
-/// Last words of a name that say nothing of which object is meant.
-const FILLERS: &str = "account api app claim cm conf config configmap env http master primary pvc \
-    sa secret secrets server service srv svc";
 /// The length of the suffix that kustomize gives to a generated object.
 const HASH_LENGTH: usize = 10;
 /// No name has a longer word, and a distance takes the product of two lengths.
@@ -39,7 +37,7 @@ pub fn is_slip(one: &str, other: &str) -> bool {
 fn stem(name: &str) -> &str {
     let is_hash = |it: &str| it.len() == HASH_LENGTH && !it.contains(['a', 'e', 'i', 'o', 'u']);
     match name.rsplit_once('-') {
-        Some((stem, end)) if is_hash(end) || FILLERS.split(' ').any(|it| it == end) => stem,
+        Some((stem, end)) if is_hash(end) || conventions::NAME_FILLERS.contains(end) => stem,
         _ => name.strip_suffix("service").filter(|it| !it.is_empty()).unwrap_or(name),
     }
 }
@@ -58,12 +56,15 @@ pub fn is_near_unused(wanted: &str, found: &str) -> bool {
     let is_part = |part: &str, whole: &str| {
         stem(part).split('-').all(|word| whole.split('-').any(|it| it == word))
     };
-    is_near(wanted, found) || is_part(wanted, found) || is_part(found, wanted)
+    // `mongo` and `mongodb` are two words for one server.
+    let server = Server::named(stem(wanted)).filter(|_| !wanted.ends_with(char::is_numeric));
+    let is_synonym = server.is_some() && server == Server::named(stem(found));
+    is_near(wanted, found) || is_synonym || is_part(wanted, found) || is_part(found, wanted)
 }
 
 /// How the labels of a selector compare with those of a pod. The least is the nearest.
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub(crate) struct Comparison {
+pub struct Comparison {
     /// The labels that the pod lacks, or has with another value.
     pub wrong: usize,
     /// The labels whose value has a slip, or stands under another key.
@@ -71,7 +72,7 @@ pub(crate) struct Comparison {
     pub equal: usize,
 }
 
-pub(crate) fn compare(selector: &StrMap, labels: &StrMap) -> Comparison {
+pub fn compare(selector: &StrMap, labels: &StrMap) -> Comparison {
     let mut comparison = Comparison::default();
     for (key, wanted) in selector.iter() {
         let mut spare = labels.iter().filter(|(key, _)| selector.get(key).is_none());
@@ -99,6 +100,7 @@ mod tests {
             ("cartservice", "cart", true, true),
             ("settings", "prod-settings-7gh5k2m9tc", true, true),
             ("orders-db", "orders", false, true),
+            ("mongo", "mongodb-svc", false, true),
             ("api", "app", false, false),
             ("db-ro", "db-rw", false, false),
             ("shard1", "shard2", false, false),
