@@ -38,6 +38,11 @@ pub struct Rule {
 }
 
 impl Rule {
+    /// Returns the path of the field `path` in an Ingress.
+    pub fn path_field(&self) -> String {
+        format!("{}.path", self.field.trim_end_matches(".backend"))
+    }
+
     /// Returns the host and the path, with `*` for any host.
     pub fn label(&self) -> String {
         format!("{}{}", if self.host.is_empty() { "*" } else { &self.host }, self.path)

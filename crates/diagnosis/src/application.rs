@@ -12,7 +12,8 @@ use orrery_sim::SharedSort;
 use super::applied::{self, Manifests, Refusal};
 use super::lacks::Lacks;
 use super::{
-    Context, Diagnosis, ObjectRef, Remedy, Severity, is_drill_unsolved, node, unsimulated, workload,
+    Context, Diagnosis, ObjectRef, Remedy, Severity, callees, is_drill_unsolved, node, unsimulated,
+    workload,
 };
 
 /// Maximum number of objects of one kind that are searched for the user's own.
@@ -79,6 +80,7 @@ pub fn survey(
     survey.problems.extend(list.take_if(|it| it.state == Severity::Failed).map(Problem::general));
     for object in &live {
         let found = workload::scaled_to_zero(ctx, object).or_else(|| super::diagnose(ctx, object));
+        let found = found.or_else(|| callees::diagnose(ctx, object).filter(|_| !is_creating));
         let is_own = |it: &Diagnosis| it.is_fault() && !lacks.covers(it) && !only_waits(ctx, it);
         // A Service that precedes its workload in a file selects nothing for a moment.
         let is_early = is_creating && ctx.seconds_since(object.meta().creation_timestamp) <= 1;
@@ -242,7 +244,7 @@ fn stored<'a>(ctx: Context<'a>, id: &ObjectRef) -> Option<&'a Object> {
 }
 
 /// Returns the numbers of a workload's ready and wanted pods.
-fn pod_counts(object: &Object) -> (i64, i64) {
+pub(crate) fn pod_counts(object: &Object) -> (i64, i64) {
     if let Some(pod) = object.get::<Pod>() {
         return (pod.is_ready().into(), (pod.status.phase != "Succeeded").into());
     }

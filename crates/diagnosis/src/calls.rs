@@ -21,7 +21,12 @@ pub fn call_notes(ctx: Context<'_>, object: &Object) -> Vec<CallNote> {
     let mut notes = Vec::new();
     let mut outside = Vec::new();
     for (call, result) in workload.calls.iter().zip(results.into_iter().flatten()) {
-        notes.extend(result.err().map(|error| failure(ctx, call, error)));
+        if !call.is_skipped {
+            notes.extend(result.err().map(|error| failure(ctx, call, error)));
+        } else if call.near_miss().is_none() {
+            let text = texts::skipped_call(&call.label(), &call.source.to_string());
+            notes.push(CallNote { text: ctx.format(text), error: None });
+        }
         if let Some(service) = call.near_miss() {
             let name = match service.namespace() == object.namespace() {
                 true => service.name().to_owned(),

@@ -8,7 +8,7 @@ use orrery_kubelet::cri::Reference;
 
 use super::{
     Context, Diagnosis, ImageEdit, ObjectRef, Remedy, crash, local_image, missing_images, probe,
-    references, service, shell, texts,
+    references, service, shell, stand_ins, texts,
 };
 
 /// Seconds that a restarted container must outlive its previous run to count as recovered.
@@ -261,7 +261,10 @@ fn own_exit(ctx: Context<'_>, it: PodContainer<'_>, code: i32) -> Diagnosis {
     let upstream = found.evidence.split_once("host not found in upstream \"");
     match upstream.and_then(|(_, rest)| rest.split(['"', ':']).next()) {
         Some(host) => ctx.diagnosis(texts::no_upstream(host)).evidence(&found.evidence),
-        None => found,
+        None => match stand_ins::program(ctx, it, code).filter(|_| code != 0) {
+            Some(blamed) => blamed.evidence(&found.evidence),
+            None => found,
+        },
     }
 }
 

@@ -2,10 +2,10 @@
 
 use orrery_api::types::Service;
 use orrery_api::{Key, Object, Resource};
-use orrery_app::{Breakage, broken_backends, rules_of};
+use orrery_app::{Breakage, Rule, USE_REGEX, broken_backends, glob_prefix, rules_of};
 use orrery_rules::references::has_field;
 
-use super::{Context, Diagnosis, ObjectRef, rules, service, shell, texts};
+use super::{Context, Diagnosis, ObjectRef, needs, rules, service, shell, texts};
 
 /// Maximum number of an entry's Services that are diagnosed.
 const SERVICES_MAX: usize = 20;
@@ -25,8 +25,12 @@ pub(crate) fn diagnose(ctx: Context<'_>, entry: &Object) -> Option<Diagnosis> {
         let found = rules::explain(ctx, entry, &[Resource::SERVICES, Resource::INGRESSES], found);
         return Some(found.evidence(&broken.location.path.to_string()));
     }
+    let rules = rules_of(ctx.cluster, entry);
+    if let Some(found) = rules.iter().find_map(|rule| unread_pattern(ctx, entry, rule)) {
+        return Some(found);
+    }
     let mut seen = Vec::new();
-    for rule in rules_of(ctx.cluster, entry) {
+    for rule in rules {
         for (key, _) in &rule.backends {
             if seen.len() >= SERVICES_MAX || seen.contains(key) {
                 continue;
@@ -40,6 +44,28 @@ pub(crate) fn diagnose(ctx: Context<'_>, entry: &Object) -> Option<Diagnosis> {
         }
     }
     None
+}
+
+/// Diagnoses a rule whose path is a pattern that ingress-nginx takes literally.
+pub(crate) fn unread_pattern(ctx: Context<'_>, ingress: &Object, rule: &Rule) -> Option<Diagnosis> {
+    if !rule.is_pattern_unread || !needs::has_ingress_nginx(ctx) {
+        return None;
+    }
+    let origin = Some(ObjectRef::of(ingress));
+    let Some(prefix) = glob_prefix(&rule.path) else {
+        let line = shell::kubectl("annotate", ingress, &format!("--overwrite {USE_REGEX}=true"));
+        let found = ctx.diagnosis(texts::literal_regex(&rule.path));
+        return Some(Diagnosis { origin, ..found.remedy(ctx.run(texts::TURN_ON_REGEX, line)) });
+    };
+    let mut changes = Vec::new();
+    for rule in rules_of(ctx.cluster, ingress).iter().filter(|it| it.is_pattern_unread) {
+        let Some(prefix) = glob_prefix(&rule.path) else { continue };
+        changes.push((rule.path_field(), prefix.into()));
+        changes.push((rule.path_field() + "Type", "Prefix".into()));
+    }
+    let patch = ctx.run(texts::CORRECT_PATH, shell::replace_fields(ingress, changes));
+    let found = ctx.diagnosis(texts::literal_star(&rule.path, prefix)).remedy(patch);
+    Some(Diagnosis { origin, ..found })
 }
 
 fn missing_backend(ctx: Context<'_>, entry: &Object, name: &str) -> Diagnosis {

@@ -3,13 +3,14 @@
 //! Invariant: the list is read from specs, not from symptoms, so it is whole before anything fails.
 
 use orrery_api::{Object, Resource, Value};
+use orrery_app::template_path;
 use orrery_i18n::application as texts;
 
 use super::applied::{self, Refusal};
 use super::placeholders::Placeholders;
 use super::{
-    Context, Diagnosis, ImageEdit, Remedy, Severity, creation, missing_images, needs, node_labels,
-    rules, zones,
+    Context, Diagnosis, ImageEdit, Remedy, Severity, callees, creation, missing_images, needs,
+    node_labels, rules, zones,
 };
 
 /// Maximum number of things that one click adds.
@@ -24,6 +25,8 @@ pub(crate) struct Need {
     pub line: String,
     /// The manifests of the example library that the line reads.
     pub examples: &'static [&'static str],
+    /// Whether it is an object that a manifest names, perhaps with a typo.
+    pub is_reference: bool,
     /// Whether the line changes one of the user's objects, which must exist by then.
     pub follows_apply: bool,
     /// Further lines, which make the user's objects use it.
@@ -40,6 +43,7 @@ impl Need {
             label,
             line,
             examples: &[],
+            is_reference: false,
             follows_apply: false,
             patches: Vec::new(),
             edits: Vec::new(),
@@ -86,6 +90,10 @@ impl Lacks {
         if needs::can_install(ctx) {
             all.extend(documents.iter().flat_map(|it| needs::of(ctx, it, &defined)));
             all.extend(documents.iter().flat_map(|it| missing_images::needs(ctx, it)));
+            // A refused document may be the Service that is called.
+            if !defined.iter().any(|it| it.at("kind").text() == "Service") {
+                all.extend(live.iter().flat_map(|it| callees::needs(ctx, it)));
+            }
         }
         let mut lacks = Self::default();
         all.into_iter().for_each(|need| lacks.add(need));
@@ -142,6 +150,9 @@ impl Lacks {
 
     /// Returns the sentences about the needs that may be typos, which a placeholder would hide.
     fn typos(&self, ctx: Context<'_>, live: &[&Object], headline: &str) -> String {
+        if self.needs.iter().all(|it| !it.is_reference) {
+            return String::new();
+        }
         let mut near_misses = rules::near_misses(ctx, live);
         near_misses.dedup();
         let mut text = String::new();
@@ -173,16 +184,7 @@ pub(crate) fn remedy(needs: &[Need], repeats: &[String], retries: &[String]) -> 
     Remedy::Install { examples, line: lines.join(" && "), edits }
 }
 
-/// Returns the keys that lead from a document of a kind to the spec of its pods.
-pub(crate) fn pod_spec_path(kind: &str) -> &'static [&'static str] {
-    match kind {
-        "Pod" => &["spec"],
-        "CronJob" => &["spec", "jobTemplate", "spec", "template", "spec"],
-        _ => &["spec", "template", "spec"],
-    }
-}
-
 /// Returns the spec of a document's pods; null if it has none.
 pub(crate) fn pod_spec(document: &Value) -> &Value {
-    document.at_path(pod_spec_path(document.at("kind").text()))
+    document.at_path(template_path(document.at("kind").text())).at("spec")
 }

@@ -2,7 +2,8 @@
 //!
 //! There is one module per kind of object. `application` gathers all problems, and `applied` finds
 //! refused commands. `lacks` lists what the cluster lacks: objects (`placeholders`), add-ons
-//! (`needs`), images (`missing_images`) and labels (`node_labels`, `zones`). `outlook` counts down
+//! (`needs`), images (`missing_images`), Services (`callees`) and labels (`node_labels`, `zones`).
+//! `upstream` follows a probe through proxies, and `trial` tries a remedy. `outlook` counts down
 //! for a silent node. `orrery_i18n` holds every sentence.
 //!
 //! Invariant: a diagnosis is data, derived from the state at one moment. It changes nothing, and
@@ -13,6 +14,7 @@ pub mod application;
 pub mod applied;
 #[doc(hidden)]
 pub mod assumed_probes;
+mod callees;
 mod calls;
 mod claim;
 mod container;
@@ -39,7 +41,10 @@ mod rules;
 mod scheduling;
 mod service;
 pub mod shell;
+mod stand_ins;
+pub mod trial;
 mod unsimulated;
+mod upstream;
 mod workload;
 mod zones;
 
@@ -59,6 +64,7 @@ pub use placeholders::is_placeholder_secret;
 pub use scheduling::{Shortage, taint};
 pub use service::{LabelComparison, LabelRow, near_matches};
 pub use unsimulated::notes;
+pub use upstream::failing_upstream;
 pub use zones::ZONE;
 
 /// The most characters shown of a program's message or log line.

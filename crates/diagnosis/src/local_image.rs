@@ -1,11 +1,12 @@
 //! An image that the user has built: loading it onto the nodes, and the pull policy that it needs.
 
 use orrery_api::{Resource, Step, Value};
+use orrery_app::template_path;
 use orrery_kubelet::cri::Reference;
 use orrery_manifest::read;
 
 use super::container::PodContainer;
-use super::lacks::{pod_spec, pod_spec_path};
+use super::lacks::pod_spec;
 use super::{Context, Diagnosis, ImageEdit, pairs, shell, texts};
 
 pub(crate) const POLICY: &str = "IfNotPresent";
@@ -65,8 +66,9 @@ fn policy_command(ctx: Context<'_>, it: PodContainer<'_>) -> Option<String> {
 
 /// Returns the flag of `kubectl patch` that merges a container into one of a workload's lists.
 pub(crate) fn patch_flag(kind: &str, list: &'static str, container: Value) -> String {
-    let spec = Value::map([(list, vec![container].into())]);
-    let patch = pod_spec_path(kind).iter().rfold(spec, |inner, key| Value::map([(*key, inner)]));
+    let template = Value::map([("spec", Value::map([(list, vec![container].into())]))]);
+    let patch =
+        template_path(kind).iter().rfold(template, |inner, key| Value::map([(*key, inner)]));
     format!("-p {}", shell::word(&patch.to_json()))
 }
 
@@ -93,7 +95,8 @@ fn policy_paths(object: &Value, image: &str) -> Vec<Vec<Step>> {
         for (at, container) in pod_spec(object).at(list).items().iter().enumerate() {
             let may_pull = matches!(container.at("imagePullPolicy").text(), "" | "Always");
             if may_pull && container.at("image").text() == image {
-                let keys = pod_spec_path(object.at("kind").text()).iter().copied().chain([list]);
+                let keys =
+                    template_path(object.at("kind").text()).iter().copied().chain(["spec", list]);
                 let mut path: Vec<Step> = keys.map(|key| Step::Key(key.into())).collect();
                 path.extend([Step::Index(at), Step::Key("imagePullPolicy".into())]);
                 paths.push(path);

@@ -143,8 +143,15 @@ fn lacks_gateway_api(ctx: Context<'_>) -> bool {
     ctx.get(Resource::CUSTOMRESOURCEDEFINITIONS, "", &definition).is_none()
 }
 
+fn is_nginx(class: &Object) -> bool {
+    class.part("spec").at("controller").text() == INGRESS_NGINX
+}
+
+pub(crate) fn has_ingress_nginx(ctx: Context<'_>) -> bool {
+    ctx.list(Resource::INGRESSCLASSES, "").any(is_nginx)
+}
+
 fn ingress(ctx: Context<'_>, document: &Value) -> Vec<Need> {
-    let is_nginx = |class: &Object| class.part("spec").at("controller").text() == INGRESS_NGINX;
     let installed = ctx.list(Resource::INGRESSCLASSES, "").find(|class| is_nginx(class));
     if installed.is_some() && !document.at_path(&["status", "loadBalancer", "ingress"]).is_empty() {
         return Vec::new();
@@ -285,7 +292,12 @@ fn refused_route(ctx: Context<'_>, object: &Object) -> Option<Diagnosis> {
 }
 
 /// Returns the command that creates an object for which kubectl has no subcommand.
-fn create((version, kind): (&str, &str), namespace: &str, name: &str, spec: Value) -> String {
+pub(crate) fn create(
+    (version, kind): (&str, &str),
+    namespace: &str,
+    name: &str,
+    spec: Value,
+) -> String {
     let metadata = Value::map([("name", name.into())]);
     let object = Value::map([
         ("apiVersion", version.into()),

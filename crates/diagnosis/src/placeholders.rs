@@ -1,7 +1,7 @@
 //! Placeholders for the objects that a manifest refers to but lacks, as kubectl commands.
 
-use orrery_api::{Object, Resource, Value, volumes};
-use orrery_app::references;
+use orrery_api::{Object, Resource, Value, base64, volumes};
+use orrery_app::{near_miss, references};
 use orrery_i18n::application;
 use orrery_kubelet::cri::Reference;
 use orrery_sim::Fingerprint;
@@ -80,7 +80,7 @@ impl<'a> Placeholders<'a> {
                 }
                 _ => self.label(it),
             };
-            Need::new(label, self.command(it), self.faults(it))
+            Need { is_reference: true, ..Need::new(label, self.command(it), self.faults(it)) }
         })
     }
 
@@ -186,8 +186,8 @@ impl<'a> Placeholders<'a> {
             }
             // A placeholder would hide that the name of an unused claim is misspelled.
             let claims = ctx.list(resource, namespace).take(OBJECTS_MAX);
-            let unused = claims.filter(|it| claim::user(ctx, it).is_none());
-            if orrery_manifest::nearest(name, unused.map(Object::name)).is_some() {
+            let mut unused = claims.filter(|it| claim::user(ctx, it).is_none());
+            if unused.any(|it| near_miss::is_near(name, it.name())) {
                 continue;
             }
             let requests = Value::map([("storage", "1Gi".into())]);
@@ -347,6 +347,15 @@ impl<'a> Placeholders<'a> {
 fn is_valid(text: &str) -> bool {
     let is_allowed = |c: char| c.is_ascii_alphanumeric() || "-_.".contains(c);
     (1..=253).contains(&text.len()) && !text.starts_with('-') && text.chars().all(is_allowed)
+}
+
+/// Returns whether a ConfigMap or a Secret has no value but the placeholder.
+pub(crate) fn is_placeholder(object: &Object) -> bool {
+    let value = object.to_value();
+    let encoded = base64::encode(VALUE.as_bytes());
+    let mut values = value.at("data").as_map().into_iter().flat_map(|it| it.iter());
+    value.at("binaryData").is_empty()
+        && values.all(|(_, it)| it.text() == VALUE || it.text() == encoded)
 }
 
 /// Returns whether a `kubectl create secret` command has values, and all of them are placeholders.

@@ -4,7 +4,8 @@ use orrery_api::Object;
 use orrery_api::types::Pod;
 
 use super::{
-    Context, Diagnosis, container, finalizers, node, references, scheduling, shell, texts,
+    Context, Diagnosis, container, finalizers, node, references, scheduling, shell, stand_ins,
+    texts,
 };
 
 pub(crate) fn is_ready(object: &Object) -> bool {
@@ -101,12 +102,15 @@ fn setup_fault(ctx: Context<'_>, object: &Object, pod: &Pod) -> Option<Diagnosis
             ctx.diagnosis(texts::host_path(volume, &pod.spec.node_name))
         }
         "FailedMount" if message.contains("CSI drivers") => {
-            ctx.diagnosis(texts::no_csi_driver(volume, &pod.spec.node_name))
+            let found = ctx.diagnosis(texts::no_csi_driver(volume, &pod.spec.node_name));
+            stand_ins::volume(ctx, object, volume, found)
         }
         "FailedAttachVolume" if message.contains("Multi-Attach") => {
             ctx.diagnosis(texts::multi_attach(volume)).fix(ctx.lang.advice_attached())
         }
-        "FailedMount" | "FailedAttachVolume" => ctx.diagnosis(texts::mount(volume)),
+        "FailedMount" | "FailedAttachVolume" => {
+            stand_ins::volume(ctx, object, volume, ctx.diagnosis(texts::mount(volume)))
+        }
         "FailedCreatePodSandBox" => ctx.diagnosis(texts::sandbox(&pod.spec.node_name)),
         _ => return None,
     };

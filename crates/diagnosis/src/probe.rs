@@ -5,7 +5,7 @@ use orrery_api::types::{ContainerStateTerminated, EventBody};
 use orrery_i18n::shorten;
 
 use super::container::{PodContainer, with_override};
-use super::{Context, Diagnosis, texts};
+use super::{Context, Diagnosis, texts, upstream};
 
 /// A probe's name in a container's spec, and in the kubelet's Events.
 type Probe = (&'static str, &'static str);
@@ -115,6 +115,10 @@ fn of_failure(
     let response = event.message.split_once(": ").map_or("", |(_, response)| response).trim();
     let spec = it.spec.other(probe.0).unwrap_or(Value::null());
     let (kind, detail) = classify(ctx, it, spec, response);
+    let is_server_error = kind == Failure::Gateway || detail == "HTTP 503";
+    if is_server_error && let Some(found) = upstream::diagnose(ctx, it.object) {
+        return found;
+    }
     let container = it.spec.name.as_str();
     let action = action(it, spec);
     let found = ctx.diagnosis(match kind {
@@ -190,7 +194,9 @@ fn classify(
 /// Returns a variable of the container that an exec probe without a shell writes as `$NAME`.
 fn unexpanded<'a>(it: PodContainer<'a>, probe: &Value) -> Option<&'a str> {
     let words: Vec<&str> = probe.at("exec").at("command").items().iter().map(Value::text).collect();
-    if words.iter().any(|word| matches!(word.rsplit('/').next(), Some("sh" | "ash" | "bash"))) {
+    let is_shell = |word: &&str| word.ends_with("sh") && !word.contains(['.', '$', ' ']);
+    let takes_script = |word: &&str| word.starts_with('-') && word.ends_with('c');
+    if words.iter().skip_while(|it| !is_shell(it)).any(takes_script) {
         return None;
     }
     let uses = words.iter().flat_map(|word| word.split('$').skip(1));

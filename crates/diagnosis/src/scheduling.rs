@@ -20,6 +20,9 @@ pub(crate) fn diagnose(ctx: Context<'_>, object: &Object, pod: &Pod) -> Option<D
     if let Some(found) = node::control_plane(ctx, Component::Scheduler) {
         return Some(found);
     }
+    if !pod.spec.resource_claims.is_empty() {
+        return Some(ctx.diagnosis(texts::no_devices()));
+    }
     if let Some(found) = claim_fault(ctx, object, pod) {
         return Some(found);
     }

@@ -89,6 +89,17 @@ pub(super) fn awaited<'a>(ctx: Context<'a>, object: &'a Object) -> Option<&'a Ob
     (!pods().any(pod::is_ready)).then(|| pods().next().unwrap_or(object))
 }
 
+/// Returns the first few pods of a Service that are not ready.
+pub(super) fn unready_pods<'a>(
+    ctx: Context<'a>,
+    service: &Object,
+) -> impl Iterator<Item = &'a Object> + use<'a> {
+    let selector = service.get::<Service>().map(|it| Selector::from_map(&it.spec.selector));
+    let is_selected = move |pod: &Object| selector.iter().any(|it| it.matches(&pod.meta().labels));
+    let pods = live_pods(ctx, service.namespace());
+    pods.filter(move |it| is_selected(it) && !pod::is_ready(it)).take(workload::PODS_MAX)
+}
+
 fn live_pods<'a>(ctx: Context<'a>, namespace: &str) -> impl Iterator<Item = &'a Object> + use<'a> {
     let is_live = |object: &&Object| object.get::<Pod>().is_some_and(|pod| !pod.is_terminal());
     ctx.list(Resource::PODS, namespace).filter(is_live)

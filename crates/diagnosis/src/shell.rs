@@ -19,6 +19,16 @@ pub fn kubectl(verb: &str, object: &Object, rest: &str) -> String {
     line.trim_end().to_owned()
 }
 
+/// Returns the command that replaces fields, each named by a path such as `spec.volumes[0]`.
+pub(crate) fn replace_fields(object: &Object, changes: Vec<(String, Value)>) -> String {
+    let operation = |(path, value): (String, Value)| {
+        let pointer = format!("/{}", path.replace(['.', '['], "/").replace(']', ""));
+        Value::map([("op", "replace".into()), ("path", pointer.into()), ("value", value)])
+    };
+    let patch: Value = changes.into_iter().map(operation).collect();
+    kubectl("patch", object, &format!("--type=json -p {}", word(&patch.to_json())))
+}
+
 /// Returns the command that sets a field of the `spec` of a document's object.
 pub(crate) fn set_in_spec(document: &Value, field: &'static str, value: &str) -> String {
     let meta = document.at("metadata");

@@ -8,7 +8,7 @@ use orrery_cluster::Component;
 use super::{Context, Diagnosis, creation, node, shell, texts};
 
 /// Maximum number of a workload's pods that are diagnosed.
-const PODS_MAX: usize = 20;
+pub(crate) const PODS_MAX: usize = 20;
 
 /// The kinds that have a pod template of their own.
 pub(crate) const KINDS: [Resource; 6] = [

@@ -74,6 +74,7 @@ texts! {
         "Selector matches no pod `{selector}`", "셀렉터에 맞는 파드 없음 `{selector}`";
     near_miss(address: &str, service: &str) =
         "Did you mean `{service}` for `{address}`?", "`{address}` 대신 `{service}` 아닌가요?";
+    skipped(address: &str) = "No Service `{address}` (optional)", "서비스 `{address}` 없음(선택)";
     outside(address: &str) = "Outside `{address}`", "외부 `{address}`";
 
     ALL_FAIL = "all fail", "모두 실패";
@@ -104,6 +105,8 @@ texts! {
         "이 이름의 서비스가 없으므로 정상 동작하는 외부 주소로 간주합니다.";
     IS_MISSING = "No Service has this name, so the call fails.",
         "이 이름의 서비스가 없어 호출이 실패합니다.";
+    IS_SKIPPED = "No Service has this name. Orrery assumes that the program does without it, and sends no request there.",
+        "이 이름의 서비스가 없습니다. 프로그램이 이 주소 없이도 동작한다고 가정하고 요청을 보내지 않습니다.";
     IS_LOOPBACK = "This call stays inside the pod.", "파드 안에서 이루어지는 호출입니다.";
     IS_BY_PROGRAM = "The program's own configuration makes this call. Change it there.",
         "프로그램 자체 설정에 따른 호출입니다. 바꾸려면 그 설정을 수정하세요.";
@@ -126,6 +129,10 @@ texts! {
     JUST_FAILED = "A request has just failed.", "방금 요청이 실패했습니다.";
     DEGRADED = "Requests are answered, but some of their calls fail.",
         "요청에는 응답하지만 일부 호출이 실패합니다.";
+    unreached(names: &str) = "No user’s request reaches {names}.", "{names}에는 사용자 요청이 닿지 않습니다.";
+    unreached_and_more(names: &str, count: usize) =
+        "No user’s request reaches {names} or {count} more.",
+        "{names} 외 {count}개에는 사용자 요청이 닿지 않습니다.";
     has_no_ready_pod(name: &str) = "`{name}` has no ready pod.", "`{name}`에 준비된 파드가 없습니다.";
     has_no_endpoint(name: &str) = "The Service `{name}` has no ready endpoint.",
         "`{name}` 서비스에 준비된 엔드포인트가 없습니다.";

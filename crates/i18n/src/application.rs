@@ -68,6 +68,10 @@ crate::texts! {
         "이미지 `{image}`(직접 빌드했다고 가정합니다. 아니라면 철자를 확인하세요)";
     stand_in_for(image: &str) = "A stand-in for image `{image}`, also in your file",
         "`{image}`의 대체 이미지(파일에도 반영)";
+    stand_in_server(address: &str, caller: &str) = "A stand-in for `{address}`, which `{caller}` calls",
+        "`{caller}`에서 호출하는 `{address}`의 대체 서버";
+    service_for(address: &str, workload: &str) = "A Service that leads `{address}` to `{workload}`",
+        "`{address}`{을} `{workload}`에 연결하는 서비스";
     WITH_PULL_POLICY = ". Your file gets `imagePullPolicy: IfNotPresent`",
         ". 파일에 `imagePullPolicy: IfNotPresent`를 넣습니다";
     ZONES = "Zone labels on the nodes", "노드의 영역 레이블";

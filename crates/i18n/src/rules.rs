@@ -10,9 +10,6 @@ crate::texts! {
     no_grant(service: &str) =
         "Service `{service}` is in another namespace, and no ReferenceGrant of these files lets the route use it",
         "다른 네임스페이스의 서비스 `{service}`{을} 참조하지만, 이를 허용하는 ReferenceGrant가 파일에 없습니다";
-    calls_no_service(workload: &str, address: &str) =
-        "`{workload}` calls `{address}`, which names no Service",
-        "`{workload}`에서 호출하는 `{address}`에 해당하는 서비스가 없습니다";
     calls_no_port(workload: &str, address: &str) =
         "`{workload}` calls `{address}` on a port that this Service does not have",
         "`{workload}`에서 서비스에 없는 포트로 `{address}`{을} 호출합니다";

@@ -90,6 +90,8 @@ pub struct Dropdown {
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct Panel {
     /// The filters above the blocks.
+    /// Whether a remedy is still being tried, so that the page must ask again.
+    pub is_incomplete: bool,
     pub dropdowns: Vec<Dropdown>,
     pub blocks: Vec<Block>,
 }

@@ -19,17 +19,28 @@ pub use blocks::prose;
 pub use dashboard::Dashboard;
 pub use form::behavior;
 
+/// The time until an incomplete panel is read again.
+const POLL_INTERVAL: std::time::Duration = std::time::Duration::from_millis(100);
+
 /// Returns a memo of the panel for `topic`, refreshed on clock, language and user changes.
 pub fn panel_memo(
     page: Page,
     topic: impl Fn() -> Option<Topic> + Send + Sync + 'static,
 ) -> Memo<Panel> {
+    let again = ArcTrigger::new();
     memo(move || {
         let Some(topic) = topic() else { return Panel::default() };
+        again.track();
         page.store.clock.track();
         page.workspace.change_count.track();
         let lang = page.lang.get();
-        page.query(|host| host.panel(&topic, lang))
+        let panel = page.query(|host| host.panel(&topic, lang));
+        if panel.is_incomplete {
+            page.wake();
+            let again = again.clone();
+            set_timeout(move || again.notify(), POLL_INTERVAL);
+        }
+        panel
     })
 }
 

@@ -38,7 +38,12 @@ fn read<'a>(file: &'a Input, all: &mut Vec<Directive<'a>>) {
             let scope = scopes.last().copied().unwrap_or("/");
             match (&piece[content.len()..], words.as_slice()) {
                 ("", _) => continue,
-                ("{", &["location" | "upstream", .., name]) => scopes.push(name),
+                // In a script, other words may precede the directive.
+                ("{", &[.., name])
+                    if words.iter().any(|it| ["location", "upstream"].contains(it)) =>
+                {
+                    scopes.push(name);
+                }
                 ("{", _) => scopes.push(scope),
                 ("}", _) => _ = scopes.pop(),
                 (_, &[name @ "set", scope, value]) => {

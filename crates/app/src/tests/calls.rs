@@ -43,6 +43,7 @@ fn listed(calls: &[Call]) -> String {
         let need = if call.is_required { "!" } else { "" };
         let callee = match call.callee {
             Callee::Service(_) | Callee::Loopback => "",
+            _ if call.is_skipped => " skipped",
             Callee::Outside { .. } => " outside",
             Callee::Missing { .. } => " missing",
         };
@@ -130,6 +131,7 @@ fn some_addresses_are_not_calls() {
         "JOB_IMAGE=api:8000 & AT=12:30 & MAIL_ADDRESS=me@api",
         "X=http://$(UNSET).api",
         "STATS_HOST=stats",
+        "GHOST=town & DB_HOST=placeholder & CODE=host: process.env.DB_HOST",
     ] {
         check_env(&[(variables, "")]);
     }
@@ -140,15 +142,18 @@ fn some_addresses_are_not_calls() {
 }
 
 #[test]
-fn an_unmatched_address_is_outside_and_may_be_a_near_miss() {
+fn an_unmatched_address_is_missing_unless_it_has_another_domain() {
     check_env(&[
         ("X=https://api.example.com", "api.example.com:443 outside"),
-        ("TRACE_ADDR=jaeger:4317", "jaeger:4317 outside"),
-        ("X=redis://cahce", "cahce:6379 outside near shop/cache"),
-        ("X=http://cahce", "cahce:80 outside"),
-        ("DB_HOST=db-service", "db-service outside near shop/db"),
-        ("X=http://auth", "auth:80 outside near id/auth"),
-        ("X=http://web-svc", "web-svc:80 outside"),
+        ("TRACE_ADDR=jaeger:4317", "jaeger:4317 skipped"),
+        ("X=redis://cahce", "cahce:6379 skipped near shop/cache"),
+        ("X=http://cahce", "cahce:80 skipped"),
+        ("DB_HOST=db-service", "db-service! missing near shop/db"),
+        ("DB_HOST=books & DB_PORT=3306", "books:3306! missing"),
+        ("STORE_HOST=mysql", "mysql:3306! missing"),
+        ("X=postgres://books.shop.svc/x", "books.shop.svc:5432! missing"),
+        ("X=http://auth", "auth:80 skipped near id/auth"),
+        ("X=http://web-svc", "web-svc:80 skipped"),
         ("X=db.shpo:5432", "db.shpo:5432! outside near shop/db"),
         ("X=db.shop.svc.local:5432", "db.shop.svc.local:5432! outside near shop/db"),
         ("X=http://auth.com", "auth.com:80 outside"),
@@ -209,6 +214,14 @@ fn nginx_forwards_by_location() {
     assert!(calls[1].on_paths.is_empty() && !calls[1].is_made_by_program);
     assert!(with_file("image: nginx", "/etc/nginx/conf.d/a.conf", text)[0].is_made_by_program);
     assert!(with_file("image: nginx", "/unread/a.conf", text).is_empty());
+}
+
+#[test]
+fn nginx_may_write_its_configuration_at_its_start() {
+    let script = "echo \"server { location /a/ { proxy_pass http://api:8000; } }\" > /etc/a.conf";
+    let calls = web("", &format!("image: nginx, args: [sh, -c, '{script}; nginx']"), &[]).calls;
+    assert_eq!(listed(&calls), "api:8000!");
+    assert_eq!(calls[0].on_paths, ["/a/"]);
 }
 
 #[test]

@@ -78,7 +78,8 @@ fn headline(findings: &Findings, root: &RootCause) -> Option<Message> {
         _ => findings.callee_name(hop),
     };
     let caller = findings.caller_name(hop);
-    let text = match (&root.outage, failure.cause) {
+    let outage = root.outage.as_ref().filter(|_| !root.is_upstream);
+    let text = match (outage, failure.cause) {
         (Some(Outage::OnlyPodOn(node)), _) => return Some(texts::only_pod_on(&callee, node)),
         (Some(Outage::ScaledToZero), _) if caller.is_none() => {
             return Some(texts::scaled_to_zero(root.workload.as_ref()?.name()));

@@ -2,16 +2,16 @@
 //! of that object has it, and the fields of the manifests behind that fault.
 
 use orrery_api::types::{ContainerStatus, Pod, Service};
-use orrery_api::{Object, Path, Resource, Str};
-use orrery_app::{Location, ObjectRef, Template, top_owner, workloads_behind};
-use orrery_cluster::steady::Cause;
+use orrery_api::{Key, Object, Path, Resource, Str};
+use orrery_app::{Location, ObjectRef, Rule, Template, rules_of, top_owner, workloads_behind};
+use orrery_cluster::steady::{Cause, Symptom};
 use orrery_cluster::{CallError, Cluster};
 use orrery_i18n::diagnosis::request::exits_by_annotation;
 use orrery_i18n::{Bilingual, Lang, Message, in_each};
 use orrery_images::overrides;
 
 use super::Findings;
-use crate::{Context, Diagnosis, crash, node, service, texts};
+use crate::{Context, Diagnosis, callees, crash, entry, failing_upstream, node, service, texts};
 
 /// The states of a called workload that have a sentence, a field or a repair of their own.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -37,6 +37,10 @@ pub struct RootCause {
     /// The pod that has the fault.
     pub(super) pod: Option<Object>,
     pub(super) outage: Option<Outage>,
+    /// Whether the fault lies behind the called Service's pods, whose probes need it.
+    pub(super) is_upstream: bool,
+    /// The Service that the failed call names, if it does not exist.
+    missing: Option<Key>,
     /// Whether the user has injected a crash into that pod.
     pub(super) is_injected: bool,
 }
@@ -54,6 +58,17 @@ impl Findings {
         }
         let key = self.failure.root_span().service.as_ref()?;
         ctx.get(Resource::SERVICES, key.namespace(), key.name())
+    }
+
+    /// Returns the Ingress and its rule, if the controller found no rule because it takes that
+    /// one's path literally.
+    fn unread_pattern(&self) -> Option<(&Object, Rule)> {
+        let plan = &self.failure.plan;
+        let entry = self.cluster.collection(plan.entry.resource)?.get(&plan.entry.key)?;
+        let is_unmatched = self.failure.root == 0 && self.failure.symptom == Symptom::Status(404);
+        let mut rules = rules_of(&self.cluster, entry).into_iter().filter(|_| is_unmatched);
+        let rule = rules.find(|it| it.host == plan.host && it.path == plan.path)?;
+        rule.is_pattern_unread.then_some((entry, rule))
     }
 
     /// Returns whether the hop failed for lack of any pod. No node announces the address of a load
@@ -84,7 +99,12 @@ impl RootCause {
             Some(_) => Some(Outage::ScaledToZero),
             None => only_pod_lost(findings, &behind).or_else(|| container_outage(faulty_pod?)),
         };
+        let hop = findings.failure.root_span();
+        let caller = hop.caller.as_ref().zip(hop.call.as_ref());
+        let service = hop.service.as_ref().filter(|_| findings.lacks_endpoints());
         let mut root = Self {
+            is_upstream: service.is_some_and(|it| failing_upstream(cluster, it).is_some()),
+            missing: caller.and_then(|(pod, call)| call.missing_service(pod.namespace())),
             diagnosis: english.zip(korean).map(Into::into),
             fields: Vec::new(),
             workload: workload.cloned(),
@@ -92,6 +112,14 @@ impl RootCause {
             outage,
             is_injected: pod.is_some_and(|pod| crash::is_injected(ctx, pod)),
         };
+        if let Some((ingress, rule)) = findings.unread_pattern() {
+            root.fields.push(field(ingress, &rule.path_field()));
+            root.workload = Some(ingress.clone());
+            root.pod = None;
+        }
+        root.fields.extend(
+            hop.call.iter().filter(|_| root.missing.is_some()).map(|it| it.source.location.clone()),
+        );
         root.fields.extend(field_on_the_way(findings, &root));
         root.fields.extend(root.fields_of_outage());
         if root.is_injected {
@@ -118,7 +146,10 @@ impl RootCause {
             present(old).is_some_and(|it| it.meta().annotations == old.meta().annotations)
         };
         let exits = self.is_injected || matches!(self.outage, Some(Outage::Exited(_)));
+        let is_missing =
+            |it: &Key| ctx.get(Resource::SERVICES, it.namespace(), it.name()).is_none();
         self.workload.iter().all(has_same_spec)
+            && self.missing.iter().all(is_missing)
             && (!exits || self.pod.iter().all(has_same_behavior))
     }
 
@@ -170,7 +201,12 @@ fn diagnose(findings: &Findings, scaled_down: Option<&Object>, lang: Lang) -> Op
         let found = ctx.diagnosis(texts::scaled_to_zero(workload.name()));
         return Some(Diagnosis { origin: Some(ObjectRef::of(workload)), ..found });
     }
+    if let Some((ingress, rule)) = findings.unread_pattern() {
+        return entry::unread_pattern(ctx, ingress, &rule);
+    }
+    let hop = findings.failure.root_span();
     match (findings.failure.cause, &findings.failure.error) {
+        (Cause::NoService, _) => callees::of_call(ctx, findings.caller(hop)?, hop.call.as_ref()?),
         (_, Some(CallError::Silent(name))) => node::outage(ctx, name),
         (cause, _) if cause == Cause::PortClosed || findings.lacks_endpoints() => {
             let object = findings.service()?;

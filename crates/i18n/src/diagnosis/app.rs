@@ -17,6 +17,18 @@ crate::texts! {
     backend_fails(service: &str, rule: &str) =
         "Service `{service}` cannot answer the requests for `{rule}`.",
         "서비스 `{service}`{이} `{rule}` 요청에 응답하지 못합니다.";
+    probe_needs(workload: &str, service: &str) =
+        "A probe of `{workload}` fails too, because it needs Service `{service}`.",
+        "`{workload}`의 프로브는 서비스 `{service}`{을} 거치므로 함께 실패합니다.";
+    skipped_call(address: &str, source: &str) =
+        "`{address}` (`{source}`) matches no Service. Orrery assumes that the program does without it.",
+        "`{address}`(`{source}`)에 해당하는 서비스가 없습니다. Orrery는 프로그램이 이 주소 없이도 동작한다고 가정합니다.";
+    ADD_STAND_IN = "Add a stand-in", "대체 서버 추가";
+    ADD_SERVICE = "Add the Service", "서비스 추가";
+    CORRECT_PATH = "Correct the path", "경로 수정";
+    TURN_ON_REGEX = "Turn on use-regex", "use-regex 켜기";
+    USE_EMPTY_DIR = "Use an emptyDir instead", "emptyDir로 대체";
+    USE_STAND_IN_PROGRAM = "Run a stand-in program", "대체 프로그램 실행";
     ADD_ALIAS = "Forward with an ExternalName Service", "ExternalName 서비스로 연결";
     HOST_AND_PATH = "Host and path", "호스트와 경로";
     BACKEND = "Backend", "백엔드";
@@ -27,6 +39,21 @@ crate::texts! {
 }
 
 super::fault_texts! {
+    no_callee(workload: &str, address: &str, source: &str): Failed,
+        "`{workload}` calls `{address}`, which names no Service",
+        "`{workload}`에서 호출하는 `{address}`에 해당하는 서비스가 없습니다",
+        "DNS does not know the name, so the call fails. Create that Service, or correct the address in `{source}`.",
+        "DNS가 이 이름을 알지 못해 호출이 실패합니다. 서비스를 만들거나 `{source}`의 주소를 고치세요.";
+    literal_star(path: &str, prefix: &str): Failed,
+        "ingress-nginx takes the `*` in `{path}` literally",
+        "ingress-nginx는 `{path}`의 `*`를 글자 그대로 비교합니다",
+        "So no rule matches the requests that it was meant for. Write `path: {prefix}` with `pathType: Prefix`.",
+        "그래서 의도한 요청에 맞는 규칙이 없습니다. `path: {prefix}`, `pathType: Prefix`로 쓰세요.";
+    literal_regex(path: &str): Failed,
+        "ingress-nginx takes `{path}` literally, not as a regular expression",
+        "ingress-nginx는 `{path}`{을} 정규 표현식이 아니라 글자 그대로 비교합니다",
+        "So no rule matches the requests that it was meant for. Set the annotation `nginx.ingress.kubernetes.io/use-regex` to `true`.",
+        "그래서 의도한 요청에 맞는 규칙이 없습니다. `nginx.ingress.kubernetes.io/use-regex` 어노테이션을 `true`로 설정하세요.";
     no_backend(service: &str): NotReady,
         "The backend Service `{service}` does not exist",
         "백엔드 서비스 `{service}`{이} 없습니다",

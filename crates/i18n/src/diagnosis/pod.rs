@@ -240,8 +240,28 @@ super::fault_texts! {
     mount(volume: &str): Failed,
         "Volume `{volume}` cannot be attached or mounted",
         "볼륨 `{volume}`{을} 연결하거나 마운트할 수 없습니다",
-        "Correct what the message names, and check that the volume’s driver is running. The kubelet keeps trying.",
-        "메시지가 가리키는 문제를 고치고, 볼륨의 드라이버가 실행 중인지 확인하세요. kubelet이 계속 재시도합니다.";
+        "The pod’s Events give the reason. Check that the volume’s driver is running. The kubelet keeps trying.",
+        "이유는 파드의 이벤트에 있습니다. 볼륨의 드라이버가 실행 중인지 확인하세요. kubelet이 계속 재시도합니다.";
+    no_nfs_server(volume: &str, server: &str): Failed,
+        "Volume `{volume}` needs an NFS server at `{server}`, and this cluster has none there",
+        "볼륨 `{volume}`에 필요한 NFS 서버가 `{server}`에 없습니다",
+        "Orrery simulates one at the IP address of each master and each Service. An `emptyDir` can stand in, but its data ends with the pod.",
+        "Orrery는 마스터와 서비스의 IP 주소에서만 NFS 서버를 시뮬레이션합니다. `emptyDir`로 대체할 수 있지만 파드가 삭제되면 데이터도 사라집니다.";
+    unsimulated_volume(volume: &str, source: &str): Failed,
+        "Volume `{volume}` is of the type `{source}`, which is not simulated",
+        "볼륨 `{volume}`의 유형 `{source}`{은} 시뮬레이션하지 않습니다",
+        "A real cluster needs that storage system. An `emptyDir` can stand in, but its data ends with the pod.",
+        "실제 클러스터에서는 해당 스토리지가 필요합니다. `emptyDir`로 대체할 수 있지만 파드가 삭제되면 데이터도 사라집니다.";
+    no_devices(): Failed,
+        "The pod claims devices, which are not simulated",
+        "파드가 요청한 디바이스는 시뮬레이션하지 않습니다",
+        "No node offers any, so the pod stays Pending. To run it here, remove `resourceClaims` and `resources.claims`.",
+        "디바이스를 제공하는 노드가 없어 파드는 Pending으로 남습니다. 여기서 실행하려면 `resourceClaims`와 `resources.claims`를 지우세요.";
+    exit_with_placeholder(kind: &str, container: &str, code: i32, object: &str): Failed,
+        "{kind} `{container}` exited with code {code}",
+        "{kind} `{container}`{이} 종료 코드 {code}{으로} 끝났습니다",
+        "It reads `{object}`, which is only a placeholder, so your manifest may be right. Apply the real one, or let a stand-in run in place of the program.",
+        "이 컨테이너가 읽는 `{object}`{은} 더미이므로 매니페스트에는 문제가 없을 수 있습니다. 실제 오브젝트를 적용하거나 대체 프로그램을 실행하세요.";
     sandbox(node: &str): Failed,
         "The runtime on `{node}` cannot create the pod’s sandbox",
         "`{node}`의 런타임이 파드 샌드박스를 만들지 못합니다",

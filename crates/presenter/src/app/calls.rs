@@ -44,6 +44,7 @@ fn notes(caller: &Workload, call: &Call, error: Option<&CallError>) -> Vec<Words
     let fixed = |texts: orrery_i18n::Texts| texts.map(SmolStr::new_static);
     let mut notes = Vec::new();
     match (&call.callee, error) {
+        _ if call.is_skipped => notes.push(fixed(texts::IS_SKIPPED)),
         (Callee::Missing { .. }, _) => notes.push(fixed(texts::IS_MISSING)),
         (_, Some(error)) => {
             let reason = error_texts(error);

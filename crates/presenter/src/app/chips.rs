@@ -98,6 +98,7 @@ pub(super) fn of(workload: &Workload) -> Vec<Chip> {
         let (kind, text) = match (call.near_miss(), &call.callee) {
             (Some(meant), _) => (ChipKind::NearMiss, near_miss(workload, &call.label(), meant)),
             (_, Callee::Outside { .. }) => (ChipKind::Outside, texts::outside(&call.label())),
+            _ if call.is_skipped => (ChipKind::Attachment, texts::skipped(&call.label())),
             // Its card would show the Secret's value.
             (_, Callee::Missing { .. }) if call.is_secret() => {
                 (ChipKind::Broken, texts::missing_service(&call.label()))

@@ -4,7 +4,7 @@ use smol_str::{SmolStr, format_smolstr};
 
 use orrery_api::types::Service;
 use orrery_api::{Key, Resource};
-use orrery_app::{Call, Callee, Entry, EntryKind, Graph, ObjectRef, Objects, SourceKind, Workload};
+use orrery_app::{Call, Entry, EntryKind, Graph, ObjectRef, Objects, SourceKind, Workload};
 use orrery_cluster::Cluster;
 use orrery_i18n::{Lang, app as texts, in_each};
 use orrery_sim::{SharedSort, VecMap};
@@ -43,15 +43,8 @@ fn service_ref(key: &Key) -> ObjectRef {
 
 /// Returns the Service that a call goes to, or would go to if it existed.
 fn called_service(caller: &Workload, call: &Call) -> Option<Key> {
-    match &call.callee {
-        Callee::Service(key) => Some(key.clone()),
-        Callee::Missing { .. } if !call.is_secret() => {
-            let mut labels = call.host.split('.');
-            let name = labels.next()?;
-            Some(Key::new(labels.next().unwrap_or(caller.id.key.namespace()), name))
-        }
-        _ => None,
-    }
+    let missing = call.missing_service(caller.id.key.namespace());
+    call.service().cloned().or(missing.filter(|_| !call.is_secret() && !call.is_skipped))
 }
 
 fn add_name(edge: &mut EdgeView, name: SmolStr) {

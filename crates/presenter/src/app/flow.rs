@@ -7,6 +7,7 @@ use orrery_api::types::Pod;
 use orrery_app::{Graph, Workload, workload_of};
 use orrery_cluster::Cluster;
 use orrery_cluster::steady::{Cause, Failure, Rates, Stream, Way};
+use orrery_diagnosis::failing_upstream;
 use orrery_i18n::{Message, app as texts, in_each};
 use orrery_sim::{Duration, Time};
 use orrery_view::app::{AppView, CardView, EdgeKind};
@@ -18,6 +19,8 @@ use super::diagram::{Diagram, drawn_workloads};
 const RECENT: Duration = Duration::from_secs(2);
 /// The fewest requests from which the caption takes a share.
 const SAMPLE_MIN: u32 = 5;
+/// The most workloads that the caption names.
+const NAMED_MAX: usize = 2;
 
 fn sum(rates: impl Iterator<Item = Rates>) -> Rates {
     rates.fold(Rates::default(), |sum, it| Rates {
@@ -139,7 +142,14 @@ fn root_card(
         let caller = graph.workload(&workload_of(objects, span.caller.as_ref()?))?;
         diagram.callee(caller, span.call.as_ref()?)
     };
+    let of_upstream = || {
+        let service = span.service.as_ref().filter(|_| failure.cause == Cause::NoEndpoints)?;
+        let upstream = graph.service(&failing_upstream(cluster, service)?)?;
+        let workload = upstream.workloads.first().map(|at| &graph.workloads[*at].id);
+        workload.and_then(|it| diagram.card_of(it)).or(diagram.card_of_service(&upstream.key))
+    };
     of_pod()
+        .or_else(of_upstream)
         .or_else(|| diagram.card_of_service(span.service.as_ref()?))
         .or_else(of_call)
         .or_else(|| diagram.card_of(&failure.plan.entry).filter(|_| failure.root == 0))
@@ -172,6 +182,27 @@ fn cause(card: &CardView) -> Message {
             texts::has_no_endpoint(&card.name)
         }
         _ => texts::began_at(&card.name),
+    }
+}
+
+/// Names the workloads whose failure the counter would not show.
+fn unreached(graph: &Graph, streams: &[&Stream]) -> Option<Message> {
+    let mut requests = Vec::new();
+    for plan in streams.iter().flat_map(|it| &it.routes).map(|it| &it.plan) {
+        let path = (!plan.is_ingress).then(|| plan.path.clone());
+        requests.extend(plan.backends.iter().map(|(service, _)| (service.clone(), path.clone())));
+    }
+    let mut all = graph.unreached(requests);
+    // The controller of an Ingress or a route is not among the graph's callees.
+    let controllers = streams.iter().filter_map(|it| it.plan.controller.as_ref());
+    let controllers: Vec<&str> = controllers.map(|it| it.namespace()).collect();
+    all.retain(|it| !controllers.contains(&it.id.key.namespace()));
+    let named = all.iter().take(NAMED_MAX).map(|it| format!("`{}`", it.id.key.name()));
+    let names = named.collect::<Vec<_>>().join(", ");
+    match all.len() {
+        0 => None,
+        count if count <= NAMED_MAX => Some(texts::unreached(&names)),
+        count => Some(texts::unreached_and_more(&names, count - NAMED_MAX)),
     }
 }
 
@@ -219,8 +250,9 @@ pub(super) fn add(diagram: &mut Diagram, graph: &Graph, cluster: &Cluster, hides
     let cause = root.zip(latest).map(|(at, failure)| {
         stopped_node(cluster, failure).unwrap_or_else(|| cause(&diagram.view.cards[at]))
     });
-    diagram.view.caption = in_each(|lang| match &cause {
-        Some(cause) => format_smolstr!("{} {}", outcome.brief(lang), cause.brief(lang)),
+    let more = cause.or_else(|| unreached(graph, &streams).filter(|_| !hides_causes));
+    diagram.view.caption = in_each(|lang| match &more {
+        Some(more) => format_smolstr!("{} {}", outcome.brief(lang), more.brief(lang)),
         None => SmolStr::from(outcome.brief(lang)),
     });
 }

@@ -5,7 +5,8 @@ use orrery_cluster::steady::Cause;
 use orrery_diagnosis::application::{Survey, survey};
 use orrery_diagnosis::applied::Manifests;
 use orrery_diagnosis::{
-    Context, Diagnosis, Severity, diagnose, is_drill_unsolved, local_image, with_placeholders,
+    Context, Diagnosis, ObjectRef, Severity, diagnose, is_drill_unsolved, local_image,
+    with_placeholders,
 };
 use orrery_i18n::{Lang, Texts, application as texts, diagnosis};
 use orrery_protocol::host::Change;
@@ -16,6 +17,7 @@ use orrery_view::editor::FileView;
 use orrery_view::pod::PodDisplayState;
 use orrery_view::subject::{ObjectId, Subject, is_system_namespace};
 
+use super::remedies::Remedies;
 use super::suggestions::Suggester;
 use super::why;
 use crate::names::{id_of_ref, resource_of};
@@ -63,16 +65,29 @@ pub(super) fn is_list_of_needs(block: &Block) -> bool {
 }
 
 /// Returns the present fault of a workload.
-pub(super) fn problem_of(ctx: Context<'_>, id: &ObjectId) -> Option<Block> {
+pub(super) fn problem_of(
+    ctx: Context<'_>,
+    id: &ObjectId,
+    remedies: &mut Remedies,
+) -> Option<Block> {
     let object = ctx.get(resource_of(&id.kind)?, &id.namespace, &id.name)?;
     let found =
         diagnose(ctx, object).filter(|it| it.is_fault() && !is_drill_unsolved(ctx.cluster))?;
-    Some(problem(ctx, with_placeholders(ctx, object, found), Some(id.clone())))
+    let mut found = with_placeholders(ctx, object, found);
+    remedies.vet(ctx, Some(ObjectRef::of(object)), &mut found);
+    Some(problem(ctx, found, Some(id.clone())))
 }
 
 /// Returns the state, the problems and the notes; nothing while there is no application.
-pub(super) fn blocks(ctx: Context<'_>, manifests: &mut Manifests) -> Vec<Block> {
-    let Some(survey) = survey(ctx, manifests, is_system_namespace) else { return Vec::new() };
+pub(super) fn blocks(
+    ctx: Context<'_>,
+    manifests: &mut Manifests,
+    remedies: &mut Remedies,
+) -> Vec<Block> {
+    let Some(mut survey) = survey(ctx, manifests, is_system_namespace) else { return Vec::new() };
+    for problem in &mut survey.problems {
+        remedies.vet(ctx, problem.subject.clone(), &mut problem.diagnosis);
+    }
     let requests = failing_requests(ctx);
     let mut blocks = vec![Block::Headline(state(ctx, &survey, requests.is_some()))];
     let severe = survey.problems.partition_point(|it| it.diagnosis.state != Severity::NotReady);

@@ -68,6 +68,7 @@ pub(super) fn panel(session: &Session, filter: &Filter, lang: Lang) -> Panel {
     };
     let lines = Block::Lines(found.into_iter().take(LINES_MAX).map(line).collect());
     Panel {
+        is_incomplete: false,
         dropdowns: choices(lang),
         blocks: [Block::Headline(head), lines].into_iter().chain(note.map(Block::Note)).collect(),
     }

@@ -6,6 +6,7 @@ mod cloud;
 mod facts;
 mod logs;
 mod machine;
+mod remedies;
 mod rollout;
 pub(crate) mod suggestions;
 mod tables;
@@ -18,6 +19,7 @@ mod worker;
 use orrery_cluster::{Session, Time};
 use orrery_i18n::Lang;
 use orrery_ui_model::panel::{Block, Panel, Topic};
+use orrery_view::editor::FileView;
 
 use orrery_diagnosis::{Context, applied};
 
@@ -32,6 +34,7 @@ pub(crate) struct Panels {
     cache: Vec<CachedPanel>,
     samples: usage::Samples,
     manifests: applied::Manifests,
+    remedies: remedies::Remedies,
     /// Whether the problems that the page last read list what the cluster lacks.
     pub lists_needs: bool,
 }
@@ -54,6 +57,15 @@ impl Panels {
                 Topic::Application | Topic::Workload(_) | Topic::Diagnosis(_) | Topic::Outlook
             )
         });
+    }
+
+    /// Runs a slice of a remedy's trial. Returns whether there was one.
+    pub(crate) fn try_remedies(&mut self, example: &dyn Fn(&str) -> Option<FileView>) -> bool {
+        let has_ended = self.remedies.go_on(example);
+        if has_ended == Some(true) {
+            self.forget_diagnoses();
+        }
+        has_ended.is_some()
     }
 
     /// Returns the panel for a topic. `running` is the frame number, or `None` while paused.
@@ -93,16 +105,19 @@ impl Panels {
                     [worker::blocks, machine::host_fault].map(|it| it(cluster, subject, lang));
                 parts.into_iter().flatten().flatten().collect()
             }
-            Topic::Diagnosis(subject) => why::blocks(ctx, subject),
+            Topic::Diagnosis(subject) => why::blocks(ctx, subject, &mut self.remedies),
             Topic::NearMatches(service) => why::near_matches(ctx, service),
             Topic::Application => {
-                let blocks = application::blocks(ctx, &mut self.manifests);
+                let blocks = application::blocks(ctx, &mut self.manifests, &mut self.remedies);
                 self.lists_needs = blocks.iter().any(application::is_list_of_needs);
                 blocks
             }
             Topic::Workload(id) => {
                 let bar = rollout::bar(cluster, id, lang).map(Block::Rollout);
-                application::problem_of(ctx, id).into_iter().chain(bar).collect()
+                application::problem_of(ctx, id, &mut self.remedies)
+                    .into_iter()
+                    .chain(bar)
+                    .collect()
             }
             Topic::Resources(it) => self.samples.of_subject(session, it, lang).unwrap_or_default(),
             Topic::Behavior(it) => behavior::blocks(cluster, it, lang).unwrap_or_default(),
@@ -114,6 +129,7 @@ impl Panels {
             Topic::Outlook => Vec::from_iter(why::outlook(ctx)),
             Topic::Cloud => cloud::blocks(cluster, lang),
         };
-        Panel { blocks, dropdowns: Vec::new() }
+        let is_incomplete = std::mem::take(&mut self.remedies.is_awaited);
+        Panel { blocks, dropdowns: Vec::new(), is_incomplete }
     }
 }

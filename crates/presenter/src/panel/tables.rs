@@ -18,6 +18,7 @@ const ROWS_MAX: usize = 100;
 pub(super) fn panel(cluster: &Cluster, filter: &Filter, lang: Lang) -> Panel {
     let Some(server) = cluster.furthest_apiserver() else {
         return Panel {
+            is_incomplete: false,
             blocks: vec![Block::Note(lang.dashboard_no_api().into())],
             ..Panel::default()
         };
@@ -73,7 +74,7 @@ pub(super) fn panel(cluster: &Cluster, filter: &Filter, lang: Lang) -> Panel {
     };
     blocks.extend((count > 0).then(|| Block::Table(headers, rows.collect())));
     let namespaces = all_served(cluster, Resource::NAMESPACES).map(Object::name);
-    Panel { dropdowns: choices(&kinds, &first, namespaces, lang), blocks }
+    Panel { dropdowns: choices(&kinds, &first, namespaces, lang), blocks, is_incomplete: false }
 }
 
 /// Returns the namespace that is shown until the user selects one.

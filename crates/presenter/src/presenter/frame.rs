@@ -49,6 +49,7 @@ impl Presenter {
             | self.walkthrough().stop_at_awaited_step()
             | self.derived.compare.catch_up(context!(self))
             | self.examine_failure()
+            | self.panels.try_remedies(&|name| self.documents.library.named(name))
             | self.player().evaluate_task();
         let worked = before != (self.work, self.session.cluster().moment());
         if worked {

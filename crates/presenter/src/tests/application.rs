@@ -7,7 +7,7 @@ use super::*;
 
 impl Page {
     pub(super) fn application(&mut self) -> Panel {
-        self.host.panel(&Topic::Application, Lang::En)
+        self.panel(&Topic::Application)
     }
 
     pub(super) fn problems(&mut self) -> Vec<Headline> {
@@ -107,7 +107,7 @@ fn all_that_the_cluster_lacks_is_one_problem_from_the_start() {
     page.run("kubectl get pvc,ingress");
     assert!(!page.output.iter().any(|line| line.starts_with("hint:")), "{:?}", page.output);
     let api = Topic::Diagnosis(ObjectId::new("Deployment", "default", "api").into());
-    let why = format!("{:?}", page.host.panel(&api, Lang::En));
+    let why = format!("{:?}", page.panel(&api));
     assert!(
         why.contains("Service `store`, which has no ready pod") && why.contains("Go to store-")
     );
@@ -171,7 +171,7 @@ fn one_button_provides_all_images_and_changes_the_file() {
 
 fn blocks_of_web(page: &mut Page) -> Vec<Block> {
     let topic = Topic::Workload(ObjectId::new("Deployment", "default", "web"));
-    page.host.panel(&topic, Lang::En).blocks
+    page.panel(&topic).blocks
 }
 
 #[test]

@@ -223,7 +223,7 @@ fn placeholders_start_no_rollout_and_a_third_party_kind_is_explained() {
     assert_eq!(page.ready("web"), 3);
     let sets = page.picture.objects.keys().filter(|id| id.kind == "ReplicaSet" && !id.is_system());
     assert_eq!(sets.count(), 1);
-    let blocks = page.host.panel(&Topic::Application, Lang::En).blocks;
+    let blocks = page.panel(&Topic::Application).blocks;
     assert!(matches!(&blocks[1], Block::Note(it) if it.starts_with("The ServiceMonitor was")));
 }
 

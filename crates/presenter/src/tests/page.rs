@@ -1,5 +1,6 @@
 //! The fake page that the tests share.
 
+use orrery_ui_model::panel::Panel;
 use orrery_view::pod::PodId;
 use orrery_view::pod_detail::{CloseUp, PodDetail};
 
@@ -278,8 +279,19 @@ impl<H: Host> Page<H> {
         captions
     }
 
+    /// Returns a panel in English, once its remedies have been tried.
+    pub(super) fn panel(&mut self, topic: &Topic) -> Panel {
+        loop {
+            let panel = self.host.panel(topic, Lang::En);
+            if !panel.is_incomplete {
+                return panel;
+            }
+            self.work();
+        }
+    }
+
     pub(super) fn headline(&mut self, topic: &Topic) -> Option<Headline> {
-        match self.host.panel(topic, Lang::En).blocks.into_iter().next()? {
+        match self.panel(topic).blocks.into_iter().next()? {
             Block::Headline(head) => Some(head),
             _ => None,
         }

@@ -94,7 +94,7 @@ impl User {
 
     /// Presses the button of the worst problem in Details that has a new one.
     fn press_remedy(&mut self) -> bool {
-        let panel = self.page.host.panel(&Topic::Application, Lang::En);
+        let panel = self.page.panel(&Topic::Application);
         for problem in panel.problems() {
             println!("Details: {} / {}", problem.title, problem.text);
             problem.buttons.iter().for_each(|(label, _)| println!("  [{label}]"));
@@ -134,7 +134,7 @@ impl User {
         if self.page.review().verdict == Verdict::Refused {
             return Some("the editor has an error without a fix".into());
         }
-        let panel = self.page.host.panel(&Topic::Application, Lang::En);
+        let panel = self.page.panel(&Topic::Application);
         if let Some(problem) = panel.problems().next() {
             return Some(format!("Details says: {}", problem.title));
         }
@@ -225,13 +225,13 @@ fn a_namespace_at_the_end_is_moved_up_or_needs_a_second_apply() {
 
     page.send(Intent::Apply { file: FILE.into(), text });
     page.play(WAIT_SECONDS);
-    let panel = page.host.panel(&Topic::Application, Lang::En);
+    let panel = page.panel(&Topic::Application);
     let buttons: Vec<_> = panel.problems().flat_map(|it| &it.buttons).collect();
     let [(label, ButtonAction::Send(intent))] = &buttons[..] else { panic!("{buttons:?}") };
     assert_eq!(label, "Apply again");
     page.send(intent.clone());
     page.play(WAIT_SECONDS);
-    assert_eq!(page.host.panel(&Topic::Application, Lang::En).problems().count(), 0);
+    assert_eq!(page.panel(&Topic::Application).problems().count(), 0);
 }
 
 #[test]
@@ -244,7 +244,7 @@ fn details_words_a_near_miss_as_the_editor_does() {
         let (headline, detail) = sentence.split_once(". ").unwrap();
         page.send(Intent::Apply { file: FILE.into(), text });
         page.play(WAIT_SECONDS);
-        let panel = page.host.panel(&Topic::Application, Lang::En);
+        let panel = page.panel(&Topic::Application);
         let shown: Vec<String> =
             panel.problems().map(|it| format!("{}: {}", it.title, it.text)).collect();
         assert!(

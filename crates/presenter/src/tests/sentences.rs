@@ -105,7 +105,7 @@ fn a_pod_that_does_not_fit_is_offered_the_cordoned_node() {
     page.run("kubectl cordon node-1 && kubectl create deployment web --image=nginx --replicas=0");
     page.run("kubectl set resources deploy/web --requests=cpu=1500m");
     page.run_for("kubectl scale deploy/web --replicas=3", 20);
-    let blocks = page.host.panel(&Topic::Diagnosis(web()), Lang::En).blocks;
+    let blocks = page.panel(&Topic::Diagnosis(web())).blocks;
     let Block::Headline(fix) = &blocks[2] else { panic!("{blocks:#?}") };
     assert!(fix.text.starts_with("Node `node-1` is cordoned, so it accepts no pod."), "{fix:?}");
     assert_eq!(fix.buttons[0].0, "Uncordon node-1");
@@ -196,7 +196,7 @@ fn a_drain_that_a_budget_blocks_says_so_and_can_be_stopped() {
     page.run("kubectl create deployment web --image=nginx --replicas=3");
     page.run_for("kubectl create pdb web --selector=app=web --min-available=3", 20);
     page.run_for("kubectl drain node-1 --ignore-daemonsets", 32);
-    let node = page.host.panel(&Topic::Diagnosis(Subject::node("node-1")), Lang::En).blocks;
+    let node = page.panel(&Topic::Diagnosis(Subject::node("node-1"))).blocks;
     assert!(format!("{node:?}").contains("kubectl uncordon node-1"), "{node:#?}");
     let mut head = page.headline(&Topic::Outlook).unwrap();
     assert!(head.text.contains("PodDisruptionBudget"), "{head:?}");

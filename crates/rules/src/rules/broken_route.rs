@@ -1,9 +1,9 @@
 //! An Ingress or a route of the Gateway API whose requests reach no Service.
 //!
-//! Only what every controller refuses is a fault.
+//! Only what every controller refuses is a fault, or the controller that the Ingress names.
 
 use orrery_api::{Key, Resource, Value};
-use orrery_app::{Breakage, BrokenReference, broken_backends, rules_of};
+use orrery_app::{Breakage, BrokenReference, broken_backends, glob_prefix, rules_of};
 use orrery_edit::value_at;
 use orrery_i18n::{diagnosis, rules as texts};
 
@@ -16,10 +16,12 @@ pub(super) const RULE: Rule = Rule {
     about: [
         "An Ingress or a route names a Service, a port or a listener that is missing, or that it \
          may not use. The example names the pod's port in place of the Service's. If no Service \
-         is near the missing one, Orrery assumes that it is kept elsewhere, and says so.",
+         is near the missing one, Orrery assumes that it is kept elsewhere, and says so. A path \
+         such as `/books*` gets a warning in the class `nginx`, which takes it literally.",
         "인그레스나 라우트가 존재하지 않거나 사용할 수 없는 서비스, 포트, 리스너를 가리킵니다. 예제는 \
          서비스의 포트 대신 파드의 포트를 적은 경우입니다. 없는 서비스와 비슷한 서비스가 없다면 다른 \
-         곳에 정의되어 있다고 가정하고 그 사실을 알립니다.",
+         곳에 정의되어 있다고 가정하고 그 사실을 알립니다. `nginx` 클래스는 `/books*` 같은 경로를 \
+         글자 그대로 비교하므로 경고합니다.",
     ],
     example: " ---
  apiVersion: networking.k8s.io/v1
@@ -49,6 +51,7 @@ fn check(app: &Application<'_>, route: &Manifest) -> Vec<Finding> {
     let broken = broken_backends(&app.objects, object);
     let mut findings: Vec<Finding> =
         broken.iter().filter_map(|it| broken_backend(app, route, it)).collect();
+    findings.extend(unread_patterns(app, route));
     let backends = backends(app, route);
     let services: Vec<&Manifest> =
         backends.iter().filter_map(|it| app.get(Resource::SERVICES, it)).collect();
@@ -62,6 +65,23 @@ fn check(app: &Application<'_>, route: &Manifest) -> Vec<Finding> {
         findings.push(Finding::new(route, "spec.rules", headline).meant(service));
     }
     findings
+}
+
+/// Returns the paths that are written as patterns, in an Ingress of the class `nginx`.
+fn unread_patterns(app: &Application<'_>, route: &Manifest) -> Vec<Finding> {
+    let ingress =
+        route.object.iter().filter(|_| route.spec().at("ingressClassName").text() == "nginx");
+    let judge = |rule: orrery_app::Rule| {
+        let prefix = glob_prefix(&rule.path);
+        let fault = match prefix {
+            Some(prefix) => diagnosis::literal_star(&rule.path, prefix),
+            None => diagnosis::literal_regex(&rule.path),
+        };
+        let finding = Finding::new(route, &rule.path_field(), fault.cause).detail(fault.fix);
+        prefix.into_iter().fold(finding.severity(Severity::Warning), Finding::offer)
+    };
+    let rules = ingress.flat_map(|it| rules_of(&app.objects, it));
+    rules.filter(|it| it.is_pattern_unread).map(judge).collect()
 }
 
 fn broken_backend(
@@ -241,6 +261,20 @@ mod tests {
             assert_eq!(severities(&text), Vec::from_iter(expected), "{backend}");
             let fixes = findings(&text).into_iter().flat_map(|it| it.fixes);
             assert_eq!(fixes.map(|it| it.value.to_json()).collect::<String>(), fix);
+        }
+    }
+
+    #[test]
+    fn nginx_takes_a_pattern_literally() {
+        for (class, path, fix) in
+            [("nginx", "/books*", Some("\"/books\"")), ("alb", "/*", None), ("nginx", "/a.b", None)]
+        {
+            let backend = "backend: {service: {name: web, port: {number: 80}}}";
+            let rules = format!("rules: [{{http: {{paths: [{{path: {path}, {backend}}}]}}}}]");
+            let spec = format!("ingressClassName: {class}, {rules}");
+            let text = WEB.to_owned() + &object("networking.k8s.io/v1", "Ingress", &spec);
+            let fixes = findings(&text).into_iter().map(|it| it.fixes[0].value.to_json());
+            assert_eq!(fixes.collect::<Vec<_>>(), Vec::from_iter(fix), "{class} {path}");
         }
     }
 

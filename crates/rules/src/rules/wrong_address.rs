@@ -2,7 +2,7 @@
 
 use orrery_api::{Resource, Value};
 use orrery_app::{Call, SourceKind, Sources, Template, calls_of};
-use orrery_i18n::{Message, rules as texts};
+use orrery_i18n::{Message, diagnosis, rules as texts};
 
 use crate::application::{Application, Manifest};
 use crate::{Finding, Rule, Severity};
@@ -76,7 +76,7 @@ fn wrong_name(
     {
         return None;
     }
-    let headline = texts::calls_no_service(workload.name(), &call.label());
+    let headline = diagnosis::no_callee(workload.name(), &call.label(), "").cause;
     Some(match meant.namespace() == namespace {
         true => (headline, texts::did_you_mean(meant.name())),
         false => (headline, texts::did_you_mean(&format!("{}.{}", key.name(), key.namespace()))),

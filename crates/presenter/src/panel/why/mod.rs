@@ -17,11 +17,12 @@ use orrery_view::pod::PodDisplayState;
 use orrery_view::story::Fault;
 use orrery_view::subject::{Location, ObjectId, Part, Subject};
 
+use super::remedies::Remedies;
 use crate::names::{id_of_ref, resource_in};
 
 /// Returns the blocks that lead the Why tab: the subject's fault, its backends or calls, and notes
 /// on its options that are not simulated.
-pub(super) fn blocks(ctx: Context<'_>, subject: &Subject) -> Vec<Block> {
+pub(super) fn blocks(ctx: Context<'_>, subject: &Subject, remedies: &mut Remedies) -> Vec<Block> {
     let object = match subject {
         Subject::Object(id) => {
             let resource =
@@ -38,8 +39,11 @@ pub(super) fn blocks(ctx: Context<'_>, subject: &Subject) -> Vec<Block> {
             title.map(|title| Block::Headline(Headline { state, title, ..Headline::default() }));
         return head.into_iter().chain([Block::Note(ctx.format(texts::DRILL))]).collect();
     }
-    let fault = found
-        .map(|(object, found)| full(ctx, object, diagnosis::with_placeholders(ctx, object, found)));
+    let fault = found.map(|(object, found)| {
+        let mut found = diagnosis::with_placeholders(ctx, object, found);
+        remedies.vet(ctx, Some(ObjectRef::of(object)), &mut found);
+        full(ctx, object, found)
+    });
     let notes = object.into_iter().flat_map(|object| diagnosis::notes(ctx, object));
     let related = object.into_iter().flat_map(|object| app::blocks(ctx, object));
     fault.into_iter().flatten().chain(related).chain(notes.map(Block::Note)).collect()

@@ -40,6 +40,16 @@ fn topic(session: &Session, subject: &str) -> Topic {
     Topic::Diagnosis(id_of(object).into())
 }
 
+/// Returns a panel's blocks. In English, its remedies have been tried.
+fn tried(session: &Session, topic: &Topic, lang: Lang) -> Vec<Block> {
+    let mut panels = Panels::default();
+    if panels.get(session, topic, lang, None).is_incomplete && lang == Lang::En {
+        let library = crate::library_tests::library();
+        while panels.try_remedies(&|name| library.named(name)) {}
+    }
+    panels.get(session, topic, lang, None).blocks
+}
+
 fn headline(blocks: &[Block]) -> &str {
     match blocks.first() {
         Some(Block::Headline(head) | Block::Problem(head, _)) => &head.title,
@@ -88,7 +98,7 @@ fn check(name: &str) {
                 let (subject, session) = (row.split(" | ").next().unwrap(), runner.session());
                 let topic = topic(session, subject);
                 let [en, ko] = [Lang::En, Lang::Ko].map(|lang| {
-                    let mut blocks = Panels::default().get(session, &topic, lang, None).blocks;
+                    let mut blocks = tried(session, &topic, lang);
                     blocks.retain(|it| {
                         topic != Topic::Application || matches!(it, Block::Problem(..))
                     });
@@ -138,6 +148,7 @@ cases! {
     claims_and_volumes: "storage",
     calls_and_backends: "app",
     services: "services",
+    stand_ins_for_volumes_servers_and_programs: "stand-ins",
     nodes_and_their_pods: "nodes",
     nodes_under_pressure: "pressure",
     a_cluster_without_a_pod_network: "network",

@@ -1,0 +1,112 @@
+//! Stand-ins for a volume that cannot be mounted, and for a program that a placeholder stops.
+
+use orrery_api::types::Pod;
+use orrery_api::{Fields, Object, Resource, Value, volumes};
+use orrery_app::references::required_config;
+use orrery_app::{Template, template_path};
+use orrery_i18n::Texts;
+use orrery_kubelet::unsimulated_volume_source;
+
+use super::container::PodContainer;
+use super::{Context, Diagnosis, Remedy, local_image, missing_images, placeholders, shell, texts};
+
+/// Diagnoses the volume that the kubelet names, by its own name or its PersistentVolume's.
+pub(crate) fn volume(
+    ctx: Context<'_>,
+    object: &Object,
+    named: &str,
+    found: Diagnosis,
+) -> Diagnosis {
+    let all = object.get::<Pod>().into_iter().flat_map(|pod| pod.spec.volumes.iter());
+    let mut sources = all.map(|it| (it, source_of(ctx, object, it)));
+    let Some((volume, (_, source))) = sources.find(|(_, (name, _))| name == named) else {
+        return found;
+    };
+    let name = volume.at("name").text();
+    let found = match (unsimulated_volume_source(&source), source.at("nfs").at("server").as_str()) {
+        (Some(kind), _) => ctx.diagnosis(texts::unsimulated_volume(name, kind)),
+        (_, Some(server)) => ctx.diagnosis(texts::no_nfs_server(name, server)),
+        _ => found,
+    };
+    found.remedy(empty_dir(ctx, object, name))
+}
+
+/// Returns the name and the spec of a volume's PersistentVolume, or else the volume's own.
+fn source_of(ctx: Context<'_>, pod: &Object, volume: &Value) -> (String, Value) {
+    let bound = || {
+        let claim = volumes::claim_of(pod.name(), volume)?;
+        let claim = ctx.get(Resource::PERSISTENTVOLUMECLAIMS, pod.namespace(), &claim)?;
+        ctx.get(
+            Resource::PERSISTENTVOLUMES,
+            "",
+            claim.to_value().at("spec").at("volumeName").text(),
+        )
+    };
+    match bound() {
+        Some(bound) => (bound.name().to_owned(), bound.to_value().at("spec").clone()),
+        None => (volume.at("name").text().to_owned(), volume.clone()),
+    }
+}
+
+fn empty_dir(ctx: Context<'_>, pod: &Object, name: &str) -> Option<(String, Remedy)> {
+    let owner = ctx.top_owner(pod);
+    let template = Template::of(owner)?;
+    let at = template.spec.volumes.iter().position(|it| it.at("name").text() == name)?;
+    let path = template_path(owner.resource().info().kind).join(".");
+    let volume = Value::map([("emptyDir", Fields::new().into()), ("name", name.into())]);
+    let line = shell::replace_fields(owner, vec![(format!("{path}.spec.volumes[{at}]"), volume)]);
+    change_template(ctx, pod, texts::USE_EMPTY_DIR, line)
+}
+
+/// Diagnoses an exit of a container that reads a ConfigMap or a Secret without real values.
+pub(crate) fn program(ctx: Context<'_>, it: PodContainer<'_>, code: i32) -> Option<Diagnosis> {
+    let mut spec = it.object.to_value().at("spec").clone();
+    let own = orrery_api::Codec::dump(it.spec);
+    let is_mounted = |volume: &&Value| {
+        it.spec.volume_mounts.iter().any(|mount| mount.at("name") == volume.at("name"))
+    };
+    *spec.entry("volumes") = it.pod.spec.volumes.iter().filter(is_mounted).cloned().collect();
+    *spec.entry("containers") = vec![own].into();
+    *spec.entry("initContainers") = Value::Null;
+    let read = required_config(&spec);
+    let mut objects =
+        read.iter().filter_map(|at| ctx.get(at.resource, it.object.namespace(), at.name));
+    let placeholder = objects.find(|it| placeholders::is_placeholder(it))?;
+    let named = format!("{}/{}", placeholder.resource().info().singular, placeholder.name());
+    let fault = texts::exit_with_placeholder(it.noun(ctx), &it.spec.name, code, &named);
+
+    let owner = ctx.top_owner(it.object);
+    let is_init = it.pod.spec.init_containers.iter().any(|other| other.name == it.spec.name);
+    let container = Value::map([
+        ("args", Value::Null),
+        ("command", Value::Null),
+        ("image", missing_images::stand_in("stand-in").into()),
+        ("name", it.spec.name.clone().into()),
+    ]);
+    let list = if is_init { "initContainers" } else { "containers" };
+    let patch = local_image::patch_flag(owner.resource().info().kind, list, container);
+    let line = shell::kubectl("patch", owner, &patch);
+    Some(ctx.diagnosis(fault).remedy(change_template(
+        ctx,
+        it.object,
+        texts::USE_STAND_IN_PROGRAM,
+        line,
+    )))
+}
+
+/// Returns the remedy that changes the template of a pod's workload, if that replaces the pod.
+fn change_template(
+    ctx: Context<'_>,
+    pod: &Object,
+    label: Texts,
+    line: String,
+) -> Option<(String, Remedy)> {
+    match ctx.top_owner(pod).resource() {
+        Resource::DEPLOYMENTS | Resource::DAEMONSETS => ctx.run(label, line),
+        // A StatefulSet does not replace a pod that is not ready.
+        Resource::STATEFULSETS => {
+            ctx.run(label, format!("{line} && {}", shell::kubectl("delete", pod, "--wait=false")))
+        }
+        _ => None,
+    }
+}

@@ -1,0 +1,147 @@
+//! Tries a remedy on a copy of the cluster, in slices.
+//!
+//! Invariant: a remedy works if its fault is gone and stays away, and it has broken no workload
+//! that was ready. To uncover a fault of a workload that was not ready is not to cause it.
+
+use orrery_api::Object;
+use orrery_cluster::{Cluster, Command};
+use orrery_i18n::Lang;
+use orrery_sim::{Duration, Time};
+use orrery_terminal::{RunState, ShellAction};
+
+use super::application::{pod_counts, survey};
+use super::applied::Manifests;
+use super::{Context, Diagnosis, ObjectRef, callees, workload};
+
+/// The most events that one slice handles.
+const SLICE: u32 = 128;
+/// The number of events after which a cluster is too busy to be tried.
+const EVENTS_MAX: u32 = 300_000;
+/// The time between two examinations of the copy.
+const INTERVAL: Duration = Duration::from_secs(10);
+/// The number of examinations in a row without the fault. A crash needs time to come back.
+const CLEAN_MIN: u32 = 3;
+/// The time that a remedy gets. It outlasts the kubelet's longest pause between two mounts.
+const TIME_MAX: Duration = Duration::from_secs(200);
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Verdict {
+    Works,
+    Fails,
+    /// The cluster has too many events to simulate that far.
+    Unknown,
+}
+
+/// A fault, as a panel shows it.
+#[derive(Clone)]
+pub struct Target {
+    /// The object whose diagnosis it is; `None` for one of the whole application.
+    pub subject: Option<ObjectRef>,
+    pub cause: String,
+    pub lang: Lang,
+}
+
+pub struct Trial {
+    target: Target,
+    is_system: fn(&str) -> bool,
+    before: Cluster,
+    copy: Cluster,
+    /// The number of the terminal's run of the remedy.
+    run: u64,
+    next_examination: Time,
+    clean: u32,
+    events: u32,
+    /// The workloads that were ready and now have a fault. While there are any, `before` runs on
+    /// without the remedy, to tell whether they would have failed anyway.
+    broken: Vec<ObjectRef>,
+}
+
+impl Trial {
+    /// Starts a trial of a command line, which reads `files`.
+    pub fn start(
+        before: Cluster,
+        target: Target,
+        files: Vec<Command>,
+        line: String,
+        is_system: fn(&str) -> bool,
+    ) -> Self {
+        let mut copy = before.clone();
+        let mut commands = files;
+        if !copy.terminal().is_ready(copy.now()) {
+            commands.push(Command::Shell(ShellAction::Free));
+        }
+        commands.push(Command::Type { line });
+        let run = copy.terminal().runs().end();
+        for command in commands {
+            copy.execute(&command.into(), &mut ());
+        }
+        let next_examination = copy.now() + INTERVAL;
+        let broken = Vec::new();
+        Self { target, is_system, before, copy, run, next_examination, clean: 0, events: 0, broken }
+    }
+
+    /// Runs one slice. Returns the verdict once there is one.
+    pub fn go_on(&mut self) -> Option<Verdict> {
+        let is_control = !self.broken.is_empty();
+        let cluster = if is_control { &mut self.before } else { &mut self.copy };
+        let handled =
+            (0..SLICE).take_while(|_| cluster.step(self.next_examination, &mut ())).count();
+        self.events += handled as u32;
+        if handled == SLICE as usize {
+            return (self.events > EVENTS_MAX).then_some(Verdict::Unknown);
+        }
+        if is_control {
+            let ctx = self.context(&self.before);
+            let is_caused = self.broken.iter().any(|it| fault_of(ctx, it).is_none());
+            return Some(if is_caused { Verdict::Fails } else { Verdict::Works });
+        }
+        self.examine()
+    }
+
+    fn context<'a>(&self, cluster: &'a Cluster) -> Context<'a> {
+        Context { cluster, session: None, lang: self.target.lang, is_brief: true }
+    }
+
+    fn examine(&mut self) -> Option<Verdict> {
+        let code = match self.copy.terminal().runs().get(self.run).map(|it| it.state) {
+            Some(RunState::Exited(code)) => Some(code),
+            _ => None,
+        };
+        self.clean = if code.is_some() && !self.has_fault() { self.clean + 1 } else { 0 };
+        if self.clean == CLEAN_MIN {
+            self.broken = self.find_broken();
+            return self.broken.is_empty().then_some(Verdict::Works);
+        }
+        let is_over = self.next_examination.since(self.before.now()) >= TIME_MAX;
+        self.next_examination += INTERVAL;
+        (is_over && self.clean == 0).then_some(Verdict::Fails)
+    }
+
+    fn has_fault(&self) -> bool {
+        let ctx = self.context(&self.copy);
+        let is_it = |found: &Diagnosis| found.cause == self.target.cause;
+        match &self.target.subject {
+            Some(subject) => fault_of(ctx, subject).as_ref().is_some_and(is_it),
+            None => survey(ctx, &mut Manifests::default(), self.is_system)
+                .is_some_and(|it| it.problems.iter().any(|it| is_it(&it.diagnosis))),
+        }
+    }
+
+    fn find_broken(&self) -> Vec<ObjectRef> {
+        let before = self.context(&self.before);
+        let is_ready = |it: &&Object| {
+            let (ready, desired) = pod_counts(it);
+            desired > 0 && ready >= desired && it.meta().controller().is_none()
+        };
+        let all = workload::KINDS.iter().flat_map(|kind| before.list(*kind, ""));
+        let ready = all.filter(is_ready).map(ObjectRef::of);
+        let after = self.context(&self.copy);
+        ready.filter(|it| fault_of(after, it).is_some() && fault_of(before, it).is_none()).collect()
+    }
+}
+
+fn fault_of(ctx: Context<'_>, id: &ObjectRef) -> Option<Diagnosis> {
+    let object = ctx.get(id.resource, id.key.namespace(), id.key.name())?;
+    let found = workload::scaled_to_zero(ctx, object).or_else(|| super::diagnose(ctx, object));
+    found.or_else(|| callees::diagnose(ctx, object)).filter(Diagnosis::is_fault)
+}
