@@ -3,6 +3,7 @@
 use leptos::prelude::*;
 use web_sys::MouseEvent;
 
+use orrery_i18n::chrome;
 use orrery_ui_model::actions::{self, MenuGroup};
 use orrery_view::geometry::Rect;
 use orrery_view::subject::Subject;
@@ -42,11 +43,15 @@ pub fn open_context_menu(page: Page, event: &MouseEvent, subject: &Subject, name
     let (x, y) = (f64::from(event.client_x()), f64::from(event.client_y()));
     let by_pointer = event.button() == 2 && (x, y) != (0.0, 0.0);
     let anchor = if by_pointer { Rect::new(x, y, 0.0, 0.0) } else { dom::rect(&element) };
-    let label = page.lang.get_untracked().actions_of(name);
+    let label = chrome::actions_of(name).plain(page.lang.get_untracked());
     page.menu.open(anchor, element.id(), label, actions_for(page, subject));
 }
 
 /// Opens the action menu of `subject` below the element with this `id`.
 pub fn open_actions_at(page: Page, id: &str, subject: &Subject, name: &str) {
-    page.menu.open_at(id, page.lang.get_untracked().actions_of(name), actions_for(page, subject));
+    page.menu.open_at(
+        id,
+        chrome::actions_of(name).plain(page.lang.get_untracked()),
+        actions_for(page, subject),
+    );
 }

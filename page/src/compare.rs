@@ -12,7 +12,7 @@ use crate::map::StillMap;
 use crate::page::{Page, page};
 use crate::text::{label, t};
 use crate::widgets::{Button, ButtonKind, IconButton};
-use orrery_i18n::{Lang, compare as texts};
+use orrery_i18n::{compare as texts, panels};
 use orrery_ui_model::intent::Intent;
 use orrery_view::clock::BranchId;
 use orrery_view::clock::SeekTo;
@@ -35,12 +35,12 @@ pub fn Compare() -> impl IntoView {
         <section
             class="compare"
             tabindex="0"
-            aria-label=t(Lang::compare_title)
+            aria-label=t(&texts::TITLE)
             on:keydown=on_key
         >
             <div class="compare__head">
                 <Summary/>
-                <IconButton icon="close" label=label(Lang::compare_end) on_click=move |_| end()/>
+                <IconButton icon="close" label=label(&texts::END) on_click=move |_| end()/>
             </div>
             <Table/>
             <Maps/>
@@ -60,8 +60,8 @@ fn Summary() -> impl IntoView {
     let differing = move || {
         let lang = page.lang.get();
         read(page, |compared| match compared.pictures {
-            Some(_) => lang.compared(compared.rows.len(), &instant(compared.at)),
-            None => lang.compare_pending().to_string(),
+            Some(_) => texts::compared(compared.rows.len(), &instant(compared.at)).plain(lang),
+            None => texts::PENDING[lang].to_string(),
         })
     };
     let diverged_at = memo(move || read(page, |compared| compared.diverged_at).unwrap_or_default());
@@ -72,7 +72,7 @@ fn Summary() -> impl IntoView {
             icon="branch"
             on_click=move |_| page.send(Intent::Seek(SeekTo::Time(diverged_at.get_untracked())))
         >
-            {move || page.lang.get().diverged_at(&instant(diverged_at.get()))}
+            {move || texts::diverged_at(&instant(diverged_at.get())).plain(page.lang.get())}
         </Button>
     }
 }
@@ -128,8 +128,8 @@ fn Table() -> impl IntoView {
     let row = move |row: Difference| {
         let lang = page.lang.get();
         let state = |state: &Option<_>| match state {
-            Some(state) => view! { <td>{lang.state(state).to_string()}</td> }.into_any(),
-            None => view! { <td class="compare__none">{lang.absent()}</td> }.into_any(),
+            Some(state) => view! { <td>{texts::state(state, lang).to_string()}</td> }.into_any(),
+            None => view! { <td class="compare__none">{texts::ABSENT[lang]}</td> }.into_any(),
         };
         view! {
             <tr>
@@ -145,7 +145,7 @@ fn Table() -> impl IntoView {
                 <table class="compare__table">
                     <thead>
                         <tr>
-                            <th scope="col">{t(Lang::compare_differences)}</th>
+                            <th scope="col">{t(&texts::DIFFERENCES)}</th>
                             {header(0)}
                             {header(1)}
                         </tr>
@@ -157,8 +157,8 @@ fn Table() -> impl IntoView {
         <p class="compare__rest">
             {move || {
                 let (lang, (more, same)) = (page.lang.get(), rest.get());
-                let more = (more > 0).then(|| lang.and_more(more));
-                let same = (same > 0).then(|| lang.compared_same(same));
+                let more = (more > 0).then(|| panels::and_more(more).text(lang));
+                let same = (same > 0).then(|| texts::compared_same(same).text(lang));
                 [more, same].into_iter().flatten().collect::<Vec<_>>().join(" ")
             }}
         </p>

@@ -15,7 +15,7 @@ use crate::text::{label, t};
 use crate::url;
 use crate::widgets::{Button, Modal};
 use crate::workspace::{NewClusterDialog, recent_dialog};
-use orrery_i18n::Lang;
+use orrery_i18n::{Texts, chrome};
 
 /// The value of the `text` query parameter and of `data-text` that enables large text, for
 /// projectors.
@@ -52,32 +52,32 @@ pub fn Dialogs() -> impl IntoView {
 }
 
 /// A row of the keyboard help: the keys and their description.
-type Shortcut = (&'static [&'static str], fn(Lang) -> &'static str);
+type Shortcut = (&'static [&'static str], &'static Texts);
 
 const SHORTCUTS: [Shortcut; 17] = [
-    (&["Ctrl", "Enter"], Lang::key_apply),
-    (&["Space", "K"], Lang::key_play),
-    (&[",", "."], Lang::key_step),
-    (&["←", "→"], Lang::key_seek),
-    (&["J", "L", "<", ">"], Lang::key_slower),
-    (&["Home", "End"], Lang::key_ends),
-    (&["0", "…", "9"], Lang::key_tenths),
-    (&["[", "]"], Lang::key_marker),
-    (&["W", "A", "S", "D"], Lang::key_zoom),
-    (&["←", "→", "↑", "↓"], Lang::key_map),
-    (&["Enter"], Lang::key_details),
-    (&["Z"], |lang| orrery_i18n::pod_card::ZOOM[lang]),
-    (&["Shift", "F10"], Lang::key_menu),
-    (&["?"], Lang::key_help),
-    (&["Ctrl", "`"], Lang::key_terminal),
-    (&["Esc", "Tab"], Lang::key_leave),
-    (&["Esc"], Lang::close),
+    (&["Ctrl", "Enter"], &chrome::KEY_APPLY),
+    (&["Space", "K"], &chrome::KEY_PLAY),
+    (&[",", "."], &chrome::KEY_STEP),
+    (&["←", "→"], &chrome::KEY_SEEK),
+    (&["J", "L", "<", ">"], &chrome::KEY_SLOWER),
+    (&["Home", "End"], &chrome::KEY_ENDS),
+    (&["0", "…", "9"], &chrome::KEY_TENTHS),
+    (&["[", "]"], &chrome::KEY_MARKER),
+    (&["W", "A", "S", "D"], &chrome::KEY_ZOOM),
+    (&["←", "→", "↑", "↓"], &chrome::KEY_MAP),
+    (&["Enter"], &chrome::KEY_DETAILS),
+    (&["Z"], &orrery_i18n::pod_card::ZOOM),
+    (&["Shift", "F10"], &chrome::KEY_MENU),
+    (&["?"], &chrome::KEY_HELP),
+    (&["Ctrl", "`"], &chrome::KEY_TERMINAL),
+    (&["Esc", "Tab"], &chrome::KEY_LEAVE),
+    (&["Esc"], &chrome::CLOSE),
 ];
 
 #[component]
 fn HelpDialog() -> impl IntoView {
     let page = page();
-    let title = label(Lang::keys_title);
+    let title = label(&chrome::KEYS_TITLE);
     let large = RwSignal::new(dom::root_is("data-text", LARGE));
     Effect::new(move || {
         let text = large.get().then_some(LARGE);
@@ -88,19 +88,19 @@ fn HelpDialog() -> impl IntoView {
         let keys = keys.iter().map(|key| view! { <kbd>{*key}</kbd> });
         view! {
             <dt class="keys__keys">{keys.collect_view()}</dt>
-            <dd>{t(*description)}</dd>
+            <dd>{t(description)}</dd>
         }
     };
     view! {
         <Modal title=title>
             <Button on_click=move |_| crate::manual::open(page)>
-                {t(|lang| orrery_i18n::manual::OPEN[lang])}
+                {t(&orrery_i18n::manual::OPEN)}
             </Button>
-            <Switch id="large-text" label=Lang::large_text state=large/>
-            <p class="keys__note">{t(Lang::keys_scope)}</p>
+            <Switch id="large-text" label=&chrome::LARGE_TEXT state=large/>
+            <p class="keys__note">{t(&chrome::KEYS_SCOPE)}</p>
             <dl class="keys">{SHORTCUTS.iter().map(line).collect_view()}</dl>
-            <Switch id="single-keys" label=Lang::keys_switch state=page.single_keys/>
-            <p class="keys__note">{t(Lang::about)}</p>
+            <Switch id="single-keys" label=&chrome::KEYS_SWITCH state=page.single_keys/>
+            <p class="keys__note">{t(&chrome::ABOUT)}</p>
         </Modal>
     }
 }
@@ -110,7 +110,7 @@ fn HelpDialog() -> impl IntoView {
 fn Switch(
     /// The `id` of the label element.
     id: &'static str,
-    label: fn(Lang) -> &'static str,
+    label: &'static Texts,
     state: RwSignal<bool>,
 ) -> impl IntoView {
     view! {

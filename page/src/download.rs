@@ -13,7 +13,7 @@ use crate::dom::{self, call, get, invoke};
 use crate::page::page;
 use crate::text::t;
 use crate::widgets::{Button, ButtonKind, Modal};
-use orrery_i18n::Lang;
+use orrery_i18n::{chrome, manifests};
 use orrery_ui_model::intent::Intent;
 use orrery_view::download::{DownloadFailure, DownloadRequest};
 
@@ -50,21 +50,21 @@ pub fn DownloadDialog(request: DownloadRequest) -> impl IntoView {
     }
     let cancel = move || finish(Err(DownloadFailure::Declined));
     let title = move || match is_running.get() {
-        true => page.lang.get().downloading().to_owned(),
-        false => page.lang.get().download_title().to_owned(),
+        true => manifests::DOWNLOADING[page.lang.get()].to_owned(),
+        false => manifests::DOWNLOAD_TITLE[page.lang.get()].to_owned(),
     };
     view! {
         <Modal title=Signal::derive(title) on_close=move |()| cancel()>
             <div class="download">
-                <p>{t(Lang::download_from)}</p>
+                <p>{t(&manifests::DOWNLOAD_FROM)}</p>
                 <p class="download__host">{host}</p>
                 <p class="dialog__command">{source}</p>
-                <p class="keys__note">{t(Lang::download_note)}</p>
+                <p class="keys__note">{t(&manifests::DOWNLOAD_NOTE)}</p>
             </div>
             <div class="dialog__foot">
-                <Button on_click=move |_| cancel()>{t(Lang::cancel)}</Button>
+                <Button on_click=move |_| cancel()>{t(&chrome::CANCEL)}</Button>
                 <Button kind=ButtonKind::Primary disabled=is_running on_click=move |_| start()>
-                    {t(Lang::download_confirm)}
+                    {t(&manifests::DOWNLOAD_CONFIRM)}
                 </Button>
             </div>
         </Modal>

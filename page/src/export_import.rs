@@ -6,7 +6,7 @@ use crate::dom;
 use crate::page::page;
 use crate::text::{label, t};
 use crate::widgets::{Button, ButtonKind, Modal};
-use orrery_i18n::Lang;
+use orrery_i18n::chrome;
 
 /// The name of the downloaded script.
 const FILE: &str = "orrery.sh";
@@ -15,7 +15,7 @@ const FILE: &str = "orrery.sh";
 #[component]
 pub fn ExportImportDialog() -> impl IntoView {
     let page = page();
-    let title = label(Lang::portable_title);
+    let title = label(&chrome::PORTABLE_TITLE);
     let script = RwSignal::new(None);
     page.fetch(|host| host.export(), Box::new(move |text| _ = script.try_set(Some(text))));
     view! {
@@ -36,7 +36,11 @@ fn ExportSection(script: String) -> impl IntoView {
     let copy = move |_| {
         let lang = page.lang.get_untracked();
         dom::copy(&script.get_value(), move |is_copied| {
-            result.try_set(if is_copied { lang.copied() } else { lang.copy_denied() });
+            result.try_set(if is_copied {
+                chrome::COPIED[lang]
+            } else {
+                chrome::COPY_DENIED[lang]
+            });
         });
     };
     let url = script.with_value(|script| {
@@ -44,15 +48,15 @@ fn ExportSection(script: String) -> impl IntoView {
     });
     view! {
         <section class="portable">
-            <h3 class="portable__title" id="portable-out">{t(Lang::portable_out)}</h3>
-            <p class="keys__note">{t(Lang::portable_out_note)}</p>
+            <h3 class="portable__title" id="portable-out">{t(&chrome::PORTABLE_OUT)}</h3>
+            <p class="keys__note">{t(&chrome::PORTABLE_OUT_NOTE)}</p>
             <pre class="portable__text" tabindex="0" role="region" aria-labelledby="portable-out">
                 {script.get_value()}
             </pre>
             <div class="dialog__foot">
                 <p class="dialog__label" role="status">{result}</p>
-                <a class="button" href=url download=FILE>{t(Lang::download)}</a>
-                <Button kind=ButtonKind::Primary on_click=copy>{t(Lang::copy)}</Button>
+                <a class="button" href=url download=FILE>{t(&chrome::DOWNLOAD)}</a>
+                <Button kind=ButtonKind::Primary on_click=copy>{t(&chrome::COPY)}</Button>
             </div>
         </section>
     }
@@ -72,9 +76,9 @@ fn ImportSection() -> impl IntoView {
     view! {
         <section class="portable">
             <h3 class="portable__title">
-                <label for="portable-in">{t(Lang::portable_in)}</label>
+                <label for="portable-in">{t(&chrome::PORTABLE_IN)}</label>
             </h3>
-            <p class="keys__note" id="portable-in-note">{t(Lang::portable_in_note)}</p>
+            <p class="keys__note" id="portable-in-note">{t(&chrome::PORTABLE_IN_NOTE)}</p>
             <p class="dialog__command">
                 "kubectl get nodes,ns,all,controllerrevisions,cm,sa,pvc,sc,pc,pdb,netpol,ing,quota,"
                 "limits -A -o yaml"
@@ -89,7 +93,7 @@ fn ImportSection() -> impl IntoView {
                 on:input=move |event| text.set(event_target_value(&event))
             ></textarea>
             <div class="dialog__foot">
-                <Button on_click=import>{t(Lang::portable_import)}</Button>
+                <Button on_click=import>{t(&chrome::PORTABLE_IMPORT)}</Button>
             </div>
         </section>
     }

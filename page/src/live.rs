@@ -2,6 +2,7 @@
 
 use leptos::prelude::*;
 
+use orrery_i18n::overview;
 use orrery_ui_model::announce::{Announcer, PAUSE, pods_sentence};
 use std::time::Duration;
 
@@ -19,7 +20,7 @@ pub fn LiveRegion() -> impl IntoView {
         let lang = page.lang.get_untracked();
         let pods = page.store.picture;
         let sentence = match page.store.overview.get_untracked() {
-            Some(overview) => lang.overview_sentence(&overview),
+            Some(overview) => overview::overview_sentence(&overview, lang),
             None => pods.with_value(|picture| {
                 let all = page.store.wants_system_pods.get_untracked();
                 pods_sentence(picture.pods.values().filter(|pod| all || !pod.is_system()), lang)

@@ -9,7 +9,7 @@ use crate::page::{Page, page};
 use crate::player::button;
 use crate::text::t;
 use crate::widgets::Button;
-use orrery_i18n::{Lang, player as texts};
+use orrery_i18n::{chrome, overview, player as texts};
 use orrery_ui_model::intent::Intent;
 
 /// The time after which a lesson's download can be started again.
@@ -24,9 +24,9 @@ pub fn LoadingProgress() -> impl IntoView {
     view! {
         <Show when=move || percent.with(Option::is_some)>
             <div class="loading">
-                <label for="loading">{t(Lang::building_cluster)}</label>
+                <label for="loading">{t(&overview::BUILDING_CLUSTER)}</label>
                 <progress id="loading" max="100" value=value></progress>
-                <Button on_click=move |_| page.send(Intent::Interrupt)>{t(Lang::cancel)}</Button>
+                <Button on_click=move |_| page.send(Intent::Interrupt)>{t(&chrome::CANCEL)}</Button>
             </div>
         </Show>
         {move || page.learn.awaited.get().map(|name| lesson_download(page, name))}
@@ -52,7 +52,7 @@ fn lesson_download(page: Page, name: String) -> AnyView {
         <div class="loading">
             <label for="lesson-download" role="status">{move || text()[lang]}</label>
             <progress id="lesson-download"></progress>
-            <div class="dialog__foot">{retry}{button(lang.cancel(), false, cancel)}</div>
+            <div class="dialog__foot">{retry}{button(chrome::CANCEL[lang], false, cancel)}</div>
         </div>
     }
     .into_any()

@@ -8,7 +8,7 @@ use crate::dom;
 use crate::page::{Page, page};
 use crate::text::t;
 use crate::widgets::{Button, ButtonKind, Modal, number};
-use orrery_i18n::{Lang, Message, application, inspector};
+use orrery_i18n::{Message, application, chrome, inspector, operations, stage};
 use orrery_ui_model::actions::MenuAction;
 use orrery_ui_model::intent::Intent;
 use orrery_ui_model::operations::{images_to_try, set_image_command};
@@ -22,7 +22,7 @@ pub fn SetImageDialog(
     current: Vec<(SmolStr, SmolStr)>,
 ) -> impl IntoView {
     let page = page();
-    let title = format!("{}: {}", page.lang.get_untracked().set_image(), id.slash());
+    let title = format!("{}: {}", operations::SET_IMAGE[page.lang.get_untracked()], id.slash());
     let images = RwSignal::new(current.clone());
     let command = Signal::derive(move || images.with(|it| set_image_command(&id, it)));
     // kubectl accepts the present images in silence, and nothing would happen.
@@ -77,20 +77,20 @@ pub fn SetImageDialog(
             </div>
         }
         .into_any(),
-        None => view! { <p class="keys__note">{t(Lang::set_image_hint)}</p> }.into_any(),
+        None => view! { <p class="keys__note">{t(&operations::SET_IMAGE_HINT)}</p> }.into_any(),
     };
     view! {
         <Modal title=title>
             {current.into_iter().enumerate().map(field).collect_view()}
             {hint}
             <div>
-                <p class="keys__note">{t(Lang::runs_in_terminal)}</p>
+                <p class="keys__note">{t(&stage::RUNS_IN_TERMINAL)}</p>
                 <p class="dialog__command">{command}</p>
             </div>
             <div class="dialog__foot">
-                <Button on_click=move |_| page.dialog.set(None)>{t(Lang::cancel)}</Button>
+                <Button on_click=move |_| page.dialog.set(None)>{t(&chrome::CANCEL)}</Button>
                 <Button kind=ButtonKind::Primary on_click=move |_| run(page, command)>
-                    {t(Lang::set_image)}
+                    {t(&operations::SET_IMAGE)}
                 </Button>
             </div>
         </Modal>

@@ -2,19 +2,19 @@
 
 use leptos::prelude::*;
 
-use orrery_i18n::Lang;
+use orrery_i18n::Texts;
 use orrery_view::pod::PodDisplayState;
 use orrery_view::story::{Sentence, TextSpan};
 
 use super::page::page;
 
 /// A text in any language.
-pub type Message = fn(Lang) -> &'static str;
+pub type Message = &'static Texts;
 
 /// Returns a closure that yields `message` in the page's current language.
 pub fn t(message: Message) -> impl Fn() -> &'static str + Copy + Send + Sync + 'static {
     let lang = page().lang;
-    move || message(lang.get())
+    move || message[lang.get()]
 }
 
 /// Returns `message` in the page's current language, for a widget's label.

@@ -9,7 +9,7 @@ use crate::dom;
 use crate::page::{Centre, Page, page};
 use crate::text::{label, t};
 use crate::widgets::{Button, IconButton};
-use orrery_i18n::Lang;
+use orrery_i18n::{Lang, Texts, chrome, course, overview, raft, timebar, traffic};
 use orrery_protocol::host::Notice;
 use orrery_ui_model::intent::Intent;
 
@@ -30,7 +30,7 @@ pub struct Toast {
 /// A toast's button: its label and its handler.
 ///
 /// Not a `Callback`, which would be disposed with the component that created it, such as a dialog.
-pub type ToastAction = (fn(Lang) -> &'static str, Arc<dyn Fn() + Send + Sync>);
+pub type ToastAction = (&'static Texts, Arc<dyn Fn() + Send + Sync>);
 
 #[derive(Clone, Copy)]
 pub struct ToastState {
@@ -81,8 +81,8 @@ impl ToastState {
     /// Copies `text` to the clipboard, and reports whether the browser allowed it.
     pub fn copy(self, text: &str) {
         dom::copy(text, move |is_copied| {
-            let message = if is_copied { Lang::copied } else { Lang::copy_denied };
-            self.show(Notice::Text(message(self.lang.get_untracked()).into()), None, TIMEOUT);
+            let message = if is_copied { &chrome::COPIED } else { &chrome::COPY_DENIED };
+            self.show(Notice::Text(message[self.lang.get_untracked()].into()), None, TIMEOUT);
         });
     }
 }
@@ -93,7 +93,7 @@ pub fn notify(page: Page, notice: Notice) {
     // The notice of a new branch arrives before the clock that is on it.
     let left = page.store.clock.with_untracked(|clock| clock.branch);
     let compare: ToastAction =
-        (Lang::compare_branches, Arc::new(move || page.send(Intent::Compare(Some(left)))));
+        (&chrome::COMPARE_BRANCHES, Arc::new(move || page.send(Intent::Compare(Some(left)))));
     let can_compare =
         matches!(notice, Notice::Branched(_)) && page.centre.get_untracked() == Centre::Cluster;
     let action = match notice {
@@ -104,7 +104,7 @@ pub fn notify(page: Page, notice: Notice) {
 }
 
 fn play_action(page: Page) -> ToastAction {
-    (Lang::play, Arc::new(move || page.send(Intent::Play)))
+    (&timebar::PLAY, Arc::new(move || page.send(Intent::Play)))
 }
 
 /// Says that a remedy cannot take effect while time is paused, if it is.
@@ -121,7 +121,7 @@ pub fn offer_play(page: Page) {
 pub fn Toasts() -> impl IntoView {
     let page = page();
     view! {
-        <div class="toasts" role="status" aria-live="polite" aria-label=t(Lang::notices)>
+        <div class="toasts" role="status" aria-live="polite" aria-label=t(&chrome::NOTICES)>
             <For
                 each=move || page.toasts.shown.get()
                 key=|toast| toast.id
@@ -139,7 +139,7 @@ pub fn Toasts() -> impl IntoView {
                         <IconButton
                             icon="close"
                             class="icon-button--small"
-                            label=label(Lang::dismiss)
+                            label=label(&chrome::DISMISS)
                             on_click=move |_| page.toasts.dismiss(id)
                         />
                     </div>
@@ -155,22 +155,22 @@ fn text(page: Page, notice: &Notice) -> String {
         Notice::Branched(branch) => {
             let branch = page.store.branches.with(|all| all.get(branch.0 as usize).cloned());
             let name = branch.map(|it| crate::centre::branch_name(&it, lang));
-            lang.branch_started(&name.unwrap_or_default())
+            timebar::branch_started(&name.unwrap_or_default()).plain(lang)
         }
         Notice::NothingAhead
             if page.centre.get() == Centre::Raft
                 && page.store.raft.with_untracked(|it| it.folds && it.leader().is_some()) =>
         {
-            lang.raft_only_heartbeats().to_string()
+            raft::ONLY_HEARTBEATS[lang].to_string()
         }
-        Notice::NothingAhead => lang.nothing_ahead().to_string(),
-        Notice::ContinuedFromSolution => lang.player_continued().to_string(),
+        Notice::NothingAhead => chrome::NOTHING_AHEAD[lang].to_string(),
+        Notice::ContinuedFromSolution => course::PLAYER_CONTINUED[lang].to_string(),
         Notice::AppliedWhilePaused => {
-            format!("{}. {}", lang.applied_paused(), lang.applied_paused_hint())
+            format!("{}. {}", chrome::APPLIED_PAUSED[lang], chrome::APPLIED_PAUSED_HINT[lang])
         }
-        Notice::Imported(imported) => lang.imported(*imported),
-        Notice::MemoryIsLow => lang.memory_is_low().to_string(),
-        Notice::Replayed(before, after) => lang.replayed(*before, *after),
+        Notice::Imported(imported) => chrome::imported(*imported, lang),
+        Notice::MemoryIsLow => overview::MEMORY_IS_LOW[lang].to_string(),
+        Notice::Replayed(before, after) => traffic::replayed(*before, *after).text(lang),
         Notice::Message(texts) => lang.pick(texts).clone(),
         Notice::Text(text) => text.to_string(),
     }

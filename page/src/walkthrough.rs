@@ -10,7 +10,7 @@ use super::network::MatchedRules;
 use super::page::{Page, page};
 use super::text::{PlainText, t};
 use super::widgets::Button;
-use orrery_i18n::Lang;
+use orrery_i18n::{panels, story};
 use orrery_ui_model::intent::Intent;
 use orrery_view::clock::{SeekTo, StepSize};
 use orrery_view::format::instant;
@@ -80,7 +80,7 @@ fn item(
     let is_failure = step.is_failure();
     let time = instant(step.at);
     let content = step.content.clone();
-    let title = move || view! { <PlainText sentence=page.lang.get().step(&content)/> };
+    let title = move || view! { <PlainText sentence=story::step(&content, page.lang.get())/> };
     view! {
         <li
             class="walkthrough__step"
@@ -130,14 +130,14 @@ fn details(page: Page, step: &Step) -> AnyView {
     let requests = (total > 0).then(|| {
         view! {
             <details class="walkthrough__requests">
-                <summary>{lang.messages_count(total)}</summary>
+                <summary>{panels::messages_count(total).text(lang)}</summary>
                 <ol>{step.messages.iter().cloned().map(item).collect_view()}</ol>
-                {(more > 0).then(|| view! { <p>{lang.and_more(more)}</p> })}
+                {(more > 0).then(|| view! { <p>{panels::and_more(more).text(lang)}</p> })}
             </details>
         }
     });
     view! {
-        <p class="walkthrough__note"><PlainText sentence=lang.step_note(&step.content)/></p>
+        <p class="walkthrough__note"><PlainText sentence=story::step_note(&step.content, lang)/></p>
         <MatchedRules content=step.content.clone()/>
         {requests}
     }
@@ -176,13 +176,13 @@ pub fn WalkthroughFooter() -> impl IntoView {
                 disabled=Signal::derive(move || now.get().is_none())
                 on_click=move |_| go(true)
             >
-                {t(Lang::step_before)}
+                {t(&panels::STEP_BEFORE)}
             </Button>
             <Button
                 disabled=Signal::derive(at_end)
                 on_click=move |_| go(false)
             >
-                {t(Lang::step_next)}
+                {t(&panels::STEP_NEXT)}
                 <Icon name="right"/>
             </Button>
         </div>

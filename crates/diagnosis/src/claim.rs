@@ -40,19 +40,22 @@ pub(crate) fn diagnose(ctx: Context<'_>, claim: &Object) -> Option<Diagnosis> {
     } else if has_volume(ctx, &value) {
         ctx.diagnosis(texts::claim_binding())
     } else if class_name.is_empty() {
-        ctx.diagnosis(texts::no_class(name)).fix(ctx.lang.advice_no_class())
+        ctx.diagnosis(texts::no_class(name)).fix(orrery_i18n::dashboards::ADVICE_NO_CLASS[ctx.lang])
     } else if class.is_none() {
-        ctx.diagnosis(texts::class_missing(class_name)).fix(ctx.lang.advice_no_class())
+        ctx.diagnosis(texts::class_missing(class_name))
+            .fix(orrery_i18n::dashboards::ADVICE_NO_CLASS[ctx.lang])
     } else if provisioner == NO_PROVISIONER {
         ctx.diagnosis(texts::no_volume(name, class_name))
     } else if failure.is_some() {
-        ctx.diagnosis(texts::provisioning(name, provisioner)).fix(ctx.lang.advice_no_disk())
+        ctx.diagnosis(texts::provisioning(name, provisioner))
+            .fix(orrery_i18n::dashboards::ADVICE_NO_DISK[ctx.lang])
     } else if is_new && (has_driver || event.is_none())
         || volumes::waits_for_consumer(class.as_ref()) && !is_selected
     {
         ctx.diagnosis(texts::claim_binding())
     } else {
-        ctx.diagnosis(texts::no_driver(name, provisioner)).fix(ctx.lang.advice_no_provisioner())
+        ctx.diagnosis(texts::no_driver(name, provisioner))
+            .fix(orrery_i18n::dashboards::ADVICE_NO_PROVISIONER[ctx.lang])
     };
     let message = event.filter(|_| found.is_fault()).map_or("", |event| &event.message);
     Some(found.evidence(message))

@@ -21,11 +21,13 @@ pub struct FindingText {
 /// Describes a finding on `host`.
 pub fn describe(cluster: &Cluster, host: HostId, finding: &Finding, lang: Lang) -> FindingText {
     let machine = cluster.topology().name(host);
-    let (title, text) = lang.problem(text_key(finding.kind), &finding.program, machine);
+    let (title, text) =
+        orrery_i18n::machine::problem(text_key(finding.kind), &finding.program, machine, lang);
     let remedy = finding.location.as_ref().and_then(|(path, line)| {
         let name = format!("{machine}:{path}");
         let text = cluster.terminal().file(&name)?.to_string();
-        let label = lang.machine_go_to(path.rsplit('/').next()?, *line);
+        let label =
+            orrery_i18n::dashboards::machine_go_to(path.rsplit('/').next()?, *line).plain(lang);
         Some((label, Remedy::OpenFile { name, text, line: *line }))
     });
     let is_harmless = matches!(finding.kind, ProblemKind::IgnoredFlag | ProblemKind::NotJoined);

@@ -52,7 +52,9 @@ fn failed(ctx: Context<'_>, object: &Object, pod: &Pod) -> Option<Diagnosis> {
             let found = ctx.diagnosis(texts::evicted_memory(node));
             container::with_override(ctx, object, None, "memory", found)
         }
-        "Evicted" => ctx.diagnosis(texts::evicted_disk(node)).fix(ctx.lang.advice_full_disk()),
+        "Evicted" => ctx
+            .diagnosis(texts::evicted_disk(node))
+            .fix(orrery_i18n::dashboards::ADVICE_FULL_DISK[ctx.lang]),
         "DeadlineExceeded" => ctx.diagnosis(texts::deadline()),
         _ => ctx.diagnosis(texts::rejected(node, reason)),
     };
@@ -103,9 +105,9 @@ fn setup_fault(ctx: Context<'_>, object: &Object, pod: &Pod) -> Option<Diagnosis
         "FailedMount" if message.contains("CSI drivers") => {
             ctx.diagnosis(texts::no_csi_driver(volume, &pod.spec.node_name))
         }
-        "FailedAttachVolume" if message.contains("Multi-Attach") => {
-            ctx.diagnosis(texts::multi_attach(volume)).fix(ctx.lang.advice_attached())
-        }
+        "FailedAttachVolume" if message.contains("Multi-Attach") => ctx
+            .diagnosis(texts::multi_attach(volume))
+            .fix(orrery_i18n::dashboards::ADVICE_ATTACHED[ctx.lang]),
         "FailedMount" | "FailedAttachVolume" => ctx.diagnosis(texts::mount(volume)),
         "FailedCreatePodSandBox" => ctx.diagnosis(texts::sandbox(&pod.spec.node_name)),
         _ => return None,

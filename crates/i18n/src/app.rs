@@ -1,6 +1,6 @@
 //! Messages of the App view.
 
-use crate::{Lang, texts};
+use crate::texts;
 
 texts! {
     APP = "App", "앱";
@@ -133,9 +133,4 @@ texts! {
         "마지막 실패는 전원이 꺼진 `{node}`의 파드로 간 요청입니다.";
     began_at(name: &str) = "The latest failure began with a request to `{name}`.",
         "마지막 실패는 `{name}`{으로} 가는 요청에서 시작되었습니다.";
-}
-
-/// Returns the name of the view, for the lists that hold such a function for each view.
-pub fn title(lang: Lang) -> &'static str {
-    APP[lang]
 }

@@ -2,72 +2,54 @@
 
 use smol_str::SmolStr;
 
-use orrery_view::compare::{DiffMark, SubjectState};
+use orrery_view::compare::SubjectState;
 use orrery_view::node::Duty;
 
-use super::{Lang, messages};
-
-messages! {
-    compare_with = "Compare with", "비교 대상";
-    compare_title = "Branch comparison", "두 브랜치 비교";
-    compare_end = "End comparison", "비교 종료";
-    compare_pending = "Replaying the other branch up to this time.",
-        "다른 브랜치를 이 시점까지 재생하는 중입니다.";
-    compare_differences = "Differences", "차이점";
-    absent = "absent", "없음";
-    state_running = "running", "실행 중";
-
-    /// The number of differences at a given time.
-    compared(differing: usize, at: &str) =
-        match differing {
-            0 => format!("No differences at {at}."),
-            1 => format!("1 difference at {at}."),
-            _ => format!("{differing} differences at {at}."),
-        },
-        match differing {
-            0 => format!("{at}에는 두 브랜치가 같습니다."),
-            _ => format!("{at}에 차이가 {differing}개 있습니다."),
-        };
-    /// The time at which the branches diverged.
-    diverged_at(at: &str) = format!("Diverged at {at}"), format!("{at}에 분기");
-    /// The number of subjects that are the same on both branches.
-    compared_same(same: usize) =
-        match same {
-            1 => "1 other item is identical.".to_string(),
-            _ => format!("{same} other items are identical."),
-        },
-        format!("나머지 {same}개는 두 브랜치에서 같습니다.");
-}
+use crate::{Lang, Message, stage};
 
 crate::texts! {
+    WITH = "Compare with", "비교 대상";
+    TITLE = "Branch comparison", "두 브랜치 비교";
+    END = "End comparison", "비교 종료";
+    PENDING = "Replaying the other branch up to this time.",
+        "다른 브랜치를 이 시점까지 재생하는 중입니다.";
+    DIFFERENCES = "Differences", "차이점";
+    ABSENT = "absent", "없음";
+    STATE_RUNNING = "running", "실행 중";
+
+    no_differences(at: &str) = "No differences at {at}.", "{at}에는 두 브랜치가 같습니다.";
+    difference_count(count: usize, at: &str) =
+        "{count} difference{s} at {at}.", "{at}에 차이가 {count}개 있습니다.";
+    /// The time at which the branches diverged.
+    diverged_at(at: &str) = "Diverged at {at}", "{at}에 분기";
+    ONE_IDENTICAL = "1 other item is identical.", "나머지 1개는 두 브랜치에서 같습니다.";
+    identical(count: usize) = "{count} other items are identical.", "나머지 {count}개는 두 브랜치에서 같습니다.";
+
     some_workers(shown: usize) =
         "Only {shown} workers are drawn", "워커 노드 {shown}개만 표시";
 }
 
-#[doc(hidden)]
-impl Lang {
-    /// Returns the legend text of a difference marker.
-    pub const fn sign(self, diff_mark: DiffMark) -> &'static str {
-        match (self, diff_mark) {
-            (Self::En, DiffMark::OnlyHere) => "only on this branch",
-            (Self::En, DiffMark::Differs) => "differs on the other branch",
-            (Self::Ko, DiffMark::OnlyHere) => "이 브랜치에만 있음",
-            (Self::Ko, DiffMark::Differs) => "다른 브랜치와 상태가 다름",
-        }
-    }
+/// Returns the number of differences at a given time.
+pub fn compared(differing: usize, at: &str) -> Message {
+    if differing == 0 { no_differences(at) } else { difference_count(differing, at) }
+}
 
-    /// Returns the label of a subject's state on a branch.
-    pub fn state(self, state: &SubjectState) -> SmolStr {
-        let label = match state {
-            SubjectState::Status(text) => return text.clone(),
-            SubjectState::Role(role) => self.raft_role(*role),
-            SubjectState::Duty(Duty::Active) => self.duty_active(),
-            SubjectState::Duty(Duty::Standby) => self.duty_standby(),
-            SubjectState::Component(state) => self.component_state(*state),
-            SubjectState::Running => self.state_running(),
-            SubjectState::Down => self.part_down(),
-            SubjectState::Off => self.power_off(),
-        };
-        label.into()
-    }
+/// Returns the number of subjects that are the same on both branches.
+pub fn compared_same(same: usize) -> Message {
+    if same == 1 { ONE_IDENTICAL.into() } else { identical(same) }
+}
+
+/// Returns the label of a subject's state on a branch.
+pub fn state(state: &SubjectState, lang: Lang) -> SmolStr {
+    let label = match state {
+        SubjectState::Status(text) => return text.clone(),
+        SubjectState::Role(role) => stage::raft_role(*role)[lang],
+        SubjectState::Duty(Duty::Active) => stage::DUTY_ACTIVE[lang],
+        SubjectState::Duty(Duty::Standby) => stage::DUTY_STANDBY[lang],
+        SubjectState::Component(state) => stage::component_state(*state)[lang],
+        SubjectState::Running => STATE_RUNNING[lang],
+        SubjectState::Down => stage::PART_DOWN[lang],
+        SubjectState::Off => stage::POWER_OFF[lang],
+    };
+    label.into()
 }

@@ -25,24 +25,21 @@ crate::texts! {
     INTERRUPTED = "Canceled. Your cluster is unchanged.", "중단했습니다. 기존 클러스터는 그대로입니다.";
 }
 
-#[doc(hidden)]
-impl Lang {
-    /// Words an error or a warning from opening a document.
-    pub fn open_error(self, error: &OpenError) -> String {
-        let message = match error {
-            OpenError::Script(diagnostics) => return with_first_error(SCRIPT[self], diagnostics),
-            OpenError::Truncated(lines) => truncated(*lines),
-            OpenError::Damaged => DAMAGED.into(),
-            OpenError::NewerFormat(format) => newer_format(format),
-            OpenError::UnknownExample(name) => unknown_example(name),
-            OpenError::TooLong => TOO_LONG.into(),
-            OpenError::ReplayDiffers(version) => replay_differs(version),
-            OpenError::DrillMayDiffer(version) => drill_may_differ(version),
-            OpenError::InvalidCluster(reason) => invalid_cluster(reason),
-            OpenError::Interrupted => INTERRUPTED.into(),
-        };
-        message.text(self)
-    }
+/// Words an error or a warning from opening a document.
+pub fn open_error(error: &OpenError, lang: Lang) -> String {
+    let message = match error {
+        OpenError::Script(diagnostics) => return with_first_error(SCRIPT[lang], diagnostics),
+        OpenError::Truncated(lines) => truncated(*lines),
+        OpenError::Damaged => DAMAGED.into(),
+        OpenError::NewerFormat(format) => newer_format(format),
+        OpenError::UnknownExample(name) => unknown_example(name),
+        OpenError::TooLong => TOO_LONG.into(),
+        OpenError::ReplayDiffers(version) => replay_differs(version),
+        OpenError::DrillMayDiffer(version) => drill_may_differ(version),
+        OpenError::InvalidCluster(reason) => invalid_cluster(reason),
+        OpenError::Interrupted => INTERRUPTED.into(),
+    };
+    message.text(lang)
 }
 
 /// Appends the first diagnostic and its position to `summary`.

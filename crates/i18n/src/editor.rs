@@ -3,7 +3,7 @@
 use orrery_view::editor::Severity;
 use orrery_view::review::{Review, Verdict};
 
-use crate::Lang;
+use crate::{Lang, panels};
 
 crate::texts! {
     VALID_EXAMPLE = "Valid. Edit it, or paste your own.", "오류가 없습니다. 편집하거나 내 YAML을 붙여 넣으세요.";
@@ -52,11 +52,11 @@ pub fn summary(review: &Review, has_failed: bool, lang: Lang) -> String {
     let verdict: &str = match review.verdict {
         Verdict::Accepted if count > 0 => "",
         Verdict::Accepted if has_failed => LAST_APPLY_FAILED[lang],
-        Verdict::Accepted => lang.no_problems(),
+        Verdict::Accepted => panels::NO_PROBLEMS[lang],
         Verdict::Uncertain => UNCERTAIN[lang],
         Verdict::TooLarge => TOO_LARGE[lang],
         Verdict::NoServer => NO_SERVER[lang],
-        Verdict::Pending => lang.not_checked_yet(),
+        Verdict::Pending => panels::NOT_CHECKED_YET[lang],
         Verdict::NoObjects => NO_OBJECTS[lang],
         Verdict::Refused | Verdict::NotApplicable => "",
     };

@@ -1,9 +1,8 @@
 //! Localization: the page's messages in English and Korean.
 //!
-//! Every message has both texts side by side, so a missing translation does not compile. New ones
-//! are defined with `texts!`. Those that are methods of [`Lang`] are part of a released API: they
-//! stay, hidden from its documentation, and none is added. Kubernetes' own output is never
-//! translated: fields, commands, reasons and pod statuses.
+//! Every message is defined with `texts!`, which has both texts side by side, so a missing
+//! translation does not compile. Kubernetes' own output is never translated: fields, commands,
+//! reasons and pod statuses.
 //!
 //! Korean follows the glossary of the Kubernetes documentation (파드, 노드, 디플로이먼트, 컨트롤
 //! 플레인). Prose uses one spelling per kind; less common kinds stay in English. All sentences use
@@ -15,11 +14,10 @@ pub mod application;
 pub mod behavior;
 pub mod blocks;
 pub mod caption;
-mod chrome;
+pub mod chrome;
 pub mod compare;
-mod course;
-mod dashboards;
-mod deprecated;
+pub mod course;
+pub mod dashboards;
 pub mod diagnosis;
 pub mod dock;
 pub mod document;
@@ -32,43 +30,43 @@ pub mod inspector;
 pub mod josa;
 pub mod layout;
 pub mod machine;
-mod manifests;
+pub mod manifests;
 pub mod manual;
 pub mod map;
 mod message;
 #[cfg(test)]
 mod names_tests;
 pub mod network;
-mod operations;
+pub mod operations;
 pub mod overview;
-mod panels;
+pub mod panels;
 pub mod pictures;
 pub mod player;
 pub mod pod_card;
 pub mod pod_state;
-mod raft;
+pub mod raft;
 pub mod raft_labels;
 pub mod raft_steps;
 pub mod raft_terms;
-#[cfg(test)]
 mod released;
 pub mod repair;
 pub mod rules;
 pub mod sessions;
-mod share;
+pub mod share;
 pub mod shells;
-mod stage;
+pub mod stage;
 pub mod stored;
-mod story;
+pub mod story;
 pub mod stress;
 pub mod teaching;
-mod timebar;
+mod texts;
+pub mod timebar;
 pub mod traffic;
 pub mod usage;
-mod workspace;
+pub mod workspace;
 
-use message::{check_arguments, texts};
 use serde::{Deserialize, Serialize};
+use texts::texts;
 
 pub use machine::ProblemKind;
 pub use message::{Message, shorten};
@@ -181,37 +179,6 @@ pub const EDITOR_PHRASES: [Texts; 26] = [
     ["Esc, then Tab leaves the editor", "편집기에서 나가려면 Esc, Tab"],
 ];
 
-/// Defines released messages, as methods of `Lang`. `name = "English", "한국어";` is a literal,
-/// and `name(argument: Type) = English, Korean;` one of two expressions of type `String`.
-macro_rules! messages {
-    (@one $(#[$doc:meta])* $name:ident = $en:expr, $ko:expr) => {
-        $(#[$doc])*
-        pub const fn $name(self) -> &'static str {
-            match self {
-                Self::En => $en,
-                Self::Ko => $ko,
-            }
-        }
-    };
-    (@one $(#[$doc:meta])* $name:ident($($args:tt)+) = $en:expr, $ko:expr) => {
-        $(#[$doc])*
-        pub fn $name(self, $($args)+) -> String {
-            match self {
-                Self::En => $en,
-                Self::Ko => $ko,
-            }
-        }
-    };
-    ($($(#[$doc:meta])* $name:ident $(($($args:tt)+))? = $en:expr, $ko:expr;)*) => {
-        #[doc(hidden)]
-        impl $crate::Lang {
-            $($crate::messages!(@one $(#[$doc])* $name $(($($args)+))? = $en, $ko);)*
-        }
-    };
-}
-
-use messages;
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -229,11 +196,11 @@ mod tests {
 
     #[test]
     fn english_counts_of_one_are_singular() {
-        assert_eq!(Lang::En.raft_summary(1, 1), "1 member, quorum 1");
-        assert_eq!(Lang::En.raft_summary(3, 2), "3 members, quorum 2");
-        assert_eq!(Lang::En.ready_of(0, 1), "0 of 1 pod ready");
-        assert_eq!(Lang::En.record_rows(1), "1 row");
-        assert_eq!(Lang::En.map_title(1, 1, 0), "1 master, 1 worker, 0 pods");
+        assert_eq!(crate::raft::summary(1, 1).text(Lang::En), "1 member, quorum 1");
+        assert_eq!(crate::raft::summary(3, 2).text(Lang::En), "3 members, quorum 2");
+        assert_eq!(crate::timebar::ready_of(0, 1).text(Lang::En), "0 of 1 pod ready");
+        assert_eq!(crate::panels::record_rows(1).text(Lang::En), "1 row");
+        assert_eq!(crate::stage::map_title(1, 1, 0).text(Lang::En), "1 master, 1 worker, 0 pods");
     }
 
     #[test]

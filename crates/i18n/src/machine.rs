@@ -66,29 +66,26 @@ crate::texts! {
         "오류는 아니지만 여기서는 효과가 없습니다.";
 }
 
-#[doc(hidden)]
-impl Lang {
-    /// Returns the title and explanation of a problem with `program` on `host`.
-    pub fn problem(
-        self,
-        problem: ProblemKind,
-        program: &str,
-        host: &str,
-    ) -> (String, &'static str) {
-        let (title, text) = match problem {
-            ProblemKind::NotJoined => (not_joined(host), NOT_JOINED),
-            ProblemKind::Stopped => (stopped(program, host), STOPPED),
-            ProblemKind::StartupFailure => (startup_failure(program, host), STARTUP_FAILURE),
-            ProblemKind::InvalidManifest => (invalid_manifest(program, host), INVALID_MANIFEST),
-            ProblemKind::NoManifest => (no_manifest(program, host), NO_MANIFEST),
-            ProblemKind::WrongServer => (wrong_server(program, host), WRONG_SERVER),
-            ProblemKind::ExpiredCertificate => {
-                (expired_certificate(program, host), EXPIRED_CERTIFICATE)
-            }
-            ProblemKind::NoNetwork => (no_network(host), NO_NETWORK),
-            ProblemKind::DiskPressure => (disk_pressure(host), DISK_PRESSURE),
-            ProblemKind::IgnoredFlag => (ignored_flag(program, host), IGNORED_FLAG),
-        };
-        (title.text(self), text[self])
-    }
+/// Returns the title and explanation of a problem with `program` on `host`.
+pub fn problem(
+    problem: ProblemKind,
+    program: &str,
+    host: &str,
+    lang: Lang,
+) -> (String, &'static str) {
+    let (title, text) = match problem {
+        ProblemKind::NotJoined => (not_joined(host), NOT_JOINED),
+        ProblemKind::Stopped => (stopped(program, host), STOPPED),
+        ProblemKind::StartupFailure => (startup_failure(program, host), STARTUP_FAILURE),
+        ProblemKind::InvalidManifest => (invalid_manifest(program, host), INVALID_MANIFEST),
+        ProblemKind::NoManifest => (no_manifest(program, host), NO_MANIFEST),
+        ProblemKind::WrongServer => (wrong_server(program, host), WRONG_SERVER),
+        ProblemKind::ExpiredCertificate => {
+            (expired_certificate(program, host), EXPIRED_CERTIFICATE)
+        }
+        ProblemKind::NoNetwork => (no_network(host), NO_NETWORK),
+        ProblemKind::DiskPressure => (disk_pressure(host), DISK_PRESSURE),
+        ProblemKind::IgnoredFlag => (ignored_flag(program, host), IGNORED_FLAG),
+    };
+    (title.text(lang), text[lang])
 }

@@ -1,15 +1,13 @@
 //! Messages for downloading manifests and for correcting pasted ones.
 
-use super::messages;
-
-messages! {
-    download_title = "Download this file?", "이 파일을 다운로드할까요?";
-    download_from = "Your browser will contact this host on the real internet:",
+crate::texts! {
+    DOWNLOAD_TITLE = "Download this file?", "이 파일을 다운로드할까요?";
+    DOWNLOAD_FROM = "Your browser will contact this host on the real internet:",
         "브라우저가 실제 인터넷의 다음 호스트에 접속합니다.";
-    download_note =
+    DOWNLOAD_NOTE =
         "It sends no cookies or referrer. The file becomes part of this session and of links \
          that you share.",
         "쿠키와 리퍼러는 보내지 않습니다. 받은 파일은 이 세션과 공유 링크에 포함됩니다.";
-    download_confirm = "Download", "다운로드";
-    downloading = "Downloading…", "다운로드 중…";
+    DOWNLOAD_CONFIRM = "Download", "다운로드";
+    DOWNLOADING = "Downloading…", "다운로드 중…";
 }

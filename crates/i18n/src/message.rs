@@ -1,8 +1,9 @@
-//! Messages with named arguments: the macro that defines them, and the one formatter.
+//! Messages with named arguments, and their one formatter.
 //!
-//! In a template, `{pod}` is an argument, `{이}` is a Korean particle in the form that fits the
-//! preceding word, and backticks enclose a name or a command. A `format!` for each message would
-//! add its own code to the download.
+//! In a template, `{pod}` is an argument, `{s}` ends an English plural unless the preceding
+//! argument is 1, `{이}` is a Korean particle in the form that fits the preceding word, and
+//! backticks enclose a name or a command. A `format!` for each message would add its own code to
+//! the download.
 //!
 //! Invariant: a message compiles only if each language uses exactly the declared arguments.
 
@@ -18,6 +19,7 @@ use crate::{Lang, Texts};
 
 /// The most characters that a brief message shows of an argument.
 const ARGUMENT_MAX: usize = 160;
+const PLURAL: &str = "s";
 const PARTICLES: [(&str, Josa); 5] = [
     ("은", Josa::Topic),
     ("이", Josa::Subject),
@@ -48,6 +50,13 @@ impl Message {
     /// Returns the text with every argument in full.
     pub fn text(&self, lang: Lang) -> String {
         self.format(lang, usize::MAX)
+    }
+
+    /// Returns the text for a place without markup, in which an argument keeps its backticks.
+    pub fn plain(&self, lang: Lang) -> String {
+        let mut out = String::new();
+        self.fill(self.templates[lang], &mut out, &str::to_owned);
+        out
     }
 
     /// Returns the text for a panel of the page, in which a long argument ends in `…`.
@@ -96,11 +105,16 @@ impl Message {
     fn fill(&self, template: &str, out: &mut String, show: &dyn Fn(&str) -> String) {
         let mut parts = template.split('{');
         *out += parts.next().unwrap_or_default();
+        let mut is_singular = false;
         for part in parts {
             let (name, rest) = part.split_once('}').unwrap_or(("", part));
             let mut arguments = self.names.split(' ').zip(&self.values);
             if let Some((_, value)) = arguments.find(|it| it.0 == name) {
+                is_singular = value == "1";
                 *out += &show(value);
+                *out += rest;
+            } else if name == PLURAL {
+                *out += if is_singular { "" } else { PLURAL };
                 *out += rest;
             } else if let Some((_, particle)) = PARTICLES.iter().find(|it| it.0 == name) {
                 let form = particle.after(out);
@@ -136,7 +150,7 @@ pub(crate) const fn uses_exactly(mut templates: &[&str], names: &[&str]) -> bool
         let mut bytes = template.as_bytes();
         while let [byte, rest @ ..] = bytes {
             bytes = rest;
-            if *byte != b'{' || starts_with_particle(rest) {
+            if *byte != b'{' || starts_with_particle(rest) || starts_with_name(rest, PLURAL) {
                 continue;
             }
             let mut at = 0;
@@ -168,37 +182,6 @@ const fn starts_with_name(text: &[u8], name: &str) -> bool {
     at == name.len() && at < text.len() && text[at] == b'}'
 }
 
-/// Fails the build unless the templates of each language use exactly the message's arguments.
-macro_rules! check_arguments {
-    ($name:ident($($arg:ident),*), $en:expr, $ko:expr) => {
-        const _: () = assert!(
-            $crate::message::uses_exactly(&$en, &[$(stringify!($arg)),*])
-                && $crate::message::uses_exactly(&$ko, &[$(stringify!($arg)),*]),
-            concat!("the placeholders of `", stringify!($name), "` differ from its arguments"),
-        );
-    };
-}
-
-/// Defines messages. `NAME = "English", "한국어";` is a constant of type [`Texts`], and
-/// `name(pod: &str) = "{pod} runs", "{pod} 실행 중";` a function that returns a [`Message`].
-macro_rules! texts {
-    (@one $name:ident = $en:literal, $ko:literal) => {
-        $crate::check_arguments!($name(), [$en], [$ko]);
-        pub const $name: $crate::Texts = [$en, $ko];
-    };
-    (@one $name:ident($($arg:ident: $ty:ty),+) = $en:literal, $ko:literal) => {
-        $crate::check_arguments!($name($($arg),+), [$en], [$ko]);
-        pub fn $name($($arg: $ty),+) -> $crate::Message {
-            $crate::Message::new(&[$en, $ko], concat!($(stringify!($arg), " "),+), &[$(&$arg),+])
-        }
-    };
-    ($($name:ident $(($($args:tt)+))? = $en:literal, $ko:literal;)*) => {
-        $($crate::texts!(@one $name $(($($args)+))? = $en, $ko);)*
-    };
-}
-
-pub(crate) use {check_arguments, texts};
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -212,6 +195,7 @@ mod tests {
     fn particles_fit_their_arguments_and_arguments_stay_text() {
         assert_eq!(calls("web", "api").text(Lang::Ko), "api를 `web`이 호출");
         assert_eq!(calls("{server}`", "b").text(Lang::En), "`{server}'` calls b");
+        assert_eq!(calls("{server}`", "b").plain(Lang::En), "`{server}`` calls b");
     }
 
     #[test]

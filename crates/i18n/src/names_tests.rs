@@ -1,8 +1,7 @@
 //! Tests that each action has one name in each language, on the page and in the lessons.
 
+use std::fs;
 use std::path::Path;
-
-use crate::released::read_all;
 
 /// The name of each action, and the names that it must not have.
 const NAMES: [(&str, &[&str]); 18] = [
@@ -25,6 +24,14 @@ const NAMES: [(&str, &[&str]); 18] = [
     ("상세", &["상세 정보"]),
     ("Skip", &["Skip ahead"]),
 ];
+
+/// Returns the text of all files below a folder.
+fn read_all(path: &Path) -> String {
+    match fs::read_dir(path) {
+        Ok(entries) => entries.map(|it| read_all(&it.unwrap().path())).collect(),
+        Err(_) => String::from_utf8_lossy(&fs::read(path).unwrap()).into_owned(),
+    }
+}
 
 #[test]
 fn no_text_has_a_second_name_for_an_action() {

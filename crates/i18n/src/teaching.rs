@@ -2,7 +2,7 @@
 
 use orrery_view::grading::{Grade, GradeError, TaskState};
 
-use crate::{Lang, Message};
+use crate::{Lang, Message, course};
 
 crate::texts! {
     CHECK = "Check", "검사";
@@ -106,10 +106,10 @@ crate::texts! {
 pub fn grade(grade: &Grade, lang: Lang) -> String {
     match grade.state {
         TaskState::NotReached => NOT_REACHED[lang].to_owned(),
-        TaskState::Shown => lang.outcome_shown().to_owned(),
+        TaskState::Shown => course::OUTCOME_SHOWN[lang].to_owned(),
         TaskState::Unsolved if grade.percent == 0 => NOT_SOLVED[lang].to_owned(),
         TaskState::Unsolved => partly_solved(grade.percent).text(lang),
-        TaskState::Solved => lang.outcome_solved().to_owned(),
+        TaskState::Solved => course::OUTCOME_SOLVED[lang].to_owned(),
     }
 }
 

@@ -2,64 +2,56 @@
 
 use orrery_view::traffic::failure::{Party, seconds};
 
-use super::{Lang, counted, messages};
-
-messages! {
-    users = "Users", "사용자 요청";
-    users_target = "Send requests to", "요청 대상";
-    users_need_service = "Create a Service and send requests to", "서비스를 만들고 요청 보내기";
-    users_connections = "Connections", "연결 방식";
-    new_connections = "New connections", "매번 새 연결";
-    keep_alive = "Keep-alive", "Keep-alive";
-    answered = "answered", "성공";
-    failed = "failed", "실패";
-    show_last_failure = "Show the latest failure", "마지막 실패 보기";
-    previous_failure = "Previous failure", "이전 실패";
-    next_failure = "Next failure", "다음 실패";
-    no_etcd_leader = "no leader", "리더 없음";
-    rules_in_sync = "in sync", "반영됨";
-    rules_differ = "stale", "반영 전";
-    in_endpoints = "In endpoints", "엔드포인트 포함";
-    out_of_endpoints = "Out of endpoints", "엔드포인트 제외";
-    revision_old = "old", "이전";
-    revision_new = "new", "신규";
-    lane_failures = "Failures", "실패";
-    failure_pending = "Replaying the moments around this request.",
-        "이 요청의 앞뒤를 다시 재생하는 중입니다.";
-    failure_fix = "The fix", "해결 방법";
-    change_assumption = "Change", "바꾸기";
-    pod_deleted_at_zero = "0 s is the deletion of the pod.", "0초는 파드를 삭제한 시점입니다.";
-    replay_note = "The replay has the change from the start and keeps the seed. This run stays as a branch.",
-        "처음부터 이 변경을 넣고 같은 시드로 다시 재생합니다. 지금의 실행은 브랜치로 남습니다.";
-
-    requests_per_second(rate: u32) =
-        format!("{}/s", counted(rate.into(), "request")), format!("초당 {rate}건");
-    ready_endpoints(count: usize) =
-        counted(count as u64, "ready endpoint"), format!("준비된 엔드포인트 {count}개");
-    rules_on(node: &str) = format!("Rules on {node}"), format!("{node}의 규칙");
-    pods_without_node(count: usize) =
-        format!("{} without a node", counted(count as u64, "pod")),
-        format!("노드가 없는 파드 {count}개");
-    pod_answered(count: &str) = format!("{count} answered"), format!("{count}건 응답");
-    revision_number(number: u64) = format!("revision {number}"), format!("리비전 {number}");
-    request_number(number: u64) = format!("Request {number}"), format!("요청 {number}");
-    /// A time in a diagram.
-    offset(millis: i32) =
-        format!("{}{} s", if millis > 0 { "+" } else { "" }, seconds(millis)),
-        format!("{}{}초", if millis > 0 { "+" } else { "" }, seconds(millis));
-    this_request(at: &str) = format!("this request, {at}"), format!("이 요청, {at}");
-    failing_for(millis: i32) =
-        format!("For {} s, the rules led to a pod that could not answer.", seconds(millis)),
-        format!("{}초 동안 응답할 수 없는 파드로 요청이 갔습니다.", seconds(millis));
-    no_endpoints_for(millis: i32) =
-        format!("For {} s, the rules had no pod to send to.", seconds(millis)),
-        format!("{}초 동안 규칙에 요청을 보낼 파드가 없었습니다.", seconds(millis));
-    replayed(before: u64, after: u64) =
-        format!("Replayed with the change on a new branch. Failed requests: {after}, and {before} without it."),
-        format!("변경을 넣고 새 브랜치에서 다시 재생했습니다. 실패한 요청은 {after}건이며, 변경 전에는 {before}건이었습니다.");
-}
+use crate::{Lang, Texts};
 
 crate::texts! {
+    USERS = "Users", "사용자 요청";
+    USERS_TARGET = "Send requests to", "요청 대상";
+    USERS_NEED_SERVICE = "Create a Service and send requests to", "서비스를 만들고 요청 보내기";
+    USERS_CONNECTIONS = "Connections", "연결 방식";
+    NEW_CONNECTIONS = "New connections", "매번 새 연결";
+    KEEP_ALIVE = "Keep-alive", "Keep-alive";
+    ANSWERED = "answered", "성공";
+    FAILED = "failed", "실패";
+    SHOW_LAST_FAILURE = "Show the latest failure", "마지막 실패 보기";
+    PREVIOUS_FAILURE = "Previous failure", "이전 실패";
+    NEXT_FAILURE = "Next failure", "다음 실패";
+    NO_ETCD_LEADER = "no leader", "리더 없음";
+    RULES_IN_SYNC = "in sync", "반영됨";
+    RULES_DIFFER = "stale", "반영 전";
+    IN_ENDPOINTS = "In endpoints", "엔드포인트 포함";
+    OUT_OF_ENDPOINTS = "Out of endpoints", "엔드포인트 제외";
+    REVISION_OLD = "old", "이전";
+    REVISION_NEW = "new", "신규";
+    LANE_FAILURES = "Failures", "실패";
+    FAILURE_PENDING = "Replaying the moments around this request.",
+        "이 요청의 앞뒤를 다시 재생하는 중입니다.";
+    FAILURE_FIX = "The fix", "해결 방법";
+    CHANGE_ASSUMPTION = "Change", "바꾸기";
+    POD_DELETED_AT_ZERO = "0 s is the deletion of the pod.", "0초는 파드를 삭제한 시점입니다.";
+    REPLAY_NOTE = "The replay has the change from the start and keeps the seed. This run stays as a branch.",
+        "처음부터 이 변경을 넣고 같은 시드로 다시 재생합니다. 지금의 실행은 브랜치로 남습니다.";
+
+    requests_per_second(rate: u32) = "{rate} request{s}/s", "초당 {rate}건";
+    ready_endpoints(count: usize) = "{count} ready endpoint{s}", "준비된 엔드포인트 {count}개";
+    rules_on(node: &str) = "Rules on {node}", "{node}의 규칙";
+    pods_without_node(count: usize) = "{count} pod{s} without a node", "노드가 없는 파드 {count}개";
+    pod_answered(count: &str) = "{count} answered", "{count}건 응답";
+    revision_number(number: u64) = "revision {number}", "리비전 {number}";
+    request_number(number: u64) = "Request {number}", "요청 {number}";
+    /// A time in a diagram.
+    offset(millis: i32 as signed_seconds) = "{millis} s", "{millis}초";
+    this_request(at: &str) = "this request, {at}", "이 요청, {at}";
+    failing_for(millis: i32 as seconds) =
+        "For {millis} s, the rules led to a pod that could not answer.",
+        "{millis}초 동안 응답할 수 없는 파드로 요청이 갔습니다.";
+    no_endpoints_for(millis: i32 as seconds) =
+        "For {millis} s, the rules had no pod to send to.",
+        "{millis}초 동안 규칙에 요청을 보낼 파드가 없었습니다.";
+    replayed(before: u64, after: u64) =
+        "Replayed with the change on a new branch. Failed requests: {after}, and {before} without it.",
+        "변경을 넣고 새 브랜치에서 다시 재생했습니다. 실패한 요청은 {after}건이며, 변경 전에는 {before}건이었습니다.";
+
     DEGRADED = "degraded", "일부 실패";
     SHOW_DEGRADED = "Show which optional call failed", "실패한 선택 호출 보기";
     HOPS = "The request and the calls that it caused", "요청과 그에 따른 호출";
@@ -116,35 +108,36 @@ crate::texts! {
         "목표를 넘기려면 `orrery.sim/request-cpu`를 높이세요.";
 }
 
-/// Returns the title of the rules of a node, whose name is empty if it stands in for the users.
-pub fn rules_title(lang: Lang, node: &str) -> String {
-    if node.is_empty() { (*lang.pick(&PROXY_RULES)).to_owned() } else { lang.rules_on(node) }
+fn signed_seconds(millis: i32) -> String {
+    let sign = if millis > 0 { "+" } else { "" };
+    [sign, &seconds(millis)].concat()
 }
 
-#[doc(hidden)]
-impl Lang {
-    /// Returns the title of a lane in a failure's diagram.
-    pub fn party(self, party: &Party) -> String {
-        match party {
-            Party::Pod => (*self.pick(&["Pod", "파드"])).to_owned(),
-            Party::EndpointSlice => "EndpointSlice".to_owned(),
-            Party::Rules(node) => rules_title(self, node),
-        }
-    }
+/// Returns the title of the rules of a node, whose name is empty if it stands in for the users.
+pub fn rules_title(lang: Lang, node: &str) -> String {
+    if node.is_empty() { (*lang.pick(&PROXY_RULES)).to_owned() } else { rules_on(node).plain(lang) }
+}
 
-    /// Returns the state of a lane in a failure's diagram, which is about one pod or about any.
-    pub fn party_state(self, party: &Party, is_on: bool, has_pod: bool) -> &'static str {
-        let texts = match (party, is_on, has_pod) {
-            (Party::Pod, true, _) => ["serving", "응답"],
-            (Party::Pod, false, _) => ["not serving", "응답 불가"],
-            (Party::EndpointSlice, true, _) => ["ready", "준비됨"],
-            (Party::EndpointSlice, false, true) => ["not ready", "준비 안 됨"],
-            (Party::EndpointSlice, false, false) => ["no pod ready", "준비된 파드 없음"],
-            (Party::Rules(_), true, true) => ["send to this pod", "이 파드로 전달"],
-            (Party::Rules(_), true, false) => ["send", "전달"],
-            (Party::Rules(_), false, true) => ["left out", "제외"],
-            (Party::Rules(_), false, false) => ["no pod", "파드 없음"],
-        };
-        texts[self as usize]
+/// Returns the title of a lane in a failure's diagram.
+pub fn party(party: &Party, lang: Lang) -> String {
+    match party {
+        Party::Pod => (*lang.pick(&["Pod", "파드"])).to_owned(),
+        Party::EndpointSlice => "EndpointSlice".to_owned(),
+        Party::Rules(node) => rules_title(lang, node),
+    }
+}
+
+/// Returns the state of a lane in a failure's diagram, which is about one pod or about any.
+pub const fn party_state(party: &Party, is_on: bool, has_pod: bool) -> Texts {
+    match (party, is_on, has_pod) {
+        (Party::Pod, true, _) => ["serving", "응답"],
+        (Party::Pod, false, _) => ["not serving", "응답 불가"],
+        (Party::EndpointSlice, true, _) => ["ready", "준비됨"],
+        (Party::EndpointSlice, false, true) => ["not ready", "준비 안 됨"],
+        (Party::EndpointSlice, false, false) => ["no pod ready", "준비된 파드 없음"],
+        (Party::Rules(_), true, true) => ["send to this pod", "이 파드로 전달"],
+        (Party::Rules(_), true, false) => ["send", "전달"],
+        (Party::Rules(_), false, true) => ["left out", "제외"],
+        (Party::Rules(_), false, false) => ["no pod", "파드 없음"],
     }
 }

@@ -7,7 +7,7 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 
 use orrery_cluster::{BranchId, IssuedCommand, Record, Session};
-use orrery_i18n::Lang;
+use orrery_i18n::{Lang, story};
 use orrery_sim::RecordId;
 use orrery_timeline::Timeline;
 use orrery_view::story::plain;
@@ -73,7 +73,7 @@ impl ActivityLog {
                 && (!needs_rendering(filter) || {
                     let view = describe_in_hindsight(record, session);
                     // The search matches the text in either language.
-                    let render = |lang: Lang| plain(&lang.event(&view.event));
+                    let render = |lang: Lang| plain(&story::event(&view.event, lang));
                     let text = [render(Lang::En), render(Lang::Ko)].join("\n");
                     filter.admits(kind, view.location.as_ref(), &text)
                 });

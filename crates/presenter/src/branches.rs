@@ -3,7 +3,7 @@
 use smol_str::{SmolStr, ToSmolStr, format_smolstr};
 
 use orrery_cluster::{Branch, Command, Session, Topology};
-use orrery_i18n::in_each;
+use orrery_i18n::{in_each, story};
 use orrery_sim::Duration;
 use orrery_view::Bilingual;
 use orrery_view::clock::{BranchId, BranchView};
@@ -43,7 +43,7 @@ fn change(command: &Command, topology: &Topology) -> Bilingual<SmolStr> {
         return [summary(line), summary(line)];
     }
     let event = command_event(command, topology);
-    in_each(|lang| plain(&lang.event(&event)).trim_start_matches("You ").into())
+    in_each(|lang| plain(&story::event(&event, lang)).trim_start_matches("You ").into())
 }
 
 /// Shortens a command line to its verb and its operands.

@@ -2,7 +2,7 @@
 
 use smol_str::SmolStr;
 
-use orrery_i18n::Lang;
+use orrery_i18n::{Lang, compare, stage};
 use orrery_view::node::{ComponentState, Duty, MasterView, NodeComponents, RaftRole};
 use orrery_view::subject::Part;
 
@@ -42,8 +42,8 @@ impl PartStatus {
     /// Returns the status of a master's component.
     pub fn of_master(master: &MasterView, part: Part, lang: Lang) -> Self {
         let duty = |duty: Duty| match duty {
-            Duty::Active => (lang.duty_active(), Tone::Active),
-            Duty::Standby => (lang.duty_standby(), Tone::Standby),
+            Duty::Active => (stage::DUTY_ACTIVE[lang], Tone::Active),
+            Duty::Standby => (stage::DUTY_STANDBY[lang], Tone::Standby),
         };
         let running = match part {
             Part::Etcd => master.etcd.as_ref().map(|etcd| {
@@ -52,13 +52,15 @@ impl PartStatus {
                     RaftRole::Follower => Tone::Plain,
                     RaftRole::PreCandidate | RaftRole::Candidate => Tone::Impaired,
                 };
-                (lang.raft_role(etcd.role), tone)
+                (stage::raft_role(etcd.role)[lang], tone)
             }),
-            Part::Apiserver => master.apiserver.map(|_| (lang.state_running(), Tone::Plain)),
+            Part::Apiserver => {
+                master.apiserver.map(|_| (compare::STATE_RUNNING[lang], Tone::Plain))
+            }
             Part::Scheduler => master.scheduler.map(duty),
             _ => master.controllers.map(duty),
         };
-        let (state, tone) = running.unwrap_or((lang.part_down(), Tone::Down));
+        let (state, tone) = running.unwrap_or((stage::PART_DOWN[lang], Tone::Down));
         Self { name: SmolStr::new_static(part.short()), state, tone }
     }
 
@@ -73,6 +75,6 @@ impl PartStatus {
             }
             ComponentState::Stopped | ComponentState::Failed | ComponentState::NoPod => Tone::Down,
         };
-        Self { name: components.name(part), state: lang.component_state(state), tone }
+        Self { name: components.name(part), state: stage::component_state(state)[lang], tone }
     }
 }

@@ -2,7 +2,7 @@
 //!
 //! Invariant: each listed pane is in view, or one tab away.
 
-use orrery_i18n::{Lang, embed as texts, layout};
+use orrery_i18n::{Texts, chrome, embed as texts, layout, raft, share};
 use orrery_view::embed::Pane;
 
 /// The width from which the editor or Details stands beside the picture.
@@ -58,18 +58,18 @@ impl Arrangement {
 }
 
 /// Returns a pane's name, for its tab and for Share.
-pub fn title(pane: Pane) -> fn(Lang) -> &'static str {
+pub fn title(pane: Pane) -> &'static Texts {
     match pane {
-        Pane::App => orrery_i18n::app::title,
-        Pane::Placement => Lang::panel_stage,
-        Pane::Network => |lang| texts::SERVICE[lang],
-        Pane::Raft => Lang::view_raft,
-        Pane::Objects => Lang::view_objects,
-        Pane::Yaml => |lang| layout::EDITOR[lang],
-        Pane::Terminal => Lang::panel_terminal,
-        Pane::Activity => Lang::panel_record,
-        Pane::Inspector => |lang| layout::DETAILS[lang],
-        Pane::Time => Lang::share_time,
+        Pane::App => &orrery_i18n::app::APP,
+        Pane::Placement => &chrome::PANEL_STAGE,
+        Pane::Network => &texts::SERVICE,
+        Pane::Raft => &raft::VIEW_RAFT,
+        Pane::Objects => &chrome::VIEW_OBJECTS,
+        Pane::Yaml => &layout::EDITOR,
+        Pane::Terminal => &chrome::PANEL_TERMINAL,
+        Pane::Activity => &chrome::PANEL_RECORD,
+        Pane::Inspector => &layout::DETAILS,
+        Pane::Time => &share::TIME,
     }
 }
 

@@ -3,7 +3,7 @@
 use smol_str::SmolStr;
 
 use crate::actions::{MenuAction, MenuItem, power_item, process_action};
-use orrery_i18n::Lang;
+use orrery_i18n::{Lang, operations, stage};
 use orrery_view::node::WorkerView;
 use orrery_view::object::ObjectView;
 use orrery_view::picture::Picture;
@@ -64,17 +64,17 @@ pub(crate) fn of_workload(object: &ObjectView, lang: Lang) -> Vec<MenuItem> {
     if object.can_scale() {
         let act =
             MenuAction::AskReplicas(id.clone(), object.ready.map_or(0, |(_, desired)| desired));
-        items.push(MenuItem { act, ..item(lang.action_scale(), "scale", " --replicas=…") });
+        items.push(MenuItem { act, ..item(stage::ACTION_SCALE[lang], "scale", " --replicas=…") });
     }
     if let Some((container, _)) = object.containers.first() {
         let act = MenuAction::AskImages(id.clone(), object.containers.clone());
         items.extend([
             MenuItem {
                 act,
-                ..item(lang.action_set_image(), "set image", &format!(" {container}=…"))
+                ..item(operations::ACTION_SET_IMAGE[lang], "set image", &format!(" {container}=…"))
             },
-            item(lang.action_rollout_undo(), "rollout undo", ""),
-            item(lang.action_rollout_restart(), "rollout restart", ""),
+            item(operations::ACTION_ROLLOUT_UNDO[lang], "rollout undo", ""),
+            item(operations::ACTION_ROLLOUT_RESTART[lang], "rollout restart", ""),
         ]);
     }
     items
@@ -83,10 +83,12 @@ pub(crate) fn of_workload(object: &ObjectView, lang: Lang) -> Vec<MenuItem> {
 pub(crate) fn of_node(node: &WorkerView, lang: Lang) -> Vec<MenuItem> {
     let name = &node.name;
     let cordon = match node.cordoned {
-        true => MenuItem::run(lang.action_uncordon(), format!("kubectl uncordon {name}")),
-        false => MenuItem::run(lang.action_cordon(), format!("kubectl cordon {name}")),
+        true => {
+            MenuItem::run(operations::ACTION_UNCORDON[lang], format!("kubectl uncordon {name}"))
+        }
+        false => MenuItem::run(operations::ACTION_CORDON[lang], format!("kubectl cordon {name}")),
     };
-    vec![cordon, MenuItem::run(lang.action_drain(), drain_command(name))]
+    vec![cordon, MenuItem::run(operations::ACTION_DRAIN[lang], drain_command(name))]
 }
 
 pub(crate) fn drain_command(node: &str) -> String {

@@ -5,7 +5,7 @@
 
 use std::fmt::Write as _;
 
-use orrery_i18n::Lang;
+use orrery_i18n::{Lang, overview, stage};
 use orrery_view::geometry::label::host_name;
 use orrery_view::overview::grid::{Grid, Placement};
 use orrery_view::overview::{Cell, Overview, PodState, Zone};
@@ -128,18 +128,22 @@ pub fn legend(overview: &Overview, lang: Lang) -> Vec<LegendEntry> {
     for state in PodState::ALL.into_iter().filter(|state| totals.count(*state) > 0) {
         if palette.slot.is_some() || state == PodState::Failing {
             let shape = if is_drawn(state) { "square" } else { "none" };
-            let pods = lang.pods_grouped(totals.count(state));
-            add(shape, palette.color(state), format!("{pods} {}", lang.pod_state(state, has_old)));
+            let pods = overview::pods_grouped(totals.count(state)).text(lang);
+            add(
+                shape,
+                palette.color(state),
+                format!("{pods} {}", overview::pod_state(state, has_old)[lang]),
+            );
         }
     }
     let nodes = [
-        ("hollow", "--ink-3", lang.nodes_off(), totals.off),
-        ("slash", "--ink-3", lang.cordoned(), totals.cordoned),
+        ("hollow", "--ink-3", overview::NODES_OFF[lang], totals.off),
+        ("slash", "--ink-3", stage::CORDONED[lang], totals.cordoned),
         ("diamond", "--lost", "NotReady", totals.not_ready - totals.evicted),
-        ("hollow-diamond", "--lost", lang.nodes_evicted(), totals.evicted),
+        ("hollow-diamond", "--lost", overview::NODES_EVICTED[lang], totals.evicted),
     ];
     for (shape, color, label, count) in nodes.into_iter().filter(|entry| entry.3 > 0) {
-        add(shape, (color.to_owned(), 1.0), lang.nodes_in_state(count, label));
+        add(shape, (color.to_owned(), 1.0), overview::nodes_in_state(count, label).plain(lang));
     }
     entries
 }
@@ -168,7 +172,7 @@ impl ZoneDrawing {
         }
         let x = placement.cells.first().map_or(0, |(_, x, _)| *x);
         for &(group, count, top) in &placement.groups {
-            let text = lang.node_group(group, count);
+            let text = overview::node_group(group, count, lang);
             drawing.labels.push(Label { text, x, y: top - 5, color: "--ink-3" });
         }
         drawing.layers.retain(|layer| !layer.rects.is_empty() || !layer.path.is_empty());

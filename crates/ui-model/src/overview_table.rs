@@ -2,7 +2,7 @@
 
 use smol_str::SmolStr;
 
-use orrery_i18n::Lang;
+use orrery_i18n::{Lang, dashboards, overview, stage};
 use orrery_view::format::grouped;
 use orrery_view::overview::{Cell, Overview, PodCounts, PodState, Zone};
 
@@ -40,7 +40,7 @@ impl Table {
         let row = |key: &SmolStr, mut cells: Vec<String>, fullness: u32, pods: PodCounts| {
             cells.push(format!("{fullness}%"));
             cells.extend(states.iter().map(|state| grouped(pods[*state as usize])));
-            TableRow { key: key.clone(), name: lang.zone_name(key).to_owned(), cells }
+            TableRow { key: key.clone(), name: overview::zone_name(key, lang).to_owned(), cells }
         };
         let only = overview.zones.first().filter(|_| overview.zones.len() == 1);
         let mut table = Self::default();
@@ -49,28 +49,37 @@ impl Table {
             let first = if first < cells.len() { first } else { 0 };
             let end = cells.len().min(first + PAGE);
             let node = |cell: &&Cell| {
-                let off =
-                    if cell.is_off { format!(", {}", lang.power_off()) } else { String::new() };
+                let off = if cell.is_off {
+                    format!(", {}", stage::POWER_OFF[lang])
+                } else {
+                    String::new()
+                };
                 row(&cell.name, vec![cell.status() + &off], cell.fullness.into(), cell.pods)
             };
-            table.headers = vec![lang.column_node(), lang.column_status()];
+            table.headers = vec![dashboards::COLUMN_NODE[lang], stage::COLUMN_STATUS[lang]];
             table.rows = cells[first..end].iter().map(node).collect();
             (table.previous, table.next) =
                 (first.checked_sub(PAGE), (end < cells.len()).then_some(end));
             if cells.len() > PAGE {
-                table.range = lang.rows_shown(first as u32 + 1, end as u32, cells.len() as u32);
+                table.range =
+                    overview::rows_shown(first as u32 + 1, end as u32, cells.len() as u32)
+                        .text(lang);
             }
         } else {
             let zone = |zone: &Zone| {
                 let totals = zone.totals();
-                let cells = vec![grouped(totals.nodes), lang.zone_flag(&totals).1];
+                let cells = vec![grouped(totals.nodes), overview::zone_flag(&totals, lang).1];
                 row(&zone.name, cells, totals.fullness, totals.pods)
             };
-            table.headers = vec![lang.column_zone(), lang.column_nodes(), lang.column_status()];
+            table.headers = vec![
+                overview::COLUMN_ZONE[lang],
+                overview::COLUMN_NODES[lang],
+                stage::COLUMN_STATUS[lang],
+            ];
             table.rows = overview.zones.iter().map(zone).collect();
         }
-        table.headers.push(lang.fullness());
-        table.headers.extend(states.iter().map(|state| lang.pod_state(*state, has_old)));
+        table.headers.push(overview::FULLNESS[lang]);
+        table.headers.extend(states.iter().map(|state| overview::pod_state(*state, has_old)[lang]));
         table
     }
 }

@@ -6,7 +6,7 @@
 
 use smol_str::SmolStr;
 
-use orrery_i18n::Lang;
+use orrery_i18n::{Lang, share};
 use orrery_view::embed::Pane;
 use orrery_view::node::Power;
 use orrery_view::order::{natural, sort_by};
@@ -108,9 +108,9 @@ impl EmbedTarget {
         lang: Lang,
     ) -> String {
         let title = if options.lesson.is_some() {
-            lang.share_embed_lesson()
+            share::EMBED_LESSON[lang]
         } else {
-            lang.share_embed_title()
+            share::EMBED_TITLE[lang]
         };
         let embed = options.embed(page, document);
         // A document contains no quotes, so only `&` needs HTML escaping.

@@ -1,6 +1,6 @@
 //! The time bar's marks: where they stand, and which of them have room for a label.
 
-use orrery_i18n::{Lang, shorten};
+use orrery_i18n::{Lang, shorten, timebar};
 use orrery_view::format::columns;
 use orrery_view::story::ActivityEvent;
 use orrery_view::timebar::{LanesView, Marker, MarkerKind, Scale};
@@ -47,10 +47,10 @@ fn label(marker: &Marker, lang: Lang) -> String {
     match (&marker.deed, marker.kind) {
         (ActivityEvent::Applied(_), _) => "apply".to_owned(),
         (ActivityEvent::Ran(line), _) => verb(line),
-        (_, MarkerKind::Command) => lang.marker_command().to_owned(),
-        (_, MarkerKind::Fault) => lang.marker_fault().to_owned(),
-        (_, MarkerKind::Leader) => lang.marker_leader().to_owned(),
-        (_, MarkerKind::Trouble) => lang.marker_unschedulable().to_owned(),
+        (_, MarkerKind::Command) => timebar::MARKER_COMMAND[lang].to_owned(),
+        (_, MarkerKind::Fault) => timebar::MARKER_FAULT[lang].to_owned(),
+        (_, MarkerKind::Leader) => timebar::MARKER_LEADER[lang].to_owned(),
+        (_, MarkerKind::Trouble) => timebar::MARKER_UNSCHEDULABLE[lang].to_owned(),
         (_, MarkerKind::Pod | MarkerKind::PodFailure) => String::new(),
     }
 }

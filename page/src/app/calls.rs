@@ -14,7 +14,7 @@ use crate::store::set_if_changed;
 use crate::text::label;
 use crate::traffic::quoted_line;
 use crate::widgets::IconButton;
-use orrery_i18n::{Lang, Texts, app as texts};
+use orrery_i18n::{Texts, app as texts, chrome};
 use orrery_ui_model::intent::Intent;
 use orrery_view::app::geometry::popover_style;
 use orrery_view::app::{AppQuery, CallChoice, CallNeed, CallView, CardView, Words};
@@ -145,7 +145,7 @@ fn dialog(page: Page, popover: PopoverState, Opened { caller, callee, opener }: 
             <IconButton
                 icon="close"
                 class="icon-button--small app-calls__close"
-                label=label(Lang::close)
+                label=label(&chrome::CLOSE)
                 on_click=move |_| popover.close()
             />
         </div>

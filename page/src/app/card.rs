@@ -15,7 +15,7 @@ use crate::keys::{LocalAction, press};
 use crate::page::{Page, page};
 use crate::panel::blocks::prose;
 use crate::traffic::gauge;
-use orrery_i18n::{Lang, app as texts};
+use orrery_i18n::{Lang, app as texts, story, traffic};
 use orrery_ui_model::keys::Area;
 use orrery_view::app::plan::Form;
 use orrery_view::app::{CardKind, CardView, Chip, ChipKind};
@@ -113,16 +113,19 @@ fn users(page: Page, card: &CardView, lang: Lang) -> AnyView {
 fn summary(page: Page, form: Form, card: &CardView, lang: Lang) -> AnyView {
     let trouble = card.trouble.as_ref().map(|it| it[lang].to_string());
     let is_trouble = trouble.is_some() && form != Form::Nodes;
-    let endpoints = card.services.first().map(|it| lang.ready_endpoints(it.endpoints.len()));
+    let endpoints =
+        card.services.first().map(|it| traffic::ready_endpoints(it.endpoints.len()).text(lang));
     let subtitle = card.subtitle[lang].clone();
     let text = match (form, card.kind, endpoints) {
         (Form::Full | Form::Phone, ..) => trouble.unwrap_or(subtitle),
         // A narrow card leaves out the most usual kind.
-        (Form::Narrow | Form::Compact, ..) => {
-            trouble.unwrap_or(subtitle.replace(&format!(" · {}", lang.kind_name("Deployment")), ""))
-        }
+        (Form::Narrow | Form::Compact, ..) => trouble.unwrap_or(
+            subtitle.replace(&format!(" · {}", story::kind_name("Deployment", lang)), ""),
+        ),
         (_, CardKind::Entry, _) => return ().into_any(),
-        (_, CardKind::Workload, Some(ready)) => format!("{} → {ready}", lang.kind_name("Service")),
+        (_, CardKind::Workload, Some(ready)) => {
+            format!("{} → {ready}", story::kind_name("Service", lang))
+        }
         (_, _, Some(ready)) => ready,
         _ => {
             if let Some(revisions) = pods::revisions(page, card) {
@@ -143,7 +146,7 @@ fn head(page: Page, form: Form, card: &CardView, state: Memo<CardView>) -> AnyVi
         return users(page, card, lang);
     }
     let object = card.object.as_ref().filter(|_| form == Form::Nodes);
-    let kind = object.map(|it| lang.kind_name(&it.kind).to_owned());
+    let kind = object.map(|it| story::kind_name(&it.kind, lang).to_owned());
     let counts = memo(move || state.with(|it| it.ready));
     let ready = move || {
         let (ready, wanted) = counts.get()?;

@@ -246,17 +246,17 @@ fn ZoomButtons(zoom: RwSignal<f64>, scale: Memo<f64>) -> impl IntoView {
     view! {
         <IconButton
             icon="zoom-out"
-            label=label(|lang| texts::ZOOM_OUT[lang])
+            label=label(&texts::ZOOM_OUT)
             on_click=move |_| zoom.set(scale.get_untracked() / ZOOM_STEP)
         />
         <IconButton
             icon="zoom-in"
-            label=label(|lang| texts::ZOOM_IN[lang])
+            label=label(&texts::ZOOM_IN)
             on_click=move |_| zoom.set(scale.get_untracked() * ZOOM_STEP)
         />
         <IconButton
             icon="fit"
-            label=label(|lang| texts::FIT[lang])
+            label=label(&texts::FIT)
             on_click=move |_| zoom.set(0.0)
         />
     }

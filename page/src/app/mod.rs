@@ -50,8 +50,8 @@ pub fn AppPanel() -> impl IntoView {
     let is_empty = memo(move || app.with(|it| it.cards.len() == 1));
     let body = move || {
         if is_empty.get() {
-            let title = label(|lang| texts::EMPTY[lang]);
-            let hint = label(|lang| texts::EMPTY_HINT[lang]);
+            let title = label(&texts::EMPTY);
+            let hint = label(&texts::EMPTY_HINT);
             view! { <Empty icon="app" title=title hint=hint/> }.into_any()
         } else if page.layout.as_table.get() {
             view! { <table::AppTable popover=popover/> }.into_any()
@@ -60,7 +60,7 @@ pub fn AppPanel() -> impl IntoView {
         }
     };
     view! {
-        <section class="app" aria-label=t(texts::title)>
+        <section class="app" aria-label=t(&texts::APP)>
             <UsersBar/>
             <notes::Notes/>
             {body}

@@ -4,7 +4,7 @@ use leptos::prelude::*;
 
 use crate::derived::{distinct, memo};
 use crate::page::{Page, page};
-use orrery_i18n::{Texts, app, traffic};
+use orrery_i18n::{Texts, app, stage, traffic};
 use orrery_view::focus::Part;
 use orrery_view::node::MasterView;
 use orrery_view::pod::PodView;
@@ -52,7 +52,11 @@ fn absent_pods(page: Page) -> Vec<(String, Subject)> {
     };
     let mut all = Vec::new();
     let waiting = subjects(None);
-    all.extend(waiting.first().map(|pod| (lang.pods_without_node(waiting.len()), pod.clone())));
+    all.extend(
+        waiting
+            .first()
+            .map(|pod| (traffic::pods_without_node(waiting.len()).text(lang), pod.clone())),
+    );
     let hidden =
         store.workers.keys().into_iter().filter(|name| !store.focus.with(|it| it.shows_node(name)));
     let hidden: Vec<Subject> = hidden.flat_map(|name| subjects(Some(name))).collect();
@@ -61,7 +65,8 @@ fn absent_pods(page: Page) -> Vec<(String, Subject)> {
     );
     for id in store.app.get().cards.iter().filter_map(|card| card.object.as_ref()) {
         let refused = store.objects.cell(id).and_then(|cell| cell.with(|it| it.uncreated.clone()));
-        let text = refused.map(|it| format!("{}: {} ×{}", id.name, lang.not_created(), it.count));
+        let text =
+            refused.map(|it| format!("{}: {} ×{}", id.name, stage::NOT_CREATED[lang], it.count));
         all.extend(text.map(|text| (text, id.clone().into())));
     }
     all
@@ -80,7 +85,8 @@ pub(super) fn Pills() -> impl IntoView {
     let rules = move || {
         let (node, is_stale) = rules.get()?;
         let lang = page.lang.get();
-        let state = if is_stale { lang.rules_differ() } else { lang.rules_in_sync() };
+        let state =
+            if is_stale { traffic::RULES_DIFFER[lang] } else { traffic::RULES_IN_SYNC[lang] };
         let text = format!("{}: {state}", traffic::rules_title(lang, &node));
         let class = if is_stale { "app-pill" } else { "app-pill app-pill--plain" };
         let is_asked = page.store.focus.with(|it| it.asks_for(Part::KubeProxy));

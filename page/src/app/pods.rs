@@ -6,7 +6,7 @@ use crate::derived::{distinct, memo};
 use crate::map::keyboard;
 use crate::page::Page;
 use crate::pod_card::PodCard;
-use orrery_i18n::{Lang, app as texts};
+use orrery_i18n::{Lang, app as texts, story, traffic};
 use orrery_view::app::{CardView, Tile};
 use orrery_view::pod_card::CardSize;
 use orrery_view::rollout::{self, Revision};
@@ -82,9 +82,9 @@ pub(super) fn revisions(page: Page, card: &CardView) -> Option<AnyView> {
         };
         let color = rollout::color(card.color.unwrap_or(0), revision.shade);
         let style = format!("--owner:var(--owner-{color})");
-        let tip = lang.revision_number(revision.number);
+        let tip = traffic::revision_number(revision.number).text(lang);
         view! { <span class="app-card__revision" style=style data-tip=tip>{text.text(lang)}</span> }
     };
-    let kind = (workload.kind == "Deployment").then_some(lang.kind_name("ReplicaSet"));
+    let kind = (workload.kind == "Deployment").then_some(story::kind_name("ReplicaSet", lang));
     Some(view! { {kind}{counts.into_iter().map(tag).collect_view()} }.into_any())
 }

@@ -6,7 +6,7 @@ use crate::derived::distinct;
 use crate::icons::Icon;
 use crate::page::{Centre, Page, page};
 use crate::widgets::menu::{Group, Item, MenuButton};
-use orrery_i18n::Lang;
+use orrery_i18n::{Lang, compare, timebar};
 use orrery_ui_model::intent::Intent;
 use orrery_view::clock::BranchView;
 use orrery_view::format::instant;
@@ -14,8 +14,8 @@ use orrery_view::format::instant;
 /// Returns the display name of a branch.
 pub fn name_of(branch: &BranchView, lang: Lang) -> String {
     match (lang.pick(&branch.change).as_str(), branch.id.0) {
-        ("", 0) => lang.branch_main().to_string(),
-        ("", number) => lang.branch_number(number),
+        ("", 0) => timebar::BRANCH_MAIN[lang].to_string(),
+        ("", number) => timebar::branch_number(number).text(lang),
         (change, number) => format!("{number}: {change}"),
     }
 }
@@ -32,7 +32,7 @@ pub fn Branches() -> impl IntoView {
     };
     view! {
         <Show when=move || branches.with(|all| { all.len() > 1 })>
-            <MenuButton id="branch-menu" title=Lang::branch groups=menu>
+            <MenuButton id="branch-menu" title=&timebar::BRANCH groups=menu>
                 <Icon name="branch"/>
                 <span class="branches__name">{shown}</span>
                 <Icon name="chevron-down"/>
@@ -71,7 +71,7 @@ pub fn menu(page: Page) -> Vec<Group> {
     // Standalone etcd members have no map to compare.
     let others = branches.iter().filter(|it| it.id != current && page.store.workers.len() > 0);
     vec![
-        Group::new(lang.branch(), branches.iter().map(switch).collect()),
-        Group::new(lang.compare_with(), others.map(compare).collect()),
+        Group::new(timebar::BRANCH[lang], branches.iter().map(switch).collect()),
+        Group::new(compare::WITH[lang], others.map(compare).collect()),
     ]
 }

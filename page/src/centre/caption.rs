@@ -10,7 +10,7 @@ use crate::panel::{blocks, panel_memo};
 use crate::text::RichText;
 use crate::widgets::Button;
 use crate::{story, url};
-use orrery_i18n::{Lang, caption as texts};
+use orrery_i18n::{caption as texts, story as story_texts, timebar};
 use orrery_ui_model::caption::{emphasized, pods_state};
 use orrery_ui_model::intent::Intent;
 use orrery_ui_model::panel::Topic;
@@ -120,13 +120,14 @@ fn sentence(page: Page, situation: Situation) -> Sentence {
     let lang = page.lang.get();
     let store = page.store;
     if let Some(step) = situation.step.get() {
-        return step
-            .story()
-            .map_or_else(|| lang.step(&step.content), |it| emphasized(&it.text[lang]));
+        return step.story().map_or_else(
+            || story_texts::step(&step.content, lang),
+            |it| emphasized(&it.text[lang]),
+        );
     }
     if situation.is_booting.get() {
         let invitation = invitation(page).filter(|_| page.engine.queued.with(Vec::is_empty));
-        return invitation.unwrap_or_else(|| emphasized(lang.state_booting()));
+        return invitation.unwrap_or_else(|| emphasized(timebar::STATE_BOOTING[lang]));
     }
     if situation.is_stepping.get() || page.centre.get() == Centre::Raft || store.has_trace() {
         return store.last_event.get().map(|event| of_event(page, &event)).unwrap_or_default();
@@ -150,7 +151,7 @@ fn of_state(page: Page, situation: Situation) -> Sentence {
     let store = page.store;
     let recent = situation.recent.get();
     if let Some(fault) = recent.as_ref().filter(|it| matches!(it.deed, ActivityEvent::Fault(_))) {
-        return lang.event(&fault.deed);
+        return story_texts::event(&fault.deed, lang);
     }
     if let Some(text) = crate::network::caption(page).filter(|_| recent.is_none()) {
         return emphasized(&text);
@@ -160,7 +161,7 @@ fn of_state(page: Page, situation: Situation) -> Sentence {
         && !store.clock.with(|clock| clock.is_rewound())
         && store.stored.command.with(|it| it.as_ref().is_none_or(|it| !it.is_refused()))
     {
-        return lang.event(event);
+        return story_texts::event(event, lang);
     }
     if let Some(overview) = store.overview.get() {
         return emphasized(&orrery_i18n::overview::sentence(&overview, lang));
@@ -191,7 +192,7 @@ fn changes_pods(command: &CommandEffects) -> bool {
 
 fn of_event(page: Page, event: &ActivityEvent) -> Sentence {
     let lang = page.lang.get();
-    let mut sentence = lang.event(event);
+    let mut sentence = story_texts::event(event, lang);
     let pod = page.store.step.with(|step| step.changed.first()?.object().cloned());
     if let Some(pod) = pod.filter(|_| event.omits_its_pod()) {
         sentence.extend(emphasized(&texts::of_pod(&pod.name).brief(lang)));
@@ -242,9 +243,9 @@ fn Rewound() -> impl IntoView {
     });
     view! {
         <Show when=move || is_shown.get()>
-            <span class="rewound" data-tip=move || page.lang.get().rewound_hint()>
+            <span class="rewound" data-tip=move || timebar::REWOUND_HINT[page.lang.get()]>
                 <Button icon="return" on_click=move |_| page.send(Intent::Seek(SeekTo::Now))>
-                    <span class="caption__label">{crate::text::t(Lang::back_to_now)}</span>
+                    <span class="caption__label">{crate::text::t(&timebar::BACK_TO_NOW)}</span>
                 </Button>
             </span>
         </Show>

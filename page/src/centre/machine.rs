@@ -7,7 +7,7 @@ use crate::page::{Page, page};
 use crate::panel::{blocks, panel_memo};
 use crate::text::t;
 use crate::widgets::IconButton;
-use orrery_i18n::Lang;
+use orrery_i18n::dashboards;
 use orrery_ui_model::panel::Topic;
 use orrery_view::layout::WORK_HEIGHT;
 
@@ -66,12 +66,12 @@ fn MachinePanels() -> impl IntoView {
                 <div class="info-panel">{move || blocks::all(page, drill.get().blocks)}</div>
             </div>
             <Show when=move || machine.with(|panel| !panel.blocks.is_empty())>
-                <section class="machine__details" aria-label=t(Lang::machine) on:keydown=collapse>
+                <section class="machine__details" aria-label=t(&dashboards::MACHINE) on:keydown=collapse>
                     <div class="info-panel">{shown}</div>
                     <IconButton
                         icon=Signal::derive(move || if is_open.get() { "up" } else { "down" })
                         label=Signal::derive(move || {
-                            page.lang.get().machine_toggle_details().to_string()
+                            dashboards::MACHINE_TOGGLE_DETAILS[page.lang.get()].to_string()
                         })
                         on_click=move |_| is_open.update(|open| *open = !*open)
                     />

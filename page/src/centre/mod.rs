@@ -22,7 +22,7 @@ use super::raft::RaftSandbox;
 use super::stress::{RunBar, is_watching};
 use super::text::t;
 use super::widgets::Button;
-use orrery_i18n::{Lang, layout};
+use orrery_i18n::{layout, overview};
 
 #[component]
 pub fn CentrePanel() -> impl IntoView {
@@ -50,12 +50,12 @@ pub fn CentrePanel() -> impl IntoView {
                     <Show when=move || is_app() && !is_zoomed.get()><AppTools/></Show>
                     <Show when=is_table>
                         <Button on_click=move |_| page.layout.as_table.set(false)>
-                            {t(|lang| layout::AS_PICTURE[lang])}
+                            {t(&layout::AS_PICTURE)}
                         </Button>
                     </Show>
                 </div>
                 <Show when=is_incomplete>
-                    <p class="centre__note">{t(Lang::picture_is_sampled)}</p>
+                    <p class="centre__note">{t(&overview::PICTURE_IS_SAMPLED)}</p>
                 </Show>
                 <LoadingProgress/>
             </div>

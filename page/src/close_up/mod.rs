@@ -10,7 +10,7 @@ use crate::derived::memo;
 use crate::page::{Centre, page};
 use crate::pod_card::render::{picture, ticks};
 use crate::widgets::{Button, IconButton};
-use orrery_i18n::pod_card as texts;
+use orrery_i18n::{chrome, pod_card as texts};
 use orrery_ui_model::pod_card::{Context, close_up};
 use orrery_view::rollout;
 
@@ -68,7 +68,9 @@ pub fn CloseUp() -> impl IntoView {
                     icon="more"
                     id="close-up-actions"
                     menu=true
-                    label=Signal::derive(move || page.lang.get().actions_of(&name.get()))
+                    label=Signal::derive(move || {
+                        chrome::actions_of(&name.get()).plain(page.lang.get())
+                    })
                     disabled=Signal::derive(move || shown.get().is_none_or(|it| it.is_gone))
                     on_click=open_menu
                 />

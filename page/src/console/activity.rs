@@ -10,7 +10,7 @@ use crate::page::{Page, page};
 use crate::text::{Message, PlainText, label, t};
 use crate::widgets::menu::{Group, Item};
 use crate::widgets::{Button, Empty};
-use orrery_i18n::Lang;
+use orrery_i18n::{panels, story};
 use orrery_ui_model::intent::Intent;
 use orrery_view::clock::SeekTo;
 use orrery_view::format::instant;
@@ -55,7 +55,7 @@ fn Log(filter: RwSignal<StreamFilter>) -> impl IntoView {
                 node_ref=list
                 tabindex="0"
                 role="group"
-                aria-label=t(Lang::record)
+                aria-label=t(&panels::RECORD)
                 on:scroll=move |_| {
                     if let Some(list) = list.get_untracked() {
                         let scroll_px = f64::from(list.scroll_top());
@@ -71,11 +71,11 @@ fn Log(filter: RwSignal<StreamFilter>) -> impl IntoView {
 
 fn icon_and_name(kind: RecordKind) -> (&'static str, Message) {
     match kind {
-        RecordKind::Command => ("kind-command", Lang::kind_command),
-        RecordKind::Message => ("kind-message", Lang::kind_message),
-        RecordKind::Raft => ("kind-raft", Lang::kind_raft),
-        RecordKind::Write => ("kind-write", Lang::kind_write),
-        RecordKind::Action => ("kind-action", Lang::kind_action),
+        RecordKind::Command => ("kind-command", &panels::KIND_COMMAND),
+        RecordKind::Message => ("kind-message", &panels::KIND_MESSAGE),
+        RecordKind::Raft => ("kind-raft", &panels::KIND_RAFT),
+        RecordKind::Write => ("kind-write", &panels::KIND_WRITE),
+        RecordKind::Action => ("kind-action", &panels::KIND_ACTION),
     }
 }
 
@@ -109,11 +109,11 @@ fn Rows(
         <Show when=move || total.get() == 0>
             <Empty
                 icon="record"
-                title=label(Lang::record_empty)
-                hint=label(Lang::record_empty_hint)
+                title=label(&panels::RECORD_EMPTY)
+                hint=label(&panels::RECORD_EMPTY_HINT)
             >
                 <Button on_click=move |_| filter.set(StreamFilter::default())>
-                    {t(Lang::record_clear)}
+                    {t(&panels::RECORD_CLEAR)}
                 </Button>
             </Empty>
         </Show>
@@ -138,7 +138,7 @@ fn ActivityRow(
     let page = page();
     let is_current = move || current.get() == Some(index);
     let event = StoredValue::new(row.deed.clone());
-    let sentence = move || page.lang.get().event(&event.get_value());
+    let sentence = move || story::event(&event.get_value(), page.lang.get());
     let (icon, _) = icon_and_name(row.kind);
     let go = move |_| {
         page.send(Intent::Seek(SeekTo::Position(row.position)));
@@ -166,23 +166,24 @@ fn ActivityRow(
 #[component]
 fn Filters(filter: RwSignal<StreamFilter>) -> impl IntoView {
     let page = page();
-    let total = move || page.lang.get().record_rows(page.store.stream.with(|s| s.total));
+    let total =
+        move || panels::record_rows(page.store.stream.with(|s| s.total)).text(page.lang.get());
     view! {
         <div class="record__filters">
             <label class="record__search">
                 <Icon name="search"/>
-                <span class="unseen">{t(Lang::record_search)}</span>
+                <span class="unseen">{t(&panels::RECORD_SEARCH)}</span>
                 <input
                     class="record__input"
                     {..crate::dom::no_autocorrect()}
                     type="search"
-                    placeholder=t(Lang::record_search)
+                    placeholder=t(&panels::RECORD_SEARCH)
                     prop:value=move || filter.with(|filter| filter.text.clone())
                     on:input=move |event| filter.update(|f| f.text = event_target_value(&event))
                 />
             </label>
             <HostFilter filter=filter/>
-            <div class="record__kinds" role="group" aria-label=t(Lang::record)>
+            <div class="record__kinds" role="group" aria-label=t(&panels::RECORD)>
                 {RecordKind::ALL
                     .map(|kind| view! { <KindToggle kind=kind filter=filter/> })
                     .collect_view()}
@@ -222,16 +223,19 @@ fn HostFilter(filter: RwSignal<StreamFilter>) -> impl IntoView {
     let page = page();
     let shown = move || {
         let host = filter.with(|filter| filter.host.clone());
-        host.map_or_else(|| page.lang.get().record_all_hosts().to_string(), |host| host.to_string())
+        host.map_or_else(
+            || panels::RECORD_ALL_HOSTS[page.lang.get()].to_string(),
+            |host| host.to_string(),
+        )
     };
     let open = move |event: web_sys::MouseEvent| {
         let lang = page.lang.get_untracked();
         let now = filter.with_untracked(|filter| filter.host.clone());
         let hosts = page.store.stream.with_untracked(|stream| stream.hosts.clone());
-        let title = if hosts.len() < HOSTS_MAX { "" } else { lang.record_first_hosts() };
+        let title = if hosts.len() < HOSTS_MAX { "" } else { panels::RECORD_FIRST_HOSTS[lang] };
         let all = std::iter::once(None).chain(hosts.into_iter().map(Some));
         let items = all.map(|host| {
-            let name = host.clone().unwrap_or(lang.record_all_hosts().into());
+            let name = host.clone().unwrap_or(panels::RECORD_ALL_HOSTS[lang].into());
             let checked = host == now;
             Item {
                 checked,
@@ -239,7 +243,7 @@ fn HostFilter(filter: RwSignal<StreamFilter>) -> impl IntoView {
             }
         });
         let group = Group { title: title.to_owned(), items: items.collect() };
-        page.menu.open_below(&event, lang.record().to_string(), vec![group]);
+        page.menu.open_below(&event, panels::RECORD[lang].to_string(), vec![group]);
     };
     view! {
         <button

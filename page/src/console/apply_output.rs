@@ -7,7 +7,7 @@ use leptos::prelude::*;
 use crate::derived::memo;
 use crate::page::{LayoutPanel, Page, page};
 use crate::text::t;
-use orrery_i18n::Lang;
+use orrery_i18n::{chrome, panels};
 use orrery_ui_model::console::{ApplyOutput, last_apply};
 
 /// Returns a memo of the last command's output, if that command applied a manifest.
@@ -53,8 +53,8 @@ pub fn ApplyReport(#[prop(into)] output: Signal<Option<ApplyOutput>>) -> impl In
         let text = output.get()?.text;
         Some(view! {
             <div class="apply-report" role="status">
-                <h2>{t(Lang::apply_failed)}</h2>
-                <pre tabindex="0" role="group" aria-label=lang.get().terminal_output()>{text}</pre>
+                <h2>{t(&chrome::APPLY_FAILED)}</h2>
+                <pre tabindex="0" role="group" aria-label=panels::TERMINAL_OUTPUT[lang.get()]>{text}</pre>
             </div>
         })
     }

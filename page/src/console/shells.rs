@@ -78,12 +78,12 @@ pub fn ShellPanes() -> impl IntoView {
     };
     view! {
         <div class="shells" class:shells--one=is_alone>
-            <div class="shells__bar" role="group" aria-label=t(|lang| texts::SHELLS[lang])>
+            <div class="shells__bar" role="group" aria-label=t(&texts::SHELLS)>
                 {move || (numbers.with(Vec::len) != 1).then(|| tabs(page, numbers.get()))}
                 <IconButton
                     icon="plus"
                     class="icon-button--small"
-                    label=label(|lang| texts::NEW[lang])
+                    label=label(&texts::NEW)
                     disabled=Signal::derive(move || shells.list.with(ShellList::unused).is_none())
                     on_click=open
                 />
@@ -115,7 +115,7 @@ fn tabs(page: Page, numbers: Vec<u8>) -> AnyView {
         <IconButton
             icon="panel-right"
             class="icon-button--small"
-            label=label(|lang| texts::SIDE_BY_SIDE[lang])
+            label=label(&texts::SIDE_BY_SIDE)
             pressed=Signal::derive(move || shells.layout.get().beside.is_some())
             on_click=toggle
         />

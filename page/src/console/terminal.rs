@@ -17,7 +17,7 @@ use crate::icons::Icon;
 use crate::page::{Page, page};
 use crate::store::Shell;
 use crate::text::t;
-use orrery_i18n::{Lang, layout, shells as texts, shorten};
+use orrery_i18n::{chrome, layout, panels, shells as texts, shorten, timebar};
 use orrery_ui_model::console::{Completion, History, Line, LineKind, Piece};
 use orrery_ui_model::intent::Intent;
 use orrery_ui_model::keys::latin_key;
@@ -78,7 +78,7 @@ pub fn Terminal(shell: Shell, history: StoredValue<History>) -> impl IntoView {
                 node_ref=output
                 role="log"
                 aria-live="off"
-                aria-label=t(Lang::terminal_output)
+                aria-label=t(&panels::TERMINAL_OUTPUT)
                 tabindex="0"
                 on:scroll=on_scroll
             >
@@ -114,7 +114,7 @@ fn Queued() -> impl IntoView {
         (!lines.is_empty()).then(|| {
             view! {
                 {lines.into_iter().map(line).collect_view()}
-                <div class="terminal__note" role="status">{t(Lang::commands_queued)}</div>
+                <div class="terminal__note" role="status">{t(&timebar::COMMANDS_QUEUED)}</div>
             }
         })
     }
@@ -192,7 +192,7 @@ fn command_text(text: String) -> AnyView {
                 is_whole.set(!is_whole.get_untracked());
             }
         >
-            {t(|lang| texts::WHOLE_COMMAND[lang])}
+            {t(&texts::WHOLE_COMMAND)}
         </button>
     }
     .into_any()
@@ -236,7 +236,7 @@ pub fn TraceButton(
     subject: Subject,
 ) -> impl IntoView {
     let page = page();
-    let label = t(Lang::trace_command);
+    let label = t(&panels::TRACE_COMMAND);
     let chosen = subject.clone();
     let is_on = move || page.selected.with(|selected| selected.as_ref() == Some(&chosen));
     view! {
@@ -251,7 +251,7 @@ pub fn TraceButton(
             }
         >
             <Icon name="steps"/>
-            {t(Lang::trace)}
+            {t(&chrome::TRACE)}
         </button>
     }
 }
@@ -318,7 +318,7 @@ fn Prompt(
                 node_ref=node
                 id=move || (page.store.shells.layout.get().focused == number).then_some(INPUT)
                 class="terminal__input"
-                aria-label=t(Lang::terminal_input)
+                aria-label=t(&panels::TERMINAL_INPUT)
                 placeholder=move || hint(page, shell)
                 autocomplete="off"
                 {..crate::dom::no_autocorrect()}
@@ -328,7 +328,7 @@ fn Prompt(
             />
             <Show when=move || shell.busy.get()>
                 <button type="button" class="terminal__stop" on:click=move |_| send(ShellInput::Interrupt)>
-                    {t(|lang| texts::INTERRUPT[lang])}
+                    {t(&texts::INTERRUPT)}
                 </button>
             </Show>
         </div>
@@ -349,14 +349,14 @@ fn hint(page: Page, shell: Shell) -> String {
     let lang = page.lang.get();
     let text = match (shell.busy.get(), shell.in_container.get().as_deref()) {
         _ if shell.is_continued.get() => "",
-        (true, _) if !page.store.playing.get() => lang.terminal_paused(),
-        (true, _) => lang.terminal_busy(),
-        (false, Some("# ")) => lang.terminal_in_container(),
-        (false, Some(_)) => lang.terminal_reads(),
-        (false, None) if shell.prompt.with(Option::is_some) => lang.terminal_logged_in(),
-        (false, None) if page.store.has_only_etcd() => lang.terminal_hint_etcd(),
+        (true, _) if !page.store.playing.get() => panels::TERMINAL_PAUSED[lang],
+        (true, _) => panels::TERMINAL_BUSY[lang],
+        (false, Some("# ")) => panels::TERMINAL_IN_CONTAINER[lang],
+        (false, Some(_)) => panels::TERMINAL_READS[lang],
+        (false, None) if shell.prompt.with(Option::is_some) => panels::TERMINAL_LOGGED_IN[lang],
+        (false, None) if page.store.has_only_etcd() => panels::TERMINAL_HINT_ETCD[lang],
         (false, None) if !page.store.shells.has_lines() => layout::TRY_NODES[lang],
-        (false, None) => return [lang.terminal_hint(), &namespace_flag(page)].concat(),
+        (false, None) => return [panels::TERMINAL_HINT[lang], &namespace_flag(page)].concat(),
     };
     text.to_owned()
 }
@@ -411,7 +411,7 @@ fn Completions(
     let options = move || shell.completion.with(|completion| completion.options.clone());
     view! {
         <Show when=move || !options().is_empty()>
-            <ul class="terminal__options" role="status" aria-label=t(Lang::completions)>
+            <ul class="terminal__options" role="status" aria-label=t(&chrome::COMPLETIONS)>
                 {move || {
                     options().into_iter().map(|option| view! { <li>{option}</li> }).collect_view()
                 }}
@@ -455,7 +455,11 @@ fn OutputAnnouncer(shell: Shell) -> impl IntoView {
                 && line.kind.is_shown_in(lang)
         });
         let new: Vec<String> = new.map(|(_, line)| line.text()).collect();
-        if new.len() > READ_ALOUD_MAX { lang.lines_printed(new.len()) } else { new.join("\n") }
+        if new.len() > READ_ALOUD_MAX {
+            panels::lines_printed(new.len()).text(lang)
+        } else {
+            new.join("\n")
+        }
     };
     view! { <div class="unseen" role="status">{announcement}</div> }
 }

@@ -13,7 +13,7 @@ use wasm_bindgen::prelude::Closure;
 use web_sys::{HtmlElement, HtmlTextAreaElement};
 
 use crate::dom::{call, object};
-use orrery_i18n::{EDITOR_PHRASES, Lang};
+use orrery_i18n::{EDITOR_PHRASES, Lang, panels};
 use orrery_view::editor::{Caret, Diagnostic, Suggestion, Suggestions};
 
 /// A mounted CodeMirror instance.
@@ -39,7 +39,7 @@ impl CodeMirror {
         let applied = Closure::<dyn Fn()>::new(move || applied.run(()));
         let options = object(&[
             ("doc", text.into()),
-            ("label", lang.editor_label().into()),
+            ("label", panels::EDITOR_LABEL[lang].into()),
             ("phrases", phrases(lang)),
             ("onChange", changed.as_ref().clone()),
             ("onApply", applied.as_ref().clone()),
@@ -92,7 +92,7 @@ impl CodeMirror {
 
     /// Switches the editor's UI language.
     pub fn set_language(&self, lang: Lang) {
-        self.call("setLanguage", &[&lang.editor_label().into(), &phrases(lang)]);
+        self.call("setLanguage", &[&panels::EDITOR_LABEL[lang].into(), &phrases(lang)]);
     }
 
     /// Moves the cursor to `at`.

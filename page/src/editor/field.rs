@@ -8,7 +8,7 @@ use web_sys::{HtmlElement, KeyboardEvent};
 use super::type_text;
 use crate::page::{Page, page};
 use crate::text::t;
-use orrery_i18n::Lang;
+use orrery_i18n::panels;
 use orrery_ui_model::intent::Intent;
 use orrery_ui_model::keys::latin_key;
 use orrery_view::editor::Severity;
@@ -52,7 +52,7 @@ pub fn Field(vi: Vi, history: FixHistory) -> impl IntoView {
     let placeholder = move || {
         let is_empty =
             page.editor.files.active().is_some_and(|file| file.text.with(String::is_empty));
-        (is_empty && !vi.is_active()).then(|| page.lang.get().editor_placeholder())
+        (is_empty && !vi.is_active()).then(|| panels::EDITOR_PLACEHOLDER[page.lang.get()])
     };
     let on_key = move |event: KeyboardEvent| {
         if !event.ctrl_key() && !event.meta_key() {
@@ -81,7 +81,7 @@ pub fn Field(vi: Vi, history: FixHistory) -> impl IntoView {
                 node_ref=area
                 class="editor__area"
                 class:editor__area--off=has_rich
-                aria-label=t(Lang::editor_label)
+                aria-label=t(&panels::EDITOR_LABEL)
                 {..crate::dom::no_autocorrect()}
                 autocomplete="off"
                 wrap="off"

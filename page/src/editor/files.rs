@@ -10,7 +10,7 @@ use crate::text::t;
 use crate::widgets::menu::{Group, Item, MenuButton};
 use crate::widgets::{Button, ButtonKind};
 use crate::workspace::open_items;
-use orrery_i18n::{Lang, layout};
+use orrery_i18n::{layout, panels};
 use orrery_view::editor::{Caret, free_name, is_on_machine};
 
 use super::library::examples;
@@ -121,18 +121,18 @@ pub fn FileBar() -> impl IntoView {
     let show_details = move |_| page.show_details();
     view! {
         <div class="file-bar">
-            <MenuButton id="file-menu" title=Lang::files groups=menu>
+            <MenuButton id="file-menu" title=&panels::FILES groups=menu>
                 <Icon name="file"/>
                 <span class="file-bar__name">{move || files.active().map(|it| it.name.to_string())}</span>
                 <span class="file-bar__others">{move || others().map(|count| format!("+{count}"))}</span>
                 <Icon name="chevron-down"/>
             </MenuButton>
-            <MenuButton id="library" title=Lang::examples groups=examples>
-                {t(Lang::examples)}
+            <MenuButton id="library" title=&panels::EXAMPLES groups=examples>
+                {t(&panels::EXAMPLES)}
             </MenuButton>
             <Show when=move || has_application.is_some_and(|it| it.get())>
                 <Button kind=ButtonKind::Quiet id="show-details" on_click=show_details>
-                    {t(|lang| layout::DETAILS[lang])}
+                    {t(&layout::DETAILS)}
                 </Button>
             </Show>
         </div>
@@ -147,9 +147,10 @@ fn menu(page: Page) -> Vec<Group> {
         checked: files.active.get() == id,
         ..Item::new(&name, move || files.active.set(id))
     };
-    let close =
-        |OpenFile { id, name, .. }| Item::new(&lang.close_named(&name), move || files.close(id));
-    let mut actions = vec![Item::new(lang.new_file(), move || {
+    let close = |OpenFile { id, name, .. }| {
+        Item::new(&panels::close_named(&name).plain(lang), move || files.close(id))
+    };
+    let mut actions = vec![Item::new(panels::NEW_FILE[lang], move || {
         files.open(UNTITLED.into(), String::new());
         page.focus_editor(Caret { line: 1, col: 1 });
     })];

@@ -7,7 +7,7 @@ use super::undo::FixHistory;
 use crate::page::Page;
 use crate::panel::prose;
 use crate::widgets::{Button, Modal, diff};
-use orrery_i18n::{Lang, editor as texts};
+use orrery_i18n::{Lang, chrome, editor as texts};
 use orrery_ui_model::intent::Intent;
 use orrery_view::Bilingual;
 use orrery_view::editor::{Diagnostic, FileView};
@@ -67,7 +67,7 @@ pub fn dialog(page: Page, open: RwSignal<Option<Fixing>>, history: FixHistory) -
                 {move || page.store.fix_preview.get().map(|it| preview(&it, lang))}
             </div>
             <div class="dialog__foot">
-                <Button on_click=move |_| open.set(None)>{lang.cancel()}</Button>
+                <Button on_click=move |_| open.set(None)>{chrome::CANCEL[lang]}</Button>
                 <button
                     type="button"
                     class="button button--primary"

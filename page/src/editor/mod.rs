@@ -122,7 +122,7 @@ pub fn Editor() -> impl IntoView {
                     hidden=move || !offers_tutorial.get()
                     on:click=move |_| crate::manual::run_as_tutorial(page)
                 >
-                    {t(|lang| orrery_i18n::manual::RUN_AS_TUTORIAL[lang])}
+                    {t(&orrery_i18n::manual::RUN_AS_TUTORIAL)}
                 </button>
                 <StepGuide/>
                 <ChangeBar/>

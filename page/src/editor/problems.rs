@@ -10,7 +10,7 @@ use crate::panel::prose;
 use crate::stress::StressButton;
 use crate::text::t;
 use crate::widgets::Button;
-use orrery_i18n::{Lang, editor as texts};
+use orrery_i18n::{chrome, course, dashboards, editor as texts, panels, workspace};
 use orrery_view::editor::{Diagnostic, FileView, Severity, is_on_machine};
 use orrery_view::library::script_of;
 use orrery_view::player::Phase;
@@ -50,14 +50,14 @@ pub fn Problems(
     });
     view! {
         <div class="problems" id="problems" tabindex="-1" class:problems--listed=is_listed>
-            <div class="problems__list" aria-label=t(Lang::problems) role="group" hidden=is_clean>
+            <div class="problems__list" aria-label=t(&panels::PROBLEMS) role="group" hidden=is_clean>
                 {list}
             </div>
             <div class="problems__head">
                 <Show when=move || is_valid.get()><Icon name="check"/></Show>
                 <p class:problems__none=is_clean>{summary}</p>
                 <Button attr:hidden=cannot_undo on_click=move |_| history.undo(page)>
-                    {t(Lang::undo)}
+                    {t(&workspace::UNDO)}
                 </Button>
                 <button
                     type="button"
@@ -68,7 +68,7 @@ pub fn Problems(
                     hidden=move || !can_fix()
                     on:click=move |_| fixing.set(Some(Fixing::All))
                 >
-                    {t(|lang| texts::FIX_ALL[lang])}
+                    {t(&texts::FIX_ALL)}
                 </button>
                 {file_buttons(page, vi, is_next)}
             </div>
@@ -89,16 +89,16 @@ fn file_buttons(page: Page, vi: Vi, is_primary: Memo<bool>) -> impl IntoView {
     let check = move |_| page.dialog.set(Some(Dialog::CheckLesson));
     let verb =
         move || match page.editor.files.active().is_some_and(|file| is_on_machine(&file.name)) {
-            _ if vi.is_active() => page.lang.get().vi_save(),
-            true => page.lang.get().save_on_machine(),
-            false if is_lesson() => page.lang.get().try_lesson(),
-            false => page.lang.get().apply(),
+            _ if vi.is_active() => chrome::VI_SAVE[page.lang.get()],
+            true => dashboards::SAVE_ON_MACHINE[page.lang.get()],
+            false if is_lesson() => course::TRY_LESSON[page.lang.get()],
+            false => panels::APPLY[page.lang.get()],
         };
     view! {
         <Show when=is_lesson>
-            <Button on_click=move |_| download()>{t(Lang::download)}</Button>
+            <Button on_click=move |_| download()>{t(&chrome::DOWNLOAD)}</Button>
             <Button id="check-lesson" attr:aria-haspopup="dialog" on_click=check>
-                {t(|lang| orrery_i18n::teaching::CHECK[lang])}
+                {t(&orrery_i18n::teaching::CHECK)}
             </Button>
         </Show>
         <Show when=move || page.embed && has_manifest(page)><StressButton/></Show>
@@ -149,11 +149,11 @@ fn summary(page: Page, is_valid: bool, has_failed: bool) -> String {
     let lang = page.lang.get();
     let is_example = || page.editor.first_file.with_value(|it| it.iter().any(|it| shows(page, it)));
     match current_review(page) {
-        _ if is_empty(page) => lang.editor_empty().to_owned(),
+        _ if is_empty(page) => panels::EDITOR_EMPTY[lang].to_owned(),
         _ if is_valid && is_applied(page) => texts::APPLIED[lang].to_owned(),
         _ if is_valid && is_example() => texts::VALID_EXAMPLE[lang].to_owned(),
         Some(review) => texts::summary(&review, has_failed, lang),
-        None => lang.not_checked_yet().to_owned(),
+        None => panels::NOT_CHECKED_YET[lang].to_owned(),
     }
 }
 
@@ -165,12 +165,12 @@ fn problem(
 ) -> AnyView {
     let lang = page.lang.get();
     let (icon, label) = match diagnostic.severity {
-        Severity::Error => ("error", lang.severity_error()),
-        Severity::Warning => ("warning", lang.severity_warning()),
-        Severity::Note => ("info", lang.severity_note()),
+        Severity::Error => ("error", panels::SEVERITY_ERROR[lang]),
+        Severity::Warning => ("warning", panels::SEVERITY_WARNING[lang]),
+        Severity::Note => ("info", panels::SEVERITY_NOTE[lang]),
     };
     let at = diagnostic.from;
-    let position = lang.at_line(at.line, at.col);
+    let position = panels::at_line(at.line, at.col).text(lang);
     let class = format!("problems__one problems__one--{}", diagnostic.severity.slug());
     let sentence = prose(&diagnostic.message[lang]);
     let original = diagnostic.original.clone();

@@ -8,7 +8,7 @@ use crate::dom;
 use crate::page::{Page, page};
 use crate::text::{Message, t};
 use crate::widgets::Button;
-use orrery_i18n::Lang;
+use orrery_i18n::chrome;
 use orrery_ui_model::intent::Intent;
 use orrery_ui_model::keys::latin_key;
 use orrery_view::editor::{Caret, FileView, is_on_machine};
@@ -99,7 +99,7 @@ impl Vi {
             return;
         };
         if command == ViCommand::Quit && text != original.text {
-            return self.fail(Lang::vi_unsaved);
+            return self.fail(&chrome::VI_UNSAVED);
         }
         self.opened.set_value(None);
         let saves = command == ViCommand::WriteAndQuit;
@@ -173,7 +173,7 @@ pub fn ViBar(vi: Vi) -> impl IntoView {
             "Enter" if !event.is_composing() => {
                 match ViCommand::parse(line.trim_start_matches(':')) {
                     Some(command) => vi.run(command),
-                    None => vi.fail(Lang::vi_not_simulated),
+                    None => vi.fail(&chrome::VI_NOT_SIMULATED),
                 }
             }
             // The user may have wanted a colon in the text.
@@ -189,16 +189,16 @@ pub fn ViBar(vi: Vi) -> impl IntoView {
                 ":"
                 <input
                     id=COMMAND_LINE
-                    aria-label=t(Lang::vi_command)
+                    aria-label=t(&chrome::VI_COMMAND)
                     autocomplete="off"
                     {..dom::no_autocorrect()}
                     on:keydown=on_key
                 />
             </label>
             <p class="vi__hint" class:vi__hint--error=move || vi.error.with(Option::is_some) role="status">
-                {move || vi.error.get().unwrap_or(Lang::vi_hint)(page.lang.get())}
+                {move || vi.error.get().unwrap_or(&chrome::VI_HINT)[page.lang.get()]}
             </p>
-            <Button on_click=move |_| vi.run(ViCommand::Discard)>{t(Lang::vi_discard)}</Button>
+            <Button on_click=move |_| vi.run(ViCommand::Discard)>{t(&chrome::VI_DISCARD)}</Button>
         </div>
     }
 }

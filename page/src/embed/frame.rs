@@ -24,7 +24,7 @@ use crate::toasts::Toasts;
 use crate::widgets::menu::MenuHost;
 use crate::widgets::tooltip::TooltipHost;
 use crate::workspace::Workspace;
-use orrery_i18n::Lang;
+use orrery_i18n::chrome;
 use orrery_view::embed::Pane;
 
 /// Renders the `listed` panes, below a `header` that has the page's heading.
@@ -42,7 +42,8 @@ pub fn frame(workspace: Workspace, listed: Vec<Pane>, header: Option<AnyView>) -
     let has_trace = memo(move || store.has_trace());
     let has_player = memo(move || store.has_lesson());
     let is_booting = distinct(move || store.clock.with(|clock| clock.booting));
-    let heading = header.is_none().then(|| view! { <h1 class="unseen">{t(Lang::app_name)}</h1> });
+    let heading =
+        header.is_none().then(|| view! { <h1 class="unseen">{t(&chrome::APP_NAME)}</h1> });
     let parts = vec![
         heading.into_any(),
         panes::tabs(page, panes),

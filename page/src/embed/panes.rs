@@ -7,7 +7,7 @@ use crate::derived::memo;
 use crate::dom;
 use crate::page::{Centre, LayoutPanel, Page};
 use crate::text::t;
-use orrery_i18n::Lang;
+use orrery_i18n::chrome;
 use orrery_ui_model::embed::{Arrangement, COLUMNS_WIDTH_MIN, title};
 use orrery_view::embed::Pane;
 
@@ -79,7 +79,7 @@ pub fn tabs(page: Page, panes: Panes) -> AnyView {
     };
     view! {
         <Show when=move || { tabs.with(Vec::len) > 1 }>
-            <nav class="embed__tabs" aria-label=t(Lang::panels)>
+            <nav class="embed__tabs" aria-label=t(&chrome::PANELS)>
                 {move || tabs.get().into_iter().map(tab).collect_view()}
             </nav>
         </Show>

@@ -11,7 +11,7 @@ use crate::text::t;
 use crate::widgets::menu::{Group, Item};
 use crate::workspace::Workspace;
 use crate::{dom, url};
-use orrery_i18n::{Lang, layout as texts};
+use orrery_i18n::{chrome, layout as texts};
 
 pub fn tools(workspace: Workspace) -> AnyView {
     view! { <div class="embed__tools"><OpenFull workspace/>{menu::button(groups)}</div> }.into_any()
@@ -73,7 +73,7 @@ fn OpenFull(workspace: Workspace) -> impl IntoView {
     view! {
         <a
             class="button button--quiet embed__open"
-            data-tip=t(Lang::open_full)
+            data-tip=t(&chrome::OPEN_FULL)
             href=href()
             target="_blank"
             rel="noopener"
@@ -81,7 +81,7 @@ fn OpenFull(workspace: Workspace) -> impl IntoView {
             on:focus=move |event| update(&event)
             on:click=open
         >
-            <span>{t(Lang::open_full)}</span>
+            <span>{t(&chrome::OPEN_FULL)}</span>
             <Icon name="maximize"/>
         </a>
         {move || blocked_link.get().map(link_as_text)}

@@ -10,7 +10,10 @@ use crate::text::{Message, t};
 use crate::widgets::menu::{Group, Item, MenuButton};
 use crate::{centre, editor, manual, stress, traffic, workspace};
 use orrery_i18n::traffic::{SEND_USERS, STOP_USERS};
-use orrery_i18n::{Lang, layout as texts};
+use orrery_i18n::{
+    Lang, chrome, layout as texts, panels, raft, share, stress::page as stress_texts,
+    workspace as workspace_texts,
+};
 use orrery_ui_model::console::LineKind;
 use orrery_view::subject::Subject;
 
@@ -19,7 +22,7 @@ pub const BUTTON: &str = "main-menu";
 
 /// Renders that button. An embed has `groups` of its own.
 pub fn button(groups: fn(Page) -> Vec<Group>) -> impl IntoView {
-    let title: Message = |lang| texts::MENU[lang];
+    let title: Message = &texts::MENU;
     view! {
         <MenuButton id=BUTTON title=title groups=groups>
             <Icon name="menu"/>
@@ -54,24 +57,29 @@ fn cluster(page: Page, lang: Lang) -> Group {
         return Group::new("", Vec::new());
     }
     let size = match store.has_only_etcd() {
-        true => store.raft.with(|raft| lang.raft_summary(raft.voters, raft.quorum())),
-        false => lang.cluster_summary(store.masters.len(), store.workers_count(), store.seed.get()),
+        true => store.raft.with(|raft| raft::summary(raft.voters, raft.quorum()).text(lang)),
+        false => {
+            chrome::cluster_summary(store.masters.len(), store.workers_count(), store.seed.get())
+                .text(lang)
+        }
     };
     let faults = move || break_menu::groups(page, BUTTON);
-    let mut items = vec![dialog(page, lang.new_cluster_menu(), Dialog::NewCluster)];
+    let mut items = vec![dialog(page, workspace_texts::NEW_CLUSTER_MENU[lang], Dialog::NewCluster)];
     if !page.learn.is_open.get() {
-        items.push(Item::submenu(page, lang.break_something(), BUTTON, faults));
+        items.push(Item::submenu(page, chrome::BREAK_SOMETHING[lang], BUTTON, faults));
     }
-    items.push(dialog(page, lang.share(), Dialog::Share));
-    Group::new(&format!("{}\n{size}", lang.kubernetes_version()), items)
+    items.push(dialog(page, share::SHARE[lang], Dialog::Share));
+    Group::new(&format!("{}\n{size}", chrome::KUBERNETES_VERSION[lang]), items)
 }
 
 fn application(page: Page, lang: Lang) -> Group {
     let mut items =
-        vec![Item::submenu(page, lang.examples(), BUTTON, move || editor::examples(page))];
+        vec![Item::submenu(page, panels::EXAMPLES[lang], BUTTON, move || editor::examples(page))];
     if editor::has_manifest(page) && !page.store.has_only_etcd() {
-        items.push(Item::new(lang.apply(), move || editor::apply(page)));
-        items.push(Item::new(lang.stress_test(), move || stress::test_active_file(page)));
+        items.push(Item::new(panels::APPLY[lang], move || editor::apply(page)));
+        items.push(Item::new(stress_texts::STRESS_TEST[lang], move || {
+            stress::test_active_file(page)
+        }));
     }
     items.push(Item::new(texts::DETAILS[lang], move || page.show_details()));
     if page.store.traffic.is_on.get() {
@@ -89,7 +97,7 @@ fn trace(page: Page, lang: Lang) -> Option<Item> {
         let mut commands = lines.iter().rev().filter(|it| it.1.kind == LineKind::Prompt);
         commands.find_map(|(_, line)| line.pieces.first()?.link.clone())
     })?;
-    Some(Item::new(lang.trace(), move || page.open_trace(command.clone())))
+    Some(Item::new(chrome::TRACE[lang], move || page.open_trace(command.clone())))
 }
 
 /// Returns the actions on the selected object, or else on the first workload.
@@ -115,8 +123,10 @@ pub fn view(page: Page, lang: Lang) -> Group {
         let state = page.store.wants_system_pods;
         items.push(switch(state, texts::SHOW_SYSTEM_PODS[lang], texts::HIDE_SYSTEM_PODS[lang]));
     }
-    items.push(Item::new(lang.terminal(), move || page.layout.focus_terminal()));
-    items.push(Item::new(lang.record(), move || page.layout.panel.set(LayoutPanel::Activity)));
+    items.push(Item::new(panels::TERMINAL[lang], move || page.layout.focus_terminal()));
+    items.push(Item::new(panels::RECORD[lang], move || {
+        page.layout.panel.set(LayoutPanel::Activity)
+    }));
     Group::new(texts::VIEW[lang], items)
 }
 
@@ -126,11 +136,11 @@ fn time(page: Page) -> Vec<Group> {
 
 fn help(page: Page, lang: Lang) -> Group {
     let is_dark = page.dark.get();
-    let theme = if is_dark { lang.theme_to_light() } else { lang.theme_to_dark() };
+    let theme = if is_dark { chrome::THEME_TO_LIGHT[lang] } else { chrome::THEME_TO_DARK[lang] };
     let items = vec![
         Item::new(theme, move || page.dark.set(!is_dark)),
-        dialog(page, lang.help(), Dialog::Help),
+        dialog(page, chrome::HELP[lang], Dialog::Help),
         Item::new(orrery_i18n::manual::OPEN[lang], move || manual::open(page)),
     ];
-    Group::new(lang.app_name(), items)
+    Group::new(chrome::APP_NAME[lang], items)
 }

@@ -11,14 +11,14 @@ use super::text::{Message, t};
 use super::widgets::menu::{Group, Item, MenuButton};
 use super::widgets::{Button, ButtonKind};
 use crate::learn::show_learn;
-use orrery_i18n::Lang;
+use orrery_i18n::{chrome, course, raft, share};
 
 /// The views that have a tab, each with its label.
 const VIEWS: [(Centre, Message); 4] = [
-    (Centre::Cluster, Lang::panel_stage),
-    (Centre::App, orrery_i18n::app::title),
-    (Centre::Raft, Lang::view_raft),
-    (Centre::Objects, Lang::view_objects),
+    (Centre::Cluster, &chrome::PANEL_STAGE),
+    (Centre::App, &orrery_i18n::app::APP),
+    (Centre::Raft, &raft::VIEW_RAFT),
+    (Centre::Objects, &chrome::VIEW_OBJECTS),
 ];
 /// The logo, a reference into the icon sprite.
 pub const LOGO: &str = r##"<use href="#orrery"/>"##;
@@ -32,12 +32,12 @@ pub fn Header() -> impl IntoView {
         <header class="header">
             <h1 class="header__logo">
                 <svg class="header__mark" viewBox="0 0 24 24" aria-hidden="true" inner_html=LOGO></svg>
-                <span class="header__name">{t(Lang::app_name)}</span>
+                <span class="header__name">{t(&chrome::APP_NAME)}</span>
             </h1>
             <Views/>
             <div class="header__tools">
-                <MenuButton id="view-menu" title=Lang::views groups=view_menu>
-                    {move || (current_view(page).1)(page.lang.get())}
+                <MenuButton id="view-menu" title=&chrome::VIEWS groups=view_menu>
+                    {move || current_view(page).1[page.lang.get()]}
                     <Icon name="chevron-down"/>
                 </MenuButton>
                 <button
@@ -48,23 +48,23 @@ pub fn Header() -> impl IntoView {
                     on:click=move |_| show_learn(page, true)
                 >
                     <Icon name="book"/>
-                    {t(Lang::view_learn)}
+                    {t(&course::VIEW_LEARN)}
                 </button>
-                <MenuButton id="break-menu" title=Lang::break_something groups=faults>
+                <MenuButton id="break-menu" title=&chrome::BREAK_SOMETHING groups=faults>
                     <Icon name="break"/>
-                    {t(Lang::break_something)}
+                    {t(&chrome::BREAK_SOMETHING)}
                 </MenuButton>
                 <Button kind=ButtonKind::Quiet id="share-button" icon="share" on_click=share>
-                    {t(Lang::share)}
+                    {t(&share::SHARE)}
                 </Button>
                 <button
                     type="button"
                     class="button button--quiet header__lang"
                     lang=move || page.lang.get().other().tag()
-                    data-tip=t(Lang::switch_language)
+                    data-tip=t(&chrome::SWITCH_LANGUAGE)
                     on:click=move |_| page.lang.update(|lang| *lang = lang.other())
                 >
-                    {t(Lang::other_language)}
+                    {t(&chrome::OTHER_LANGUAGE)}
                 </button>
                 {menu::button(menu::groups)}
             </div>
@@ -96,14 +96,14 @@ fn Views() -> impl IntoView {
             </button>
         }
     };
-    view! { <nav class="header__views" aria-label=t(Lang::views)>{VIEWS.map(tab).collect_view()}</nav> }
+    view! { <nav class="header__views" aria-label=t(&chrome::VIEWS)>{VIEWS.map(tab).collect_view()}</nav> }
 }
 
 /// Returns the views as a menu, for a header that has no room for their tabs.
 fn view_menu(page: Page) -> Vec<Group> {
     let item = |(centre, text): (Centre, Message)| Item {
         checked: is_current(page, centre),
-        ..Item::new(text(page.lang.get()), move || page.show_view(centre))
+        ..Item::new(text[page.lang.get()], move || page.show_view(centre))
     };
     vec![Group::new("", VIEWS.map(item).into())]
 }

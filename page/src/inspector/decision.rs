@@ -4,7 +4,7 @@ use leptos::prelude::*;
 
 use crate::page::page;
 use crate::text::{RichText, t};
-use orrery_i18n::Lang;
+use orrery_i18n::panels;
 use orrery_view::inspector::{Decision, NodeScore, NodeVerdict};
 use orrery_view::story::TextSpan;
 use orrery_view::subject::Subject;
@@ -21,7 +21,7 @@ pub fn DecisionTable(
     let width = columns.len() + 1;
     let headers = columns.into_iter().map(|plugin| {
         let tip = plugin.to_string();
-        let short = move || page.lang.get().plugin(&plugin).to_string();
+        let short = move || panels::plugin(&plugin, page.lang.get()).to_string();
         view! { <th scope="col" data-tip=tip>{short}</th> }
     });
     let headers = scored.then(|| headers.collect_view());
@@ -31,12 +31,12 @@ pub fn DecisionTable(
         {(!message.is_empty()).then(|| view! { <p class="verdict">{message}</p> })}
         <div class="scores__frame">
         <table class="scores">
-            <caption class="unseen">{t(Lang::scores)}</caption>
+            <caption class="unseen">{t(&panels::SCORES)}</caption>
             <thead>
                 <tr>
-                    <th scope="col">{t(Lang::score_node)}</th>
+                    <th scope="col">{t(&panels::SCORE_NODE)}</th>
                     {headers}
-                    {scored.then(|| view! { <th scope="col">{t(Lang::score_total)}</th> })}
+                    {scored.then(|| view! { <th scope="col">{t(&panels::SCORE_TOTAL)}</th> })}
                     {(!scored).then(|| view! { <td></td> })}
                 </tr>
             </thead>
@@ -67,7 +67,7 @@ fn node_row(row: NodeScore, width: usize) -> impl IntoView {
         <tr class="scores__row" class:scores__row--chosen=row.chosen>
             <th scope="row">
                 <RichText sentence=name/>
-                {row.chosen.then(|| view! { <span class="unseen">{t(Lang::score_chosen)}</span> })}
+                {row.chosen.then(|| view! { <span class="unseen">{t(&panels::SCORE_CHOSEN)}</span> })}
             </th>
             {rest}
         </tr>

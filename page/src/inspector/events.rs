@@ -8,15 +8,16 @@ use crate::icons::Icon;
 use crate::page::page;
 use crate::text::label;
 use crate::widgets::Empty;
-use orrery_i18n::Lang;
+use orrery_i18n::panels;
 use orrery_view::format::instant;
 use orrery_view::inspector::{EventView, InspectorView};
 
 #[component]
 pub fn Events(view: Arc<InspectorView>) -> impl IntoView {
     if view.events.is_empty() {
-        let hint = label(Lang::no_events_hint);
-        return view! { <Empty icon="record" title=label(Lang::no_events) hint=hint/> }.into_any();
+        let hint = label(&panels::NO_EVENTS_HINT);
+        return view! { <Empty icon="record" title=label(&panels::NO_EVENTS) hint=hint/> }
+            .into_any();
     }
     let items = view.events.iter().cloned().map(item).collect_view();
     view! { <ol class="events">{items}</ol> }.into_any()
@@ -25,7 +26,7 @@ pub fn Events(view: Arc<InspectorView>) -> impl IntoView {
 fn item(event: EventView) -> impl IntoView {
     let page = page();
     let (from, count) = (event.from.to_string(), event.count);
-    let source = move || page.lang.get().event_from(&from, count);
+    let source = move || panels::event_from(&from, count).plain(page.lang.get());
     let icon = if event.warning { "warning" } else { "info" };
     view! {
         <li class="events__event" class:events__event--warning=event.warning>

@@ -11,7 +11,9 @@ use crate::page::{LayoutPanel, Page, page};
 use crate::panel::application::{application, overview_link};
 use crate::text::{StateIcon, label, t};
 use crate::widgets::IconButton;
-use orrery_i18n::{Lang, inspector as texts, pod_card};
+use orrery_i18n::{
+    chrome, inspector as texts, operations as operations_texts, panels, pod_card, story,
+};
 use orrery_ui_model::actions::MenuItem;
 use orrery_ui_model::intent::Intent;
 use orrery_ui_model::operations;
@@ -34,8 +36,8 @@ pub fn Header(subject: Memo<Option<Subject>>) -> impl IntoView {
     let kind = move || {
         let lang = page.lang.get();
         Some(match object.get() {
-            Some(id) if id.namespace.is_empty() => lang.kind_name(&id.kind).to_owned(),
-            Some(id) => texts::kind_in(lang.kind_name(&id.kind), &id.namespace).text(lang),
+            Some(id) if id.namespace.is_empty() => story::kind_name(&id.kind, lang).to_owned(),
+            Some(id) => texts::kind_in(story::kind_name(&id.kind, lang), &id.namespace).text(lang),
             None => inspected(page)?.kind.to_string(),
         })
     };
@@ -63,7 +65,7 @@ pub fn Header(subject: Memo<Option<Subject>>) -> impl IntoView {
                     id="inspect-actions"
                     class="icon-button icon-button--small"
                     aria-haspopup="menu"
-                    aria-label=move || page.lang.get().actions_of(&name.get())
+                    aria-label=move || chrome::actions_of(&name.get()).plain(page.lang.get())
                     on:click=open_actions
                 >
                     <Icon name="more"/>
@@ -72,7 +74,7 @@ pub fn Header(subject: Memo<Option<Subject>>) -> impl IntoView {
             </div>
             <p class="inspector__role">{role}</p>
             <Show when=move || inspected(page).is_some_and(|it| it.gone)>
-                <p class="inspector__gone">{t(Lang::is_gone)}</p>
+                <p class="inspector__gone">{t(&panels::IS_GONE)}</p>
             </Show>
             {move || reserved(page, &subject.get()?)}
             {buttons(page, subject)}
@@ -89,7 +91,7 @@ pub fn close_button(page: Page) -> Option<AnyView> {
         dom::focus_soon("stage");
     };
     page.embed.then(|| {
-        let label = label(Lang::close);
+        let label = label(&chrome::CLOSE);
         view! { <IconButton icon="close" class="icon-button--small" label=label on_click=close/> }
             .into_any()
     })
@@ -106,7 +108,7 @@ fn status(page: Page) -> Option<AnyView> {
             state = PodDisplayState::Unknown;
             format!("{status} ({})", pod_card::LAST_REPORTED[page.lang.get()])
         }
-        Subject::Place(_) => page.lang.get().process_status(&status).to_owned(),
+        Subject::Place(_) => panels::process_status(&status, page.lang.get()).to_owned(),
         _ => status.to_string(),
     };
     Some(view! { <span class="with-look"><StateIcon state=state/>{status}</span> }.into_any())
@@ -150,7 +152,8 @@ fn buttons(page: Page, subject: Memo<Option<Subject>>) -> AnyView {
     let all = move || items.get().into_iter().map(button).collect_view();
     let hint = move || {
         let lang = page.lang.get();
-        let can_drain = items.with(|all| all.iter().any(|it| it.label == lang.action_drain()));
+        let can_drain =
+            items.with(|all| all.iter().any(|it| it.label == operations_texts::ACTION_DRAIN[lang]));
         can_drain.then_some(texts::CORDON_AND_DRAIN[lang])
     };
     view! { <div class="operations">{all}</div><p class="info-panel__note">{hint}</p> }.into_any()

@@ -5,7 +5,7 @@ use smol_str::SmolStr;
 
 use crate::page::page;
 use crate::text::t;
-use orrery_i18n::{Lang, Texts};
+use orrery_i18n::{Texts, raft};
 use orrery_view::raft::MessageView;
 
 #[component]
@@ -23,7 +23,7 @@ pub fn MessageFields(message: MessageView) -> impl IntoView {
         }
     };
     view! {
-        <h3 class="section-title">{t(Lang::raft_message)}</h3>
+        <h3 class="section-title">{t(&raft::MESSAGE)}</h3>
         <dl class="message">{message.fields.into_iter().map(field).collect_view()}</dl>
     }
 }

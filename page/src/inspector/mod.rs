@@ -26,7 +26,7 @@ use super::widgets::{Empty, Tab, Tabs};
 use crate::dom;
 use crate::panel::application::{self, application, overview};
 use crate::panel::{TopicPanel, behavior};
-use orrery_i18n::{Lang, inspector as texts};
+use orrery_i18n::{chrome, inspector as texts, panels};
 use orrery_ui_model::panel::Topic;
 use orrery_view::inspector::InspectorView;
 use orrery_view::subject::{ObjectId, Subject};
@@ -96,8 +96,8 @@ pub fn Inspector() -> impl IntoView {
             <div class="inspector">
                 <Empty
                     icon="inspect"
-                    title=label(Lang::nothing_selected)
-                    hint=label(Lang::nothing_selected_hint)
+                    title=label(&chrome::NOTHING_SELECTED)
+                    hint=label(&chrome::NOTHING_SELECTED_HINT)
                 />
             </div>
         }
@@ -142,7 +142,7 @@ fn Details(subject: Memo<Option<Subject>>) -> impl IntoView {
     });
     let tabs = move || {
         let tabs = tabs(page, first.get());
-        let title = label(Lang::inspector);
+        let title = label(&panels::INSPECTOR);
         view! {
             <Tabs name=NAME label=title tabs=tabs chosen=chosen on_choose=choose/>
         }
@@ -201,12 +201,12 @@ fn tabs(page: Page, first: &str) -> Vec<Tab> {
         inspected(page).map(|it| it.events.len()).filter(|count| *count > 0)
     });
     let all = [
-        tab(OVERVIEW, |lang| texts::MANAGE[lang]),
-        tab(WHY, Lang::tab_why),
-        tab("summary", Lang::tab_summary),
-        tab("yaml", Lang::tab_yaml),
-        Tab { count, ..tab("events", Lang::tab_events) },
-        tab("logs", Lang::tab_logs),
+        tab(OVERVIEW, &texts::MANAGE),
+        tab(WHY, &panels::TAB_WHY),
+        tab("summary", &panels::TAB_SUMMARY),
+        tab("yaml", &panels::TAB_YAML),
+        Tab { count, ..tab("events", &panels::TAB_EVENTS) },
+        tab("logs", &panels::TAB_LOGS),
     ];
     all.into_iter().skip_while(|tab| tab.id != first).collect()
 }

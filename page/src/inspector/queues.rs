@@ -4,7 +4,7 @@ use leptos::prelude::*;
 
 use crate::page::page;
 use crate::text::t;
-use orrery_i18n::Lang;
+use orrery_i18n::panels;
 use orrery_view::inspector::{ComponentActivity, Queue};
 
 use super::summary::field;
@@ -16,7 +16,7 @@ pub fn QueuesView(activity: ComponentActivity) -> impl IntoView {
     let is_idle = queues.is_empty();
     let queue = move |Queue { name, waiting, in_progress: working }: Queue| {
         let load = move || match working {
-            Some(working) => lang.get().queue_load(waiting, working),
+            Some(working) => panels::queue_load(waiting, working).text(lang.get()),
             None => waiting.to_string(),
         };
         view! {
@@ -25,10 +25,10 @@ pub fn QueuesView(activity: ComponentActivity) -> impl IntoView {
         }
     };
     view! {
-        <h3 class="section-title">{t(Lang::queues)}</h3>
-        {is_idle.then(|| view! { <p class="dim">{t(Lang::queues_empty)}</p> })}
+        <h3 class="section-title">{t(&panels::QUEUES)}</h3>
+        {is_idle.then(|| view! { <p class="dim">{t(&panels::QUEUES_EMPTY)}</p> })}
         <dl class="fields">{queues.into_iter().map(queue).collect_view()}</dl>
-        <h3 class="section-title">{t(Lang::recent_activity)}</h3>
+        <h3 class="section-title">{t(&panels::RECENT_ACTIVITY)}</h3>
         <dl class="fields">{last.into_iter().map(field).collect_view()}</dl>
     }
 }

@@ -10,7 +10,7 @@ use crate::derived::memo;
 use crate::dom;
 use crate::page::{Page, page};
 use crate::text::t;
-use orrery_i18n::{Lang, inspector as texts};
+use orrery_i18n::{inspector as texts, operations, stage};
 use orrery_ui_model::actions::scale_command;
 use orrery_ui_model::intent::Intent;
 use orrery_view::format::parse_grouped;
@@ -98,7 +98,8 @@ pub fn Replicas(id: ObjectId) -> impl IntoView {
             Some(typed) => draft.commit(page, &id.get_value(), typed, Duration::ZERO),
             None => {
                 field.set_value(&count.get_untracked().to_string());
-                page.toasts.offer(&page.lang.get_untracked().whole_number(0, max), None);
+                page.toasts
+                    .offer(&operations::whole_number(0, max).text(page.lang.get_untracked()), None);
             }
         }
     };
@@ -106,12 +107,12 @@ pub fn Replicas(id: ObjectId) -> impl IntoView {
     view! {
         <section class="inspector__section replicas">
             <header>
-                <label for=ID>{t(Lang::scale_replicas)}</label>
+                <label for=ID>{t(&stage::SCALE_REPLICAS)}</label>
                 <input
                     class="replicas__number"
                     inputmode="numeric"
                     autocomplete="off"
-                    aria-label=t(|lang| texts::REPLICAS_FIELD[lang])
+                    aria-label=t(&texts::REPLICAS_FIELD)
                     prop:value=move || count.get().to_string()
                     on:focus=dom::select_text
                     on:change=on_typed
@@ -163,5 +164,6 @@ fn overrider(page: Page, id: &ObjectId, count: u32) -> Option<String> {
         all.filter_map(|it| Some(objects.cell(it)?.get())).find(|it| it.targets.contains(id))
     })?;
     // An autoscaler leaves a workload without replicas alone.
-    (count > 0).then(|| lang.scale_autoscaled(&autoscaler.id.name, &autoscaler.note))
+    (count > 0)
+        .then(|| operations::scale_autoscaled(&autoscaler.id.name, &autoscaler.note).plain(lang))
 }

@@ -9,7 +9,7 @@ use crate::page::{Page, page};
 use crate::panel::{TopicPanel, blocks, panel_memo};
 use crate::text::{RichText, t};
 use crate::walkthrough::Walkthrough;
-use orrery_i18n::Lang;
+use orrery_i18n::{panels, story};
 use orrery_ui_model::panel::{Block, Panel, Topic};
 use orrery_view::inspector::{InspectorView, StageView, WriteView};
 
@@ -64,7 +64,7 @@ pub fn folded_decision(state: WhyState) -> impl IntoView {
     view! {
         <Show when=move || is_shown.get()>
             <details class="fold" open=state.is_unfolded.get_untracked() on:toggle=toggle>
-                <summary>{t(Lang::scheduling)}</summary>
+                <summary>{t(&panels::SCHEDULING)}</summary>
                 {move || inspected.get().map(|it| explanation(page, &it))}
             </details>
         </Show>
@@ -93,8 +93,8 @@ pub fn Why(view: Arc<InspectorView>, state: WhyState) -> impl IntoView {
         {lead}
         {message}
         {view.activity.clone().map(|activity| view! { <QueuesView activity=activity/> })}
-        <h3 class="section-title" hidden=is_hidden>{t(Lang::led_to_this)}</h3>
-        {none.then(|| view! { <p class="dim" hidden=is_hidden>{t(Lang::no_causes)}</p> })}
+        <h3 class="section-title" hidden=is_hidden>{t(&panels::LED_TO_THIS)}</h3>
+        {none.then(|| view! { <p class="dim" hidden=is_hidden>{t(&panels::NO_CAUSES)}</p> })}
         <Walkthrough steps=causes/>
         {view.write.clone().map(|write| view! { <Stages write=write/> })}
     }
@@ -103,7 +103,7 @@ pub fn Why(view: Arc<InspectorView>, state: WhyState) -> impl IntoView {
 /// Renders the one-sentence explanation and the scheduler's scores.
 fn explanation(page: Page, view: &InspectorView) -> AnyView {
     let sentence = view.answer.clone().map(|explanation| {
-        let sentence = move || page.lang.get().explanation(&explanation);
+        let sentence = move || story::explanation(&explanation, page.lang.get());
         view! { <p class="answer">{move || view! { <RichText sentence=sentence()/> }}</p> }
     });
     let decision =
@@ -118,17 +118,19 @@ fn Stages(write: WriteView) -> impl IntoView {
     let stages = StageView::ALL.map(|stage| {
         let note = write.note(stage);
         let outcome = move || match note.as_str() {
-            "" => page.lang.get().passed_unchanged().to_string(),
-            revision if stage == StageView::Storage => page.lang.get().stored_as(revision),
+            "" => panels::PASSED_UNCHANGED[page.lang.get()].to_string(),
+            revision if stage == StageView::Storage => {
+                panels::stored_as(revision).plain(page.lang.get())
+            }
             note => note.to_string(),
         };
         view! {
-            <dt class="fields__key">{move || page.lang.get().stage(stage)}</dt>
+            <dt class="fields__key">{move || panels::stage(stage)[page.lang.get()]}</dt>
             <dd class="fields__value">{outcome}</dd>
         }
     });
     view! {
-        <h3 class="section-title">{t(Lang::how_it_came_in)}</h3>
+        <h3 class="section-title">{t(&panels::HOW_IT_CAME_IN)}</h3>
         <dl class="fields">{stages.into_iter().collect_view()}</dl>
     }
 }

@@ -51,7 +51,7 @@ pub fn Workload(id: ObjectId) -> impl IntoView {
         <div class="application inspector__workload">
             {can_scale.then(|| view! { <Replicas id=id/> })}
             <div class="inspector__section inspector__image" hidden=move || images.get().is_none()>
-                <h3>{t(|lang| texts::IMAGE[lang])}</h3>
+                <h3>{t(&texts::IMAGE)}</h3>
                 <code>{move || images.get()}</code>
             </div>
             <div class="info-panel">{move || blocks::all(page, problems.get())}</div>

@@ -7,7 +7,7 @@ use leptos::prelude::*;
 use crate::page::page;
 use crate::text::t;
 use crate::widgets::IconButton;
-use orrery_i18n::Lang;
+use orrery_i18n::panels;
 use orrery_view::highlight::yaml_line;
 use orrery_view::inspector::InspectorView;
 
@@ -16,9 +16,9 @@ use orrery_view::inspector::InspectorView;
 pub fn Yaml(view: Arc<InspectorView>) -> impl IntoView {
     let page = page();
     if view.yaml.is_empty() {
-        return view! { <p class="dim">{t(Lang::no_yaml)}</p> }.into_any();
+        return view! { <p class="dim">{t(&panels::NO_YAML)}</p> }.into_any();
     }
-    let copy = t(Lang::copy_yaml);
+    let copy = t(&panels::COPY_YAML);
     let line = |line: &str| {
         let pieces = yaml_line(line).into_iter().map(|(token, text)| {
             view! { <span class=format!("yaml__{}", token.slug())>{text.to_string()}</span> }

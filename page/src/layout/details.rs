@@ -9,7 +9,7 @@ use crate::icons::Icon;
 use crate::inspector::Inspector;
 use crate::page::{Centre, LayoutPanel, Page, page};
 use crate::text::t;
-use orrery_i18n::layout as texts;
+use orrery_i18n::{course, layout as texts, raft};
 use orrery_ui_model::intent::Intent;
 use orrery_view::subject::Subject;
 
@@ -58,11 +58,11 @@ fn close(page: Page) {
 fn covered(page: Page) -> String {
     let lang = page.lang.get();
     if page.store.has_lesson() {
-        lang.player().to_owned()
+        course::PLAYER[lang].to_owned()
     } else if page.layout.is_phone.get() {
         texts::MAP[lang].to_owned()
     } else if has_raft_panel(page) {
-        lang.view_raft().to_owned()
+        raft::VIEW_RAFT[lang].to_owned()
     } else {
         page.editor.files.active().map(|file| file.name.to_string()).unwrap_or_default()
     }
@@ -95,7 +95,7 @@ pub fn DetailsSheet() -> impl IntoView {
             back();
         }
     };
-    let title = t(|lang| texts::DETAILS[lang]);
+    let title = t(&texts::DETAILS);
     view! {
         <section class="page__details" aria-label=title on:keydown=on_key>
             <div class="page__details-bar">

@@ -12,7 +12,7 @@ use crate::raft::RaftPanel;
 use crate::text::label;
 use crate::widgets::Split;
 use crate::widgets::split::Axis;
-use orrery_i18n::{Lang, layout as texts};
+use orrery_i18n::{chrome, layout as texts, raft};
 use orrery_view::layout::LEFT_WIDTH;
 
 const WIDTH_MIN: f64 = 280.0;
@@ -27,7 +27,7 @@ pub fn LeftColumn(
 ) -> impl IntoView {
     let page = page();
     let name = move || match has_raft_panel(page) {
-        true => page.lang.get().view_raft(),
+        true => raft::VIEW_RAFT[page.lang.get()],
         false => texts::EDITOR[page.lang.get()],
     };
     let tab = move || match has_player.get() {
@@ -66,7 +66,7 @@ fn width_max(layout: LayoutState) -> f64 {
 pub fn divider(layout: LayoutState) -> impl IntoView {
     view! {
         <Split
-            label=label(Lang::resize_left)
+            label=label(&chrome::RESIZE_LEFT)
             axis=Axis::Columns
             size=Signal::derive(move || width(layout))
             min=WIDTH_MIN

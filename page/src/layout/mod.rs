@@ -27,7 +27,7 @@ use super::toasts::Toasts;
 use super::widgets::menu::MenuHost;
 use super::widgets::tooltip::TooltipHost;
 use left::LeftColumn;
-use orrery_i18n::Lang;
+use orrery_i18n::chrome;
 use panel_bar::{FirstApply, PanelBar};
 
 pub use details::{DetailsSheet, follow_selection};
@@ -125,5 +125,5 @@ fn SkipLink() -> impl IntoView {
             dom::focus(&key.dom_id());
         }
     };
-    view! { <a class="skip" href="#stage" on:click=go>{t(Lang::skip_to_map)}</a> }
+    view! { <a class="skip" href="#stage" on:click=go>{t(&chrome::SKIP_TO_MAP)}</a> }
 }

@@ -11,7 +11,7 @@ use crate::text::t;
 use crate::widgets::menu::{Group, MenuButton};
 use crate::widgets::{Button, ButtonKind};
 use crate::{dom, editor};
-use orrery_i18n::{Lang, layout as texts};
+use orrery_i18n::{chrome, layout as texts, panels};
 
 const TABS: [(LayoutPanel, &str); 3] = [
     (LayoutPanel::Editor, "file"),
@@ -32,7 +32,7 @@ pub fn PanelBar() -> impl IntoView {
             LayoutPanel::Editor if has_raft_panel(page) => texts::CONTROLS[page.lang.get()],
             LayoutPanel::Editor => texts::EDITOR[page.lang.get()],
             LayoutPanel::Stage => texts::MAP[page.lang.get()],
-            _ => page.lang.get().terminal(),
+            _ => panels::TERMINAL[page.lang.get()],
         };
         view! {
             <button
@@ -49,11 +49,11 @@ pub fn PanelBar() -> impl IntoView {
     };
     let faults: fn(Page) -> Vec<Group> = |page| break_menu::groups(page, "break-tab");
     view! {
-        <nav class="panel-bar" aria-label=t(Lang::panels)>
+        <nav class="panel-bar" aria-label=t(&chrome::PANELS)>
             {TABS.map(item).collect_view()}
-            <MenuButton id="break-tab" title=Lang::break_something groups=faults>
+            <MenuButton id="break-tab" title=&chrome::BREAK_SOMETHING groups=faults>
                 <Icon name="break"/>
-                {t(Lang::break_something)}
+                {t(&chrome::BREAK_SOMETHING)}
             </MenuButton>
         </nav>
     }
@@ -79,7 +79,7 @@ pub fn FirstApply() -> impl IntoView {
     view! {
         <Show when=move || is_offered.get()>
             <div class="page__start">
-                <Button kind=ButtonKind::Primary on_click=apply>{t(Lang::apply)}</Button>
+                <Button kind=ButtonKind::Primary on_click=apply>{t(&panels::APPLY)}</Button>
             </div>
         </Show>
     }

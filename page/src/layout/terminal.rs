@@ -10,7 +10,7 @@ use crate::page::{LayoutPanel, Page, page};
 use crate::text::{label, t};
 use crate::widgets::split::Axis;
 use crate::widgets::{IconButton, Split};
-use orrery_i18n::{Lang, layout as texts};
+use orrery_i18n::{chrome, layout as texts, panels};
 use orrery_ui_model::console::LineKind;
 use orrery_view::layout::{PROMPT_HEIGHT, WORK_HEIGHT};
 
@@ -82,12 +82,12 @@ pub fn TerminalRow() -> impl IntoView {
     view! {
         <section
             class="page__console"
-            aria-label=t(Lang::terminal)
+            aria-label=t(&panels::TERMINAL)
             data-theme=move || is_open.get().then_some("dark")
             style=move || format!("--terminal-h:{}px", height(page))
         >
             <Split
-                label=label(Lang::resize_console)
+                label=label(&chrome::RESIZE_CONSOLE)
                 axis=Axis::Rows
                 size=Signal::derive(move || height(page))
                 min=PROMPT_HEIGHT
@@ -105,7 +105,7 @@ pub fn TerminalRow() -> impl IntoView {
                     aria-expanded=move || is_open.get().to_string()
                     on:click=toggle
                 >
-                    {t(Lang::terminal)}
+                    {t(&panels::TERMINAL)}
                     <Icon name="chevron-down"/>
                 </button>
             </div>
@@ -130,13 +130,13 @@ fn open_tools(page: Page) -> impl IntoView {
             aria-pressed=move || shows_activity().to_string()
             on:click=toggle_activity
         >
-            {t(Lang::record)}
+            {t(&panels::RECORD)}
         </button>
         <IconButton
             id="maximize"
             class="icon-button--small"
             icon=Signal::derive(move || if is_full() { "restore" } else { "maximize" })
-            label=label(|lang| texts::WHOLE_HEIGHT[lang])
+            label=label(&texts::WHOLE_HEIGHT)
             pressed=Signal::derive(is_full)
             on_click=move |_| {
                 size.set(if untrack(is_full) { TerminalSize::Open } else { TerminalSize::Full })

@@ -5,6 +5,7 @@ use leptos::prelude::*;
 use super::{entries, next_on, open_lesson};
 use crate::page::Page;
 use crate::player::label;
+use orrery_i18n::course;
 use orrery_view::course::Path;
 use orrery_view::editor::{ExampleGroup, ExampleView};
 use orrery_view::library::{COURSE, SCRIPT};
@@ -36,17 +37,17 @@ fn diagram(page: Page) -> AnyView {
         <div class="learn__diagram">
             {parts(|id| id == "cluster")}
             <div class="learn__machine learn__machine--master">
-                <p class="learn__tag">{lang.learn_masters()}</p>
+                <p class="learn__tag">{course::LEARN_MASTERS[lang]}</p>
                 {parts(|id| IN_MASTER.contains(&id))}
             </div>
             <div class="learn__machine learn__machine--worker">
-                <p class="learn__tag">{lang.learn_workers()}</p>
+                <p class="learn__tag">{course::LEARN_WORKERS[lang]}</p>
                 {parts(|id| IN_WORKER.contains(&id))}
             </div>
             {parts(|id| id != "cluster" && !IN_MASTER.contains(&id) && !IN_WORKER.contains(&id))}
         </div>
         <div class="learn__list learn__list--further">
-            <h2>{lang.learn_further()}</h2>
+            <h2>{course::LEARN_FURTHER[lang]}</h2>
             {groups(page, None, &|id| Path::of_group(id).is_none())}
         </div>
     }
@@ -60,8 +61,8 @@ fn groups(page: Page, next: Option<&str>, is_wanted: &dyn Fn(&str) -> bool) -> V
         let lessons = group.examples.iter().filter(|entry| entry.file.ends_with(SCRIPT));
         let lang = page.lang.get();
         let state = |outcome: &Outcome| match outcome {
-            Outcome::Solved => ("learn__link--solved", lang.outcome_solved()),
-            Outcome::Shown => ("learn__link--shown", lang.outcome_shown()),
+            Outcome::Solved => ("learn__link--solved", course::OUTCOME_SOLVED[lang]),
+            Outcome::Shown => ("learn__link--shown", course::OUTCOME_SHOWN[lang]),
         };
         let link = |it: &ExampleView| {
             link(page, it, outcomes.get(&it.id).map(state), next == Some(&it.id))

@@ -9,7 +9,7 @@ use crate::derived::memo;
 use crate::page::Page;
 use crate::player::button;
 use crate::widgets::{Button, Modal};
-use orrery_i18n::exam as texts;
+use orrery_i18n::{course, exam as texts};
 use orrery_sessions::attempt_id;
 use orrery_view::exam::Style;
 use orrery_view::library::CHALLENGES;
@@ -22,9 +22,12 @@ pub fn exam(page: Page) -> AnyView {
     }
     let start = move |text, style| button(text, true, move || page.learn.start_exam(style));
     let buttons = (!entries(page, CHALLENGES).is_empty()).then(|| {
-        vec![start(lang.exam_start_cka(), Style::Cka), start(lang.exam_start_ckad(), Style::Ckad)]
+        vec![
+            start(course::EXAM_START_CKA[lang], Style::Cka),
+            start(course::EXAM_START_CKAD[lang], Style::Ckad),
+        ]
     });
-    view! { <h3>{lang.exam()}</h3><p>{lang.exam_rules()}</p>{buttons} }.into_any()
+    view! { <h3>{course::EXAM[lang]}</h3><p>{course::EXAM_RULES[lang]}</p>{buttons} }.into_any()
 }
 
 fn running(page: Page, exam: Exam) -> AnyView {
@@ -68,11 +71,11 @@ fn running(page: Page, exam: Exam) -> AnyView {
         })
     };
     view! {
-        <h3>{lang.exam()}</h3>
-        <h4 class="learn__score">{move || lang.minutes_left(minutes())}</h4>
+        <h3>{course::EXAM[lang]}</h3>
+        <h4 class="learn__score">{move || course::minutes_left(minutes()).text(lang)}</h4>
         <p>{move || texts::opened_of(opened(), all).text(lang)}</p>
         <ul>{links}</ul>
-        <Button id="finish-exam" on_click=move |_| is_asking.set(true)>{lang.exam_finish()}</Button>
+        <Button id="finish-exam" on_click=move |_| is_asking.set(true)>{course::EXAM_FINISH[lang]}</Button>
         {question}
     }
     .into_any()

@@ -10,7 +10,7 @@ use crate::icons::Icon;
 use crate::page::Page;
 use crate::player::{button, label, quoted_prose};
 use orrery_i18n::player::TRY_AGAIN;
-use orrery_i18n::{Lang, exam as texts, teaching};
+use orrery_i18n::{Lang, course, exam as texts, teaching};
 use orrery_sessions::attempt_id;
 use orrery_view::editor::ExampleView;
 use orrery_view::exam::{Domain, PASS_PERCENT, Style, score};
@@ -149,7 +149,8 @@ fn explanation(task: &GradedTask, found: &[Option<CheckView>], lang: Lang) -> An
     let check = |(at, name): (usize, &String)| {
         let result = found.get(at).and_then(Option::as_ref);
         let holds = result.is_some_and(|it| it.holds);
-        let state = result.map(|_| if holds { lang.player_holds() } else { lang.player_open() });
+        let state = result
+            .map(|_| if holds { course::PLAYER_HOLDS[lang] } else { course::PLAYER_OPEN[lang] });
         view! {
             <li class="player__check" class:player__check--met=holds>
                 <Icon name="check"/>

@@ -162,7 +162,7 @@ pub(super) fn follow_exam(page: Page) {
         if state.running.with_untracked(Option::is_none) {
             grade_exam(page);
             let show = Arc::new(move || page.learn.show_path(Path::ExamPractice));
-            let show: ToastAction = (|lang| texts::SHOW_RESULT[lang], show);
+            let show: ToastAction = (&texts::SHOW_RESULT, show);
             page.toasts.offer(texts::TIME_IS_UP[page.lang.get_untracked()], Some(show));
         }
     };

@@ -17,7 +17,7 @@ use crate::page::{Page, page};
 use crate::player::{button, label};
 use crate::text::t;
 use crate::url;
-use orrery_i18n::Lang;
+use orrery_i18n::{Lang, course, workspace};
 use orrery_view::course::Path;
 use orrery_view::document::STORED_PREFIX;
 use orrery_view::editor::ExampleView;
@@ -119,11 +119,11 @@ pub fn open_stored(page: Page, id: String) {
 /// Returns a path's title and its description.
 pub fn path_texts(lang: Lang, path: Path) -> [&'static str; 2] {
     match path {
-        Path::FirstSteps => [lang.path_first(), lang.path_first_about()],
-        Path::Cluster => [lang.path_cluster(), lang.path_cluster_about()],
-        Path::Production => [lang.path_production(), lang.path_production_about()],
-        Path::ExamSubjects => [lang.path_subjects(), lang.path_subjects_about()],
-        Path::ExamPractice => [lang.path_practice(), lang.path_practice_about()],
+        Path::FirstSteps => [course::PATH_FIRST[lang], course::PATH_FIRST_ABOUT[lang]],
+        Path::Cluster => [course::PATH_CLUSTER[lang], course::PATH_CLUSTER_ABOUT[lang]],
+        Path::Production => [course::PATH_PRODUCTION[lang], course::PATH_PRODUCTION_ABOUT[lang]],
+        Path::ExamSubjects => [course::PATH_SUBJECTS[lang], course::PATH_SUBJECTS_ABOUT[lang]],
+        Path::ExamPractice => [course::PATH_PRACTICE[lang], course::PATH_PRACTICE_ABOUT[lang]],
     }
 }
 
@@ -146,7 +146,8 @@ fn next_on(page: Page, lessons: &[ExampleView]) -> Option<(usize, Option<String>
 /// Renders a card that offers a lesson, or the `attempt` at it.
 fn offer(page: Page, title: String, entry: &ExampleView, attempt: Option<String>) -> AnyView {
     let lang = page.lang.get();
-    let verb = if attempt.is_some() { lang.learn_continue() } else { lang.learn_start() };
+    let verb =
+        if attempt.is_some() { course::LEARN_CONTINUE[lang] } else { course::LEARN_START[lang] };
     let document = format!("example={}", entry.id);
     let open = move || match attempt.clone() {
         Some(id) => open_stored(page, id),
@@ -171,8 +172,8 @@ fn offers(page: Page, path: Path, next: Option<(usize, Option<String>)>) -> AnyV
     let has_exam = page.learn.exam.running.with(Option::is_some);
     if path == Path::ExamPractice {
         let (title, at, attempt) = match next {
-            Some((at, attempt @ Some(_))) => (lang.learn_last(), Some(at), attempt),
-            _ => (lang.learn_daily(), challenge_of_the_day(all.len(), dom::unix_ms()), None),
+            Some((at, attempt @ Some(_))) => (course::LEARN_LAST[lang], Some(at), attempt),
+            _ => (course::LEARN_DAILY[lang], challenge_of_the_day(all.len(), dom::unix_ms()), None),
         };
         let challenge =
             at.filter(|_| !has_exam).map(|at| offer(page, title.to_owned(), &all[at], attempt));
@@ -181,14 +182,14 @@ fn offers(page: Page, path: Path, next: Option<(usize, Option<String>)>) -> AnyV
     }
     let Some((at, attempt)) = next else {
         let done = (!all.is_empty()).then(|| {
-            view! { <div class="learn__card"><h3>{lang.learn_done()}</h3>{pictures::of_path(path)}</div> }
+            view! { <div class="learn__card"><h3>{course::LEARN_DONE[lang]}</h3>{pictures::of_path(path)}</div> }
         });
         return done.into_any();
     };
     let state = match (&attempt, at) {
-        (Some(_), _) => lang.learn_last(),
-        (None, 0) => lang.learn_first(),
-        (None, _) => lang.player_next_lesson(),
+        (Some(_), _) => course::LEARN_LAST[lang],
+        (None, 0) => course::LEARN_FIRST[lang],
+        (None, _) => course::PLAYER_NEXT_LESSON[lang],
     };
     offer(page, format!("{state} · {} / {}", at + 1, all.len()), &all[at], attempt)
 }
@@ -199,9 +200,9 @@ fn tally(page: Page, path: Path) -> String {
         (page.lang.get(), entries(page, path.prefix()), page.learn.progress.get());
     match all.iter().filter(|it| progress.outcomes.get(&it.id) == Some(&Outcome::Solved)).count() {
         _ if all.is_empty() => String::new(),
-        0 if path == Path::ExamPractice => lang.challenge_count(all.len()),
-        0 => lang.lesson_count(all.len()),
-        solved => lang.solved_of(solved, all.len()),
+        0 if path == Path::ExamPractice => course::challenge_count(all.len()).text(lang),
+        0 => course::lesson_count(all.len()).text(lang),
+        solved => course::solved_of(solved, all.len()).text(lang),
     }
 }
 
@@ -238,13 +239,16 @@ pub fn Learn() -> impl IntoView {
         let open =
             move || page.workspace.get_untracked().into_iter().for_each(crate::workspace::pick);
         let lang = page.lang.get();
-        vec![button(lang.save_file(), false, save), button(lang.open_files(), false, open)]
+        vec![
+            button(workspace::SAVE_FILE[lang], false, save),
+            button(workspace::OPEN_FILES[lang], false, open),
+        ]
     };
     view! {
         <div class="learn">
             <div class="learn__intro">
-                <h2>{t(Lang::learn_title)}</h2>
-                <p>{t(Lang::learn_about)}</p>
+                <h2>{t(&course::LEARN_TITLE)}</h2>
+                <p>{t(&course::LEARN_ABOUT)}</p>
             </div>
             {move || (path.get() == Path::ExamPractice).then(|| exam_result::exam_result(page))}
             <section class="learn__path" aria-labelledby="learn-title">
@@ -257,10 +261,10 @@ pub fn Learn() -> impl IntoView {
                 {move || contents::contents(page, path.get())}
             </section>
             <nav class="learn__others" aria-labelledby="learn-others">
-                <h2 id="learn-others">{t(Lang::learn_paths)}</h2>
+                <h2 id="learn-others">{t(&course::LEARN_PATHS)}</h2>
                 {others}
             </nav>
-            <div class="learn__storage"><p>{t(Lang::progress_note)}</p>{files}</div>
+            <div class="learn__storage"><p>{t(&course::PROGRESS_NOTE)}</p>{files}</div>
         </div>
     }
 }

@@ -12,7 +12,7 @@ use crate::page::Page;
 use crate::storage::{DEVICE, web};
 use crate::toasts::ToastState;
 use crate::url::UrlParams;
-use orrery_i18n::{Lang, sessions};
+use orrery_i18n::{Lang, course, sessions, workspace};
 use orrery_view::course::Path;
 use orrery_view::editor::ExampleGroup;
 use orrery_view::glossary::Glossary;
@@ -92,12 +92,13 @@ impl LearnState {
         let mut is_safe = true;
         if let (Some(damaged), Some(None)) = (stored, parsed) {
             is_safe = DEVICE.put(&format!("{PROGRESS}.damaged.{}", dom::unix_ms()), &damaged);
-            self.toasts.offer(self.lang.get_untracked().progress_damaged(), None);
+            self.toasts.offer(course::PROGRESS_DAMAGED[self.lang.get_untracked()], None);
         }
         let is_stored = is_safe && DEVICE.put(PROGRESS, &progress.to_text());
         if !is_stored && progress != before {
             let text = sessions::PROGRESS_FAILED[self.lang.get_untracked()];
-            self.toasts.warn(text, Some((Lang::save_file, Arc::new(move || self.save_progress()))));
+            self.toasts
+                .warn(text, Some((&workspace::SAVE_FILE, Arc::new(move || self.save_progress()))));
         }
         self.progress.set(progress);
     }

@@ -10,7 +10,7 @@ use crate::dom;
 use crate::page::Page;
 use crate::store::{ViewStore, set_if_changed};
 use crate::text::t;
-use orrery_i18n::{Lang, map as texts};
+use orrery_i18n::{map as texts, stage};
 use orrery_view::map::Form;
 use orrery_view::map::floor::{Detail, NAMED_MAX};
 use orrery_view::pod::PodView;
@@ -45,7 +45,8 @@ pub(super) fn canvas(page: Page, is_still: bool) -> AnyView {
         format!("--columns:{columns};--rows:{}", nodes.div_ceil(columns))
     };
     let title = move || {
-        page.lang.get().map_title(store.masters.len(), store.workers.len(), store.pods.len())
+        stage::map_title(store.masters.len(), store.workers.len(), store.pods.len())
+            .text(page.lang.get())
     };
     let invitation = move || {
         let is_shown =
@@ -60,7 +61,7 @@ pub(super) fn canvas(page: Page, is_still: bool) -> AnyView {
             class="stage__port"
             node_ref=viewport
             role="graphics-document"
-            aria-roledescription=t(Lang::cluster_map)
+            aria-roledescription=t(&stage::CLUSTER_MAP)
             aria-label=title
             on:keydown=move |event| keyboard::handle(page, &event)
         >

@@ -8,7 +8,7 @@ use crate::derived::memo;
 use crate::page::Page;
 use crate::pod_card::cube;
 use crate::store::ViewStore;
-use orrery_i18n::map as texts;
+use orrery_i18n::{map as texts, traffic};
 use orrery_view::pod::OwnerSlot;
 use orrery_view::rollout;
 use orrery_view::subject::Part;
@@ -28,8 +28,8 @@ pub(super) fn legend(page: Page) -> AnyView {
             view! { <li style=style data-state=state>{cube()}{name}</li> }
         };
         Some(vec![
-            entry(old, "ready", lang.revision_old()),
-            entry(new, "ready", lang.revision_new()),
+            entry(old, "ready", traffic::REVISION_OLD[lang]),
+            entry(new, "ready", traffic::REVISION_NEW[lang]),
             entry(new, "waiting", texts::NOT_READY[lang]),
         ])
     };

@@ -29,7 +29,7 @@ pub use still::StillMap;
 use super::derived::memo;
 use super::page::page;
 use super::text::t;
-use orrery_i18n::Lang;
+use orrery_i18n::chrome;
 use orrery_ui_model::intent::Intent;
 use orrery_view::focus::Focus;
 use orrery_view::geometry::roving::MapKey;
@@ -49,7 +49,7 @@ pub fn ClusterMap() -> impl IntoView {
     page.request_while(asks, Intent::PodDetails);
     on_cleanup(move || page.send(Intent::PodDetails(false)));
     view! {
-        <section class="stage" aria-label=t(Lang::panel_stage)>
+        <section class="stage" aria-label=t(&chrome::PANEL_STAGE)>
             {move || if page.store.is_large.get() {
                 view! { <overview::LargeMap/> }.into_any()
             } else if page.layout.as_table.get() {

@@ -6,6 +6,7 @@ use web_sys::MouseEvent;
 use crate::actions::open_context_menu;
 use crate::icons::Icon;
 use crate::page::page;
+use orrery_i18n::chrome;
 use orrery_view::subject::Subject;
 
 /// A three-dot menu button.
@@ -20,7 +21,7 @@ pub fn MoreButton(
     let page = page();
     let label = {
         let name = name.clone();
-        move || page.lang.get().actions_of(&name)
+        move || chrome::actions_of(&name).plain(page.lang.get())
     };
     let open = move |event: MouseEvent| open_context_menu(page, &event, &subject, &name);
     view! {

@@ -12,6 +12,7 @@ use crate::derived::memo;
 use crate::dom;
 use crate::page::Page;
 use orrery_i18n::focus::EMPTY_NODE;
+use orrery_i18n::stage;
 use orrery_ui_model::component_status::{PartStatus, Tone};
 use orrery_ui_model::map::{HostState, Note, PodTally};
 use orrery_view::focus::{self, Focus};
@@ -77,9 +78,12 @@ impl Host {
         let name = self.name.get_value();
         match self.page.store.workers.cell(&name) {
             Some(it) => {
-                lang.worker_name(&name, it.with(|it| it.status()), self.pods.with(Vec::len))
+                stage::worker_name(&name, it.with(|it| it.status()), self.pods.with(Vec::len))
+                    .plain(lang)
             }
-            None => lang.master_name(&name, lang.power(self.state.get().power)),
+            None => {
+                stage::master_name(&name, stage::power(self.state.get().power)[lang]).plain(lang)
+            }
         }
     }
 
@@ -101,7 +105,7 @@ impl Host {
             >
                 <b class="map__hostname"><bdi>{name.get_value().to_string()}</bdi></b>
                 <span class="map__condition">{move || state.get().condition.map(NodeCondition::label)}</span>
-                <b class="map__count">{move || page.lang.get().pods_count(pods.with(Vec::len))}</b>
+                <b class="map__count">{move || stage::pods_count(pods.with(Vec::len)).text(page.lang.get())}</b>
             </button>
         }
         .into_any()

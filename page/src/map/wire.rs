@@ -7,6 +7,7 @@ use crate::derived::memo;
 use crate::dom;
 use crate::icons::Icon;
 use crate::page::Page;
+use orrery_i18n::raft;
 use orrery_view::flight::{Flight, FlightKind};
 use orrery_view::map::wire::Wire;
 use orrery_view::subject::Subject;
@@ -48,7 +49,7 @@ pub(super) fn line(slug: &'static str, is_lit: Memo<bool>) -> AnyView {
 fn pill(page: Page, flight: Flight, has_more: bool) -> AnyView {
     let label: String = match flight.kind {
         FlightKind::Raft | FlightKind::Vote if !flight.label.contains('+') => {
-            page.lang.get().raft_label(&flight.label)
+            raft::label(&flight.label, page.lang.get())
         }
         _ => flight.label.to_string(),
     };

@@ -110,9 +110,9 @@ pub fn ServiceChoice() -> impl IntoView {
         page.network.chosen.set(all.get_untracked().into_iter().find(|id| name(id) == value));
     };
     view! {
-        <select aria-label=t(|lang| texts::SERVICE[lang]) on:change=choose>
+        <select aria-label=t(&texts::SERVICE) on:change=choose>
             <option value="" hidden=true prop:selected=move || shown.with(Option::is_none)>
-                {t(|lang| texts::CHOOSE[lang])}
+                {t(&texts::CHOOSE)}
             </option>
             <For each=move || all.get() key=|id| id.clone() children=option/>
         </select>

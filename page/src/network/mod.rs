@@ -68,10 +68,10 @@ pub fn Network() -> impl IntoView {
         }
     };
     view! {
-        <section class="network" aria-label=t(|lang| texts::TITLE[lang]) on:keydown=on_key>
+        <section class="network" aria-label=t(&texts::TITLE) on:keydown=on_key>
             <div class="network__main">
                 <div class="network__bar">
-                    <h2>{t(|lang| texts::TITLE[lang])}</h2>
+                    <h2>{t(&texts::TITLE)}</h2>
                     <choice::ServiceChoice/>
                     <service::SendButton/>
                     {origin.map(back)}

@@ -10,7 +10,7 @@ use crate::map::glyph;
 use crate::page::{Page, page};
 use crate::panel::TopicPanel;
 use crate::text::t;
-use orrery_i18n::{Lang, network as texts, traffic};
+use orrery_i18n::{network as texts, stage, traffic};
 use orrery_ui_model::panel::Topic;
 use orrery_view::network::{NetworkView, PathHop, RulesSync, Wires};
 use orrery_view::node::Power;
@@ -28,8 +28,8 @@ pub fn Nodes(
     let targets = move || if has_service.get() { texts::ENDPOINTS } else { texts::PODS };
     view! {
         <div class="net" style=move || format!("--columns:{}", names.with(Vec::len).max(1))>
-            <p class="net__label net__label--clients">{t(Lang::network_clients)}</p>
-            <p class="net__label net__label--rules">{t(Lang::network_rules)}</p>
+            <p class="net__label net__label--clients">{t(&texts::CLIENTS)}</p>
+            <p class="net__label net__label--rules">{t(&texts::RULES)}</p>
             <p class="net__label net__label--endpoints">{move || targets()[page.lang.get()]}</p>
             <For
                 each=move || names.get()
@@ -68,7 +68,7 @@ fn no_endpoints(page: Page) -> impl IntoView {
         let (id, reason) = found.get()?;
         Some(view! {
             <div class="net__deserted">
-                <p>{move || page.lang.get().no_endpoints(&reason)}</p>
+                <p>{move || texts::no_endpoints(&reason).text(page.lang.get())}</p>
                 <TopicPanel topic=Topic::NearMatches(id)/>
             </div>
         })
@@ -85,13 +85,13 @@ fn Node(
 ) -> impl IntoView {
     let page = page();
     let column = network_memo(page, move |view| view.columns.get(at).cloned());
-    let title = memo(move || column.get().map(|it| page.lang.get().network_column(&it)));
+    let title = memo(move || column.get().map(|it| texts::column(&it, page.lang.get())));
     let worker = page.store.workers.cell(&name);
     let is_off =
         memo(move || worker.as_ref().is_some_and(|it| it.with(|it| it.power == Power::Off)));
     let is_ready = memo(move || column.get().is_some_and(|it| it.is_ready));
     let state = move || match is_ready.get() {
-        _ if is_off.get() => page.lang.get().power_off_short(),
+        _ if is_off.get() => stage::POWER_OFF_SHORT[page.lang.get()],
         true => "Ready",
         false => "NotReady",
     };
@@ -124,9 +124,11 @@ fn Proxy(at: usize, node: SmolStr, expanded: RwSignal<Option<SmolStr>>) -> impl 
     let state = move || {
         let lang = page.lang.get();
         match trace.path.get().filter(|_| mark.get().is_some()) {
-            Some(path) if !path.chosen_address.is_empty() => lang.rules_pick(&path.chosen_address),
-            Some(path) if path.rules.is_none() => lang.no_destination().to_owned(),
-            _ => lang.rules_sync(sync.get()),
+            Some(path) if !path.chosen_address.is_empty() => {
+                texts::rules_pick(&path.chosen_address).plain(lang)
+            }
+            Some(path) if path.rules.is_none() => texts::NO_DESTINATION[lang].to_owned(),
+            _ => texts::rules_sync(sync.get()).text(lang),
         }
     };
     let lacks_proxy =
@@ -148,7 +150,7 @@ fn Proxy(at: usize, node: SmolStr, expanded: RwSignal<Option<SmolStr>>) -> impl 
             on:click=move |_| expanded.set((!is_expanded()).then(|| node.get_value()))
         >
             <span class="map__disc net__disc">{glyph("kube-proxy")}</span>
-            <strong>{t(|lang| traffic::PROXY_RULES[lang])}</strong>" "
+            <strong>{t(&traffic::PROXY_RULES)}</strong>" "
             <span>{state}</span>
             <span class="net__note">{absence}</span>
         </button>

@@ -6,6 +6,7 @@ use super::{Trace, network_memo};
 use crate::derived::memo;
 use crate::page::{Page, page};
 use crate::pod_card::PodCard;
+use orrery_i18n::{network, stage};
 use orrery_view::network::{GridPod, PathHop};
 use orrery_view::pod::PodDisplayState;
 use orrery_view::pod_card::CardSize;
@@ -28,8 +29,8 @@ pub fn Pods(row: Row, column: usize) -> impl IntoView {
         let lang = page.lang.get();
         cell.with(|cell| match cell.more {
             0 => None,
-            more if cell.pods.is_empty() => Some(lang.pods_count(more)),
-            more => Some(lang.more_pods(more)),
+            more if cell.pods.is_empty() => Some(stage::pods_count(more).text(lang)),
+            more => Some(network::more_pods(more).text(lang)),
         })
     };
     let draw = move |(index, first): (usize, GridPod)| {
@@ -65,7 +66,7 @@ fn pod(page: Page, row: Row, position: (usize, usize), shown: Memo<GridPod>) -> 
     };
     let note = move || {
         shown.with(|it| match (&it.blocked_client, it.pod.look) {
-            (Some(client), _) => Some(page.lang.get().client_blocked(client)),
+            (Some(client), _) => Some(network::client_blocked(client).plain(page.lang.get())),
             (None, PodDisplayState::Ready | PodDisplayState::Succeeded) => None,
             (None, PodDisplayState::NotReady) => Some("NotReady".to_owned()),
             (None, _) => Some(it.pod.status.to_string()),
@@ -73,7 +74,7 @@ fn pod(page: Page, row: Row, position: (usize, usize), shown: Memo<GridPod>) -> 
     };
     let received = move || {
         let count = Some(shown.with(|it| it.received)).filter(|count| *count > 0)?;
-        let label = page.lang.get().requests_received(count);
+        let label = network::requests_received(count).text(page.lang.get());
         let tip = label.clone();
         Some(view! { <b class="net__got" role="img" aria-label=label data-tip=tip>{count}</b> })
     };

@@ -7,7 +7,7 @@ use crate::derived::distinct;
 use crate::dom;
 use crate::page::{Page, page};
 use crate::text::{StateIcon, t};
-use orrery_i18n::Lang;
+use orrery_i18n::network;
 use orrery_view::format::instant;
 use orrery_view::network::RequestRow;
 use orrery_view::subject::Subject;
@@ -35,10 +35,10 @@ pub fn Requests() -> impl IntoView {
         rows.map(|(at, it)| row(page, at, it, age(at), at == tab_stop)).collect_view()
     };
     view! {
-        <section class="asked" aria-label=t(Lang::network_requests)>
-            <h3>{t(Lang::network_requests)}</h3>
+        <section class="asked" aria-label=t(&network::REQUESTS)>
+            <h3>{t(&network::REQUESTS)}</h3>
             <Show when=move || requests.with(Vec::is_empty)>
-                <p class="asked__none">{t(Lang::network_no_requests)}</p>
+                <p class="asked__none">{t(&network::NO_REQUESTS)}</p>
             </Show>
             <ol>{rows}</ol>
         </section>
@@ -53,7 +53,7 @@ fn row(page: Page, at: usize, request: &RequestRow, age: u64, is_tab_stop: bool)
     let lang = page.lang.get();
     // An old success says nothing about the present.
     let is_old = age >= RECENT_SECONDS;
-    let time = if is_old { lang.seconds_ago(age) } else { instant(request.at) };
+    let time = if is_old { network::seconds_ago(age).text(lang) } else { instant(request.at) };
     let state = request.display_state();
     let modifiers = [("on", request.is_selected), ("later", request.is_future), ("old", is_old)];
     let on_key = move |event: KeyboardEvent| {
@@ -77,8 +77,8 @@ fn row(page: Page, at: usize, request: &RequestRow, age: u64, is_tab_stop: bool)
                 on:keydown=on_key
             >
                 <StateIcon state=state/>
-                <strong>{lang.request_endpoints(&request.from, &request.to)}</strong>
-                <span class="ask__what">{lang.outcome(request)}</span>
+                <strong>{network::request_endpoints(&request.from, &request.to, lang)}</strong>
+                <span class="ask__what">{network::outcome(request, lang)}</span>
                 <span class="ask__time">{time}</span>
             </button>
         </li>

@@ -7,7 +7,7 @@ use crate::dom;
 use crate::page::{Centre, page};
 use crate::text::{label, t};
 use crate::widgets::IconButton;
-use orrery_i18n::Lang;
+use orrery_i18n::{Lang, chrome, network};
 use orrery_view::network::{Chain, NodeRules, Rule};
 use orrery_view::walkthrough::{StepContent, TraceStep};
 
@@ -25,17 +25,17 @@ pub fn RulesPanel(
     });
     let chains = move || match rules.get().filter(|rules| !rules.chains.is_empty()) {
         Some(rules) => list(rules, page.lang.get()),
-        None => page.lang.get().rules_none().into_any(),
+        None => network::RULES_NONE[page.lang.get()].into_any(),
     };
     move || {
         let node = expanded.get()?;
         Some(view! {
             <section class="net__reader">
                 <header>
-                    <h3>{move || page.lang.get().rules_of_node(&node)}</h3>
+                    <h3>{move || network::rules_of_node(&node).plain(page.lang.get())}</h3>
                     <IconButton
                         icon="close"
-                        label=label(Lang::close)
+                        label=label(&chrome::CLOSE)
                         on_click=move |_| close(expanded)
                     />
                 </header>
@@ -63,9 +63,9 @@ fn list(rules: NodeRules, lang: Lang) -> AnyView {
         let class = dom::classes("ipt__rule", &[("hit", is_matched)]);
         view! {
             <li class=class data-tip=text.to_string()>
-                <span>{lang.rule_match(&condition)}</span>
+                <span>{network::rule_match(&condition).plain(lang)}</span>
                 <span class="ipt__to">{to.to_string()}</span>
-                {is_matched.then(|| view! { <em class="ipt__hit">{lang.rule_matched()}</em> })}
+                {is_matched.then(|| view! { <em class="ipt__hit">{network::RULE_MATCHED[lang]}</em> })}
             </li>
         }
     };
@@ -98,7 +98,7 @@ pub fn MatchedRules(
                 rules.map(|rules| list(rules, page.lang.get()))
             }}
             <details>
-                <summary>{t(Lang::matched_rules)}</summary>
+                <summary>{t(&network::MATCHED_RULES)}</summary>
                 <ol class="met__printed">{hits.into_iter().map(hit).collect_view()}</ol>
             </details>
         </div>

@@ -8,7 +8,7 @@ use crate::icons::Icon;
 use crate::page::{Page, page};
 use crate::text::t;
 use crate::widgets::Button;
-use orrery_i18n::{Lang, network as texts, traffic};
+use orrery_i18n::{chrome, network as texts, traffic};
 use orrery_ui_model::intent::Intent;
 use orrery_view::network::{IngressPolicy, REQUEST_COUNT, ServiceSheet};
 use orrery_view::subject::ObjectId;
@@ -24,11 +24,11 @@ pub fn Service() -> impl IntoView {
         Some(service) => (sheet(page, &service), dns(&service.id)).into_any(),
         None => view! {
             <div class="net__sheet net__sheet--none">
-                <h3>{t(Lang::network_empty)}</h3>
+                <h3>{t(&texts::EMPTY)}</h3>
                 <Show when=move || !page.store.has_lesson()>
-                    <p>{t(Lang::network_empty_hint)}</p>
+                    <p>{t(&texts::EMPTY_HINT)}</p>
                     <Button icon="play" on_click=move |_| run_example(page)>
-                        {t(Lang::empty_cluster_action)}
+                        {t(&chrome::EMPTY_CLUSTER_ACTION)}
                     </Button>
                 </Show>
             </div>
@@ -74,7 +74,7 @@ fn dns(id: &ObjectId) -> AnyView {
     view! {
         <p class="net__dns" data-hop=mark>
             <span class="map__disc net__disc"><Icon name="book"/></span>
-            <span><strong>"CoreDNS"</strong>" "{t(|lang| texts::DNS_ROLE[lang])}</span>
+            <span><strong>"CoreDNS"</strong>" "{t(&texts::DNS_ROLE)}</span>
             <span>{format!("{}.{}.svc.cluster.local", id.name, id.namespace)}</span>
         </p>
     }
@@ -87,9 +87,10 @@ fn policies(page: Page, policies: &[IngressPolicy]) -> AnyView {
     let peers = policies.iter().flat_map(|policy| &policy.allowed_peers);
     let mut verdicts: Vec<_> = peers.map(|peer| ("check", peer.to_string())).collect();
     if policies.iter().any(|policy| policy.allows_all) {
-        verdicts = vec![("check", lang.all_allowed().to_owned())];
+        verdicts = vec![("check", texts::ALL_ALLOWED[lang].to_owned())];
     } else {
-        let rest = if verdicts.is_empty() { lang.all_denied() } else { lang.all_others() };
+        let rest =
+            if verdicts.is_empty() { texts::ALL_DENIED[lang] } else { texts::ALL_OTHERS[lang] };
         verdicts.push(("close", rest.to_owned()));
     }
     let verdict = |(icon, who): (&'static str, String)| {
@@ -118,7 +119,8 @@ fn ingresses(page: Page, service: ObjectId) -> impl IntoView {
         let lang = page.lang.get();
         page.store.picture.with_value(|picture| {
             let routing = picture.objects.values().filter(|it| it.targets.contains(&service));
-            let named = routing.map(|it| (it.id.clone(), lang.ingress_at(&it.id.name, &it.note)));
+            let named = routing
+                .map(|it| (it.id.clone(), texts::ingress_at(&it.id.name, &it.note).plain(lang)));
             named.collect::<Vec<_>>()
         })
     });
@@ -132,7 +134,7 @@ pub fn SendButton() -> impl IntoView {
     let only_connects = network_memo(page, |view| Some(view.service.as_ref()?.only_connects));
     let label = move || match only_connects.get() {
         Some(true) => traffic::open_connections(REQUEST_COUNT).text(page.lang.get()),
-        _ => page.lang.get().send_test_requests(),
+        _ => texts::send_test_requests(page.lang.get()),
     };
     let send = move |_: web_sys::MouseEvent| {
         if let Some(service) = page.store.network.with_untracked(|view| view.service.clone()) {

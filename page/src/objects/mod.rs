@@ -9,18 +9,18 @@ use super::text::{Message, StateIcon, label, t};
 use super::widgets::treegrid::{Cells, RowKey};
 use super::widgets::{Empty, TreeGrid};
 use crate::derived::memo;
-use orrery_i18n::Lang;
+use orrery_i18n::{chrome, dashboards, panels, stage};
 use orrery_view::object::{Leaf, NodeKey, tree_rows};
 use orrery_view::pod::{PodId, PodView};
 use orrery_view::rollout::color;
 use orrery_view::subject::{ObjectId, Subject};
 
 const HEADERS: &[Message] = &[
-    Lang::column_name,
-    Lang::column_ready,
-    Lang::column_status,
-    Lang::column_node,
-    Lang::column_ip,
+    &stage::COLUMN_NAME,
+    &stage::COLUMN_READY,
+    &stage::COLUMN_STATUS,
+    &dashboards::COLUMN_NODE,
+    &dashboards::COLUMN_IP,
 ];
 
 #[component]
@@ -34,18 +34,18 @@ pub fn Objects() -> impl IntoView {
         leaves.with(|leaves| tree_rows(leaves, &closed))
     });
     view! {
-        <section class="objects" aria-label=t(Lang::objects_tree)>
+        <section class="objects" aria-label=t(&panels::OBJECTS_TREE)>
             <Show
                 when=move || rows.with(|rows| !rows.is_empty())
                 fallback=move || view! {
                     <Empty
                         icon="tree"
-                        title=label(Lang::objects_empty)
-                        hint=label(Lang::empty_cluster_hint)
+                        title=label(&panels::OBJECTS_EMPTY)
+                        hint=label(&chrome::EMPTY_CLUSTER_HINT)
                     />
                 }
             >
-                <TreeGrid label=Lang::objects_tree headers=HEADERS rows=rows closed=closed/>
+                <TreeGrid label=&panels::OBJECTS_TREE headers=HEADERS rows=rows closed=closed/>
             </Show>
         </section>
     }
@@ -94,7 +94,7 @@ impl RowKey for NodeKey {
 
 fn namespace_cells(page: Page, name: String) -> Cells {
     let shown = move || match name.as_str() {
-        "" => page.lang.get().cluster_scope().to_string(),
+        "" => panels::CLUSTER_SCOPE[page.lang.get()].to_string(),
         name => name.to_string(),
     };
     Cells {

@@ -8,7 +8,7 @@ use crate::dom;
 use crate::icons::Icon;
 use crate::inspector::{close_button, readiness};
 use crate::page::{Centre, Page, page};
-use orrery_i18n::{application as texts, inspector};
+use orrery_i18n::{application as texts, inspector, story};
 use orrery_ui_model::intent::Intent;
 use orrery_ui_model::panel::{Block, Panel, Topic};
 use orrery_view::subject::ObjectId;
@@ -93,7 +93,7 @@ pub(super) fn workloads(page: Page, ids: Vec<ObjectId>) -> AnyView {
         let slot = page.store.objects.cell(&id).and_then(|it| it.with_untracked(|it| it.slot));
         let style = slot.map(|slot| format!("--owner:var(--owner-{slot})"));
         let name = id.name.to_string();
-        let kind = format!("{} · {}", lang.kind_name(&id.kind), id.namespace);
+        let kind = format!("{} · {}", story::kind_name(&id.kind, lang), id.namespace);
         let ready = readiness(page, &id);
         let select = move |_| {
             page.select(id.clone().into());

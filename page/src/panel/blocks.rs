@@ -9,6 +9,7 @@ use crate::close_up::zoom;
 use crate::page::{LayoutPanel, Page};
 use crate::text::StateIcon;
 use crate::toasts::offer_play;
+use orrery_i18n::dashboards;
 use orrery_ui_model::actions::MenuAction;
 use orrery_ui_model::intent::Intent;
 use orrery_ui_model::panel::{Block, ButtonAction, Cell, Gauge, Headline};
@@ -127,7 +128,7 @@ fn button_row(page: Page, buttons: Vec<(String, ButtonAction)>, has_primary: boo
 fn table(page: Page, headers: Vec<String>, rows: Vec<Vec<Cell>>) -> AnyView {
     let head = |name: String| {
         let is_hidden = name.is_empty();
-        let name = if is_hidden { page.lang.get().dashboard_actions().to_owned() } else { name };
+        let name = if is_hidden { dashboards::ACTIONS[page.lang.get()].to_owned() } else { name };
         view! { <th scope="col"><span class:unseen=is_hidden>{name}</span></th> }
     };
     let row = |cells: Vec<Cell>| {

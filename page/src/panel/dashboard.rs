@@ -10,18 +10,18 @@ use crate::text::{label, t};
 use crate::url;
 use crate::widgets::Segmented;
 use crate::widgets::segmented::Choice;
-use orrery_i18n::Lang;
+use orrery_i18n::{Texts, dashboards, panels};
 use orrery_ui_model::panel::{Dropdown, Filter, Topic};
 
 /// A dashboard tab: its `tab` query value, its label, and its panel topic (`None` for the tree).
-type DashboardTab = (&'static str, fn(Lang) -> &'static str, Option<fn(Filter) -> Topic>);
+type DashboardTab = (&'static str, &'static Texts, Option<fn(Filter) -> Topic>);
 
 const TABS: [DashboardTab; 5] = [
-    ("", Lang::dashboard_tree, None),
-    ("tables", Lang::dashboard_tables, Some(Topic::Table)),
-    ("usage", Lang::dashboard_usage, Some(Topic::Usage)),
-    ("logs", Lang::tab_logs, Some(Topic::Logs)),
-    ("cloud", Lang::dashboard_cloud, Some(|_| Topic::Cloud)),
+    ("", &dashboards::TREE, None),
+    ("tables", &dashboards::TABLES, Some(Topic::Table)),
+    ("usage", &dashboards::USAGE, Some(Topic::Usage)),
+    ("logs", &panels::TAB_LOGS, Some(Topic::Logs)),
+    ("cloud", &dashboards::CLOUD, Some(|_| Topic::Cloud)),
 ];
 
 #[component]
@@ -47,7 +47,7 @@ pub fn Dashboard() -> impl IntoView {
             <div class="dashboard__bar">
                 <Segmented
                     name="dashboard"
-                    label=label(Lang::dashboard_view)
+                    label=label(&dashboards::VIEW)
                     choices=TABS.into_iter().enumerate().map(choice).collect()
                     chosen=tab
                     on_choose=choose
@@ -57,8 +57,8 @@ pub fn Dashboard() -> impl IntoView {
                     type="search"
                     {..crate::dom::no_autocorrect()}
                     hidden=move || matches!(topic(), None | Some(Topic::Cloud))
-                    aria-label=t(Lang::dashboard_filter)
-                    placeholder=t(Lang::dashboard_filter)
+                    aria-label=t(&dashboards::FILTER)
+                    placeholder=t(&dashboards::FILTER)
                     prop:value=move || filter.with(|it| it.search.clone())
                     on:input=move |event| filter.update(|it| it.search = event_target_value(&event))
                 />
@@ -67,7 +67,7 @@ pub fn Dashboard() -> impl IntoView {
                 <section
                     class="info-panel dashboard__sheet"
                     tabindex="0"
-                    aria-label=move || TABS[tab.get()].1(page.lang.get())
+                    aria-label=move || TABS[tab.get()].1[page.lang.get()]
                 >
                     {move || blocks::all(page, panel.get().blocks)}
                 </section>

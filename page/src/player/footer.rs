@@ -6,6 +6,7 @@ use super::{PlayerState, act, navigate};
 use crate::learn::{entries, open_lesson, show_learn};
 use crate::page::Page;
 use crate::timebar::play_button;
+use orrery_i18n::{course, panels};
 use orrery_ui_model::intent::Intent;
 use orrery_view::course::Path;
 use orrery_view::editor::ExampleView;
@@ -42,7 +43,8 @@ pub fn footer(page: Page, state: PlayerState) -> Vec<AnyView> {
     let in_exam = state.in_exam.get();
     if state.is_moving.get() {
         return vec![
-            view! { <p class="player__moving" role="status">{lang.player_moving()}</p> }.into_any(),
+            view! { <p class="player__moving" role="status">{course::PLAYER_MOVING[lang]}</p> }
+                .into_any(),
         ];
     }
     let mut buttons = Vec::from_iter((total > 1 && !in_exam).then(|| back(page, state, current)));
@@ -51,51 +53,59 @@ pub fn footer(page: Page, state: PlayerState) -> Vec<AnyView> {
     }
     match step.phase {
         Phase::Predicting => {
-            buttons.push(next(lang.player_no_idea(), false, PlayerAction::Predict(String::new())));
+            buttons.push(next(
+                course::PLAYER_NO_IDEA[lang],
+                false,
+                PlayerAction::Predict(String::new()),
+            ));
             let predict = move |_| act(page, PlayerAction::Predict(state.guess.get_untracked()));
             buttons.push(view! {
                 <button type="button" class="button button--primary" disabled=move || state.guess.with(|it| it.trim().is_empty()) on:click=predict>
-                    {lang.player_predict()}
+                    {course::PLAYER_PREDICT[lang]}
                 </button>
             }.into_any());
         }
-        Phase::Playing => buttons.push(next(lang.player_skip(), false, PlayerAction::Next)),
+        Phase::Playing => buttons.push(next(course::PLAYER_SKIP[lang], false, PlayerAction::Next)),
         Phase::Working => {
             if step.hints_left > 0 && !in_exam {
-                buttons.push(action(lang.player_hint(), false, PlayerAction::Hint));
+                buttons.push(action(course::PLAYER_HINT[lang], false, PlayerAction::Hint));
             }
-            buttons.push(action(lang.player_reset(), false, PlayerAction::Reset));
+            buttons.push(action(course::PLAYER_RESET[lang], false, PlayerAction::Reset));
             buttons.push(match in_exam {
-                true => button(lang.exam_back(), false, move || show_learn(page, true)),
+                true => button(course::EXAM_BACK[lang], false, move || show_learn(page, true)),
                 false if step.is_action => {
-                    next(lang.player_show(), false, PlayerAction::ShowSolution)
+                    next(course::PLAYER_SHOW[lang], false, PlayerAction::ShowSolution)
                 }
-                false => action(lang.player_show(), false, PlayerAction::ShowSolution),
+                false => action(course::PLAYER_SHOW[lang], false, PlayerAction::ShowSolution),
             });
             let wait = move |_| act(page, PlayerAction::FastForward);
             buttons.push(view! {
-                <button type="button" class="button player__wait" data-tip=lang.player_wait_label() on:click=wait>
-                    {lang.player_wait()}
+                <button type="button" class="button player__wait" data-tip=course::PLAYER_WAIT_LABEL[lang] on:click=wait>
+                    {course::PLAYER_WAIT[lang]}
                 </button>
             }.into_any());
             buttons.extend((!step.is_action && !in_exam).then(|| checks_met(page, state)));
         }
         Phase::Done if in_exam && step.outcome.is_some() && !step.is_action => {
-            buttons.push(button(lang.exam_back(), true, move || show_learn(page, true)));
+            buttons.push(button(course::EXAM_BACK[lang], true, move || show_learn(page, true)));
         }
         Phase::Done if current + 1 < total => {
             if step.outcome.is_some() {
                 let reset = move || navigate(page, state, PlayerAction::Reset);
-                buttons.push(styled_button(lang.player_reset(), AFTER_SKIP, Box::new(reset)));
+                buttons.push(styled_button(
+                    course::PLAYER_RESET[lang],
+                    AFTER_SKIP,
+                    Box::new(reset),
+                ));
             }
-            buttons.push(next(lang.step_next(), true, PlayerAction::Next));
+            buttons.push(next(panels::STEP_NEXT[lang], true, PlayerAction::Next));
         }
         Phase::Done => {
             let keep = move || {
                 act(page, PlayerAction::Leave);
                 page.send(Intent::Play);
             };
-            buttons.push(styled_button(lang.player_keep(), AFTER_SKIP, Box::new(keep)));
+            buttons.push(styled_button(course::PLAYER_KEEP[lang], AFTER_SKIP, Box::new(keep)));
             buttons.extend(next_lesson(page));
         }
     }
@@ -106,7 +116,7 @@ fn back(page: Page, state: PlayerState, current: usize) -> AnyView {
     let go = move |_| navigate(page, state, PlayerAction::GoTo(current.saturating_sub(1)));
     view! {
         <button type="button" class="button player__previous" disabled={current == 0} on:click=go>
-            {page.lang.get().step_before()}
+            {panels::STEP_BEFORE[page.lang.get()]}
         </button>
     }
     .into_any()
@@ -124,10 +134,14 @@ fn next_lesson(page: Page) -> Option<AnyView> {
         it.id == open.id || open.id.is_empty() && it.title.iter().any(|it| *it == open.title[0])
     };
     let Some(next) = lessons.skip_while(|it| !is_open(it)).nth(1) else {
-        return Some(button(lang.player_more(), true, move || show_learn(page, true)));
+        return Some(button(course::PLAYER_MORE[lang], true, move || show_learn(page, true)));
     };
     let is_challenge = path == Some(Path::ExamPractice);
-    let text = if is_challenge { lang.player_next_challenge() } else { lang.player_next_lesson() };
+    let text = if is_challenge {
+        course::PLAYER_NEXT_CHALLENGE[lang]
+    } else {
+        course::PLAYER_NEXT_LESSON[lang]
+    };
     Some(button(text, true, move || open_lesson(page, &next.id)))
 }
 
@@ -135,9 +149,8 @@ fn next_lesson(page: Page) -> Option<AnyView> {
 fn checks_met(page: Page, state: PlayerState) -> AnyView {
     let met = move || {
         state.checks.with(|all| {
-            page.lang
-                .get()
-                .checks_met(all.iter().flatten().filter(|it| it.holds).count(), all.len())
+            course::checks_met(all.iter().flatten().filter(|it| it.holds).count(), all.len())
+                .text(page.lang.get())
         })
     };
     view! { <span class="player__count" role="status">{met}</span> }.into_any()

@@ -9,7 +9,7 @@ use crate::page::Page;
 use crate::teaching::open_grades;
 use crate::text::{Message, label, t};
 use crate::widgets::IconButton;
-use orrery_i18n::{Lang, layout, teaching as texts};
+use orrery_i18n::{course, layout, teaching as texts, workspace};
 use orrery_view::Bilingual;
 use orrery_view::player::PlayerAction;
 
@@ -17,7 +17,7 @@ pub fn head(page: Page, state: PlayerState, title: Memo<Bilingual>) -> impl Into
     // Practice of a challenge that the exam has too does not count, so it has no countdown.
     let id = part(page, |view| if view.is_exam { view.id.clone() } else { Default::default() });
     let progress = move || match (page.learn.exam_minutes(&id.get()), state.position.get()) {
-        (Some(minutes), _) => page.lang.get().minutes_left(minutes),
+        (Some(minutes), _) => course::minutes_left(minutes).text(page.lang.get()),
         (None, (_, 0 | 1)) => String::new(),
         (None, (current, total)) => format!("{} / {total}", current + 1),
     };
@@ -27,7 +27,7 @@ pub fn head(page: Page, state: PlayerState, title: Memo<Bilingual>) -> impl Into
         tenths => format!("{}:{:02}", tenths / 600, tenths / 10 % 60),
     };
     let heading = move || match page.lang.get().pick(&title.get()).as_str() {
-        "" => prose::label(page.lang.get().player()),
+        "" => prose::label(course::PLAYER[page.lang.get()]),
         title => prose::label(title),
     };
     let leave = move |_| {
@@ -39,12 +39,12 @@ pub fn head(page: Page, state: PlayerState, title: Memo<Bilingual>) -> impl Into
         <header class="player__head">
             {(!page.embed).then(|| tabs(page))}
             <h2>{heading}</h2>
-            <span class="player__clock" data-tip=t(Lang::player_clock)>{clock}</span>
+            <span class="player__clock" data-tip=t(&course::PLAYER_CLOCK)>{clock}</span>
             <span class="player__progress">{progress}</span>
             <IconButton
                 icon="close"
                 class="player__leave"
-                label=label(Lang::leave_lesson)
+                label=label(&workspace::LEAVE_LESSON)
                 on_click=leave
             />
         </header>
@@ -70,8 +70,8 @@ fn tabs(page: Page) -> impl IntoView {
     };
     view! {
         <div class="player__tabs">
-            {tab("lesson-tab", "book", Lang::player, false)}
-            {tab("editor-tab", "file", |lang| layout::EDITOR[lang], true)}
+            {tab("lesson-tab", "book", &course::PLAYER, false)}
+            {tab("editor-tab", "file", &layout::EDITOR, true)}
         </div>
     }
 }

@@ -14,7 +14,7 @@ use crate::derived::memo;
 use crate::dom;
 use crate::page::{Page, page};
 use crate::text::t;
-use orrery_i18n::Lang;
+use orrery_i18n::course;
 use orrery_ui_model::intent::Intent;
 use orrery_view::Bilingual;
 use orrery_view::clock::SeekTo;
@@ -127,7 +127,7 @@ pub fn Player() -> impl IntoView {
             class="player"
             class:player--asking=is_asking
             class:player--narrated=is_narrated
-            aria-label=t(Lang::player)
+            aria-label=t(&course::PLAYER)
         >
             {head::head(page, state, title)}
             {head::learner(page)}

@@ -4,6 +4,7 @@ use leptos::prelude::*;
 
 use super::terms::Terms;
 use crate::page::{LayoutPanel, Page};
+use orrery_i18n::course;
 use orrery_view::player::prose::{ADDED, CODE, Inline, REMOVED, cells, inlines, is_rule};
 use orrery_view::player::{Phase, is_command, is_reading};
 
@@ -122,7 +123,7 @@ fn command(page: Option<Page>, code: &str) -> AnyView {
         }
         page.run_command(crate::console::shells::lesson_intent(page, command.clone()));
     };
-    let tip = page.lang.get_untracked().player_run();
+    let tip = course::PLAYER_RUN[page.lang.get_untracked()];
     view! { <button type="button" class="prose__command" data-tip=tip on:click=run>{text}</button> }
         .into_any()
 }

@@ -7,7 +7,7 @@ use super::terms::Terms;
 use super::{PlayerState, act};
 use crate::icons::Icon;
 use crate::page::{Dialog, LayoutPanel, Page};
-use orrery_i18n::{Lang, exam, player, teaching};
+use orrery_i18n::{Lang, course, exam, player, teaching};
 use orrery_view::player::{
     CheckView, GUESS_MAX, Outcome, Phase, PlayerAction, Prediction, StepTexts,
 };
@@ -22,23 +22,25 @@ pub fn step(page: Page, state: PlayerState) -> AnyView {
     // The first use of a term is the one in the step's own text.
     let text = explained(&texts.text);
     let hint = |(at, hint): (usize, &String)| {
-        let title = format!("{} {}", lang.player_hint(), at + 1);
+        let title = format!("{} {}", course::PLAYER_HINT[lang], at + 1);
         view! { <div class="player__hint" tabindex="-1"><h4>{title}</h4>{explained(hint)}</div> }
     };
     let is_done = step.phase == Phase::Done;
     // An action is not graded, so watching it is no outcome.
     let outcome = step.outcome.filter(|it| is_done && (!step.is_action || *it == Outcome::Solved));
     let outcome = outcome.map(|outcome| match outcome {
-        Outcome::Solved => ("player__outcome player__outcome--solved", lang.outcome_solved()),
-        Outcome::Shown => ("player__outcome", lang.outcome_shown()),
+        Outcome::Solved => {
+            ("player__outcome player__outcome--solved", course::OUTCOME_SOLVED[lang])
+        }
+        Outcome::Shown => ("player__outcome", course::OUTCOME_SHOWN[lang]),
     });
     let (current, total) = state.position.get();
     let is_last = is_done && current + 1 == total && total > 1;
     let show_output = move |_| page.layout.panel.set(LayoutPanel::Terminal);
     let recap = (!texts.recap.is_empty()).then(|| {
-        view! { <div class="player__recap"><h4>{lang.player_recap()}</h4>{prose(page, &texts.recap, None)}</div> }
+        view! { <div class="player__recap"><h4>{course::PLAYER_RECAP[lang]}</h4>{prose(page, &texts.recap, None)}</div> }
     });
-    let error = step.error.as_ref().map(|error| format!("{} {error}", lang.player_failed()));
+    let error = step.error.as_ref().map(|error| format!("{} {error}", course::PLAYER_FAILED[lang]));
     // A task can be handed in while it is open, too.
     let is_task = !step.is_action && !texts.goals.is_empty() && step.phase != Phase::Playing;
     let hand_in = (state.can_hand_in.get() && (is_task || is_last)).then(|| view! {
@@ -70,7 +72,7 @@ pub fn step(page: Page, state: PlayerState) -> AnyView {
             {explained(&texts.why)}
             {(is_done && step.has_commands).then(|| view! {
                 <button type="button" class="player__output" on:click=show_output>
-                    {lang.player_output()}
+                    {course::PLAYER_OUTPUT[lang]}
                 </button>
             })}
             {recap}
@@ -87,7 +89,7 @@ fn ending(page: Page, has_summary: bool) -> AnyView {
     let lesson = page.store.lesson.get_untracked().filter(|_| has_summary);
     let headings = lesson.iter().flat_map(|it| &it.headings).map(|it| lang.pick(it).as_str());
     let summary = headings.collect::<Vec<&str>>().join(" → ");
-    view! { <div class="player__end"><h4>{lang.player_end()}</h4><p>{label(&summary)}</p></div> }
+    view! { <div class="player__end"><h4>{course::PLAYER_END[lang]}</h4><p>{label(&summary)}</p></div> }
         .into_any()
 }
 
@@ -125,7 +127,7 @@ fn choices(page: Page, state: PlayerState, texts: &StepTexts) -> AnyView {
         }
     };
     let field = texts.choices.is_empty().then(|| {
-        let name = page.lang.get().player_guess();
+        let name = course::PLAYER_GUESS[page.lang.get()];
         view! { <input class="player__guess" aria-label=name placeholder=name maxlength=GUESS_MAX autocomplete="off" autocapitalize="off" prop:value=guess/> }
     });
     view! {
@@ -156,12 +158,12 @@ fn prediction(lang: Lang, prediction: &Prediction, texts: &StepTexts) -> AnyView
     let meaning =
         |value: &str| texts.choices.iter().find(|it| it.0 == value).map(|it| label(&it.1));
     let (guessed, answered) = (meaning(&guess), meaning(&answer));
-    let guess = if guess.is_empty() { lang.player_no_idea().to_owned() } else { guess };
+    let guess = if guess.is_empty() { course::PLAYER_NO_IDEA[lang].to_owned() } else { guess };
     let strong = |value: &str| headline(texts, value).map(|it| view! { <strong>{it}</strong> });
     view! {
         <dl class="player__prediction" class:player__prediction--right=is_right>
-            <div><dt>{lang.player_guess()}</dt><dd>{strong(&guess)}{guessed}</dd></div>
-            <div><dt>{lang.player_answer()}</dt><dd>{strong(&answer)}{answered}</dd></div>
+            <div><dt>{course::PLAYER_GUESS[lang]}</dt><dd>{strong(&guess)}{guessed}</dd></div>
+            <div><dt>{course::PLAYER_ANSWER[lang]}</dt><dd>{strong(&answer)}{answered}</dd></div>
         </dl>
     }
     .into_any()
@@ -184,7 +186,7 @@ fn checks(page: Page, state: PlayerState, texts: &StepTexts) -> AnyView {
         let is_broken = move || result().is_some_and(|it| it.is_broken);
         let value = move || match result() {
             Some(CheckView { value, .. }) => value[lang].clone(),
-            None => lang.player_checking().to_owned(),
+            None => course::PLAYER_CHECKING[lang].to_owned(),
         };
         let reason = move || {
             let text = lang.pick(&result()?.reason).clone();
@@ -193,7 +195,7 @@ fn checks(page: Page, state: PlayerState, texts: &StepTexts) -> AnyView {
         view! {
             <li class="player__check" class:player__check--met=holds class:player__check--broken=is_broken>
                 <Icon name="check"/>
-                <span class="unseen">{move || if holds() { lang.player_holds() } else { lang.player_open() }}</span>
+                <span class="unseen">{move || if holds() { course::PLAYER_HOLDS[lang] } else { course::PLAYER_OPEN[lang] }}</span>
                 <span class="player__goal">{line(page, name)}</span>
                 <span class="player__value">{value}</span>
                 {reason}

@@ -13,7 +13,7 @@ use crate::map::more::MoreButton;
 use crate::map::scene::{changed, is_selected, tab_stop};
 use crate::page::{Page, page};
 use crate::text::StateIcon;
-use orrery_i18n::pod_card as texts;
+use orrery_i18n::{pod_card as texts, stage, traffic};
 use orrery_ui_model::pod_card::{Context, card, probe};
 use orrery_view::geometry::roving::MapKey;
 use orrery_view::pod::{PodDisplayState, PodId, PodView};
@@ -160,11 +160,15 @@ impl Card {
                 true => format!("{} {}", lang.pick(&texts::LAST_REPORTED), pod.status),
                 false => pod.status.to_string(),
             };
-            lang.pod_name(&pod.name, &status, &pod.owner.id.slash())
+            stage::pod_name(&pod.name, &status, &pod.owner.id.slash()).plain(lang)
         });
         match self.revision.get() {
             Some(Revision { number, is_old: true, .. }) => {
-                format!("{name}, {} {}", lang.revision_old(), lang.revision_number(number))
+                format!(
+                    "{name}, {} {}",
+                    traffic::REVISION_OLD[lang],
+                    traffic::revision_number(number).text(lang)
+                )
             }
             _ => name,
         }

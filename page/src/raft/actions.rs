@@ -9,7 +9,7 @@ use crate::page::{Page, page};
 use crate::text::{label, t};
 use crate::widgets::menu::{Group, Item};
 use crate::widgets::{Button, IconButton};
-use orrery_i18n::Lang;
+use orrery_i18n::{Texts, chrome, panels, raft, timebar};
 use orrery_ui_model::intent::Intent;
 use orrery_view::raft::{MemberAction, MessageAction, RaftAction, RaftMember};
 use orrery_view::subject::{Location, MessageId, Part, Subject};
@@ -28,14 +28,14 @@ pub fn Actions(
         view! { <Button on_click=move |_| page.send(Intent::Raft(action.clone()))>{label}</Button> }
     };
     view! {
-        <div class="raft__hands" role="group" aria-label=t(Lang::raft_actions)>
+        <div class="raft__hands" role="group" aria-label=t(&raft::ACTIONS)>
             {move || match available.get() {
-                None => view! { <p class="raft__hint">{t(Lang::raft_pick)}</p> }.into_any(),
+                None => view! { <p class="raft__hint">{t(&raft::PICK)}</p> }.into_any(),
                 Some((title, actions)) => view! {
                     <strong class="raft__picked">{title}</strong>
                     <IconButton
                         icon="close"
-                        label=label(Lang::close)
+                        label=label(&chrome::CLOSE)
                         on_click=move |_| {
                             page.send(Intent::Select(None));
                             crate::dom::focus("stage");
@@ -44,7 +44,9 @@ pub fn Actions(
                     {actions.into_iter().map(button).collect_view()}
                     <Menus name=name/>
                     <Show when=move || !page.embed>
-                        <Button on_click=move |_| page.show_details()>{t(Lang::inspector)}</Button>
+                        <Button on_click=move |_| page.show_details()>
+                            {t(&panels::INSPECTOR)}
+                        </Button>
                     </Show>
                 }
                 .into_any(),
@@ -61,19 +63,28 @@ fn available_actions(page: Page) -> Option<AvailableActions> {
     let raft = page.store.raft;
     match page.selected.get()? {
         // A delivered message has only its details.
-        Subject::Message(MessageId::Arrived(_)) => Some((lang.step_message().into(), Vec::new())),
+        Subject::Message(MessageId::Arrived(_)) => {
+            Some((timebar::STEP_MESSAGE[lang].into(), Vec::new()))
+        }
         Subject::Message(id @ MessageId::UnderWay(number)) => raft.with(|raft| {
             let message = raft.messages.iter().find(|message| message.id == id)?;
             let names = [message.from, message.to].map(|at| raft.members[at].name.as_str());
             let action = |action| {
-                (RaftAction::Message(number, action), lang.message_action(action).to_string())
+                (
+                    RaftAction::Message(number, action),
+                    raft::message_action(action)[lang].to_string(),
+                )
             };
-            let name = format!("{}: {} → {}", lang.raft_label(&message.label), names[0], names[1]);
+            let name =
+                format!("{}: {} → {}", raft::label(&message.label, lang), names[0], names[1]);
             Some((name, MessageAction::ALL.map(action).to_vec()))
         }),
         Subject::Place(Location::Part(host, Part::Etcd)) => {
             let action = |action| {
-                (RaftAction::Member(host.clone(), action), lang.member_action(action).to_string())
+                (
+                    RaftAction::Member(host.clone(), action),
+                    raft::member_action(action)[lang].to_string(),
+                )
             };
             let actions = raft.with(|raft| {
                 raft.members.iter().find(|member| member.name == host).map(RaftMember::actions)
@@ -92,7 +103,7 @@ fn Menus(name: &'static str) -> impl IntoView {
         Some(Subject::Place(Location::Part(host, Part::Etcd))) => Some(host),
         _ => None,
     });
-    let menu = move |id: &'static str, label: fn(Lang) -> &'static str, open: OpenMenuFn| {
+    let menu = move |id: &'static str, label: &'static Texts, open: OpenMenuFn| {
         view! {
             <button
                 type="button"
@@ -111,8 +122,8 @@ fn Menus(name: &'static str) -> impl IntoView {
     };
     view! {
         <Show when=move || member.with(Option::is_some)>
-            {menu("cables", Lang::raft_cables, open_links_menu)}
-            {menu("disk", Lang::raft_disk, open_disk_menu)}
+            {menu("cables", &raft::CABLES, open_links_menu)}
+            {menu("disk", &raft::DISK, open_disk_menu)}
         </Show>
     }
 }
@@ -127,8 +138,8 @@ fn open_disk_menu(page: Page, event: &MouseEvent, name: &SmolStr) {
         let harmful = matches!(action, MemberAction::CorruptSnapshot | MemberAction::Wipe);
         let raft_action = RaftAction::Member(name.clone(), action);
         let choose = move || page.send(Intent::Raft(raft_action.clone()));
-        Item { harmful, ..Item::new(lang.member_action(action), choose) }
+        Item { harmful, ..Item::new(raft::member_action(action)[lang], choose) }
     };
     let group = Group { title: String::new(), items: MemberAction::DISK.map(item).into() };
-    page.menu.open_below(event, lang.raft_disk().to_string(), vec![group]);
+    page.menu.open_below(event, raft::DISK[lang].to_string(), vec![group]);
 }

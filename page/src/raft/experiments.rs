@@ -6,7 +6,7 @@ use crate::derived::distinct;
 use crate::icons::Icon;
 use crate::page::page;
 use crate::text::{Message, t};
-use orrery_i18n::{Lang, Texts, raft_labels as labels};
+use orrery_i18n::{Texts, raft, raft_labels as labels};
 use orrery_ui_model::intent::Intent;
 use orrery_view::raft::{MemberAction, RaftAction, RaftView};
 use orrery_view::story::Fault;
@@ -24,14 +24,14 @@ struct Experiment {
 const EXPERIMENTS: [Experiment; 4] = [
     Experiment {
         icon: "plus",
-        label: Lang::raft_write,
+        label: &raft::WRITE,
         hint: labels::WRITE_HINT,
         plays: false,
         intent: |_| Some(Intent::Raft(RaftAction::Write)),
     },
     Experiment {
         icon: "break",
-        label: Lang::raft_crash_leader,
+        label: &raft::CRASH_LEADER,
         hint: labels::CRASH_HINT,
         plays: true,
         intent: |raft| {
@@ -40,7 +40,7 @@ const EXPERIMENTS: [Experiment; 4] = [
     },
     Experiment {
         icon: "cut",
-        label: Lang::raft_split_label,
+        label: &raft::SPLIT_LABEL,
         hint: labels::SPLIT_HINT,
         plays: false,
         intent: |raft| {
@@ -50,7 +50,7 @@ const EXPERIMENTS: [Experiment; 4] = [
     },
     Experiment {
         icon: "check",
-        label: |lang| labels::REPAIR[lang],
+        label: &labels::REPAIR,
         hint: labels::REPAIR_HINT,
         plays: true,
         intent: |_| Some(Intent::Fault(Fault::HealAll)),

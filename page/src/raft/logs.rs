@@ -7,7 +7,7 @@ use crate::derived::{distinct, memo};
 use crate::dom;
 use crate::page::page;
 use crate::text::t;
-use orrery_i18n::{Lang, Texts, raft_labels as labels};
+use orrery_i18n::{Texts, raft, raft_labels as labels, stage};
 use orrery_view::raft::{LogCell, LogEdges, RaftMember, RaftView};
 
 /// The number of colors that terms cycle through.
@@ -45,7 +45,7 @@ pub fn Logs() -> impl IntoView {
             class:raft__logs--long=move || { columns.with(Vec::len) as u64 > COLUMNS_MIN }
         >
             <p class="raft__title">
-                {t(|lang| labels::MEMBERS_LOGS[lang])}
+                {t(&labels::MEMBERS_LOGS)}
                 <button
                     type="button"
                     class="logs__startup"
@@ -53,7 +53,7 @@ pub fn Logs() -> impl IntoView {
                     aria-expanded=move || shows_startup.get().to_string()
                     on:click=move |_| shows_startup.update(|on| *on = !*on)
                 >
-                    {move || page.lang.get().raft_startup(startup.get())}
+                    {move || raft::startup(startup.get()).text(page.lang.get())}
                 </button>
             </p>
             <Table columns=columns/>
@@ -74,7 +74,7 @@ fn Table(
             class="logs__port"
             role="group"
             tabindex="0"
-            aria-label=t(Lang::raft_logs)
+            aria-label=t(&raft::LOGS)
             on:keydown=move_focus
         >
             <table class="logs__table">
@@ -97,9 +97,9 @@ fn Table(
                         <th
                             scope="col"
                             class="logs__known"
-                            data-tip=t(Lang::raft_leader_knows_hint)
+                            data-tip=t(&raft::LEADER_KNOWS_HINT)
                         >
-                            {t(Lang::raft_leader_knows)}
+                            {t(&raft::LEADER_KNOWS)}
                         </th>
                     </tr>
                 </thead>
@@ -139,12 +139,12 @@ fn Row(
     });
     let progress = move || {
         let progress = progress.get().flatten();
-        progress.map(|(matched, next)| page.lang.get().raft_progress(matched, next))
+        progress.map(|(matched, next)| raft::progress(matched, next).text(page.lang.get()))
     };
     let behind = distinct(move || {
         let last = member(raft, at, |member, raft| (member.log.last, raft.window.0));
         let (last, _) = last.filter(|(last, first)| (1..*first).contains(last))?;
-        Some(page.lang.get().raft_log_ends(last))
+        Some(raft::log_ends(last).text(page.lang.get()))
     });
     // The commit index keeps its bar if its entry is folded away.
     let is_edge = move || {
@@ -200,7 +200,7 @@ fn Cell(
     };
     let (label, term) = (field(|cell| cell.label.to_string()), field(|cell| cell.term.to_string()));
     let tip = memo(move || {
-        let term = page.lang.get().term();
+        let term = stage::TERM[page.lang.get()];
         let describe = |(cell, _): &Entry| format!("{term} {}: {}", cell.term, cell.tells);
         entry.with(|entry| entry.as_ref().map(describe))
     });

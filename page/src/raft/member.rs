@@ -7,7 +7,7 @@ use crate::derived::distinct;
 use crate::icons::Icon;
 use crate::page::{Page, page};
 use crate::text::Message;
-use orrery_i18n::{Lang, raft_labels as labels};
+use orrery_i18n::{Lang, raft, raft_labels as labels, stage};
 use orrery_view::geometry::Point;
 use orrery_view::node::RaftRole;
 use orrery_view::raft::{RaftMember, RingLayout, Side};
@@ -19,14 +19,14 @@ use super::partitions::Drag;
 /// Returns the CSS class that gives a member the shape for its role, and the name of that role.
 fn role(member: &RaftMember) -> (&'static str, Message) {
     match member.role {
-        _ if !member.belongs => ("member member--stopped", Lang::raft_removed),
-        _ if !member.runs => ("member member--stopped member--down", Lang::raft_stopped),
-        _ if member.paused => ("member member--paused", Lang::raft_paused),
-        _ if member.is_learner => ("member member--learner", Lang::raft_learner),
-        RaftRole::Leader => ("member member--leader", Lang::role_leader),
-        RaftRole::Follower => ("member", Lang::role_follower),
-        RaftRole::Candidate => ("member member--candidate", Lang::role_candidate),
-        RaftRole::PreCandidate => ("member member--pre-candidate", Lang::role_pre_candidate),
+        _ if !member.belongs => ("member member--stopped", &raft::REMOVED),
+        _ if !member.runs => ("member member--stopped member--down", &raft::STOPPED),
+        _ if member.paused => ("member member--paused", &raft::PAUSED),
+        _ if member.is_learner => ("member member--learner", &raft::LEARNER),
+        RaftRole::Leader => ("member member--leader", &stage::ROLE_LEADER),
+        RaftRole::Follower => ("member", &stage::ROLE_FOLLOWER),
+        RaftRole::Candidate => ("member member--candidate", &stage::ROLE_CANDIDATE),
+        RaftRole::PreCandidate => ("member member--pre-candidate", &stage::ROLE_PRE_CANDIDATE),
     }
 }
 
@@ -128,8 +128,8 @@ fn MemberLabel(
             <span class="member__cross"><Icon name="close"/></span>
         </Show>
         <strong class="member__name">{move || state.with(|it| it.name.to_string())}</strong>
-        <span class="member__role">{move || (state.with(role).1)(page.lang.get())}</span>
-        <span class=colour>{move || format!("{} {}", page.lang.get().term(), term())}</span>
+        <span class="member__role">{move || state.with(role).1[page.lang.get()]}</span>
+        <span class=colour>{move || format!("{} {}", stage::TERM[page.lang.get()], term())}</span>
         {side}
         <span class="member__tag">{move || status.get()}</span>
     }
@@ -161,12 +161,12 @@ fn tag(page: Page, at: usize) -> Option<String> {
             (RaftRole::Candidate | RaftRole::PreCandidate, _) if member.runs => {
                 let yes = member.votes.iter().filter(|(_, granted)| *granted).count();
                 let kind = if member.role == RaftRole::PreCandidate { "PreVote · " } else { "" };
-                Some(kind.to_owned() + &lang.raft_votes(yes, raft.quorum()))
+                Some(kind.to_owned() + &raft::votes(yes, raft.quorum()).text(lang))
             }
-            (_, (true, _)) => Some(lang.raft_storing().to_string()),
-            (_, (_, true)) => Some(lang.raft_applying().to_string()),
+            (_, (true, _)) => Some(raft::STORING[lang].to_string()),
+            (_, (_, true)) => Some(raft::APPLYING[lang].to_string()),
             (RaftRole::Follower, _) if member.runs && raft.members.len() <= VOTES_SHOWN_MAX => {
-                member.vote.as_ref().map(|name| lang.raft_voted(name))
+                member.vote.as_ref().map(|name| raft::voted(name).plain(lang))
             }
             _ => None,
         }

@@ -8,6 +8,7 @@ use leptos::prelude::*;
 use crate::derived::{distinct, memo};
 use crate::icons::Icon;
 use crate::page::{Page, page};
+use orrery_i18n::raft;
 use orrery_view::flight::{FlightKind, SEEN};
 use orrery_view::geometry::Point;
 use orrery_view::raft::{CLIENT, Pose, RaftMessage, RingLayout};
@@ -121,7 +122,7 @@ fn label(page: Page, layout: Memo<RingLayout>, message: &RaftMessage) -> AnyView
     let text = message.label.clone();
     let text = move || match route.0 == CLIENT || route.1 == CLIENT {
         true => text.to_string(),
-        false => page.lang.get().raft_label(&text),
+        false => raft::label(&text, page.lang.get()),
     };
     let turn = move || {
         let Point { x, y } = layout.with(|layout| layout.direction(route));

@@ -5,7 +5,7 @@ use leptos::prelude::*;
 use crate::derived::distinct;
 use crate::page::page;
 use crate::text::t;
-use orrery_i18n::Lang;
+use orrery_i18n::raft;
 use orrery_view::raft::{RaftLogLine, SafetyInvariant};
 
 /// The safety invariants, each with an indicator that turns red on a violation.
@@ -15,17 +15,17 @@ pub fn Invariants() -> impl IntoView {
     let lamp = move |lamp: SafetyInvariant| {
         let holds =
             distinct(move || page.store.raft.with(|raft| !raft.lamps.contains(&(lamp, false))));
-        let state = move || (!holds.get()).then(|| page.lang.get().raft_never());
+        let state = move || (!holds.get()).then(|| raft::NEVER[page.lang.get()]);
         view! {
             <li>
                 <button
                     type="button"
                     class="lamp"
                     class:lamp--broken=move || !holds.get()
-                    data-tip=move || page.lang.get().invariant_reason(lamp)
+                    data-tip=move || raft::invariant_reason(lamp)[page.lang.get()]
                 >
                     <span class="lamp__light" aria-hidden="true"></span>
-                    <span class="lamp__name">{move || page.lang.get().invariant(lamp)}</span>
+                    <span class="lamp__name">{move || raft::invariant(lamp)[page.lang.get()]}</span>
                     <strong class="lamp__state">{state}</strong>
                 </button>
             </li>
@@ -33,7 +33,7 @@ pub fn Invariants() -> impl IntoView {
     };
     view! {
         <div class="lamps">
-            <p class="raft__title">{t(Lang::raft_always)}</p>
+            <p class="raft__title">{t(&raft::ALWAYS)}</p>
             <ul class="lamps__list">{SafetyInvariant::ALL.map(lamp).into_iter().collect_view()}</ul>
         </div>
     }
@@ -57,10 +57,10 @@ pub fn EtcdOutput() -> impl IntoView {
     };
     view! {
         <div class="sayings">
-            <p class="raft__title">{t(Lang::raft_log_lines)}</p>
+            <p class="raft__title">{t(&raft::LOG_LINES)}</p>
             <Show
                 when=move || lines.with(|lines| !lines.is_empty())
-                fallback=move || view! { <p class="raft__hint">{t(Lang::raft_quiet)}</p> }
+                fallback=move || view! { <p class="raft__hint">{t(&raft::QUIET)}</p> }
             >
                 <ul class="sayings__list">
                     {move || lines.get().into_iter().map(line).collect_view()}

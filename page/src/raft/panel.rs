@@ -13,7 +13,7 @@ use crate::learn::open_lesson;
 use crate::page::{Page, page};
 use crate::text::{Message, label, t};
 use crate::widgets::IconButton;
-use orrery_i18n::{Lang, raft_labels as labels};
+use orrery_i18n::{raft, raft_labels as labels};
 use orrery_ui_model::intent::Intent;
 use orrery_view::editor::ExampleView;
 use orrery_view::library::RAFT;
@@ -27,15 +27,15 @@ pub fn RaftPanel() -> impl IntoView {
     let page = page();
     view! {
         <div class="raft-panel">
-            <h2>{t(|lang| labels::TITLE[lang])}</h2>
-            <p>{t(|lang| labels::ABOUT[lang])}</p>
-            <p>{t(|lang| labels::GUIDE[lang])}</p>
+            <h2>{t(&labels::TITLE)}</h2>
+            <p>{t(&labels::ABOUT)}</p>
+            <p>{t(&labels::GUIDE)}</p>
             <Members/>
-            <h3 class="raft__title">{t(|lang| labels::TRY[lang])}</h3>
+            <h3 class="raft__title">{t(&labels::TRY)}</h3>
             <Experiments/>
             <Actions name="raft-panel"/>
-            {fold(page, Lang::raft_lessons, lessons)}
-            {fold(page, Lang::raft_settings, |_| view! { <Settings/> }.into_any())}
+            {fold(page, &raft::LESSONS, lessons)}
+            {fold(page, &raft::SETTINGS, |_| view! { <Settings/> }.into_any())}
             {notes(page)}
         </div>
     }
@@ -61,7 +61,7 @@ pub fn Toolbar() -> impl IntoView {
             <IconButton
                 icon="more"
                 id=SETTINGS
-                label=label(Lang::raft_settings)
+                label=label(&raft::SETTINGS)
                 pressed=Signal::derive(move || is_open.get())
                 on_click=move |_| is_open.update(|it| *it = !*it)
             />
@@ -98,7 +98,7 @@ fn fold(page: Page, title: Message, content: fn(Page) -> AnyView) -> AnyView {
 }
 
 fn notes(page: Page) -> AnyView {
-    fold(page, |lang| labels::NOTES[lang], |_| view! { <Invariants/><EtcdOutput/> }.into_any())
+    fold(page, &labels::NOTES, |_| view! { <Invariants/><EtcdOutput/> }.into_any())
 }
 
 /// The choice between a sandbox of some size and the etcd of the user's cluster.
@@ -135,7 +135,7 @@ fn Members() -> impl IntoView {
     };
     view! {
         <div class="raft__members">
-            <label>{t(Lang::raft_members)}<select on:change=choose>{options}</select></label>
+            <label>{t(&raft::MEMBERS)}<select on:change=choose>{options}</select></label>
             <span class="raft__hint">{majority}</span>
         </div>
     }

@@ -9,6 +9,7 @@ use web_sys::{HtmlElement, MouseEvent, PointerEvent};
 use crate::dom;
 use crate::page::Page;
 use crate::widgets::menu::{Group, Item};
+use orrery_i18n::{raft, stage};
 use orrery_ui_model::intent::Intent;
 use orrery_view::geometry::Point;
 use orrery_view::raft::{RaftAction, RingLayout};
@@ -93,26 +94,28 @@ pub fn open_links_menu(page: Page, event: &MouseEvent, name: &SmolStr) {
         };
         let with = (0..=last).filter(|group| !names(*group).is_empty()).map(|group| {
             let action = RaftAction::Groups(raft.regrouped(at, group));
-            item(lang.raft_with(&names(group)), action, groups[at] == group)
+            item(raft::partition(&names(group)).plain(lang), action, groups[at] == group)
         });
         let apart = RaftAction::Groups(raft.regrouped(at, last + 1));
-        let apart = item(lang.raft_apart().to_string(), apart, false);
+        let apart = item(raft::APART[lang].to_string(), apart, false);
         let isolate =
-            item(lang.raft_isolate().to_string(), RaftAction::Isolate(name.clone()), false);
+            item(raft::ISOLATE[lang].to_string(), RaftAction::Isolate(name.clone()), false);
         let one_way = raft.members.iter().enumerate().filter(|(other, _)| *other != at);
         let one_way = one_way.map(|(other, member)| {
             let (a, b) = (name.clone(), member.name.clone());
             match raft.is_cut(at, other) || raft.is_cut(other, at) {
-                true => item(lang.action_heal(&a, &b), RaftAction::Mend(a, b), false),
-                false => item(lang.raft_nothing(&a, &b), RaftAction::CutOneWay(a, b), false),
+                true => item(stage::action_heal(&a, &b).plain(lang), RaftAction::Mend(a, b), false),
+                false => {
+                    item(raft::block_link(&a, &b).plain(lang), RaftAction::CutOneWay(a, b), false)
+                }
             }
         });
         Some(vec![
-            Group::new(lang.raft_groups(), with.chain([apart, isolate]).collect()),
-            Group::new(lang.raft_one_way(), one_way.collect()),
+            Group::new(raft::GROUPS[lang], with.chain([apart, isolate]).collect()),
+            Group::new(raft::ONE_WAY[lang], one_way.collect()),
         ])
     });
     if let Some(groups) = groups {
-        page.menu.open_below(event, lang.raft_cables().to_string(), groups);
+        page.menu.open_below(event, raft::CABLES[lang].to_string(), groups);
     }
 }

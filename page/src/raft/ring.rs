@@ -7,7 +7,7 @@ use crate::derived::{distinct, memo};
 use crate::dom;
 use crate::page::page;
 use crate::text::t;
-use orrery_i18n::Lang;
+use orrery_i18n::raft;
 use orrery_i18n::raft_labels::ELECTION_TIMER;
 use orrery_view::geometry::Point;
 use orrery_view::raft::{CLIENT, RING, RaftView, RingLayout};
@@ -41,7 +41,7 @@ pub fn Ring() -> impl IntoView {
             class:ring--compact=move || layout.with(|layout| layout.is_compact)
             style=style
             role="group"
-            aria-label=t(Lang::raft_ring)
+            aria-label=t(&raft::RING)
         >
             <Links layout=layout/>
             <Client/>

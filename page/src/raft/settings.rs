@@ -6,14 +6,14 @@ use crate::derived::distinct;
 use crate::page::{Page, page};
 use crate::text::{Message, t};
 use crate::widgets::Slider;
-use orrery_i18n::{Lang, raft_labels as labels};
+use orrery_i18n::{Texts, raft, raft_labels as labels};
 use orrery_ui_model::intent::Intent;
 use orrery_view::raft::{Cables, RaftAction, RaftView, Timing};
 
 /// A slider's definition: its label, its values, and how it reads and updates the sandbox.
 #[derive(Clone, Copy)]
 struct Setting {
-    title: fn(Lang) -> &'static str,
+    title: &'static Texts,
     unit: &'static str,
     stops: [u64; 8],
     read: fn(&RaftView) -> u64,
@@ -22,42 +22,42 @@ struct Setting {
 
 const SETTINGS: [Setting; 6] = [
     Setting {
-        title: Lang::raft_heartbeat,
+        title: &raft::HEARTBEAT,
         unit: "ms",
         stops: Timing::HEARTBEAT_STOPS,
         read: |raft| raft.timing.heartbeat_ms.into(),
         to_action: |raft, ms| RaftAction::Timing(Timing { heartbeat_ms: ms as u32, ..raft.timing }),
     },
     Setting {
-        title: Lang::raft_election,
+        title: &raft::ELECTION,
         unit: "ms",
         stops: Timing::ELECTION_STOPS,
         read: |raft| raft.timing.election_ms.into(),
         to_action: |raft, ms| RaftAction::Timing(Timing { election_ms: ms as u32, ..raft.timing }),
     },
     Setting {
-        title: Lang::raft_timer_jitter,
+        title: &raft::TIMER_JITTER,
         unit: "ms",
         stops: Timing::SPREAD_STOPS,
         read: |raft| raft.timing.spread_ms.into(),
         to_action: |raft, ms| RaftAction::Timing(Timing { spread_ms: ms as u32, ..raft.timing }),
     },
     Setting {
-        title: Lang::raft_delay,
+        title: &raft::DELAY,
         unit: "ms",
         stops: Cables::STOPS,
         read: |raft| raft.cables.delay_ms,
         to_action: |raft, delay_ms| RaftAction::Cables(Cables { delay_ms, ..raft.cables }),
     },
     Setting {
-        title: Lang::raft_jitter,
+        title: &raft::JITTER,
         unit: "ms",
         stops: Cables::STOPS,
         read: |raft| raft.cables.jitter_ms,
         to_action: |raft, jitter_ms| RaftAction::Cables(Cables { jitter_ms, ..raft.cables }),
     },
     Setting {
-        title: Lang::raft_loss,
+        title: &raft::LOSS,
         unit: "%",
         stops: Cables::LOSS_STOPS,
         read: |raft| raft.cables.loss_percent.into(),
@@ -79,9 +79,9 @@ pub fn Settings() -> impl IntoView {
         <div class="dials">
             {SWITCHES.map(checkbox).collect_view()}
             <div class="dials__timers">
-                <span class="raft__title">{t(Lang::raft_timers)}</span>
-                <TimersButton aligned=true label=Lang::raft_align hint=Lang::raft_align_hint/>
-                <TimersButton aligned=false label=Lang::raft_spread hint=Lang::raft_spread_hint/>
+                <span class="raft__title">{t(&raft::TIMERS)}</span>
+                <TimersButton aligned=true label=&raft::ALIGN hint=&raft::ALIGN_HINT/>
+                <TimersButton aligned=false label=&raft::SPREAD hint=&raft::SPREAD_HINT/>
             </div>
             {SETTINGS.map(|setting| view! { <SettingSlider setting=setting error=error/> })
                 .into_iter()
@@ -91,7 +91,7 @@ pub fn Settings() -> impl IntoView {
                 {move || {
                     let instability = warning.get().filter(|_| error.with(Option::is_none));
                     instability
-                        .map(|instability| page.lang.get().raft_stability_warning(instability))
+                        .map(|it| raft::stability_warning(it).text(page.lang.get()))
                 }}
             </p>
         </div>
@@ -103,9 +103,9 @@ pub fn Settings() -> impl IntoView {
 fn TimersButton(
     /// Whether the timers are set to expire simultaneously.
     aligned: bool,
-    label: fn(Lang) -> &'static str,
+    label: &'static Texts,
     /// The tooltip.
-    hint: fn(Lang) -> &'static str,
+    hint: &'static Texts,
 ) -> impl IntoView {
     let page = page();
     view! {
@@ -167,25 +167,25 @@ struct Switch {
 
 const SWITCHES: [Switch; 4] = [
     Switch {
-        label: |lang| labels::REAL_TIME[lang],
+        label: &labels::REAL_TIME,
         applies: |page| !page.store.has_player(),
         read: |page| page.raft.is_real_time.get(),
         write: |page, is_on| page.raft.is_real_time.set(is_on),
     },
     Switch {
-        label: Lang::raft_fold,
+        label: &raft::FOLD,
         applies: |_| true,
         read: |page| page.store.raft.with(|raft| raft.folds),
         write: |page, is_on| page.send(Intent::Fold(is_on)),
     },
     Switch {
-        label: |lang| labels::FOLD_REPEATS[lang],
+        label: &labels::FOLD_REPEATS,
         applies: |page| !page.store.has_lesson(),
         read: |page| page.store.raft.with(|raft| !raft.shows_repeats),
         write: |page, is_on| page.send(Intent::ShowRepeats(!is_on)),
     },
     Switch {
-        label: |lang| labels::SHOW_PROGRESS[lang],
+        label: &labels::SHOW_PROGRESS,
         applies: |_| true,
         read: |page| page.raft.shows_progress.get(),
         write: |page, is_on| page.raft.shows_progress.set(is_on),

@@ -7,7 +7,7 @@ use crate::console::terminal::TraceButton;
 use crate::derived::{distinct, memo};
 use crate::page::{Page, page};
 use crate::text::t;
-use orrery_i18n::{Lang, raft_labels as labels};
+use orrery_i18n::{raft, raft_labels as labels};
 use orrery_view::raft::RaftWrite;
 use orrery_view::story::{ActivityEvent, WriteStage};
 
@@ -21,7 +21,9 @@ pub fn Writes() -> impl IntoView {
     });
     let stage = move |stage: WriteStage| {
         let is_current = move || (current.get() == Some(stage)).then_some("step");
-        view! { <li aria-current=is_current>{move || page.lang.get().write_stage(stage)}</li> }
+        view! {
+            <li aria-current=is_current>{move || raft::write_stage(stage)[page.lang.get()]}</li>
+        }
     };
     let is_done = move || command.get().is_some_and(|it| it.answer.as_deref() == Some("OK"));
     let echo = move |ClientCommand { line, answer, subject }: ClientCommand| {
@@ -31,14 +33,14 @@ pub fn Writes() -> impl IntoView {
                 {subject.map(|subject| view! { <TraceButton subject=subject/> })}
                 <samp>
                     {answer}
-                    {move || page.store.busy.get().then(|| page.lang.get().raft_no_response())}
+                    {move || page.store.busy.get().then(|| raft::NO_RESPONSE[page.lang.get()])}
                 </samp>
             </p>
         }
     };
     view! {
         <div class="raft__write">
-            <p class="raft__title">{t(Lang::raft_stages)}</p>
+            <p class="raft__title">{t(&raft::STAGES)}</p>
             <ol class="raft__stages" class:raft__stages--done=is_done>
                 {WriteStage::ALL.map(stage).collect_view()}
             </ol>

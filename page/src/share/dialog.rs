@@ -14,7 +14,7 @@ use crate::widgets::segmented::titled;
 use crate::widgets::tabs::{panel_id, tab_id};
 use crate::widgets::{Button, Modal, Tab, Tabs};
 use crate::workspace::{Workspace, save_script};
-use orrery_i18n::Lang;
+use orrery_i18n::{Lang, chrome, share, workspace};
 use orrery_ui_model::embed;
 use orrery_ui_model::share::{DisplayOptions, EmbedTarget, SAFE_LINK_CHARS, placeholder};
 use orrery_view::document::{OpenAt, SavedSession};
@@ -117,7 +117,7 @@ impl ShareOptions {
 pub fn ShareDialog(workspace: Workspace) -> impl IntoView {
     let options = ShareOptions::new(workspace);
     let is_lesson = options.lesson.with_value(Option::is_some);
-    let title = label(if is_lesson { Lang::share_lesson_title } else { Lang::share_title });
+    let title = label(if is_lesson { &share::LESSON_TITLE } else { &share::TITLE });
     let link = Memo::new(move |_| options.link());
     let large = RwSignal::new(false);
     view! {
@@ -164,7 +164,7 @@ fn Link(link: Memo<String>, options: ShareOptions) -> impl IntoView {
     let on_copy = move |_| copy(&link.get_untracked(), copied);
     let label = move || {
         let lang = page.lang.get();
-        if is_copied() { lang.copied() } else { lang.share_copy() }
+        if is_copied() { chrome::COPIED[lang] } else { share::COPY[lang] }
     };
     view! {
         <div class="share__link">
@@ -172,7 +172,7 @@ fn Link(link: Memo<String>, options: ShareOptions) -> impl IntoView {
                 node_ref=field
                 class="share__address"
                 readonly=true
-                aria-label=t(Lang::share_link)
+                aria-label=t(&share::LINK)
                 prop:value=move || link.get()
                 on:click=move |_| select()
             />
@@ -204,14 +204,13 @@ fn Note(
     let message = move || {
         let (lang, length) = (page.lang.get(), link.with(String::len));
         match (copy_failed.get(), is_long()) {
-            (true, _) => lang.share_copy_denied().to_string(),
-            (_, true) => lang.share_long(length),
+            (true, _) => share::COPY_DENIED[lang].to_string(),
+            (_, true) => share::long(length).text(lang),
             _ if options.from_start.get() == 1 && options.lesson.with_value(Option::is_some) => {
-                lang.share_lesson_start().to_string()
+                share::LESSON_START[lang].to_string()
             }
-            _ => {
-                options.with_saved(|saved| lang.share_contents(length, saved.commands, saved.files))
-            }
+            _ => options
+                .with_saved(|saved| share::contents(length, saved.commands, saved.files, lang)),
         }
     };
     let on_save = move |_| {
@@ -222,11 +221,11 @@ fn Note(
         <p class="share__note" role="status">
             {message}
             <Show when=is_long>
-                <Button on_click=on_save>{t(Lang::save_file)}</Button>
+                <Button on_click=on_save>{t(&workspace::SAVE_FILE)}</Button>
             </Show>
         </p>
         <Show when=secrets>
-            <p class="share__warning">{t(Lang::share_secrets)}</p>
+            <p class="share__warning">{t(&share::SECRETS)}</p>
         </Show>
     }
 }
@@ -236,20 +235,20 @@ fn Note(
 fn Choices(options: ShareOptions) -> impl IntoView {
     let page = page();
     let moment = page.store.clock.with_untracked(|clock| instant(clock.time));
-    let here = Signal::derive(move || page.lang.get().share_moment(&moment));
+    let here = Signal::derive(move || share::moment(&moment).plain(page.lang.get()));
     let row = |name: &'static str, title: Message, labels: Vec<Signal<String>>, chosen| {
         titled(name, title, labels.into_iter().enumerate().collect(), chosen)
     };
-    let auto = label(Lang::share_auto);
+    let auto = label(&share::AUTO);
     let literal = |text: &str| Signal::stored(text.to_string());
     let languages = vec![auto, literal("한국어"), literal("English")];
-    let themes = vec![auto, label(Lang::share_light), label(Lang::share_dark)];
-    let moments = vec![here, label(Lang::share_start)];
+    let themes = vec![auto, label(&share::LIGHT), label(&share::DARK)];
+    let moments = vec![here, label(&share::START)];
     view! {
         <div class="share__choices">
-            {row("share-from", Lang::share_opens_at, moments, options.from_start)}
-            {row("share-lang", Lang::share_language, languages, options.lang)}
-            {row("share-theme", Lang::share_theme, themes, options.theme)}
+            {row("share-from", &share::OPENS_AT, moments, options.from_start)}
+            {row("share-lang", &share::LANGUAGE, languages, options.lang)}
+            {row("share-theme", &share::THEME, themes, options.theme)}
         </div>
     }
 }
@@ -263,11 +262,11 @@ fn QrCode(link: Memo<String>, large: RwSignal<bool>) -> impl IntoView {
         <div class="share__qr">
             {move || match code.get() {
                 Some(code) => view! {
-                    {code.view(page.lang.get().share_code().to_string())}
-                    <Button on_click=move |_| large.set(true)>{t(Lang::share_large)}</Button>
+                    {code.view(share::CODE[page.lang.get()].to_string())}
+                    <Button on_click=move |_| large.set(true)>{t(&share::LARGE)}</Button>
                 }
                 .into_any(),
-                None => view! { <p class="share__note">{t(Lang::share_no_code)}</p> }.into_any(),
+                None => view! { <p class="share__note">{t(&share::NO_CODE)}</p> }.into_any(),
             }}
         </div>
     }
@@ -280,7 +279,7 @@ fn EnlargedQrCode(link: Memo<String>, large: RwSignal<bool>) -> impl IntoView {
     dom::focus_soon("share-large");
     let on_key = dom::on_escape(move || large.set(false));
     let code = link.with_untracked(|link| QrImage::new(link));
-    let label = page.lang.get_untracked().share_code().to_string();
+    let label = share::CODE[page.lang.get_untracked()].to_string();
     view! {
         <button
             type="button"
@@ -313,12 +312,12 @@ fn Embed(options: ShareOptions) -> impl IntoView {
     let on_copy = move |_| copy(&snippet.get_untracked(), copied);
     view! {
         <section class="share__part">
-            <h3 class="share__title">{t(Lang::share_embed)}</h3>
+            <h3 class="share__title">{t(&share::EMBED)}</h3>
             <Panes options=options/>
             <div class="share__bar">
                 <Tabs
                     name=NAME
-                    label=label(Lang::share_embed)
+                    label=label(&share::EMBED)
                     tabs=EmbedTarget::ALL.map(tab).into()
                     chosen=host
                     on_choose=move |id| host.set(id)
@@ -326,7 +325,8 @@ fn Embed(options: ShareOptions) -> impl IntoView {
                 <Button icon="copy" on_click=on_copy>
                     {move || {
                         let lang = page.lang.get();
-                        if copied.get() == Some(true) { lang.copied() } else { lang.copy() }
+                        let is_copied = copied.get() == Some(true);
+                        if is_copied { chrome::COPIED[lang] } else { chrome::COPY[lang] }
                     }}
                 </Button>
             </div>
@@ -340,7 +340,7 @@ fn Embed(options: ShareOptions) -> impl IntoView {
                 {move || snippet.get()}
             </pre>
             <Show when=move || copied.get() == Some(false)>
-                <p class="share__note" role="status">{t(Lang::copy_denied)}</p>
+                <p class="share__note" role="status">{t(&chrome::COPY_DENIED)}</p>
             </Show>
         </section>
     }
@@ -349,7 +349,7 @@ fn Embed(options: ShareOptions) -> impl IntoView {
 /// Returns the tab of a platform's snippet.
 fn tab(host: EmbedTarget) -> Tab {
     let name = move |lang: Lang| match host {
-        EmbedTarget::Slides => lang.share_slides(),
+        EmbedTarget::Slides => share::SLIDES[lang],
         EmbedTarget::Html => "HTML",
         EmbedTarget::Markdown => "Markdown",
         EmbedTarget::Docusaurus => "Docusaurus",
@@ -385,7 +385,7 @@ fn Panes(options: ShareOptions) -> impl IntoView {
     };
     view! {
         <div class="share__panes" role="group" aria-labelledby="share-shows">
-            <span class="share__label" id="share-shows">{t(Lang::share_panels)}</span>
+            <span class="share__label" id="share-shows">{t(&share::PANELS)}</span>
             {Pane::ALL.map(item).into_iter().collect_view()}
         </div>
     }

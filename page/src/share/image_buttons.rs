@@ -6,7 +6,7 @@ use wasm_bindgen::JsValue;
 use crate::dom;
 use crate::text::t;
 use crate::workspace::Workspace;
-use orrery_i18n::{Lang, pictures as texts};
+use orrery_i18n::{Lang, chrome, pictures as texts, share};
 
 const ID: &str = "share-pictures";
 
@@ -25,7 +25,7 @@ pub fn ImageButtons(workspace: Workspace) -> impl IntoView {
     });
     view! {
         <section class="share__part">
-            <h3 class="share__title">{t(Lang::share_image)}</h3>
+            <h3 class="share__title">{t(&share::IMAGE)}</h3>
             <div class="share__pictures" id=ID></div>
         </section>
     }
@@ -33,17 +33,17 @@ pub fn ImageButtons(workspace: Workspace) -> impl IntoView {
 
 fn labels(lang: Lang) -> JsValue {
     let labels = [
-        ("from", lang.share_from()),
-        ("to", lang.share_to()),
-        ("rendering", lang.share_rendering()),
-        ("copied", lang.copied()),
-        ("textDenied", lang.copy_denied()),
+        ("from", share::FROM[lang]),
+        ("to", share::TO[lang]),
+        ("rendering", share::RENDERING[lang]),
+        ("copied", chrome::COPIED[lang]),
+        ("textDenied", chrome::COPY_DENIED[lang]),
         ("copyImage", texts::COPY_IMAGE[lang]),
         ("copyMarkdown", texts::COPY_MARKDOWN[lang]),
         ("steps", texts::STEPS[lang]),
         ("video", texts::VIDEO[lang]),
         ("animation", texts::ANIMATION[lang]),
-        ("cancel", lang.cancel()),
+        ("cancel", chrome::CANCEL[lang]),
         ("canceled", texts::CANCELED[lang]),
         ("saved", texts::SAVED[lang]),
         ("webm", texts::WEBM[lang]),

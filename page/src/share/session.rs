@@ -74,7 +74,7 @@ fn promise(work: Pin<Box<dyn Future<Output = JsValue>>>) -> JsValue {
 /// Returns the picture's title and time.
 fn describe(page: Page) -> JsValue {
     let lang = page.lang.get_untracked();
-    let mut title = embed::title(pane_of(page.centre.get_untracked()))(lang).to_owned();
+    let mut title = embed::title(pane_of(page.centre.get_untracked()))[lang].to_owned();
     if let Some(lesson) = page.store.lesson.get_untracked() {
         let heading = lesson.headings.get(lesson.current).map_or("", |it| lang.pick(it).as_str());
         let name = lang.pick(&lesson.title);

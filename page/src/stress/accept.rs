@@ -9,7 +9,7 @@ use crate::panel::prose;
 use crate::text::t;
 use crate::widgets::Button;
 use orrery_i18n::stress::actions as labels;
-use orrery_i18n::{Lang, in_each};
+use orrery_i18n::{Lang, chrome, in_each};
 use orrery_protocol::stress::Request;
 use orrery_view::stress::{Finding, Source};
 
@@ -77,7 +77,7 @@ pub(super) fn AcceptForm() -> impl IntoView {
                 />
             </label>
             <p class="stress__note" role="status">{note}</p>
-            <Button on_click=cancel>{t(Lang::cancel)}</Button>
+            <Button on_click=cancel>{t(&chrome::CANCEL)}</Button>
             <button type="submit" class="button button--primary">{word(labels::ACCEPT)}</button>
         </form>
     }

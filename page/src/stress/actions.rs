@@ -13,8 +13,8 @@ use crate::dom;
 use crate::page::{Page, page};
 use crate::text::t;
 use crate::widgets::{Button, ButtonKind};
-use orrery_i18n::Lang;
 use orrery_i18n::stress::actions as labels;
+use orrery_i18n::{stress::page as stress_texts, workspace};
 use orrery_view::stress::{Finding, Row, RunId};
 
 fn worst_of(row: &Row) -> Option<RunId> {
@@ -48,15 +48,15 @@ pub(super) fn Actions(finding: Memo<Option<Finding>>, row: Memo<Option<Row>>) ->
         finding.get().filter(|it| it.runs > 0).map(|it| it.worst).or_else(|| worst_of(&row.get()?))
     });
     let status = move || match has_edit.get() {
-        true => page.lang.get().stress_applied(),
+        true => stress_texts::APPLIED[page.lang.get()],
         false if is_stale.get() && step_count.get().is_some() => {
-            page.lang.get().stress_cannot_apply()
+            stress_texts::CANNOT_APPLY[page.lang.get()]
         }
         false => "",
     };
     let advice = move || match step_count.get() {
         Some(2..) => labels::START_STEPS[page.lang.get()],
-        _ => page.lang.get().stress_apply(),
+        _ => stress_texts::APPLY[page.lang.get()],
     };
     let watch = move |_| worst.get_untracked().into_iter().for_each(|it| open_run(page, it));
     let take = move |_| finding.get_untracked().into_iter().for_each(|it| take_advice(page, it));
@@ -71,15 +71,17 @@ pub(super) fn Actions(finding: Memo<Option<Finding>>, row: Memo<Option<Row>>) ->
         <div class="finding__foot">
             <p role="status">{status}</p>
             <Show when=move || !is_stale.get() && worst.get().is_some()>
-                <Button icon="play" on_click=watch>{t(Lang::stress_open_worst)}</Button>
+                <Button icon="play" on_click=watch>{t(&stress_texts::OPEN_WORST)}</Button>
             </Show>
             <Show when=move || is_open.get()>
                 <Button id="stress-accept" on_click=accept>{word(labels::ACCEPT)}</Button>
             </Show>
-            <Show when=move || can_undo.get()><Button on_click=undo>{t(Lang::undo)}</Button></Show>
+            <Show when=move || can_undo.get()>
+                <Button on_click=undo>{t(&workspace::UNDO)}</Button>
+            </Show>
             <Show when=move || is_stale.get()>
                 <Button kind=ButtonKind::Primary id="stress-again" on_click=again>
-                    {t(Lang::stress_test_again)}
+                    {t(&stress_texts::TEST_AGAIN)}
                 </Button>
             </Show>
             <Show when=move || !is_stale.get() && step_count.get().is_some()>

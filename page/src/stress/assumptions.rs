@@ -9,13 +9,13 @@ use super::{run_again, word};
 use crate::page::page;
 use crate::text::t;
 use orrery_i18n::stress::actions as labels;
-use orrery_i18n::{Lang, Texts, stress as texts};
+use orrery_i18n::{Texts, stress as texts, traffic};
 use orrery_view::stress::{Options, Range, Sigterm};
 
 /// The unit of a field, in microseconds.
-type Unit = (f64, fn(Lang) -> &'static str);
-const SECONDS: Unit = (1e6, Lang::stress_seconds);
-const MILLISECONDS: Unit = (1e3, |_| "ms");
+type Unit = (f64, &'static Texts);
+const SECONDS: Unit = (1e6, &texts::page::SECONDS);
+const MILLISECONDS: Unit = (1e3, &["ms"; 2]);
 
 #[component]
 pub(super) fn Assumptions() -> impl IntoView {
@@ -40,9 +40,8 @@ pub(super) fn Assumptions() -> impl IntoView {
         "any",
         Callback::new(set_cpu),
     );
-    let pruning = untrack(|| page.stress.tests_change()).then(|| {
-        field(labels::REMOVED_OBJECTS, checkbox(|lang| labels::PRUNE[lang], |it| &mut it.prunes))
-    });
+    let pruning = untrack(|| page.stress.tests_change())
+        .then(|| field(labels::REMOVED_OBJECTS, checkbox(&labels::PRUNE, |it| &mut it.prunes)));
     view! {
         <details class="stress__card assumptions">
             <summary>
@@ -56,7 +55,7 @@ pub(super) fn Assumptions() -> impl IntoView {
                 {range(texts::DELAY, SECONDS, |it| &mut it.delay)}
                 {field(texts::REQUEST_CPU, view! { {cpu} "ms" }.into_any())}
                 {field(texts::AT_SIGTERM, Sigterm::ALL.map(behavior).into_any())}
-                {field(texts::CLIENTS, checkbox(Lang::keep_alive, |it| &mut it.keep_alive))}
+                {field(texts::CLIENTS, checkbox(&traffic::KEEP_ALIVE, |it| &mut it.keep_alive))}
                 {pruning}
                 {count(texts::WORKER_COUNT, workers, |it, n| it.workers = Some(n))}
                 {count(texts::ZONE_COUNT, zones, |it, n| it.zones = n)}
@@ -81,14 +80,14 @@ fn field(label: Texts, controls: AnyView) -> AnyView {
 /// A number. `end` names the end of a range that it is.
 fn number(
     label: Texts,
-    end: Option<fn(Lang) -> &'static str>,
+    end: Option<&'static Texts>,
     value: f64,
     step: &'static str,
     set: Callback<f64>,
 ) -> AnyView {
     let (lang, label) = (page().lang, word(label));
     let name =
-        move || end.map_or(label().to_owned(), |end| format!("{}, {}", label(), end(lang.get())));
+        move || end.map_or(label().to_owned(), |end| format!("{}, {}", label(), end[lang.get()]));
     let change = move |event: web_sys::Event| {
         let number = event_target::<web_sys::HtmlInputElement>(&event).value_as_number();
         if number.is_finite() {
@@ -108,17 +107,19 @@ fn number(
 
 fn range(label: Texts, unit: Unit, of: fn(&mut Options) -> &mut Range) -> AnyView {
     let options = page().stress.options;
-    let end = move |name: fn(Lang) -> &'static str, end: fn(&mut Range) -> &mut Duration| {
+    let end = move |name: &'static Texts, end: fn(&mut Range) -> &mut Duration| {
         let value = amount(*end(of(&mut options.get_untracked())), unit);
         let set = move |number: f64| options.update(|it| *end(of(it)) = duration(number, unit));
         number(label, Some(name), value, "any", Callback::new(set))
     };
-    let (min, max) =
-        (end(Lang::stress_shortest, |it| &mut it.min), end(Lang::stress_longest, |it| &mut it.max));
-    field(label, view! { {min} {t(Lang::stress_to)} {max} {t(unit.1)} }.into_any())
+    let (min, max) = (
+        end(&texts::page::SHORTEST, |it| &mut it.min),
+        end(&texts::page::LONGEST, |it| &mut it.max),
+    );
+    field(label, view! { {min} {t(&texts::page::TO)} {max} {t(unit.1)} }.into_any())
 }
 
-fn checkbox(label: fn(Lang) -> &'static str, of: fn(&mut Options) -> &mut bool) -> AnyView {
+fn checkbox(label: &'static Texts, of: fn(&mut Options) -> &mut bool) -> AnyView {
     let options = page().stress.options;
     let toggle = move |event| options.update(|it| *of(it) = event_target_checked(&event));
     let is_on = *of(&mut options.get_untracked());

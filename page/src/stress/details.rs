@@ -16,7 +16,7 @@ use crate::panel::prose;
 use crate::text::label;
 use crate::widgets::{IconButton, diff};
 use orrery_i18n::stress::actions as labels;
-use orrery_i18n::{Lang, Texts, stress as texts};
+use orrery_i18n::{Texts, stress as texts};
 use orrery_view::editor::Caret;
 use orrery_view::stress::{Disruption, Finding, Proposal, Row};
 
@@ -53,7 +53,7 @@ pub(super) fn Details(selection: Selection) -> impl IntoView {
     view! {
         <section class="finding" id="stress-details" tabindex="-1" aria-labelledby="stress-finding">
             <div class="finding__head">
-                <IconButton icon="left" class="finding__back" label=label(Lang::stress_back) on_click=back/>
+                <IconButton icon="left" class="finding__back" label=label(&texts::page::BACK) on_click=back/>
                 {move || index.get().map(|at| view! { <span class="stress__badge" aria-hidden="true">{at + 1}</span> })}
                 <div>
                     <h3 id="stress-finding">{title}</h3>
@@ -101,7 +101,7 @@ fn explanation(finding: Finding, row: Option<Row>) -> AnyView {
     let page = page();
     let Finding { file, line, explanation, evidence, drawn, proposal, advice, .. } = finding;
     let is_accepted = finding.is_accepted;
-    let reason = by_state(Lang::stress_no_proposal_yet, Lang::stress_no_proposal);
+    let reason = by_state(&texts::page::NO_PROPOSAL_YET, &texts::page::NO_PROPOSAL);
     let pending = move || (!is_accepted && !page.stress.progress.get().is_finished).then(reason);
     let assumed = row.as_ref().and_then(|_| fact(texts::ASSUMED, &drawn));
     let rest = match proposal {
@@ -161,7 +161,7 @@ fn comparison(proposal: &Proposal, before: Row) -> Option<AnyView> {
     let [old, new] =
         labels::in_one_unit([&before.runs, &after.runs]).map(|it| it.text(page.lang.get()));
     let both = view! {
-        <h4>{move || page.lang.get().stress_same_seeds(disruption)}</h4>
+        <h4>{move || texts::page::same_seeds(disruption, page.lang.get())}</h4>
         <p class="finding__before"><span class="stress__note">{word(labels::WITHOUT_PROPOSAL)}</span> " " {old}</p>
         <Strip id="stress-before".to_owned() row=before/>
         <p class="finding__after"><span class="stress__note">{word(labels::WITH_PROPOSAL)}</span> " " {new}</p>

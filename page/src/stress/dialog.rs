@@ -18,7 +18,7 @@ use crate::panel::prose;
 use crate::text::t;
 use crate::widgets::{Button, Modal};
 use orrery_i18n::stress::actions as labels;
-use orrery_i18n::{Lang, Texts, stress as texts};
+use orrery_i18n::{Texts, chrome, stress as texts};
 use orrery_view::stress::Report;
 
 /// The `id` of the form of assumptions, which the button that runs the test again submits.
@@ -118,7 +118,7 @@ fn Toolbar(is_stale: Memo<bool>) -> impl IntoView {
         <div class="stress__bar">
             <Status is_stale=is_stale copied=copied/>
             <Button icon="copy" disabled=Signal::derive(cannot_copy) on_click=copy>
-                {t(Lang::stress_copy)}
+                {t(&texts::page::COPY)}
             </Button>
             <button
                 id="stress-run"
@@ -128,7 +128,7 @@ fn Toolbar(is_stale: Memo<bool>) -> impl IntoView {
                 class:button--primary=move || is_stale.get() && !stress.is_running.get()
                 on:click=cancel
             >
-                {by_state(Lang::cancel, Lang::stress_again)}
+                {by_state(&chrome::CANCEL, &texts::page::AGAIN)}
             </button>
         </div>
         {error}
@@ -148,14 +148,16 @@ fn Status(is_stale: Memo<bool>, copied: RwSignal<Option<bool>>) -> impl IntoView
         let (lang, progress) = (page.lang.get(), stress.progress.get());
         let uncovered = with_report(page, |it| Some(it.not_covered.len())).unwrap_or(0);
         match copied.get() {
-            _ if stress.is_running.get() && progress.has_rows => lang.stress_proposing().to_owned(),
-            _ if stress.is_running.get() => lang.stress_running().to_owned(),
-            _ if is_stale.get() => lang.stress_stale().to_owned(),
-            Some(true) => lang.copied().to_owned(),
-            Some(false) => lang.copy_denied().to_owned(),
+            _ if stress.is_running.get() && progress.has_rows => {
+                texts::page::PROPOSING[lang].to_owned()
+            }
+            _ if stress.is_running.get() => texts::page::RUNNING[lang].to_owned(),
+            _ if is_stale.get() => texts::page::STALE[lang].to_owned(),
+            Some(true) => chrome::COPIED[lang].to_owned(),
+            Some(false) => chrome::COPY_DENIED[lang].to_owned(),
             None if stress.error.with(Option::is_some) => String::new(),
-            None if !progress.is_finished => lang.stress_canceled().to_owned(),
-            None => lang.stress_finished(uncovered),
+            None if !progress.is_finished => texts::page::CANCELED[lang].to_owned(),
+            None => texts::page::finished(uncovered).text(lang),
         }
     };
     view! {
@@ -163,11 +165,13 @@ fn Status(is_stale: Memo<bool>, copied: RwSignal<Option<bool>>) -> impl IntoView
             <p role="status">{status}</p>
             <Show when=move || stress.is_running.get()>
                 <progress
-                    aria-label=t(Lang::stress_test)
+                    aria-label=t(&texts::page::STRESS_TEST)
                     max=move || stress.progress.get().total.max(1)
                     value=move || stress.progress.get().done
                 ></progress>
-                <span>{move || page.lang.get().stress_progress(stress.progress.get())}</span>
+                <span>
+                    {move || texts::page::progress(stress.progress.get()).text(page.lang.get())}
+                </span>
             </Show>
         </div>
     }

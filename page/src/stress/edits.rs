@@ -13,7 +13,7 @@ use crate::panel::prose;
 use crate::text::t;
 use crate::widgets::Button;
 use orrery_i18n::stress::actions as labels;
-use orrery_i18n::{Bilingual, Lang, in_each};
+use orrery_i18n::{Bilingual, Lang, in_each, workspace};
 use orrery_view::stress::{Finding, Report, Source};
 
 #[derive(Clone)]
@@ -124,7 +124,7 @@ pub(super) fn Edits() -> impl IntoView {
         <Show when=move || !lines.with(Vec::is_empty)>
             <section class="stress__card stress__notes stress__edits">
                 <div><h3>{word(labels::EDITS)}</h3><ul>{items}</ul></div>
-                <Button on_click=take_back>{t(Lang::undo)}</Button>
+                <Button on_click=take_back>{t(&workspace::UNDO)}</Button>
             </section>
         </Show>
     }

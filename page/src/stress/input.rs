@@ -8,8 +8,8 @@ use crate::derived::memo;
 use crate::page::{Dialog, Page, page};
 use crate::text::t;
 use crate::widgets::Button;
-use orrery_i18n::Lang;
 use orrery_i18n::stress::actions as labels;
+use orrery_i18n::stress::page as stress_texts;
 use orrery_protocol::stress::Input;
 use orrery_view::library::script_of;
 use orrery_view::stress::Source;
@@ -67,8 +67,8 @@ pub fn StressButton() -> impl IntoView {
     let page = page();
     let test = move |_| test_active_file(page);
     view! {
-        <Button id="stress-test" attr:data-tip=t(Lang::stress_hint) on_click=test>
-            {t(Lang::stress_test)}
+        <Button id="stress-test" attr:data-tip=t(&stress_texts::HINT) on_click=test>
+            {t(&stress_texts::STRESS_TEST)}
         </Button>
     }
 }

@@ -124,5 +124,8 @@ fn by_state(
     stopped: Message,
 ) -> impl Fn() -> &'static str + Copy + Send + Sync + 'static {
     let page = page();
-    move || if page.stress.is_running.get() { running } else { stopped }(page.lang.get())
+    move || {
+        let message = if page.stress.is_running.get() { running } else { stopped };
+        message[page.lang.get()]
+    }
 }

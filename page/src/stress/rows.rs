@@ -9,7 +9,7 @@ use crate::derived::memo;
 use crate::page::page;
 use crate::panel::prose;
 use crate::text::t;
-use orrery_i18n::{Lang, stress as texts};
+use orrery_i18n::stress as texts;
 use orrery_view::stress::{Disruption, Mark, Report, Row, RowState};
 
 pub(super) fn row_id(row: usize) -> String {
@@ -47,7 +47,7 @@ pub(super) fn Rows(shown: Memo<Option<Position>>) -> impl IntoView {
     };
     view! {
         <div class="stress__card results" style=name_width>
-            <ul class="results__legend">{legend}<li class="results__hint">{t(Lang::stress_marks)}</li></ul>
+            <ul class="results__legend">{legend}<li class="results__hint">{t(&texts::page::MARKS)}</li></ul>
             {move || Some(shape.get()?.chunk_by(|a, b| a.1 == b.1).map(group).collect_view())}
         </div>
     }
@@ -79,7 +79,7 @@ fn ResultRow(index: usize, shown: Memo<Option<Position>>) -> impl IntoView {
                 <button
                     type="button"
                     class="stress__badge"
-                    aria-label=move || page.lang.get().stress_finding(finding + 1)
+                    aria-label=move || texts::page::finding(finding + 1).text(page.lang.get())
                     aria-current=move || shown.get().is_some_and(|it| it.finding == Some(finding)).then_some("true")
                     on:click=move |_| choose(Some(finding))
                 >
@@ -90,8 +90,8 @@ fn ResultRow(index: usize, shown: Memo<Option<Position>>) -> impl IntoView {
         let verdict = match row.state {
             RowState::Pending => {
                 let state =
-                    if is_in_turn.get() { Lang::stress_running } else { Lang::stress_waiting };
-                let waits = by_state(state, Lang::stress_not_run);
+                    if is_in_turn.get() { &texts::page::RUNNING } else { &texts::page::WAITING };
+                let waits = by_state(state, &texts::page::NOT_RUN);
                 view! { <span class="results__verdict stress__note">{waits}</span> }.into_any()
             }
             _ => view! {

@@ -14,7 +14,7 @@ use crate::panel::prose;
 use crate::text::{label, t};
 use crate::widgets::{Button, IconButton, diff};
 use orrery_i18n::stress::actions as labels;
-use orrery_i18n::{Lang, Message};
+use orrery_i18n::{Message, chrome, workspace};
 use orrery_view::stress::{ProposalStep, Source, StepFile};
 
 /// The steps that the user is taking.
@@ -139,13 +139,13 @@ pub fn StepGuide() -> impl IntoView {
                 <IconButton
                     icon="close"
                     class="icon-button--small"
-                    label=label(Lang::close)
+                    label=label(&chrome::CLOSE)
                     on_click=move |_| close()
                 />
                 <div class="step-guide__next">
                     <p role="status">{move || instruction.get().map(|it| prose(&it))}</p>
                     <Show when=move || can_undo.get()>
-                        <Button on_click=undo>{t(Lang::undo)}</Button>
+                        <Button on_click=undo>{t(&workspace::UNDO)}</Button>
                     </Show>
                     <Show when=move || has_next.get()>
                         <button

@@ -5,6 +5,7 @@ use web_sys::KeyboardEvent;
 
 use super::watch::open_run;
 use crate::page::page;
+use orrery_i18n::stress::page as stress_texts;
 use orrery_view::stress::{Mark, Row, Run, RunId};
 
 pub(super) fn mark(mark: Mark) -> impl IntoView {
@@ -42,7 +43,7 @@ pub(super) fn Strip(id: String, row: Row) -> impl IntoView {
             <span
                 id=format!("{id}-{at}")
                 role="option"
-                aria-label=move || page.lang.get().stress_run(at + 1, run)
+                aria-label=move || stress_texts::run(at + 1, run, page.lang.get())
                 aria-selected=move || (current.get() == at).to_string()
                 on:click=move |_| open(at)
             >

@@ -20,16 +20,16 @@ pub(super) fn title(page: Page) -> String {
     let has_rows = page.stress.progress.get().has_rows;
     let is_partial = with_report(page, |it| Some(it.not_tested.is_empty())) == Some(false);
     let result = |count: usize| match count {
-        _ if !is_change => lang.stress_result(count),
+        _ if !is_change => texts::page::result(count).text(lang),
         0 => labels::CHANGE_IS_CLEAN[lang].to_owned(),
         _ => labels::change_result(&texts::count(lang, count, texts::output::findings)).text(lang),
     };
     match with_report(page, |it| (!it.rows.is_empty()).then(|| it.open_findings())) {
         Some(count) if has_rows && is_partial => texts::partly_tested(&result(count)).text(lang),
         Some(count) if has_rows => result(count),
-        Some(count) if !page.stress.is_running.get() => lang.stress_incomplete(count),
+        Some(count) if !page.stress.is_running.get() => texts::page::incomplete(count).text(lang),
         _ if is_change => labels::CHANGE_TEST[lang].to_owned(),
-        _ => lang.stress_test().to_owned(),
+        _ => texts::page::STRESS_TEST[lang].to_owned(),
     }
 }
 

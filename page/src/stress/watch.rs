@@ -9,7 +9,7 @@ use crate::panel::prose;
 use crate::text::label;
 use crate::widgets::{Button, IconButton};
 use orrery_i18n::stress::actions as labels;
-use orrery_i18n::{Lang, in_each, stress as texts};
+use orrery_i18n::{Lang, in_each, stress as texts, workspace};
 use orrery_protocol::stress::Request;
 use orrery_view::Bilingual;
 use orrery_view::stress::{RunId, Source};
@@ -84,7 +84,7 @@ pub fn RunBar() -> impl IntoView {
         <div class="run-bar">
             <p role="status">{title}</p>
             <Button id="stress-report" on_click=report>{word(labels::REPORT)}</Button>
-            <IconButton icon="close" label=label(Lang::back_to_mine) on_click=close/>
+            <IconButton icon="close" label=label(&workspace::BACK_TO_MINE) on_click=close/>
         </div>
     }
 }

@@ -6,7 +6,7 @@ use super::background::Background;
 use super::{OwnLesson, lessons_among, modal};
 use crate::page::Page;
 use crate::player::label;
-use orrery_i18n::teaching as texts;
+use orrery_i18n::{panels, teaching as texts};
 use orrery_protocol::teaching::LessonCheck;
 use orrery_view::document::ScriptDiagnostic;
 use orrery_view::editor::Caret;
@@ -50,9 +50,10 @@ fn findings(page: Page, checked: LessonCheck) -> AnyView {
         finding(page, &it.file, it.at, class, message.into_any())
     };
     let errors = checked.errors.into_iter();
-    let errors = errors.map(|it| diagnostic(it, "teaching__error", lang.severity_error()));
+    let errors = errors.map(|it| diagnostic(it, "teaching__error", panels::SEVERITY_ERROR[lang]));
     let warnings = checked.warnings.into_iter();
-    let warnings = warnings.map(|it| diagnostic(it, "teaching__warning", lang.severity_warning()));
+    let warnings =
+        warnings.map(|it| diagnostic(it, "teaching__warning", panels::SEVERITY_WARNING[lang]));
     let answers = checked.answers.into_iter().map(|(line, answer)| {
         finding(page, "", Caret { line, col: 1 }, "", label(&texts::answer_is(&answer).brief(lang)))
     });

@@ -8,7 +8,7 @@ use crate::share::base_url;
 use crate::storage::TAB;
 use crate::widgets::{Button, ButtonKind};
 use crate::workspace::Workspace;
-use orrery_i18n::teaching as texts;
+use orrery_i18n::{chrome, share, teaching as texts, workspace};
 use orrery_ui_model::share::SAFE_LINK_CHARS;
 use orrery_view::grading::{NAME_MAX, clean_name};
 
@@ -36,7 +36,7 @@ pub fn hand_in_dialog(workspace: Workspace) -> AnyView {
         };
         link.set(url.clone());
         dom::copy(&url, move |is_copied| {
-            let result = if is_copied { lang.copied() } else { lang.share_copy_denied() };
+            let result = if is_copied { chrome::COPIED[lang] } else { share::COPY_DENIED[lang] };
             status.try_set(format!("{} {warning}", result.trim_end_matches('.').to_owned() + "."));
         });
     };
@@ -66,9 +66,9 @@ pub fn hand_in_dialog(workspace: Workspace) -> AnyView {
             />
             <p role="status">{status}</p>
             <div class="dialog__foot">
-                <Button disabled=is_unnamed on_click=copy>{lang.share_copy()}</Button>
+                <Button disabled=is_unnamed on_click=copy>{share::COPY[lang]}</Button>
                 <Button kind=ButtonKind::Primary disabled=is_unnamed on_click=save>
-                    {lang.save_file()}
+                    {workspace::SAVE_FILE[lang]}
                 </Button>
             </div>
         </div>

@@ -6,6 +6,7 @@ use crate::derived::memo;
 use crate::page::{Centre, page};
 use crate::text::StateIcon;
 use crate::traffic::show_failure;
+use orrery_i18n::traffic;
 use orrery_ui_model::timebar::{Mark, marks};
 use orrery_view::focus::Part;
 use orrery_view::format::count;
@@ -57,7 +58,7 @@ pub fn Failures(scale: Memo<Scale>) -> impl IntoView {
             >
                 <StateIcon state=PodDisplayState::Failed/>
                 {move || mark.get().map(|it| count(it.count))}
-                <span class="unseen">" "{move || page.lang.get().failed()}</span>
+                <span class="unseen">" "{move || traffic::FAILED[page.lang.get()]}</span>
             </button>
         }
     };

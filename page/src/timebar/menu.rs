@@ -6,7 +6,7 @@ use crate::derived::memo;
 use crate::page::{Centre, Page};
 use crate::story;
 use crate::widgets::menu::{Group, Item};
-use orrery_i18n::{Lang, caption as texts};
+use orrery_i18n::{Lang, caption as texts, timebar};
 use orrery_ui_model::intent::Intent;
 use orrery_view::clock::{SeekTo, Speed, StepSize};
 use orrery_view::timebar::Window;
@@ -18,17 +18,21 @@ pub fn menu_groups(page: Page, opener: &'static str) -> Vec<Group> {
     if page.store.has_trace() {
         items.push(Item::new(texts::ALL_STEPS[lang], move || story::show_all_steps(page)));
     }
-    items.push(Item::submenu(page, lang.step_by(), opener, move || untrack(|| step_sizes(page))));
-    items.push(Item::submenu(page, lang.speed(), opener, move || untrack(|| speeds(page))));
-    items.push(Item::new(lang.to_start(), move || page.send(Intent::Seek(SeekTo::Start))));
+    items.push(Item::submenu(page, timebar::STEP_BY[lang], opener, move || {
+        untrack(|| step_sizes(page))
+    }));
+    items.push(Item::submenu(page, timebar::SPEED[lang], opener, move || untrack(|| speeds(page))));
+    items.push(Item::new(timebar::TO_START[lang], move || page.send(Intent::Seek(SeekTo::Start))));
     if page.store.clock.with(|clock| clock.is_rewound()) {
-        items.push(Item::new(lang.back_to_now(), move || page.send(Intent::Seek(SeekTo::Now))));
+        items.push(Item::new(timebar::BACK_TO_NOW[lang], move || {
+            page.send(Intent::Seek(SeekTo::Now))
+        }));
     }
     items.push(Item::new(texts::ZOOM_IN[lang], move || zoom_in(page)));
     if page.timebar.window.get() != Window::All {
         items.push(Item::new(texts::ZOOM_OUT[lang], move || page.timebar.window.set(Window::All)));
     }
-    vec![Group::new(lang.time_bar(), items)]
+    vec![Group::new(timebar::TIME_BAR[lang], items)]
 }
 
 /// Shows a quarter of the scrubber's range, around the playhead.
@@ -44,7 +48,7 @@ pub(super) fn speeds(page: Page) -> Vec<Group> {
         checked: speed == current,
         ..Item::new(&speed.to_string(), move || page.send(Intent::SetSpeed(speed)))
     };
-    vec![Group::new(page.lang.get().speed(), Speed::STOPS.map(item).into())]
+    vec![Group::new(timebar::SPEED[page.lang.get()], Speed::STOPS.map(item).into())]
 }
 
 fn step_sizes(page: Page) -> Vec<Group> {
@@ -58,19 +62,21 @@ fn step_sizes(page: Page) -> Vec<Group> {
             ..Item::new(name, move || page.send(Intent::SetGrain(size)))
         }
     };
-    vec![Group::new(lang.step_by(), offered(page).iter().map(item).collect())]
+    vec![Group::new(timebar::STEP_BY[lang], offered(page).iter().map(item).collect())]
 }
 
 fn describe(size: StepSize, lang: Lang) -> (&'static str, &'static str) {
     match size {
-        StepSize::Message => (lang.step_message(), lang.step_message_hint()),
-        StepSize::Commit => (lang.step_commit(), lang.step_commit_hint()),
-        StepSize::Write => (lang.step_write(), lang.step_write_hint()),
-        StepSize::Action => (lang.step_action(), lang.step_action_hint()),
-        StepSize::Tick => (lang.step_tick(), lang.step_tick_hint()),
-        StepSize::Phase => (lang.step_phase(), lang.step_phase_hint()),
-        StepSize::Term => (lang.step_term(), lang.step_term_hint()),
-        StepSize::Walkthrough => (lang.step_walkthrough(), lang.step_walkthrough_hint()),
+        StepSize::Message => (timebar::STEP_MESSAGE[lang], timebar::STEP_MESSAGE_HINT[lang]),
+        StepSize::Commit => (timebar::STEP_COMMIT[lang], timebar::STEP_COMMIT_HINT[lang]),
+        StepSize::Write => (timebar::STEP_WRITE[lang], timebar::STEP_WRITE_HINT[lang]),
+        StepSize::Action => (timebar::STEP_ACTION[lang], timebar::STEP_ACTION_HINT[lang]),
+        StepSize::Tick => (timebar::STEP_TICK[lang], timebar::STEP_TICK_HINT[lang]),
+        StepSize::Phase => (timebar::STEP_PHASE[lang], timebar::STEP_PHASE_HINT[lang]),
+        StepSize::Term => (timebar::STEP_TERM[lang], timebar::STEP_TERM_HINT[lang]),
+        StepSize::Walkthrough => {
+            (timebar::STEP_WALKTHROUGH[lang], timebar::STEP_WALKTHROUGH_HINT[lang])
+        }
     }
 }
 

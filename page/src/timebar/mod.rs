@@ -17,7 +17,7 @@ pub use transport::{PLAY_BUTTON, play_button};
 use crate::derived::{distinct, memo};
 use crate::page::{Page, page};
 use crate::text::t;
-use orrery_i18n::Lang;
+use orrery_i18n::timebar;
 use orrery_view::timebar::{MarkerKind, Window};
 
 #[derive(Clone, Copy, Default)]
@@ -52,7 +52,7 @@ pub fn TimeBar() -> impl IntoView {
         <div
             class="time-bar"
             role="group"
-            aria-label=t(Lang::time_bar)
+            aria-label=t(&timebar::TIME_BAR)
             data-playing=move || store.playing.get().then_some("")
         >
             <transport::Buttons/>

@@ -4,6 +4,7 @@ use leptos::prelude::*;
 
 use crate::page::page;
 use crate::text::PlainText;
+use orrery_i18n::{story, timebar};
 use orrery_view::format::instant;
 use orrery_view::timebar::Scale;
 
@@ -27,11 +28,12 @@ pub fn Preview(
         let lanes = page.store.lanes.get();
         let preview = lanes.preview(time, near);
         let term = preview.term.map(|band| match &band.leader {
-            Some(leader) => lang.term_of(band.term, leader),
-            None => lang.electing().to_string(),
+            Some(leader) => timebar::term_of(band.term, leader).plain(lang),
+            None => timebar::ELECTING[lang].to_string(),
         });
-        let ready = preview.ready.map(|(ready, desired)| lang.ready_of(ready, desired));
-        let marker = preview.marker.map(|marker| lang.event(&marker.deed));
+        let ready =
+            preview.ready.map(|(ready, desired)| timebar::ready_of(ready, desired).text(lang));
+        let marker = preview.marker.map(|marker| story::event(&marker.deed, lang));
         let left =
             x.clamp(HALF_PX.min(scale.width / 2.0), (scale.width - HALF_PX).max(scale.width / 2.0));
         Some(view! {

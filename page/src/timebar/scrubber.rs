@@ -12,7 +12,7 @@ use crate::keys::press;
 use crate::page::{Page, page};
 use crate::store::set_if_changed;
 use crate::text::t;
-use orrery_i18n::Lang;
+use orrery_i18n::timebar;
 use orrery_ui_model::intent::Intent;
 use orrery_ui_model::keys::Area;
 use orrery_view::clock::SeekTo;
@@ -67,7 +67,7 @@ pub fn Scrubber(start: ReadSignal<Duration>) -> impl IntoView {
             let preview = lanes.preview(time, Duration::ZERO);
             preview.term.and_then(|band| band.leader.clone())
         });
-        page.lang.get().timeline_value(position, &instant(time), leader.as_deref())
+        timebar::timeline_value(position, &instant(time), leader.as_deref()).plain(page.lang.get())
     };
     let head = memo(move || {
         let scale = scale.get();
@@ -80,7 +80,7 @@ pub fn Scrubber(start: ReadSignal<Duration>) -> impl IntoView {
                 node_ref=node
                 role="slider"
                 tabindex="0"
-                aria-label=t(Lang::timeline)
+                aria-label=t(&timebar::TIMELINE)
                 aria-valuemin="0"
                 aria-valuemax=move || clock.with(|clock| clock.position_end)
                 aria-valuenow=move || clock.with(|clock| clock.position)

@@ -10,7 +10,7 @@ use crate::keys::press;
 use crate::page::{Page, page};
 use crate::story::{current, with_steps};
 use crate::text::t;
-use orrery_i18n::Lang;
+use orrery_i18n::{story, timebar};
 use orrery_ui_model::intent::Intent;
 use orrery_ui_model::keys::Area;
 use orrery_view::clock::SeekTo;
@@ -40,7 +40,7 @@ pub fn Steps() -> impl IntoView {
         dom::focus(&dom_id(to));
     };
     view! {
-        <ol class="steps" aria-label=t(Lang::lane_steps) on:keydown=on_key>
+        <ol class="steps" aria-label=t(&timebar::LANE_STEPS) on:keydown=on_key>
             <For
                 each=move || 0..count.get()
                 key=|step| *step
@@ -75,8 +75,9 @@ fn Segment(
     // A step's content can grow after it first appears.
     let step = memo(move || with_steps(page, |steps| steps.get(number).cloned()));
     let is_failure = move || step.with(|it| it.as_ref().is_some_and(Step::is_failure));
-    let label = move || step.get().map(|step| page.lang.get().step_short(&step.content));
-    let sentence = move || step.get().map(|step| plain(&page.lang.get().step(&step.content)));
+    let label = move || step.get().map(|step| story::step_short(&step.content, page.lang.get()));
+    let sentence =
+        move || step.get().map(|step| plain(&story::step(&step.content, page.lang.get())));
     let is_now = memo(move || now.get() == Some(number));
     let is_later = move || now.get().is_none_or(|now| now < number);
     let is_tab_stop = move || now.get().unwrap_or(0) == number;

@@ -11,7 +11,7 @@ use crate::text::{label, t};
 use crate::widgets::menu::MenuButton;
 use crate::widgets::{Button, IconButton};
 use crate::{dom, story};
-use orrery_i18n::{Lang, caption as texts};
+use orrery_i18n::{caption as texts, panels, timebar};
 use orrery_ui_model::intent::Intent;
 use orrery_view::clock::Speed;
 use orrery_view::format::instant;
@@ -31,11 +31,11 @@ pub fn Buttons() -> impl IntoView {
     };
     let is_primary =
         memo(move || store.has_trace() || page.centre.get() == Centre::Raft && !store.has_lesson());
-    let next_label = move || (!is_primary.get()).then(|| page.lang.get().step_forward());
+    let next_label = move || (!is_primary.get()).then(|| timebar::STEP_FORWARD[page.lang.get()]);
     view! {
         <IconButton
             id="time-back" icon="step-back" key=","
-            label=label(Lang::step_back)
+            label=label(&timebar::STEP_BACK)
             disabled=Signal::from(at_start)
             on_click=move |_| step(true)
         />
@@ -49,7 +49,7 @@ pub fn Buttons() -> impl IntoView {
             data-key="."
             on:click=move |_| step(false)
         >
-            {move || is_primary.get().then(|| page.lang.get().step_next())}
+            {move || is_primary.get().then(|| panels::STEP_NEXT[page.lang.get()])}
             <Icon name="step-forward"/>
         </button>
     }
@@ -61,7 +61,7 @@ pub fn play_button(id: &'static str, class: &'static str) -> AnyView {
     let playing = page.store.playing;
     let play_label = Signal::derive(move || {
         let lang = page.lang.get();
-        if playing.get() { lang.pause() } else { lang.play() }.to_string()
+        if playing.get() { timebar::PAUSE[lang] } else { timebar::PLAY[lang] }.to_string()
     });
     view! {
         <IconButton
@@ -87,7 +87,7 @@ pub fn Skip() -> impl IntoView {
             false => page.send(Intent::Select(None)),
         }
     };
-    view! { <Button id="story-skip" on_click=skip>{t(|lang| texts::SKIP[lang])}</Button> }
+    view! { <Button id="story-skip" on_click=skip>{t(&texts::SKIP)}</Button> }
 }
 
 /// The speed, which opens a menu of speeds. It says so if this device cannot reach a high one.
@@ -98,11 +98,12 @@ pub fn SpeedButton() -> impl IntoView {
     let reached = memo(move || {
         let reached =
             page.engine.actual_speed.get().filter(|_| speed.get() > Speed::REAL)?.to_string();
-        (reached != speed.get().to_string()).then(|| page.lang.get().speed_reached(&reached))
+        (reached != speed.get().to_string())
+            .then(|| timebar::speed_reached(&reached).plain(page.lang.get()))
     });
     view! {
-        <MenuButton id="time-speed" title=Lang::speed groups=super::menu::speeds>
-            <span class="unseen">{t(Lang::speed)}" "</span>
+        <MenuButton id="time-speed" title=&timebar::SPEED groups=super::menu::speeds>
+            <span class="unseen">{t(&timebar::SPEED)}" "</span>
             {move || speed.get().to_string()}
         </MenuButton>
         {move || reached.get().map(|text| view! { <span class="time-bar__reached">{text}</span> })}
@@ -130,7 +131,7 @@ pub fn Clock(start: ReadSignal<Duration>) -> impl IntoView {
         !is_seeking && !text.with(String::is_empty)
     });
     view! {
-        <span class="time-bar__age" title=t(|lang| texts::AGE[lang])>
+        <span class="time-bar__age" title=t(&texts::AGE)>
             <span>{move || is_age.get().then(|| texts::AGE_LABEL[page.lang.get()])}</span>
             <span class="time-bar__clock">{text}</span>
         </span>

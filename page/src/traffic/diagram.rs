@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 
 use crate::text::StateIcon;
-use orrery_i18n::Lang;
+use orrery_i18n::{Lang, traffic};
 use orrery_view::pod::PodDisplayState;
 use orrery_view::traffic::failure::{Diagram, DiagramLane, Party, Stretch};
 
@@ -18,20 +18,21 @@ pub fn diagram(diagram: &Diagram, lang: Lang) -> AnyView {
         let stretch = |Stretch { from, to, is_on }: Stretch| {
             view! {
                 <span class="diagram__stretch" class:diagram__stretch--on=is_on style=span_style(diagram, from, to)>
-                    <span>{lang.party_state(&lane.party, is_on, has_pod)}</span>
+                    <span>{traffic::party_state(&lane.party, is_on, has_pod)[lang]}</span>
                 </span>
             }
         };
-        let times: Vec<String> = lane.changes.iter().take(3).map(|at| lang.offset(*at)).collect();
+        let times: Vec<String> =
+            lane.changes.iter().take(3).map(|at| traffic::offset(*at).text(lang)).collect();
         view! {
-            <div class="diagram__title"><b>{lang.party(&lane.party)}</b><span>{times.join(", ")}</span></div>
+            <div class="diagram__title"><b>{traffic::party(&lane.party, lang)}</b><span>{times.join(", ")}</span></div>
             <div class="diagram__lane">{diagram.stretches(lane).into_iter().map(stretch).collect_view()}</div>
         }
     };
     let at = diagram.percent(diagram.sent);
     let gap = diagram.gap.map(|[from, to]| match has_pod {
-        true => lang.failing_for(to - from),
-        false => lang.no_endpoints_for(to - from),
+        true => traffic::failing_for(to - from).text(lang),
+        false => traffic::no_endpoints_for(to - from).text(lang),
     });
     view! {
         <figure class="diagram">
@@ -41,12 +42,12 @@ pub fn diagram(diagram: &Diagram, lang: Lang) -> AnyView {
                 })}
                 <div class="diagram__request" class:diagram__request--late={at > 55.0}>
                     <StateIcon state=PodDisplayState::Failed/>
-                    {lang.this_request(&lang.offset(diagram.sent))}
+                    {traffic::this_request(&traffic::offset(diagram.sent).text(lang)).plain(lang)}
                 </div>
                 {diagram.lanes.iter().map(lane).collect_view()}
             </div>
             <figcaption>
-                <strong>{gap}</strong>" "{diagram.starts_at_deletion.then(|| lang.pod_deleted_at_zero())}
+                <strong>{gap}</strong>" "{diagram.starts_at_deletion.then(|| traffic::POD_DELETED_AT_ZERO[lang])}
             </figcaption>
         </figure>
     }

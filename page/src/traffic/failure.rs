@@ -14,7 +14,7 @@ use crate::panel::application::{self, overview_link};
 use crate::panel::blocks::prose;
 use crate::text::{StateIcon, t};
 use crate::widgets::{Button, ButtonKind};
-use orrery_i18n::{Lang, inspector, traffic as texts};
+use orrery_i18n::{inspector, timebar, traffic as texts};
 use orrery_ui_model::actions::MenuAction;
 use orrery_ui_model::intent::Intent;
 use orrery_view::clock::SeekTo;
@@ -30,7 +30,9 @@ pub fn FailureDetails() -> impl IntoView {
         memo(move || page.store.traffic.failure.get().filter(|it| it.number == number.get()));
     let title = move || {
         let (lang, failure) = (page.lang.get(), failure.get());
-        failure.map_or(lang.lane_failures().to_owned(), |it| lang.request_number(it.request))
+        failure.map_or(texts::LANE_FAILURES[lang].to_owned(), |it| {
+            texts::request_number(it.request).text(lang)
+        })
     };
     let is_degraded = memo(move || number.get() == 0);
     let is_rewound = memo(move || page.store.clock.with(|it| it.is_rewound()));
@@ -48,7 +50,7 @@ pub fn FailureDetails() -> impl IntoView {
     };
     let body = move || match failure.get() {
         Some(failure) => explanation(page, &failure),
-        None => view! { <p class="failure__note">{t(Lang::failure_pending)}</p> }.into_any(),
+        None => view! { <p class="failure__note">{t(&texts::FAILURE_PENDING)}</p> }.into_any(),
     };
     view! {
         <div class="inspector failure" class:failure--degraded=is_degraded>
@@ -76,7 +78,7 @@ fn explanation(page: Page, failure: &FailureView) -> AnyView {
         view! {
             " "
             <button type="button" class="failure__link" on:click=move |_| page.select(object.clone().into())>
-                {lang.change_assumption()}
+                {texts::CHANGE_ASSUMPTION[lang]}
             </button>
         }
     });
@@ -87,11 +89,11 @@ fn explanation(page: Page, failure: &FailureView) -> AnyView {
                 <span>{change.workload.slash()}</span>
                 {change.lines.iter().map(line).collect_view()}
             </div>
-            <p class="failure__note">{lang.replay_note()}</p>
+            <p class="failure__note">{texts::REPLAY_NOTE[lang]}</p>
         }
     });
     let fix = Some(lang.pick(&failure.fix)).filter(|it| !it.is_empty()).map(|fix| {
-        view! { <h3 class="section-title">{lang.failure_fix()}</h3><p>{prose(fix)}</p> }
+        view! { <h3 class="section-title">{texts::FAILURE_FIX[lang]}</h3><p>{prose(fix)}</p> }
     });
     let number = failure.number;
     let rewind = (number > 0).then(|| {
@@ -127,7 +129,8 @@ fn buttons(page: Page, failure: &FailureView, is_rewound: bool) -> Option<AnyVie
     if is_rewound && !failure.repairs.is_empty() {
         // A repair in the past would start a branch.
         let seek = move |_| page.send(Intent::Seek(SeekTo::Now));
-        buttons.push(view! { <Button on_click=seek>{t(Lang::back_to_now)}</Button> }.into_any());
+        buttons
+            .push(view! { <Button on_click=seek>{t(&timebar::BACK_TO_NOW)}</Button> }.into_any());
     }
     for repair in failure.repairs.iter().filter(|_| !is_rewound) {
         buttons.push(repair_button(page, repair, kind(buttons.len())));

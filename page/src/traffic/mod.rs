@@ -22,7 +22,7 @@ use crate::derived::memo;
 use crate::page::{Page, page};
 use crate::text::{Message, label};
 use crate::widgets::IconButton;
-use orrery_i18n::Lang;
+use orrery_i18n::traffic;
 use orrery_view::subject::Subject;
 
 /// Explains a failure, and leaves the time as it is.
@@ -79,8 +79,8 @@ pub fn FailureSteps() -> impl IntoView {
     };
     view! {
         <span class="failure-steps">
-            {button("left", Lang::previous_failure, previous)}
-            {button("right", Lang::next_failure, next)}
+            {button("left", &traffic::PREVIOUS_FAILURE, previous)}
+            {button("right", &traffic::NEXT_FAILURE, next)}
         </span>
     }
 }

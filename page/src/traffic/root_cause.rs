@@ -7,7 +7,7 @@ use crate::page::Page;
 use crate::panel::blocks::prose;
 use crate::text::StateIcon;
 use crate::url;
-use orrery_i18n::traffic as texts;
+use orrery_i18n::{panels, traffic as texts};
 use orrery_view::Bilingual;
 use orrery_view::editor::Caret;
 use orrery_view::pod::PodDisplayState;
@@ -20,7 +20,7 @@ pub fn root_cause(page: Page, root: &RootCauseView) -> AnyView {
         let name = id.slash();
         let select = move |_| crate::inspector::show_why(page, id.clone());
         view! {
-            <button type="button" data-tip=lang.tab_why() on:click=select>
+            <button type="button" data-tip=panels::TAB_WHY[lang] on:click=select>
                 {name}
             </button>
         }
@@ -56,7 +56,7 @@ pub fn call_basis(page: Page, call: &CallBasis) -> AnyView {
         <p class="failure__note">
             {prose(lang.pick(&call.text).as_str())}" "
             <button type="button" class="failure__link" on:click=change>
-                {lang.change_assumption()}
+                {texts::CHANGE_ASSUMPTION[lang]}
             </button>
         </p>
         {call.line.as_ref().map(|line| quoted_line(page, line))}

@@ -78,7 +78,7 @@ fn target_groups(page: Page, lang: Lang) -> [Group; 2] {
         let targets = targets.iter().filter(|it| it.needs_service == needs_service);
         Group { title: title.to_owned(), items: targets.map(item).collect() }
     };
-    [group(lang.users_target(), false), group(lang.users_need_service(), true)]
+    [group(texts::USERS_TARGET[lang], false), group(texts::USERS_NEED_SERVICE[lang], true)]
 }
 
 /// Returns the rates, with one that crosses an autoscaler's target, and the kinds of connection.
@@ -94,11 +94,12 @@ fn load_groups(page: Page, stream: &StreamView, lang: Lang) -> [Group; 2] {
     let crossing = crossing.filter(|rate| *rate <= stream.rate_max);
     let crossing = crossing.map(|rate| item(texts::cross_target(rate).text(lang), rate));
     let rates = RATES.into_iter().chain([stream.rate_max]);
-    let rates = rates.map(|rate| item(lang.requests_per_second(rate), rate));
-    let kinds = vec![kind(lang.new_connections(), 0), kind(lang.keep_alive(), CONNECTIONS)];
+    let rates = rates.map(|rate| item(texts::requests_per_second(rate).text(lang), rate));
+    let kinds =
+        vec![kind(texts::NEW_CONNECTIONS[lang], 0), kind(texts::KEEP_ALIVE[lang], CONNECTIONS)];
     [
         Group { title: String::new(), items: crossing.chain(rates).collect() },
-        Group { title: lang.users_connections().to_owned(), items: kinds },
+        Group { title: texts::USERS_CONNECTIONS[lang].to_owned(), items: kinds },
     ]
 }
 
@@ -113,9 +114,13 @@ fn Settings() -> impl IntoView {
     let text = move || {
         let lang = page.lang.get();
         traffic.targets.with(|targets| match (load.get(), targets.first()) {
-            (Some((rate, 0)), _) => lang.requests_per_second(rate),
+            (Some((rate, 0)), _) => texts::requests_per_second(rate).text(lang),
             (Some((rate, _)), _) => {
-                format!("{} · {}", lang.requests_per_second(rate), lang.keep_alive())
+                format!(
+                    "{} · {}",
+                    texts::requests_per_second(rate).text(lang),
+                    texts::KEEP_ALIVE[lang]
+                )
             }
             (None, Some(it)) if it.needs_service => app::would_expose(&it.id.slash()).text(lang),
             (None, Some(it)) => app::would_call(&it.id.slash()).text(lang),
@@ -130,7 +135,7 @@ fn Settings() -> impl IntoView {
         if has_choice.get_untracked() {
             groups.extend(target_groups(page, lang));
         }
-        page.menu.open_below(&event, lang.users().to_owned(), groups);
+        page.menu.open_below(&event, texts::USERS[lang].to_owned(), groups);
     };
     view! {
         <Show
@@ -152,7 +157,7 @@ pub fn UsersBar() -> impl IntoView {
     let traffic = page.store.traffic;
     let is_about_cpu = move || page.store.focus.with(|it| it.highlights(Part::Cpu));
     let is_running = memo(move || called(page).is_some());
-    let action = t(|lang| texts::SEND_USERS[lang]);
+    let action = t(&texts::SEND_USERS);
     let toggle = move |_| match is_running.get_untracked() {
         true => stop_users(page),
         false => send_users(page, None),
@@ -188,28 +193,28 @@ fn Counters() -> impl IntoView {
     let has_degraded = memo(move || traffic.degraded.get() > 0);
     view! {
         <span class="users__count users__count--answered">
-            <b>{number(traffic.answered)}</b>" "<span>{t(Lang::answered)}</span>
+            <b>{number(traffic.answered)}</b>" "<span>{t(&texts::ANSWERED)}</span>
         </span>
         {move || has_degraded.get().then(|| view! {
             <button
                 type="button"
                 class="users__count users__count--degraded"
-                data-tip=t(|lang| texts::SHOW_DEGRADED[lang])
+                data-tip=t(&texts::SHOW_DEGRADED)
                 on:click=move |_| show_degraded(page)
             >
                 <Icon name="warning"/>
-                <b>{number(traffic.degraded)}</b>" "<span>{t(|lang| texts::DEGRADED[lang])}</span>
+                <b>{number(traffic.degraded)}</b>" "<span>{t(&texts::DEGRADED)}</span>
             </button>
         })}
         <button
             type="button"
             class="users__count users__count--failed"
             disabled=move || traffic.failed.get() == 0
-            data-tip=t(Lang::show_last_failure)
+            data-tip=t(&texts::SHOW_LAST_FAILURE)
             on:click=move |_| show_failure(page, traffic.last_failure.get_untracked())
         >
             <StateIcon state=PodDisplayState::Failed/>
-            <b>{number(traffic.failed)}</b>" "{t(Lang::failed)}
+            <b>{number(traffic.failed)}</b>" "{t(&texts::FAILED)}
         </button>
     }
 }

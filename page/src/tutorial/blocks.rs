@@ -6,7 +6,7 @@ use leptos::prelude::*;
 
 use super::Tutorial;
 use crate::widgets::menu::{Group, Item};
-use orrery_i18n::{dock as texts, shorten};
+use orrery_i18n::{chrome, dock as texts, shorten};
 use orrery_view::subject::Subject;
 use orrery_view::tutorial::{BlockView, TutorialAction};
 
@@ -46,7 +46,7 @@ pub fn trace(tutorial: Tutorial, index: usize) {
         let command = Subject::Command(*number);
         Item::new(&shorten(line, COMMAND_MAX), move || page.open_trace(command.clone()))
     };
-    let title = page.lang.get().trace();
+    let title = chrome::TRACE[page.lang.get()];
     let commands = Group::new(title, block.commands.iter().map(item).collect());
     page.menu.open_at(MENU_BUTTON, title.into(), vec![commands]);
 }

@@ -5,7 +5,7 @@ use leptos::prelude::*;
 
 use crate::page::page;
 use crate::text::label;
-use orrery_i18n::Lang;
+use orrery_i18n::chrome;
 
 use super::IconButton;
 
@@ -50,7 +50,7 @@ pub fn Modal(
         >
             <div class="dialog__head">
                 <h2 class="dialog__title" id="dialog-title">{title}</h2>
-                <IconButton icon="close" label=label(Lang::close) on_click=move |_| close()/>
+                <IconButton icon="close" label=label(&chrome::CLOSE) on_click=move |_| close()/>
             </div>
             <div class="dialog__body">{children()}</div>
         </dialog>

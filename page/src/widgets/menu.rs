@@ -9,7 +9,7 @@ use crate::dom;
 use crate::icons::Icon;
 use crate::page::{Page, page};
 use crate::text::{Message, t};
-use orrery_i18n::Lang;
+use orrery_i18n::{chrome, overview};
 use orrery_view::float::{Side, position};
 use orrery_view::geometry::Rect;
 
@@ -130,7 +130,7 @@ pub fn MenuButton(
     let page = page();
     let is_open = move || page.menu.0.with(|menu| menu.as_ref().is_some_and(|it| it.opener == id));
     let open = move |event: MouseEvent| {
-        let label = title(page.lang.get_untracked()).to_owned();
+        let label = title[page.lang.get_untracked()].to_owned();
         page.menu.open_below(&event, label, untrack(|| groups(page)));
     };
     view! {
@@ -212,7 +212,7 @@ fn Menu(menu: OpenMenu) -> impl IntoView {
     view! {
         <div node_ref=node class="menu" class:menu--columns=has_columns style=style on:keydown=on_key>
             {has_search.then(|| search_field(search))}
-            <div class="menu__list" role="menu" aria-label=label data-empty=t(Lang::no_match)>
+            <div class="menu__list" role="menu" aria-label=label data-empty=t(&overview::NO_MATCH)>
                 {found}
             </div>
         </div>
@@ -333,8 +333,8 @@ fn search_field(search: RwSignal<String>) -> impl IntoView {
             type="search"
             class="menu__search"
             autocomplete="off"
-            placeholder=t(Lang::menu_search)
-            aria-label=t(Lang::menu_search)
+            placeholder=t(&chrome::MENU_SEARCH)
+            aria-label=t(&chrome::MENU_SEARCH)
             on:input=move |event| search.set(event_target_value(&event))
         />
     }

@@ -8,6 +8,7 @@ use web_sys::{HtmlInputElement, KeyboardEvent};
 use super::IconButton;
 use crate::dom;
 use crate::page::page;
+use orrery_i18n::operations;
 use orrery_view::format::parse_grouped;
 
 /// Returns whether the open dialog's fields are valid. If not, the browser says why at the field.
@@ -31,7 +32,8 @@ pub fn Number(
     let field: NodeRef<html::Input> = NodeRef::new();
     let read = move |field: HtmlInputElement| {
         let number = parse_grouped(&field.value()).filter(|it| (min..=max).contains(it));
-        let error = number.is_none().then(|| lang.get_untracked().whole_number(min, max));
+        let error =
+            number.is_none().then(|| operations::whole_number(min, max).text(lang.get_untracked()));
         field.set_custom_validity(&error.unwrap_or_default());
         number.into_iter().for_each(|number| value.set(number));
     };

@@ -12,7 +12,7 @@ use crate::dom;
 use crate::icons::Icon;
 use crate::page::{Page, page};
 use crate::text::{Message, t};
-use orrery_i18n::Lang;
+use orrery_i18n::chrome;
 use orrery_view::subject::Subject;
 use orrery_view::treegrid::{Motion, Row, on_key};
 
@@ -91,7 +91,7 @@ pub fn TreeGrid<K: RowKey>(
             }
         }
     };
-    let header = |text: &Message| view! { <th class="treegrid__head" scope="col">{t(*text)}</th> };
+    let header = |text: &Message| view! { <th class="treegrid__head" scope="col">{t(text)}</th> };
     let headers = headers.iter().map(header);
     let row = move |row| view! { <GridRow row closed focused tab_stop/> };
     view! {
@@ -137,7 +137,7 @@ fn GridRow<K: RowKey>(
                 class="icon-button icon-button--small treegrid__dots"
                 id=format!("more-{}", dom_id(&row.key))
                 tabindex="-1"
-                aria-label=t(Lang::more)
+                aria-label=t(&chrome::MORE)
                 on:click=open_menu
             >
                 <Icon name="more"/>

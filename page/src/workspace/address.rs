@@ -13,7 +13,7 @@ use super::{Workspace, alerts};
 use crate::page::Page;
 use crate::storage::{TAB, new_session, random};
 use crate::url;
-use orrery_i18n::Lang;
+use orrery_i18n::workspace;
 use orrery_sessions::{Entry, Session, Verdict};
 use orrery_view::document::{STORED_PREFIX, TAB_PREFIX};
 use orrery_view::library::example_name;
@@ -105,7 +105,7 @@ async fn locate(page: Page, state: &str) -> Option<Session> {
         (_, Some(stored)) => Some(stored),
         (linked, None) => {
             if tab_name.is_some() {
-                page.toasts.offer(lang.saved_in_other_tab(), None);
+                page.toasts.offer(workspace::SAVED_IN_OTHER_TAB[lang], None);
             } else if stored_id.is_some() {
                 alerts::report_missing(page);
             }
@@ -163,7 +163,9 @@ impl Workspace {
         let is_current = self.begin_request();
         spawn_local(async move {
             let session = locate(page, &state).await;
-            let notify = move || self.offer_undo(Lang::link_opened, Lang::back_to_mine, previous);
+            let notify = move || {
+                self.offer_undo(&workspace::LINK_OPENED, &workspace::BACK_TO_MINE, previous)
+            };
             let on_opened = (has_changes && state.is_empty()).then(|| Box::new(notify) as OnOpened);
             match session {
                 _ if !is_current() => {}

@@ -11,7 +11,7 @@ use crate::page::Page;
 use crate::storage::{Conflict, StorageError, new_session};
 use crate::toasts::ToastAction;
 use crate::url;
-use orrery_i18n::{Lang, sessions as texts};
+use orrery_i18n::{sessions as texts, workspace};
 
 /// The parameter with which Clear all reports across its reload that the database did not open.
 pub const UNCLEARED: &str = "uncleared";
@@ -36,13 +36,13 @@ impl Workspace {
         Effect::new(move |shown: Option<Option<u64>>| {
             shown.flatten().into_iter().for_each(|toast| page.toasts.dismiss(toast));
             let (text, _) = warning.get()?;
-            let save: ToastAction = (Lang::save_file, Arc::new(move || self.save_unsaved()));
+            let save: ToastAction = (&workspace::SAVE_FILE, Arc::new(move || self.save_unsaved()));
             Some(page.toasts.warn(text, Some(save)))
         });
         Effect::new(move || {
             let Some(conflict) = page.sessions.last_conflict.get() else { return };
             let swap = Arc::new(move || self.use_copy(conflict.clone()));
-            let swap: ToastAction = (|lang| texts::USE_COPY[lang], swap);
+            let swap: ToastAction = (&texts::USE_COPY, swap);
             page.toasts.warn(texts::CONFLICT[page.lang.get_untracked()], Some(swap));
         });
     }
@@ -58,7 +58,7 @@ impl Workspace {
             _ if unsaved.is_empty() => None,
             StorageError::Failed => Some((texts::WRITE_FAILED[lang], unsaved.len())),
             _ if unsaved.iter().all(address::fits) => Some((texts::BLOCKED[lang], 0)),
-            _ => Some((lang.cannot_save(), 0)),
+            _ => Some((workspace::CANNOT_SAVE[lang], 0)),
         }
     }
 

@@ -16,6 +16,7 @@ use super::Workspace;
 use crate::dom::{self, await_promise, call, get};
 use crate::page::{Dialog, LayoutPanel, Page};
 use crate::teaching::open_grades;
+use orrery_i18n::{course, workspace};
 use orrery_ui_model::intent::Intent;
 use orrery_view::editor::{Caret, to_text};
 use orrery_view::grading::{HandIn, legacy_encodings};
@@ -197,7 +198,8 @@ async fn open(workspace: Workspace, files: Vec<NamedFile>) {
         }
     }
     if !rejected.is_empty() {
-        page.toasts.offer(&page.lang.get_untracked().files_rejected(&rejected), None);
+        page.toasts
+            .offer(&workspace::files_rejected(&rejected).plain(page.lang.get_untracked()), None);
     }
 }
 
@@ -205,7 +207,11 @@ async fn open(workspace: Workspace, files: Vec<NamedFile>) {
 fn open_progress(page: Page, text: &str) {
     let (lang, parsed) = (page.lang.get_untracked(), Progress::parse(text));
     page.toasts.offer(
-        if parsed.is_some() { lang.progress_opened() } else { lang.progress_unreadable() },
+        if parsed.is_some() {
+            course::PROGRESS_OPENED[lang]
+        } else {
+            course::PROGRESS_UNREADABLE[lang]
+        },
         None,
     );
     parsed

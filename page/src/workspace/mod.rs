@@ -32,7 +32,7 @@ use super::widgets::menu::{Group, Item};
 use crate::teaching::open_grades;
 use autosave::Autosave;
 use open::OnOpened;
-use orrery_i18n::{layout, sessions, teaching};
+use orrery_i18n::{chrome, course, layout, sessions, teaching, workspace};
 use orrery_sessions::{Entry, Session};
 use orrery_view::document::OpenResult;
 
@@ -136,7 +136,7 @@ pub fn open_items(workspace: Workspace) -> Vec<Item> {
     let page = workspace.page;
     let lang = page.lang.get_untracked();
     vec![
-        Item::new(lang.open_files(), move || files::pick(workspace)),
+        Item::new(workspace::OPEN_FILES[lang], move || files::pick(workspace)),
         Item::new(sessions::RECENT_MENU[lang], move || page.dialog.set(Some(Dialog::Recent))),
     ]
 }
@@ -146,12 +146,14 @@ pub fn menu(workspace: Workspace) -> [Group; 2] {
     let page = workspace.page;
     let lang = page.lang.get_untracked();
     let mut file = open_items(workspace);
-    file.push(Item::new(lang.save_file(), move || files::save(workspace)));
-    file.push(Item::new(lang.portable(), move || page.dialog.set(Some(Dialog::ExportImport))));
+    file.push(Item::new(workspace::SAVE_FILE[lang], move || files::save(workspace)));
+    file.push(Item::new(chrome::PORTABLE[lang], move || {
+        page.dialog.set(Some(Dialog::ExportImport))
+    }));
     let teaching = vec![
-        Item::new(lang.make_lesson(), move || files::make_lesson(workspace)),
+        Item::new(course::MAKE_LESSON[lang], move || files::make_lesson(workspace)),
         Item::new(teaching::SCORM_MENU[lang], move || page.dialog.set(Some(Dialog::Scorm))),
         Item::new(teaching::GRADE_MENU[lang], move || open_grades(page, Vec::new())),
     ];
-    [Group::new(lang.file_menu(), file), Group::new(layout::TEACHING[lang], teaching)]
+    [Group::new(chrome::FILE_MENU[lang], file), Group::new(layout::TEACHING[lang], teaching)]
 }

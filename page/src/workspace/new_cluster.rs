@@ -10,7 +10,7 @@ use crate::dom;
 use crate::text::{label, t};
 use crate::widgets::segmented::{Choice, titled};
 use crate::widgets::{Button, ButtonKind, Modal, Number, Segmented, number};
-use orrery_i18n::Lang;
+use orrery_i18n::{Texts, chrome, dashboards, overview, stage, workspace};
 use orrery_view::document::{NewCluster, Provisioning};
 
 /// The master counts on offer.
@@ -21,12 +21,12 @@ const SIZES: [(u32, u32); 3] = [(2, 4), (4, 8), (16, 64)];
 const ZONES: [u8; 4] = [1, 2, 3, 5];
 
 /// A kind of machines, with its label and its help text.
-type MachineKind = (Provisioning, fn(Lang) -> &'static str, fn(Lang) -> &'static str);
+type MachineKind = (Provisioning, &'static Texts, &'static Texts);
 const KINDS: [MachineKind; 4] = [
-    (Provisioning::Kubeadm, Lang::machines_ready, Lang::machines_ready_hint),
-    (Provisioning::Cloud, Lang::machines_cloud, Lang::machines_cloud_hint),
-    (Provisioning::Empty, Lang::machines_empty, Lang::machines_empty_hint),
-    (Provisioning::Manual, Lang::machines_manual, Lang::machines_by_hand_hint),
+    (Provisioning::Kubeadm, &dashboards::MACHINES_READY, &dashboards::MACHINES_READY_HINT),
+    (Provisioning::Cloud, &dashboards::MACHINES_CLOUD, &dashboards::MACHINES_CLOUD_HINT),
+    (Provisioning::Empty, &dashboards::MACHINES_EMPTY, &dashboards::MACHINES_EMPTY_HINT),
+    (Provisioning::Manual, &dashboards::MACHINES_MANUAL, &dashboards::MACHINES_BY_HAND_HINT),
 ];
 
 /// The form for a new cluster: masters, workers, worker size, zones, network, machines and runtime.
@@ -42,7 +42,7 @@ pub fn NewClusterDialog(workspace: Workspace) -> impl IntoView {
     let refusal = move || {
         let megabytes = workers.get() * NewCluster::WORKER_KILOBYTES / 1000;
         (workers.get() > workers_max)
-            .then(|| page.lang.get().too_many_workers(megabytes, workers_max))
+            .then(|| overview::too_many_workers(megabytes, workers_max).text(page.lang.get()))
     };
     let is_refused = Signal::derive(move || refusal().is_some());
     let create = move || {
@@ -70,25 +70,25 @@ pub fn NewClusterDialog(workspace: Workspace) -> impl IntoView {
         .zip(SIZES)
         .map(|(at, (cpu, memory))| (at, Signal::stored(format!("{cpu} CPU, {memory} GiB"))));
     view! {
-        <Modal title=label(Lang::new_cluster_title)>
-            {line(titled("masters", Lang::menu_masters, MASTERS.map(count).into(), masters))}
+        <Modal title=label(&workspace::NEW_CLUSTER_TITLE)>
+            {line(titled("masters", &stage::MENU_MASTERS, MASTERS.map(count).into(), masters))}
             <Number
                 id="workers"
-                label=label(Lang::workers)
+                label=label(&stage::WORKERS)
                 value=workers
                 min=1
                 max=NewCluster::WORKERS_MAX.into()
                 on_enter=move |()| create()
             />
-            {line(titled("size", Lang::worker_size, sizes.collect(), size))}
-            {line(titled("zones", Lang::zones, ZONES.map(count).into(), zones))}
+            {line(titled("size", &workspace::WORKER_SIZE, sizes.collect(), size))}
+            {line(titled("zones", &workspace::ZONES, ZONES.map(count).into(), zones))}
             <KubeletRows rows=[network, kind, runtime] has_stand_ins=has_stand_ins/>
             <p class="dialog__error" role="alert">{refusal}</p>
-            <p class="keys__note">{t(Lang::new_cluster_note)}</p>
+            <p class="keys__note">{t(&workspace::NEW_CLUSTER_NOTE)}</p>
             <div class="dialog__foot">
-                <Button on_click=move |_| close()>{t(Lang::cancel)}</Button>
+                <Button on_click=move |_| close()>{t(&chrome::CANCEL)}</Button>
                 <Button kind=ButtonKind::Primary disabled=is_refused on_click=move |_| create()>
-                    {t(Lang::new_cluster_create)}
+                    {t(&workspace::NEW_CLUSTER_CREATE)}
                 </Button>
             </div>
         </Modal>
@@ -131,27 +131,29 @@ fn KubeletRows(
         .collect();
     let runtimes =
         (0..).zip(NewCluster::RUNTIMES.map(|it| Signal::stored(it.to_owned()))).collect();
-    let networks =
-        vec![(1, label(Lang::pod_network_installed)), (0, label(Lang::pod_network_missing))];
+    let networks = vec![
+        (1, label(&workspace::POD_NETWORK_INSTALLED)),
+        (0, label(&workspace::POD_NETWORK_MISSING)),
+    ];
     view! {
         <div class="dialog__alternatives">
             <div aria-hidden=move || has_stand_ins.get().to_string()>
-                {line(titled("network", Lang::pod_network, networks, network))}
+                {line(titled("network", &workspace::POD_NETWORK, networks, network))}
                 <div class="dialog__stack">
-                    <span>{t(Lang::machines)}</span>
+                    <span>{t(&dashboards::MACHINES)}</span>
                     <Segmented
                         name="machines"
-                        label=label(Lang::machines)
+                        label=label(&dashboards::MACHINES)
                         choices=kinds
                         chosen=kind
                         on_choose=move |value| kind.set(value)
                         stacked=true
                     />
                 </div>
-                {line(titled("runtime", Lang::container_runtime, runtimes, runtime))}
+                {line(titled("runtime", &dashboards::CONTAINER_RUNTIME, runtimes, runtime))}
             </div>
             <p class="keys__note" aria-hidden=move || (!has_stand_ins.get()).to_string()>
-                {t(Lang::stand_ins_hint)}" "{t(Lang::new_cluster_stand_ins)}
+                {t(&overview::STAND_INS_HINT)}" "{t(&overview::NEW_CLUSTER_STAND_INS)}
             </p>
         </div>
     }

@@ -12,7 +12,7 @@ use crate::page::{Centre, LayoutPanel};
 use crate::storage::new_session;
 use crate::text::Message;
 use crate::toasts::{ToastAction, notify};
-use orrery_i18n::Lang;
+use orrery_i18n::{document, stress::page as stress_texts, workspace};
 use orrery_protocol::host::Notice;
 use orrery_sessions::Session;
 use orrery_ui_model::intent::Intent;
@@ -82,7 +82,7 @@ impl Workspace {
                 None => {}
             }
             if let Some(error) = opened.error {
-                let text = page.lang.get_untracked().open_error(&error);
+                let text = document::open_error(&error, page.lang.get_untracked());
                 match error {
                     // Every older link has this notice, so it must not cover the map for long.
                     OpenError::ReplayDiffers(_) => notify(page, Notice::Text(text.into())),
@@ -202,7 +202,7 @@ impl Workspace {
         let on_opened = move || {
             self.push_history_entry();
             self.page.workspace.note_edit();
-            self.offer_undo(Lang::file_opened, Lang::undo, previous);
+            self.offer_undo(&workspace::FILE_OPENED, &workspace::UNDO, previous);
         };
         self.open(new_session(script), Some(Box::new(on_opened)));
     }
@@ -220,10 +220,11 @@ impl Workspace {
             self.page.show_view(centre);
             // An embed may lack the pane whose bar leads back.
             if document().query_selector(".centre").ok().flatten().is_none() {
-                let back: ToastAction = (Lang::back_to_mine, Arc::new(move || self.leave_run()));
+                let back: ToastAction =
+                    (&workspace::BACK_TO_MINE, Arc::new(move || self.leave_run()));
                 self.page
                     .toasts
-                    .offer(self.page.lang.get_untracked().stress_run_opened(), Some(back));
+                    .offer(stress_texts::RUN_OPENED[self.page.lang.get_untracked()], Some(back));
             }
         };
         self.open_with_files(new_session(script), Box::new(on_opened));
@@ -274,7 +275,11 @@ impl Workspace {
             self.push_history_entry();
             self.before_lesson.set_value(own.clone());
             if has_work {
-                self.offer_undo(Lang::lesson_opened, Lang::back_to_mine, own.map(|it| it.0));
+                self.offer_undo(
+                    &workspace::LESSON_OPENED,
+                    &workspace::BACK_TO_MINE,
+                    own.map(|it| it.0),
+                );
             }
         };
         self.open(session, Some(Box::new(on_opened)));
@@ -308,7 +313,7 @@ impl Workspace {
         self.opening.set(false);
         self.arriving.set_value(None);
         self.page.send(Intent::CreateCluster(spec));
-        self.offer_undo(Lang::new_cluster_created, Lang::undo, previous);
+        self.offer_undo(&workspace::NEW_CLUSTER_CREATED, &workspace::UNDO, previous);
     }
 
     /// Imports objects from a real cluster. If they include nodes, the cluster is replaced.
@@ -323,7 +328,7 @@ impl Workspace {
         self.on_opened.set_value(Some(Box::new(move || {
             self.push_history_entry();
             self.page.workspace.note_edit();
-            self.offer_undo(Lang::new_cluster_created, Lang::undo, previous);
+            self.offer_undo(&workspace::NEW_CLUSTER_CREATED, &workspace::UNDO, previous);
         })));
     }
 
@@ -336,6 +341,6 @@ impl Workspace {
             };
             (back, Arc::new(open))
         };
-        self.page.toasts.offer(message(self.page.lang.get_untracked()), previous.map(offer_undo));
+        self.page.toasts.offer(message[self.page.lang.get_untracked()], previous.map(offer_undo));
     }
 }

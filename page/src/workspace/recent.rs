@@ -12,7 +12,7 @@ use crate::player::button;
 use crate::storage::StorageError;
 use crate::widgets::Modal;
 use crate::{learn, url};
-use orrery_i18n::{Lang, Texts, sessions as texts};
+use orrery_i18n::{Lang, Texts, chrome, sessions as texts};
 use orrery_sessions::Entry;
 
 /// The `id` of the element that takes the focus when a question appears.
@@ -165,7 +165,7 @@ impl Recent {
                     on:input=move |event| name.set(event_target_value(&event))
                     on:focus=dom::select_text
                 />
-                {button(lang.cancel(), false, cancel)}
+                {button(chrome::CANCEL[lang], false, cancel)}
                 <button type="submit" class="button button--primary">{texts::RENAME[lang]}</button>
             </form>
         }
@@ -223,7 +223,7 @@ impl Recent {
             <div class="recent__question" role="group" aria-labelledby="recent-question">
                 <p id="recent-question">{text}</p>
                 <button type="button" class="button" id=ANSWER on:click=move |_| self.close_question(opener.clone())>
-                    {self.lang.cancel()}
+                    {chrome::CANCEL[self.lang]}
                 </button>
                 <button type="button" class="button button--danger" on:click=move |_| on_confirm()>
                     {verb[self.lang]}

@@ -85,6 +85,6 @@ impl Workspace {
             _ = window().location().reload();
         });
         let text = self.page.lang.get_untracked().pick(&texts::RESUMED);
-        self.page.toasts.offer(text, Some((|lang| texts::START_OVER[lang], start_over)));
+        self.page.toasts.offer(text, Some((&texts::START_OVER, start_over)));
     }
 }

@@ -26,7 +26,7 @@ crate::texts! {
         "이미지 프로파일 `{line}`에 `{setting}` 설정이 있습니다.";
 }
 
-super::fault_texts! {
+crate::texts! {
     no_backend(service: &str): NotReady,
         "The backend Service `{service}` does not exist",
         "백엔드 서비스 `{service}`{이} 없습니다",

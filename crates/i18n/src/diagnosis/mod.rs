@@ -57,29 +57,6 @@ impl Fault {
     }
 }
 
-/// Defines a function for each fault:
-/// `name(argument: Type): State, English cause, Korean cause, English fix, Korean fix;`.
-macro_rules! fault_texts {
-    ($($name:ident($($arg:ident: $ty:ty),*): $state:ident,
-       $en:literal, $ko:literal, $fix:literal, $ko_fix:literal;)*) => {
-        $(
-            crate::check_arguments!($name($($arg),*), [$en, $fix], [$ko, $ko_fix]);
-            pub fn $name($($arg: $ty),*) -> super::Fault {
-                super::Fault::new(
-                    super::Severity::$state,
-                    &[[$en, $ko], [$fix, $ko_fix]],
-                    concat!($(stringify!($arg), " "),*),
-                    &[$(&$arg),*],
-                )
-            }
-        )*
-
-        pub(super) static FAULTS: &[(&str, crate::Texts)] = &[$((stringify!($name), [$en, $ko])),*];
-    };
-}
-
-use fault_texts;
-
 crate::texts! {
     open(kind: &str) = "Open the {kind}", "{kind} 보기";
     WHY = "Why", "원인 보기";

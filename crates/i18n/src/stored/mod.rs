@@ -5,7 +5,7 @@ pub mod command;
 use orrery_view::stored::{Detail, Effect, Phrase, StoredObject, Trouble};
 use orrery_view::subject::ObjectId;
 
-use crate::{Lang, Message, Texts, texts};
+use crate::{Lang, Message, Texts, story, texts};
 
 pub use command::{pill, sentence};
 
@@ -73,7 +73,7 @@ fn short_kind(kind: &str, lang: Lang) -> &str {
         "CustomResourceDefinition" => "CRD",
         "PodDisruptionBudget" => "PDB",
         "CertificateSigningRequest" => "CSR",
-        _ => lang.kind_name(kind),
+        _ => story::kind_name(kind, lang),
     }
 }
 
@@ -97,7 +97,7 @@ pub(crate) fn count_of(count: usize, noun: &str, lang: Lang) -> String {
 
 /// Names an object, or the kind of a list.
 fn name_of(id: &ObjectId, lang: Lang) -> String {
-    let kind = lang.kind_name(&id.kind);
+    let kind = story::kind_name(&id.kind, lang);
     match (id.name.as_str(), lang) {
         ("", Lang::En) => plural(kind),
         ("", Lang::Ko) => kind.to_owned(),
@@ -120,7 +120,7 @@ const fn effect_name(effect: Effect) -> Texts {
 
 fn description(object: &StoredObject, lang: Lang) -> String {
     if object.id.name.is_empty() {
-        return count_of(0, lang.kind_name(&object.id.kind), lang);
+        return count_of(0, story::kind_name(&object.id.kind, lang), lang);
     }
     let say = |it: Phrase| phrase(it, lang);
     let mut parts = match &object.detail {

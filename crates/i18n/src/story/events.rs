@@ -6,7 +6,7 @@ use orrery_view::story::{
 use orrery_view::subject::{Location, ObjectId, Part, Subject};
 
 use super::{count, verbatim};
-use crate::{Lang, Message, Texts, counted};
+use crate::{Lang, Message, Texts, counted, raft, story};
 
 crate::texts! {
     applied(file: &str) = "You applied `{file}`", "`{file}`{을} 적용했습니다";
@@ -75,9 +75,15 @@ crate::texts! {
 
 pub(super) fn sentence(event: &ActivityEvent, lang: Lang) -> Sentence {
     use ActivityEvent as E;
-    let kubelet = |node: &str| lang.actor(&Actor::Kubelet(node.into()));
+    let kubelet = |node: &str| story::actor(&Actor::Kubelet(node.into()), lang);
     let write = |actor: &Actor, verb: Texts, id: &ObjectId, detail: &str| {
-        wrote(&lang.actor(actor), verb[lang], lang.kind_name(&id.kind), &id.name, detail)
+        wrote(
+            &story::actor(actor, lang),
+            verb[lang],
+            story::kind_name(&id.kind, lang),
+            &id.name,
+            detail,
+        )
     };
     let message = match event {
         E::Applied(file) => applied(file),
@@ -93,10 +99,14 @@ pub(super) fn sentence(event: &ActivityEvent, lang: Lang) -> Sentence {
         }
         E::Updated(actor, id) => write(actor, ["updated", "업데이트"], id, ""),
         E::Deleted(actor, id) => write(actor, ["deleted", "삭제"], id, ""),
-        E::Changed(actor, id, change) => of_change(&lang.actor(actor), id, change, lang),
-        E::Scaled(actor, id, from, to) => {
-            scaled(&lang.actor(actor), lang.kind_name(&id.kind), &id.name, *from, *to)
-        }
+        E::Changed(actor, id, change) => of_change(&story::actor(actor, lang), id, change, lang),
+        E::Scaled(actor, id, from, to) => scaled(
+            &story::actor(actor, lang),
+            story::kind_name(&id.kind, lang),
+            &id.name,
+            *from,
+            *to,
+        ),
         E::Committed(index, term) => committed(*index, *term),
         E::Scheduled(nodes, node) => scheduled(&count(*nodes, "node", lang), node),
         E::NotScheduled(reason) => not_scheduled(reason),
@@ -107,11 +117,15 @@ pub(super) fn sentence(event: &ActivityEvent, lang: Lang) -> Sentence {
         E::Arrived(from, to, label) => return route(from, to, label, None, lang),
         E::Lost(from, to, label) => return route(from, to, label, Some(LOST), lang),
         E::Woke(Location::Part(host, _), reason @ WakeReason::SyncProxyRules) => {
-            return proxy_woke(host, lang.wake_reason(*reason)).sentence(lang, &[]);
+            return proxy_woke(host, super::timers::wake_reason(*reason)[lang]).sentence(lang, &[]);
         }
         // One process stands in for all kubelets of a bare cluster.
-        E::Woke(_, reason @ WakeReason::SeeToNodes) => kubelets_woke(lang.wake_reason(*reason)),
-        E::Woke(location, reason) => woke(&location.label(), lang.wake_reason(*reason)),
+        E::Woke(_, reason @ WakeReason::SeeToNodes) => {
+            kubelets_woke(super::timers::wake_reason(*reason)[lang])
+        }
+        E::Woke(location, reason) => {
+            woke(&location.label(), super::timers::wake_reason(*reason)[lang])
+        }
         E::AskedFirst(host, term) => pre_voted(host, *term),
         E::Campaigned(host, term) => campaigned(host, *term),
         E::BecameLeader(host, term) => leads(host, *term),
@@ -123,8 +137,8 @@ pub(super) fn sentence(event: &ActivityEvent, lang: Lang) -> Sentence {
         E::Powered(host, true) => powered_on(host),
         E::Powered(host, false) => powered_off(host),
         E::Did(text) | E::Explained(None, text) => return verbatim(&text[lang]),
-        E::Explained(Some(stage), text) => in_stage(lang.write_stage(*stage), &text[lang]),
-        E::Said(actor, text) => said(&lang.actor(actor), text),
+        E::Explained(Some(stage), text) => in_stage(raft::write_stage(*stage)[lang], &text[lang]),
+        E::Said(actor, text) => said(&story::actor(actor, lang), text),
     };
     message.sentence(lang, &subjects(event))
 }
@@ -149,7 +163,7 @@ fn subjects(event: &ActivityEvent) -> Vec<Subject> {
 }
 
 fn of_change(actor: &str, id: &ObjectId, change: &StateChange, lang: Lang) -> Message {
-    let kind = lang.kind_name(&id.kind);
+    let kind = story::kind_name(&id.kind, lang);
     let did = |verb: Texts| wrote(actor, verb[lang], kind, &id.name, "");
     let mark = |state: &str| marked(actor, kind, &id.name, state);
     match change {
@@ -187,7 +201,8 @@ fn route(from: &Location, to: &Location, label: &str, fate: Option<Texts>, lang:
         Location::Terminal if is_etcd(from) || is_etcd(to) => TextSpan::Mono("etcdctl".into()),
         _ => TextSpan::Link(location.label().into(), location.clone().into()),
     };
-    let spelled_out = lang.spell_out_raft_label(label).filter(|_| is_etcd(from) && is_etcd(to));
+    let spelled_out =
+        story::spell_out_raft_label(label, lang).filter(|_| is_etcd(from) && is_etcd(to));
     let label = spelled_out.map_or_else(|| TextSpan::Mono(label.into()), |it| text(&it));
     let mut spans = vec![end(from), text(" → "), end(to), text(": "), label];
     spans.extend(fate.map(|it| text(it[lang])));

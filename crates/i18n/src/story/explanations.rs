@@ -3,7 +3,7 @@
 use orrery_view::story::{Deciding, Explanation, Sentence};
 
 use super::{count, verbatim};
-use crate::Lang;
+use crate::{Lang, stage, story};
 
 crate::texts! {
     placed(node: &str, of: u32, reason: &str) =
@@ -66,7 +66,7 @@ pub(super) fn sentence(explanation: &Explanation, lang: Lang) -> Sentence {
         E::Lacking(name, needs, node, free) => lacking(name, needs, node, free),
         E::Named(node) => named(node),
         E::Because(event) => {
-            return [verbatim(CAUSE[lang]), lang.event(event), verbatim(".")].concat();
+            return [verbatim(CAUSE[lang]), story::event(event, lang), verbatim(".")].concat();
         }
         E::Progress(_, 0) => NO_PODS.into(),
         E::Progress(1.., 1) => POD_READY.into(),
@@ -78,7 +78,7 @@ pub(super) fn sentence(explanation: &Explanation, lang: Lang) -> Sentence {
         E::Follows(leader, term) => follows(leader, *term),
         E::HoldsLease(lease) => active(lease),
         E::WaitsForLease(holder) => standby(holder),
-        E::Serving(pods) => runs(&lang.pods_count(*pods as usize)),
+        E::Serving(pods) => runs(&stage::pods_count(*pods as usize).text(lang)),
         E::ServingWithSystem(own, system) => {
             has_pods(&count(*own, "pod", lang), &count(*system, "system pod", lang))
         }

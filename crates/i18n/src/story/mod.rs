@@ -12,6 +12,8 @@ use orrery_view::story::{ActivityEvent, Actor, Explanation, Sentence, TextSpan};
 
 use super::{Lang, counted};
 
+pub use steps::{step, step_note, step_short};
+
 fn verbatim(text: &str) -> Sentence {
     Vec::from_iter((!text.is_empty()).then(|| TextSpan::Text(text.into())))
 }
@@ -21,73 +23,71 @@ fn count(number: u32, noun: &str, lang: Lang) -> String {
     if lang == Lang::En { counted(number.into(), noun) } else { number.to_string() }
 }
 
-#[doc(hidden)]
-impl Lang {
-    /// Spells out the short label of a Raft message; `None` for any other label.
-    pub fn spell_out_raft_label(self, label: &str) -> Option<String> {
-        let (name, number) = label.split_once(' ').unwrap_or((label, ""));
-        let texts = match (name, number) {
-            ("heartbeat", "") => ["heartbeat", "하트비트"],
-            ("heartbeat", _) => ["heartbeat response", "하트비트 응답"],
-            ("pre-vote?", _) => ["PreVote request (term $)", "PreVote 요청 (임기 $)"],
-            ("vote?", _) => ["vote request (term $)", "투표 요청 (임기 $)"],
-            ("pre-yes", _) => ["PreVote granted (term $)", "PreVote 찬성 (임기 $)"],
-            ("pre-no", _) => ["PreVote rejected (term $)", "PreVote 반대 (임기 $)"],
-            ("yes", _) => ["vote granted (term $)", "찬성 (임기 $)"],
-            ("no", _) => ["vote rejected (term $)", "반대 (임기 $)"],
-            ("append", _) => ["append (index $)", "복제 요청 (인덱스 $)"],
-            ("commit", _) => ["append (no entries)", "복제 요청 (항목 없음)"],
-            ("propose", _) => ["proposal for the leader", "리더에게 제안 전달"],
-            ("snapshot", _) => ["snapshot", "스냅샷"],
-            ("ok", _) => ["append accepted (index $)", "복제 성공 응답 (인덱스 $)"],
-            ("term", _) => ["notice of the newer term $", "더 높은 임기 알림 (임기 $)"],
-            ("reject", _) => ["append rejected (index $)", "복제 거절 응답 (인덱스 $)"],
-            ("read", "index?") => ["ReadIndex request", "ReadIndex 요청"],
-            ("read", _) => ["ReadIndex response (index $)", "ReadIndex 응답 (인덱스 $)"],
-            _ => return None,
-        };
-        Some(texts[self].replace('$', number))
-    }
+crate::texts! {
+    PERSON = "You", "사용자";
+    etcd_on(host: &str) = "etcd on {host}", "{host}의 etcd";
+    apiserver_on(host: &str) = "The API server on {host}", "{host}의 API 서버";
+    SCHEDULER = "The scheduler", "스케줄러";
+    controller(name: &str) = "The {name} controller", "{name} 컨트롤러";
+    kubelet_on(node: &str) = "The kubelet on {node}", "{node}의 kubelet";
+    BALANCER = "The load balancer", "로드 밸런서";
+}
 
-    /// Returns the sentence that describes an event.
-    pub fn event(self, event: &ActivityEvent) -> Sentence {
-        events::sentence(event, self)
-    }
+/// Spells out the short label of a Raft message; `None` for any other label.
+pub fn spell_out_raft_label(label: &str, lang: Lang) -> Option<String> {
+    let (name, number) = label.split_once(' ').unwrap_or((label, ""));
+    let texts = match (name, number) {
+        ("heartbeat", "") => ["heartbeat", "하트비트"],
+        ("heartbeat", _) => ["heartbeat response", "하트비트 응답"],
+        ("pre-vote?", _) => ["PreVote request (term $)", "PreVote 요청 (임기 $)"],
+        ("vote?", _) => ["vote request (term $)", "투표 요청 (임기 $)"],
+        ("pre-yes", _) => ["PreVote granted (term $)", "PreVote 찬성 (임기 $)"],
+        ("pre-no", _) => ["PreVote rejected (term $)", "PreVote 반대 (임기 $)"],
+        ("yes", _) => ["vote granted (term $)", "찬성 (임기 $)"],
+        ("no", _) => ["vote rejected (term $)", "반대 (임기 $)"],
+        ("append", _) => ["append (index $)", "복제 요청 (인덱스 $)"],
+        ("commit", _) => ["append (no entries)", "복제 요청 (항목 없음)"],
+        ("propose", _) => ["proposal for the leader", "리더에게 제안 전달"],
+        ("snapshot", _) => ["snapshot", "스냅샷"],
+        ("ok", _) => ["append accepted (index $)", "복제 성공 응답 (인덱스 $)"],
+        ("term", _) => ["notice of the newer term $", "더 높은 임기 알림 (임기 $)"],
+        ("reject", _) => ["append rejected (index $)", "복제 거절 응답 (인덱스 $)"],
+        ("read", "index?") => ["ReadIndex request", "ReadIndex 요청"],
+        ("read", _) => ["ReadIndex response (index $)", "ReadIndex 응답 (인덱스 $)"],
+        _ => return None,
+    };
+    Some(texts[lang].replace('$', number))
+}
 
-    /// Returns the sentence of an explanation.
-    pub fn explanation(self, explanation: &Explanation) -> Sentence {
-        explanations::sentence(explanation, self)
-    }
+/// Returns the sentence that describes an event.
+pub fn event(event: &ActivityEvent, lang: Lang) -> Sentence {
+    events::sentence(event, lang)
+}
 
-    /// Returns the name of a kind as it is written in prose.
-    pub fn kind_name(self, kind: &str) -> &str {
-        if self == Self::Ko { names::korean_kind(kind) } else { kind }
-    }
+/// Returns the sentence of an explanation.
+pub fn explanation(explanation: &Explanation, lang: Lang) -> Sentence {
+    explanations::sentence(explanation, lang)
+}
 
-    /// Returns an actor's name, as the subject of a sentence.
-    pub fn actor(self, actor: &Actor) -> String {
-        let en = self == Self::En;
-        match actor {
-            Actor::Person if en => "You".to_string(),
-            Actor::Person => "사용자".to_string(),
-            Actor::Etcd(host) if en => format!("etcd on {host}"),
-            Actor::Etcd(host) => format!("{host}의 etcd"),
-            Actor::Apiserver(host) if en => format!("The API server on {host}"),
-            Actor::Apiserver(host) => format!("{host}의 API 서버"),
-            Actor::Scheduler if en => "The scheduler".to_string(),
-            Actor::Scheduler => "스케줄러".to_string(),
-            Actor::Controller(name) if en => {
-                format!("The {} controller", names::controller(name, self))
-            }
-            Actor::Controller(name) => format!("{} 컨트롤러", names::controller(name, self)),
-            Actor::Kubelet(node) if node.is_empty() => self.stand_in_kubelet().into(),
-            Actor::Kubelet(node) if en => format!("The kubelet on {node}"),
-            Actor::Kubelet(node) => format!("{node}의 kubelet"),
-            Actor::Balancer if en => "The load balancer".to_string(),
-            Actor::Balancer => "로드 밸런서".to_string(),
-            Actor::Client(name) => name.to_string(),
-        }
-    }
+/// Returns the name of a kind as it is written in prose.
+pub fn kind_name(kind: &str, lang: Lang) -> &str {
+    if lang == Lang::Ko { names::korean_kind(kind) } else { kind }
+}
+
+/// Returns an actor's name, as the subject of a sentence.
+pub fn actor(actor: &Actor, lang: Lang) -> String {
+    let name = match actor {
+        Actor::Person => PERSON.into(),
+        Actor::Etcd(host) => etcd_on(host),
+        Actor::Apiserver(host) => apiserver_on(host),
+        Actor::Scheduler => SCHEDULER.into(),
+        Actor::Controller(name) => controller(names::controller(name, lang)),
+        Actor::Kubelet(node) if node.is_empty() => crate::overview::STAND_IN_KUBELET.into(),
+        Actor::Kubelet(node) => kubelet_on(node),
+        Actor::Balancer => BALANCER.into(),
+        Actor::Client(name) => return name.to_string(),
+    };
+    name.plain(lang)
 }
 
 #[cfg(test)]
@@ -97,8 +97,8 @@ mod tests {
     use orrery_view::subject::{Location, ObjectId, Part};
 
     fn check(event: &ActivityEvent, en: &str, ko: &str) {
-        assert_eq!(plain(&Lang::En.event(event)), en);
-        assert_eq!(plain(&Lang::Ko.event(event)), ko);
+        assert_eq!(plain(&super::event(event, Lang::En)), en);
+        assert_eq!(plain(&super::event(event, Lang::Ko)), ko);
     }
 
     #[test]
@@ -155,11 +155,11 @@ mod tests {
     fn names_are_links_and_arguments_are_never_markup() {
         let line = "echo `date` *[a]* {line}";
         assert_eq!(
-            Lang::En.event(&ActivityEvent::Ran(line.into()))[1],
+            super::event(&ActivityEvent::Ran(line.into()), Lang::En)[1],
             TextSpan::Mono(line.into())
         );
         let pod = ObjectId::pod("shop", "web");
-        let sentence = Lang::Ko.event(&ActivityEvent::Deleted(Actor::Person, pod.clone()));
+        let sentence = super::event(&ActivityEvent::Deleted(Actor::Person, pod.clone()), Lang::Ko);
         assert_eq!(sentence[1], TextSpan::Link("web".into(), pod.into()));
     }
 
@@ -184,8 +184,8 @@ mod tests {
     #[test]
     fn explanations_name_the_reason() {
         let check = |explanation: &Explanation, en: &str, ko: &str| {
-            assert_eq!(plain(&Lang::En.explanation(explanation)), en);
-            assert_eq!(plain(&Lang::Ko.explanation(explanation)), ko);
+            assert_eq!(plain(&super::explanation(explanation, Lang::En)), en);
+            assert_eq!(plain(&super::explanation(explanation, Lang::Ko)), ko);
         };
         check(
             &Explanation::Placed("node-3".into(), 3, Deciding::Emptiest),

@@ -1,6 +1,6 @@
 //! The names of controllers and kinds, as they are written in prose.
 
-use crate::Lang;
+use crate::{Lang, story};
 
 pub(super) fn controller(name: &str, lang: Lang) -> &str {
     let english = match name {
@@ -16,7 +16,7 @@ pub(super) fn controller(name: &str, lang: Lang) -> &str {
         "endpoints" => "Endpoints",
         other => other,
     };
-    lang.kind_name(english)
+    story::kind_name(english, lang)
 }
 
 /// Returns the Korean name of a kind, given in any case. Less common kinds stay in English.

@@ -3,7 +3,7 @@
 use smol_str::SmolStr;
 
 use crate::josa::Josa;
-use crate::{Lang, Texts};
+use crate::{Lang, Texts, raft, story};
 use orrery_view::story::{ActivityEvent, Actor, Sentence, TextSpan, plain};
 use orrery_view::walkthrough::{ObjectWrites, StepContent, TraceStep, Verb};
 
@@ -65,42 +65,39 @@ crate::texts! {
     failed(reason: &str) = "Request failed: {reason}", "요청 실패: {reason}";
 }
 
-#[doc(hidden)]
-impl Lang {
-    /// Returns a step's heading.
-    pub fn step(self, content: &StepContent) -> Sentence {
-        match content {
-            StepContent::Event(event) => self.event(event),
-            StepContent::Lesson(lesson) => verbatim(&lesson.heading[self]),
-            StepContent::Story(story) => parse_code_spans(&story.text[self]),
-            StepContent::Trace(trace) => heading(trace, self),
-        }
+/// Returns a step's heading.
+pub fn step(content: &StepContent, lang: Lang) -> Sentence {
+    match content {
+        StepContent::Event(event) => story::event(event, lang),
+        StepContent::Lesson(lesson) => verbatim(&lesson.heading[lang]),
+        StepContent::Story(story) => parse_code_spans(&story.text[lang]),
+        StepContent::Trace(trace) => heading(trace, lang),
     }
+}
 
-    /// Returns a step's label of a word or two, for tight spaces.
-    pub fn step_short(self, content: &StepContent) -> String {
-        match content {
-            StepContent::Event(ActivityEvent::Explained(Some(stage), _)) => {
-                self.write_stage(*stage).to_string()
-            }
-            StepContent::Story(story) => story.label[self].to_string(),
-            StepContent::Event(event) => plain(&self.event(event)),
-            StepContent::Lesson(lesson) => lesson.heading[self].to_string(),
-            StepContent::Trace(TraceStep::Reconciled(Actor::Controller(name), _)) => {
-                names::controller(name, self).to_string()
-            }
-            StepContent::Trace(TraceStep::Reconciled(actor, _)) => self.actor(actor),
-            StepContent::Trace(trace) => self.pick(&short(trace)).to_string(),
+/// Returns a step's label of a word or two, for tight spaces.
+pub fn step_short(content: &StepContent, lang: Lang) -> String {
+    match content {
+        StepContent::Event(ActivityEvent::Explained(Some(stage), _)) => {
+            raft::write_stage(*stage)[lang].to_string()
         }
+        StepContent::Story(story) => story.label[lang].to_string(),
+        StepContent::Event(event) => plain(&story::event(event, lang)),
+        StepContent::Lesson(lesson) => lesson.heading[lang].to_string(),
+        StepContent::Trace(TraceStep::Reconciled(Actor::Controller(name), _)) => {
+            names::controller(name, lang).to_string()
+        }
+        StepContent::Trace(TraceStep::Reconciled(actor, _)) => story::actor(actor, lang),
+        StepContent::Trace(trace) => lang.pick(&short(trace)).to_string(),
     }
+}
 
-    /// Returns a step's explanation for learners, or Kubernetes' own message for a failure.
-    pub fn step_note(self, content: &StepContent) -> Sentence {
-        match content {
-            StepContent::Event(_) | StepContent::Story(_) => Sentence::new(),
-            StepContent::Lesson(lesson) => parse_code_spans(&lesson.text[self]),
-            StepContent::Trace(trace) => verbatim(&note(trace, self)),
-        }
+/// Returns a step's explanation for learners, or Kubernetes' own message for a failure.
+pub fn step_note(content: &StepContent, lang: Lang) -> Sentence {
+    match content {
+        StepContent::Event(_) | StepContent::Story(_) => Sentence::new(),
+        StepContent::Lesson(lesson) => parse_code_spans(&lesson.text[lang]),
+        StepContent::Trace(trace) => verbatim(&note(trace, lang)),
     }
 }
 
@@ -157,7 +154,7 @@ fn heading(trace: &TraceStep, lang: Lang) -> Sentence {
 /// ReplicaSet web-1`. Consecutive writes with the same verb share it.
 fn writes_en(actor: Option<&Actor>, writes: &[ObjectWrites]) -> Sentence {
     let (mut line, ending) = match actor {
-        Some(actor) => (verbatim(&Lang::En.actor(actor)), "s "),
+        Some(actor) => (verbatim(&story::actor(actor, Lang::En)), "s "),
         None => (verbatim("The etcd members agree to"), " "),
     };
     for (at, one) in writes.iter().enumerate() {
@@ -177,7 +174,7 @@ fn writes_en(actor: Option<&Actor>, writes: &[ObjectWrites]) -> Sentence {
 /// Like [`writes_en`]: `… 파드 3개를 생성하고 레플리카셋 web-1을 삭제했습니다`.
 fn writes_ko(actor: Option<&Actor>, writes: &[ObjectWrites]) -> Sentence {
     let (subject, then, end) = match actor {
-        Some(actor) => (Lang::Ko.actor(actor), "하고 ", "했습니다"),
+        Some(actor) => (story::actor(actor, Lang::Ko), "하고 ", "했습니다"),
         None => ("etcd 멤버들".to_owned(), ", ", "에 합의했습니다"),
     };
     let mut line = verbatim(&format!("{} ", Josa::Subject.join(&subject)));
@@ -204,7 +201,7 @@ const fn verb(verb: Verb) -> Texts {
 
 /// Returns the objects of a write: `ReplicaSet web-1`, `3 Pods`.
 fn objects(ObjectWrites { count, first, .. }: &ObjectWrites, lang: Lang) -> Sentence {
-    let kind = lang.kind_name(&first.kind);
+    let kind = story::kind_name(&first.kind, lang);
     match count {
         1 => object(kind, &first.name).sentence(lang, &[first.clone().into()]),
         _ => verbatim(&crate::stored::count_of(*count as usize, kind, lang)),
@@ -375,8 +372,14 @@ mod tests {
         let check = |rules: &[&str], en: &str, ko: &str| {
             let rules = rules.iter().map(|rule| SmolStr::from(*rule)).collect();
             let content = StepContent::Trace(TraceStep::Forwarded("node-1".into(), rules));
-            assert_eq!(plain(&Lang::En.step(&content)), format!("The rules on node-1 {en}"));
-            assert_eq!(plain(&Lang::Ko.step(&content)), format!("node-1의 규칙이 패킷을 {ko}"));
+            assert_eq!(
+                plain(&crate::story::step(&content, Lang::En)),
+                format!("The rules on node-1 {en}")
+            );
+            assert_eq!(
+                plain(&crate::story::step(&content, Lang::Ko)),
+                format!("node-1의 규칙이 패킷을 {ko}")
+            );
         };
         let to_pod = "-A KUBE-SEP-A -p tcp -m tcp -j DNAT --to-destination 10.244.3.8:80";
         check(

@@ -8,25 +8,7 @@ pub struct ProposalText {
     pub cost: Message,
 }
 
-/// Defines a function for each proposal:
-/// `name(argument: Type) = English summary, Korean summary, English cost, Korean cost;`.
-macro_rules! proposals {
-    ($($name:ident($($arg:ident: $ty:ty),*) =
-       $en:literal, $ko:literal, $cost:literal, $ko_cost:literal;)*) => {
-        $(
-            crate::check_arguments!($name($($arg),*), [$en, $cost], [$ko, $ko_cost]);
-            pub fn $name($($arg: $ty),*) -> ProposalText {
-                let names = concat!($(stringify!($arg), " "),*);
-                ProposalText {
-                    summary: Message::new(&[$en, $ko], names, &[$(&$arg),*]),
-                    cost: Message::new(&[$cost, $ko_cost], names, &[$(&$arg),*]),
-                }
-            }
-        )*
-    };
-}
-
-proposals! {
+crate::texts! {
     add_sleep(seconds: i64) =
         "Wait {seconds} s in a `preStop` hook before the app gets SIGTERM.",
         "앱이 SIGTERM을 받기 전에 `preStop` 훅에서 {seconds}초 기다립니다.",

@@ -9,7 +9,7 @@ mod causes;
 pub mod entry;
 pub mod fix;
 pub mod output;
-mod page;
+pub mod page;
 pub mod release;
 mod report;
 mod repository;

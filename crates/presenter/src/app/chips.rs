@@ -5,7 +5,7 @@
 use orrery_api::{Object, Resource, Step, Value};
 use orrery_apiserver::printers;
 use orrery_app::{Attachment, Breakage, BrokenReference, Callee, ObjectRef, Objects, Workload};
-use orrery_i18n::{Message, app as texts, in_each};
+use orrery_i18n::{Message, app as texts, in_each, story};
 use orrery_sim::Time;
 use orrery_view::app::{Chip, ChipKind, Words};
 
@@ -20,7 +20,7 @@ fn with_kind(resource: Resource, text: &dyn Fn(&str) -> Message) -> Words {
         Resource::PERSISTENTVOLUMECLAIMS => "PVC",
         other => other.info().kind,
     };
-    in_each(|lang| text(lang.kind_name(kind)).brief(lang).into())
+    in_each(|lang| text(story::kind_name(kind, lang)).brief(lang).into())
 }
 
 fn plain(value: &Value) -> String {

@@ -6,7 +6,7 @@ use orrery_api::types::Service;
 use orrery_api::{Key, Resource};
 use orrery_app::{Call, Callee, Entry, EntryKind, Graph, ObjectRef, Objects, SourceKind, Workload};
 use orrery_cluster::Cluster;
-use orrery_i18n::{Lang, app as texts, in_each};
+use orrery_i18n::{Lang, app as texts, in_each, story};
 use orrery_sim::{SharedSort, VecMap};
 use orrery_view::app::{AppView, CardKind, CardView, EdgeKind, EdgeView};
 
@@ -179,7 +179,7 @@ impl Diagram {
             kind,
             name: id.name.clone(),
             namespace: id.namespace.clone(),
-            subtitle: in_each(|lang| lang.kind_name(&id.kind).to_owned()),
+            subtitle: in_each(|lang| story::kind_name(&id.kind, lang).to_owned()),
             object: (!is_missing).then_some(id),
             ..CardView::default()
         });
@@ -333,7 +333,7 @@ impl Diagram {
 fn subtitle(card: &CardView, has_namespaces: bool, lang: Lang) -> String {
     let mut parts = Vec::from_iter(has_namespaces.then(|| card.namespace.to_string()));
     if !card.addresses.is_empty() {
-        let mut services = lang.kind_name("Service").to_owned();
+        let mut services = story::kind_name("Service", lang).to_owned();
         let mut previous = &card.name;
         for (name, port) in &card.addresses {
             let shown = if name == previous { "" } else { name.as_str() };

@@ -7,7 +7,7 @@ use crate::names::{hop_location, id_of};
 use orrery_api::types::Service;
 use orrery_api::{Key, Resource};
 use orrery_cluster::{CallError, Cluster, Hop};
-use orrery_i18n::in_each;
+use orrery_i18n::{in_each, network};
 use orrery_view::inspector::WalkthroughView;
 use orrery_view::network::RequestOutcome;
 use orrery_view::subject::ObjectId;
@@ -148,8 +148,9 @@ impl Call {
                 }
             }
         }
-        let title =
-            in_each(|lang| lang.request_endpoints(&self.caller_name(), &target.name).into());
+        let title = in_each(|lang| {
+            network::request_endpoints(&self.caller_name(), &target.name, lang).into()
+        });
         WalkthroughView { title, steps, is_ongoing: !self.is_finished() }
     }
 }

@@ -3,7 +3,7 @@
 use orrery_cloud::tool::{AUTOSCALER, MANAGER};
 use orrery_cloud::{Balancer, CallKind, Cloud};
 use orrery_cluster::Cluster;
-use orrery_i18n::Lang;
+use orrery_i18n::{Lang, dashboards, stage};
 use orrery_ui_model::intent::Intent;
 use orrery_ui_model::panel::{Block, ButtonAction, Cell, Headline, run_button};
 use orrery_view::document::{NewCluster, Provisioning};
@@ -19,10 +19,10 @@ pub(super) fn blocks(cluster: &Cluster, lang: Lang) -> Vec<Block> {
             machines: Provisioning::Cloud,
             ..NewCluster::default()
         });
-        let buttons = vec![(lang.cloud_new_cluster().into(), ButtonAction::Send(begin))];
+        let buttons = vec![(dashboards::CLOUD_NEW_CLUSTER[lang].into(), ButtonAction::Send(begin))];
         return vec![Block::Headline(Headline {
-            title: lang.cloud_none().into(),
-            text: lang.cloud_none_hint().into(),
+            title: dashboards::CLOUD_NONE[lang].into(),
+            text: dashboards::CLOUD_NONE_HINT[lang].into(),
             buttons,
             ..Headline::default()
         })];
@@ -31,8 +31,11 @@ pub(super) fn blocks(cluster: &Cluster, lang: Lang) -> Vec<Block> {
     let add = cloud
         .available_workers()
         .take(1)
-        .map(|(name, _)| run_button(lang.cloud_add(), format!("cloud add {name}")));
-    let (title, text) = (lang.cloud_price(&price.to_string()), lang.cloud_spent(&cost.to_string()));
+        .map(|(name, _)| run_button(dashboards::CLOUD_ADD[lang], format!("cloud add {name}")));
+    let (title, text) = (
+        dashboards::cloud_price(&price.to_string()).plain(lang),
+        dashboards::cloud_spent(&cost.to_string()).plain(lang),
+    );
     let disks = cloud.disks().take(ROWS_MAX).map(|(name, it)| {
         let volume = Cell::link(name, ObjectId::new("PersistentVolume", "", name));
         vec![
@@ -48,23 +51,23 @@ pub(super) fn blocks(cluster: &Cluster, lang: Lang) -> Vec<Block> {
     };
     vec![
         Block::Headline(Headline { title, text, buttons: add.collect(), ..Headline::default() }),
-        Block::title(lang.cloud_instances(), "cloud instances"),
+        Block::title(dashboards::CLOUD_INSTANCES[lang], "cloud instances"),
         instances(cluster, cloud, lang),
-        Block::title(lang.cloud_balancers(), "cloud balancers"),
+        Block::title(dashboards::CLOUD_BALANCERS[lang], "cloud balancers"),
         table_or_note(
-            lang.cloud_no_balancers(),
+            dashboards::CLOUD_NO_BALANCERS[lang],
             &["SERVICE", "ADDRESS", "HEALTHY", "PER HOUR"],
             balancers.collect(),
         ),
-        Block::title(lang.cloud_disks(), "cloud disks"),
+        Block::title(dashboards::CLOUD_DISKS[lang], "cloud disks"),
         table_or_note(
-            lang.cloud_no_disks(),
+            dashboards::CLOUD_NO_DISKS[lang],
             &["VOLUME", "SIZE", "ZONE", "PER HOUR"],
             disks.collect(),
         ),
-        Block::title(lang.cloud_programs(), ""),
+        Block::title(dashboards::CLOUD_PROGRAMS[lang], ""),
         programs(cluster, lang),
-        Block::title(lang.cloud_calls(), "cloud fail"),
+        Block::title(dashboards::CLOUD_CALLS[lang], "cloud fail"),
         calls(cloud, lang),
     ]
 }
@@ -72,11 +75,15 @@ pub(super) fn blocks(cluster: &Cluster, lang: Lang) -> Vec<Block> {
 /// Returns the state cell, and the verb and button label that toggle the state.
 fn toggle(is_on: bool, lang: Lang) -> (Cell, &'static str, &'static str) {
     match is_on {
-        true => (Cell::State(PodDisplayState::Ready, "running".into()), "stop", lang.cloud_stop()),
+        true => (
+            Cell::State(PodDisplayState::Ready, "running".into()),
+            "stop",
+            dashboards::CLOUD_STOP[lang],
+        ),
         false => (
             Cell::State(PodDisplayState::Terminating, "stopped".into()),
             "start",
-            lang.cloud_start(),
+            dashboards::CLOUD_START[lang],
         ),
     }
 }
@@ -87,9 +94,10 @@ fn instances(cluster: &Cluster, cloud: &Cloud, lang: Lang) -> Block {
         let (state, verb, label) = toggle(it.is_running(), lang);
         let mut buttons = vec![run_button(label, format!("cloud {verb} {name}"))];
         if topology.host(name).is_some_and(|host| !topology.is_master(host)) {
-            buttons.push(run_button(lang.action_delete(), format!("cloud delete {name}")));
+            buttons.push(run_button(stage::ACTION_DELETE[lang], format!("cloud delete {name}")));
         }
-        let unroute = |_| run_button(lang.cloud_delete_route(), format!("cloud unroute {name}"));
+        let unroute =
+            |_| run_button(dashboards::CLOUD_DELETE_ROUTE[lang], format!("cloud unroute {name}"));
         buttons.extend(cloud.route_to(name).map(unroute));
         let route = Cell::text(cloud.route_to(name).map_or("<none>", |it| it));
         vec![
@@ -138,11 +146,14 @@ fn calls(cloud: &Cloud, lang: Lang) -> Block {
         let (state, button) = match cloud.failure(calls) {
             Some(error) => (
                 Cell::State(PodDisplayState::Failed, error.to_string()),
-                run_button(lang.cloud_clear_faults(), "cloud ok"),
+                run_button(dashboards::CLOUD_CLEAR_FAULTS[lang], "cloud ok"),
             ),
             None => (
                 Cell::State(PodDisplayState::Ready, "ok".into()),
-                run_button(lang.cloud_inject_fault(), format!("cloud fail {name} '{error}'")),
+                run_button(
+                    dashboards::CLOUD_INJECT_FAULT[lang],
+                    format!("cloud fail {name} '{error}'"),
+                ),
             ),
         };
         vec![Cell::text(name), state, Cell::Buttons(vec![button])]

@@ -9,7 +9,7 @@ use crate::names::{component_location, instant};
 use crate::records;
 use orrery_api::types::Pod;
 use orrery_cluster::{Cluster, Component, Record, Search, Session, Time};
-use orrery_i18n::Lang;
+use orrery_i18n::{Lang, dashboards, panels};
 use orrery_sim::{Duration, SharedSort};
 use orrery_ui_model::intent::Intent;
 use orrery_ui_model::panel::{Block, ButtonAction, Cell, Dropdown, Filter, Headline, Panel};
@@ -47,19 +47,19 @@ pub(super) fn panel(session: &Session, filter: &Filter, lang: Lang) -> Panel {
         0 => {
             let install = Intent::Apply { file: "logging.yaml".into(), text: COLLECTOR.into() };
             Headline {
-                text: lang.logs_uncollected().into(),
-                buttons: vec![(lang.logs_install().into(), ButtonAction::Send(install))],
+                text: dashboards::LOGS_UNCOLLECTED[lang].into(),
+                buttons: vec![(dashboards::LOGS_INSTALL[lang].into(), ButtonAction::Send(install))],
                 ..Headline::default()
             }
         }
         count => Headline {
-            text: lang.logs_collected(&format::count(count as u64)),
+            text: dashboards::logs_collected(&format::count(count as u64)).plain(lang),
             ..Headline::default()
         },
     };
     let note = match found.len() {
-        0 => Some(lang.dashboard_no_matches().to_owned()),
-        count => (count >= LINES_MAX).then(|| lang.logs_latest(LINES_MAX)),
+        0 => Some(dashboards::NO_MATCHES[lang].to_owned()),
+        count => (count >= LINES_MAX).then(|| dashboards::logs_latest(LINES_MAX).text(lang)),
     };
     let line = |(time, to, origin, text): LogMatch| {
         let seek = ButtonAction::Send(Intent::Seek(to));
@@ -76,35 +76,38 @@ pub(super) fn panel(session: &Session, filter: &Filter, lang: Lang) -> Panel {
 /// Returns a note on why `subject` has no log lines.
 pub(super) fn reason_for_none(cluster: &Cluster, subject: &Subject, lang: Lang) -> Block {
     let pod = match subject {
-        Subject::Place(_) => return Block::Note(lang.logs_of_component().into()),
+        Subject::Place(_) => return Block::Note(panels::LOGS_OF_COMPONENT[lang].into()),
         Subject::Object(id) => served(cluster, id),
         _ => None,
     };
     let Some(pod) = pod.and_then(|pod| pod.typed::<Pod>()) else {
-        return Block::Note(lang.logs_of_pods_only().into());
+        return Block::Note(panels::LOGS_OF_PODS_ONLY[lang].into());
     };
     let is_component = pod.meta().labels.get("tier").is_some_and(|tier| tier == "control-plane");
     Block::Note(match cluster.topology().host(&pod.spec.node_name) {
-        None => lang.no_logs().into(),
-        Some(host) if !cluster.has_kubelet(host) => lang.logs_not_simulated().into(),
-        Some(host) if cluster.kubelet(host).is_none() => lang.logs_unreachable(&pod.spec.node_name),
-        Some(_) if is_component => lang.logs_of_component().into(),
-        Some(_) => lang.logs_empty().into(),
+        None => panels::NO_LOGS[lang].into(),
+        Some(host) if !cluster.has_kubelet(host) => panels::LOGS_NOT_SIMULATED[lang].into(),
+        Some(host) if cluster.kubelet(host).is_none() => {
+            panels::logs_unreachable(&pod.spec.node_name).plain(lang)
+        }
+        Some(_) if is_component => panels::LOGS_OF_COMPONENT[lang].into(),
+        Some(_) => panels::LOGS_EMPTY[lang].into(),
     })
 }
 
 fn choices(lang: Lang) -> Vec<Dropdown> {
     let sources = [
-        ("", lang.logs_all()),
-        ("containers", lang.machine_containers()),
-        ("components", lang.logs_components()),
+        ("", dashboards::LOGS_ALL[lang]),
+        ("containers", dashboards::MACHINE_CONTAINERS[lang]),
+        ("components", dashboards::LOGS_COMPONENTS[lang]),
     ];
-    let periods = [1, 5, 30].map(|minutes| (minutes.to_string().into(), lang.logs_last(minutes)));
+    let periods = [1, 5, 30]
+        .map(|minutes| (minutes.to_string().into(), dashboards::logs_last(minutes).text(lang)));
     let sources = sources.map(|(value, label)| (value.into(), label.into()));
-    let periods = [("".into(), lang.logs_any_time().into())].into_iter().chain(periods);
+    let periods = [("".into(), dashboards::LOGS_ANY_TIME[lang].into())].into_iter().chain(periods);
     vec![
-        Dropdown { label: lang.logs_source(), options: sources.into() },
-        Dropdown { label: lang.logs_period(), options: periods.collect() },
+        Dropdown { label: dashboards::LOGS_SOURCE[lang], options: sources.into() },
+        Dropdown { label: dashboards::LOGS_PERIOD[lang], options: periods.collect() },
     ]
 }
 

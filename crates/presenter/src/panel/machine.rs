@@ -2,7 +2,7 @@
 
 use orrery_cluster::{Cluster, Engine};
 use orrery_diagnosis::machine::{FindingText, describe};
-use orrery_i18n::Lang;
+use orrery_i18n::{Lang, chrome, dashboards, panels};
 use orrery_kubelet::Kubelet;
 use orrery_machines::diagnosis::{Finding, ProblemKind};
 use orrery_machines::tools::{MachineContext, Service, Unit, journal};
@@ -33,7 +33,7 @@ pub(super) fn drill(cluster: &Cluster, lang: Lang) -> Option<Vec<Block>> {
         buttons,
         ..Headline::default()
     };
-    let undo = button(lang.drill_undo(), "undo");
+    let undo = button(dashboards::DRILL_UNDO[lang], "undo");
     let found = cluster.findings(host).into_iter().find(|it| it.kind != ProblemKind::IgnoredFlag);
     Some(vec![Block::Headline(match found {
         Some(finding) if current_drill.is_revealed => {
@@ -43,19 +43,22 @@ pub(super) fn drill(cluster: &Cluster, lang: Lang) -> Option<Vec<Block>> {
         }
         Some(_) => head(
             PodDisplayState::Unknown,
-            lang.drill_title(),
-            lang.drill_hint(),
-            vec![button(lang.drill_reveal(), "reveal"), undo],
+            dashboards::DRILL_TITLE[lang],
+            dashboards::DRILL_HINT[lang],
+            vec![button(dashboards::DRILL_REVEAL[lang], "reveal"), undo],
         ),
         None if cluster.is_well(host) => {
-            let buttons = vec![button(lang.drill_next(), "any"), button(lang.close(), "undo")];
-            let title = lang.drill_fixed(cluster.topology().name(host));
+            let buttons = vec![
+                button(dashboards::DRILL_NEXT[lang], "any"),
+                button(chrome::CLOSE[lang], "undo"),
+            ];
+            let title = dashboards::drill_fixed(cluster.topology().name(host)).plain(lang);
             head(PodDisplayState::Ready, &title, "", buttons)
         }
         None => head(
             PodDisplayState::Waiting,
-            lang.drill_recovers(),
-            lang.drill_recovers_hint(),
+            dashboards::DRILL_RECOVERS[lang],
+            dashboards::DRILL_RECOVERS_HINT[lang],
             vec![undo],
         ),
     })])
@@ -98,16 +101,18 @@ fn finding_head(cluster: &Cluster, host: HostId, finding: &Finding, lang: Lang) 
 pub(super) fn logged_in_host(cluster: &Cluster, lang: Lang) -> Option<Vec<Block>> {
     let host = cluster.terminal().logged_in()?;
     let name = cluster.topology().name(host);
-    let mut head = Headline { title: lang.machine_logged_in(name), ..Headline::default() };
+    let mut head =
+        Headline { title: dashboards::machine_logged_in(name).plain(lang), ..Headline::default() };
     if cluster.exercise().is_none() {
         if let Some(finding) = cluster.findings(host).first() {
             head = finding_head(cluster, host, finding, lang);
         } else if cluster.is_well(host) {
-            (head.state, head.title) = (Some(PodDisplayState::Ready), lang.machine_healthy(name));
+            (head.state, head.title) =
+                (Some(PodDisplayState::Ready), dashboards::machine_healthy(name).plain(lang));
         }
     }
     let exit = Intent::Shell(cluster.terminal().shell_on(host), ShellInput::Send("exit".into()));
-    head.buttons.push((lang.machine_log_out().to_owned(), ButtonAction::Send(exit)));
+    head.buttons.push((dashboards::MACHINE_LOG_OUT[lang].to_owned(), ButtonAction::Send(exit)));
     let columns = cluster.inspect_machine(host, |ctx| {
         let containers = ctx.kubelet.map(|kubelet| containers(kubelet, ctx, lang));
         containers.into_iter().chain([services(ctx, lang)]).collect()
@@ -119,7 +124,7 @@ pub(super) fn logged_in_host(cluster: &Cluster, lang: Lang) -> Option<Vec<Block>
 }
 
 fn containers(kubelet: &Kubelet, ctx: &MachineContext<'_>, lang: Lang) -> Vec<Block> {
-    let title = Block::title(lang.machine_containers(), "crictl ps -a");
+    let title = Block::title(dashboards::MACHINE_CONTAINERS[lang], "crictl ps -a");
     if let Some(message) = ctx.cri_error(ctx.info.runtime.socket()) {
         return vec![title, Block::Headline(Headline { message, ..Headline::default() })];
     }
@@ -159,9 +164,9 @@ fn services(ctx: &MachineContext<'_>, lang: Lang) -> Vec<Block> {
     let latest =
         lines.iter().rev().filter(|it| !it.contains("operationExecutor")).take(JOURNAL_LINES);
     vec![
-        Block::title(lang.machine_services(), "systemctl list-units"),
+        Block::title(dashboards::MACHINE_SERVICES[lang], "systemctl list-units"),
         Block::table(&["UNIT", "ACTIVE"], ctx.services.iter().map(row).collect()),
-        Block::title(lang.tab_logs(), &format!("journalctl -r -u {}", unit.name())),
+        Block::title(panels::TAB_LOGS[lang], &format!("journalctl -r -u {}", unit.name())),
         Block::Lines(latest.map(|it| line(it)).collect()),
     ]
 }
@@ -177,14 +182,15 @@ pub(super) fn runtime(kubelet: &Kubelet, lang: Lang) -> Vec<Block> {
         Some((_, "PullImage" | "CreateContainer")) => all.len() - 2,
         Some(_) => all.len(),
     };
-    let message = call.map_or(lang.machine_runtime_idle().to_owned(), |(pod, call)| {
-        lang.machine_calls(call, pod.name())
+    let message = call.map_or(dashboards::MACHINE_RUNTIME_IDLE[lang].to_owned(), |(pod, call)| {
+        dashboards::machine_calls(call, pod.name()).plain(lang)
     });
     let chain = Block::Chain(
         all.iter().enumerate().map(|(at, name)| (name.to_string(), at < highlighted)).collect(),
     );
-    let shim = (engine == Engine::Docker).then(|| Block::Note(lang.machine_docker().into()));
-    [Block::title(lang.machine_runtime(), ""), chain, Block::Note(message)]
+    let shim =
+        (engine == Engine::Docker).then(|| Block::Note(dashboards::MACHINE_DOCKER[lang].into()));
+    [Block::title(dashboards::MACHINE_RUNTIME[lang], ""), chain, Block::Note(message)]
         .into_iter()
         .chain(shim)
         .collect()

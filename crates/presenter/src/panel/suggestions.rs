@@ -3,7 +3,9 @@
 use orrery_api::Resource;
 use orrery_cluster::{Command, Session};
 use orrery_diagnosis::applied::creates_objects;
-use orrery_i18n::{Lang, inspector as texts, pod_card, traffic};
+use orrery_i18n::{
+    Lang, chrome, inspector as texts, operations as operations_texts, pod_card, traffic,
+};
 use orrery_sim::Duration;
 use orrery_ui_model::actions::{MenuAction, MenuItem};
 use orrery_ui_model::intent::Intent;
@@ -46,7 +48,7 @@ impl Suggester<'_> {
         let created = workload.or(pod.map(|pod| &pod.owner.id)).filter(|_| !self.is_in_lesson);
         if let Some(number) = created.and_then(|id| self.creation_of(id)) {
             let trace = Intent::Select(Some(Subject::Command(number as u32)));
-            buttons.push((lang.trace().to_owned(), ButtonAction::Send(trace)));
+            buttons.push((chrome::TRACE[lang].to_owned(), ButtonAction::Send(trace)));
         }
         if let Some(pod) = pod {
             let zoom = Intent::Zoom(Some(pod.object()));
@@ -97,7 +99,7 @@ impl Suggester<'_> {
         let revisions = revisions_of(self.session.cluster(), id);
         let has_history = revisions.is_some_and(|it| it.kept.len() > 1);
         let button = |MenuItem { label, act, .. }| match act {
-            _ if !has_history && label == self.lang.action_rollout_undo() => None,
+            _ if !has_history && label == operations_texts::ACTION_ROLLOUT_UNDO[self.lang] => None,
             MenuAction::AskReplicas(..) => None,
             MenuAction::AskImages(id, images) => Some((label, ButtonAction::AskImages(id, images))),
             MenuAction::Send(intent) => Some((label, ButtonAction::Send(intent))),

@@ -5,7 +5,7 @@ use crate::map::pods::owner_id;
 use crate::names::object_id;
 use orrery_api::{Clock, Object, Resource};
 use orrery_cluster::{Cluster, Search};
-use orrery_i18n::Lang;
+use orrery_i18n::{Lang, dashboards, stage};
 use orrery_sim::SharedSort;
 use orrery_ui_model::panel::{Block, Cell, Dropdown, Filter, Panel, run_button};
 use orrery_view::object::app_namespace;
@@ -18,7 +18,7 @@ const ROWS_MAX: usize = 100;
 pub(super) fn panel(cluster: &Cluster, filter: &Filter, lang: Lang) -> Panel {
     let Some(server) = cluster.furthest_apiserver() else {
         return Panel {
-            blocks: vec![Block::Note(lang.dashboard_no_api().into())],
+            blocks: vec![Block::Note(dashboards::NO_API[lang].into())],
             ..Panel::default()
         };
     };
@@ -67,9 +67,9 @@ pub(super) fn panel(cluster: &Cluster, filter: &Filter, lang: Lang) -> Panel {
     });
     let count = table.rows.len();
     let mut blocks = match count {
-        0 => vec![Block::Note(lang.dashboard_no_matches().into())],
+        0 => vec![Block::Note(dashboards::NO_MATCHES[lang].into())],
         1..=ROWS_MAX => Vec::new(),
-        _ => vec![Block::Note(lang.dashboard_truncated(ROWS_MAX, count))],
+        _ => vec![Block::Note(dashboards::truncated(ROWS_MAX, count).text(lang))],
     };
     blocks.extend((count > 0).then(|| Block::Table(headers, rows.collect())));
     let namespaces = all_served(cluster, Resource::NAMESPACES).map(Object::name);
@@ -107,10 +107,10 @@ fn choices<'a>(
     let kinds = kinds.iter().map(|it| (it.qualified().into(), it.info().kind.to_owned()));
     let others = namespaces.filter(|it| *it != first);
     let options = [first].into_iter().chain(others).map(|it| (it.into(), it.to_owned()));
-    let options = options.chain([("*".into(), lang.dashboard_all_namespaces().into())]);
+    let options = options.chain([("*".into(), dashboards::ALL_NAMESPACES[lang].into())]);
     vec![
-        Dropdown { label: lang.dashboard_kind(), options: kinds.collect() },
-        Dropdown { label: lang.dashboard_namespace(), options: options.collect() },
+        Dropdown { label: dashboards::KIND[lang], options: kinds.collect() },
+        Dropdown { label: dashboards::NAMESPACE[lang], options: options.collect() },
     ]
 }
 
@@ -129,7 +129,7 @@ fn actions(resource: Resource, id: &ObjectId, lang: Lang) -> Cell {
     let line =
         |verb| format!("kubectl {verb} {} {name}{}", resource.qualified(), id.namespace_flag());
     Cell::Buttons(vec![
-        run_button(lang.dashboard_edit(), line("edit")),
-        run_button(lang.action_delete(), line("delete")),
+        run_button(dashboards::EDIT[lang], line("edit")),
+        run_button(stage::ACTION_DELETE[lang], line("delete")),
     ])
 }

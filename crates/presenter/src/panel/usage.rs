@@ -9,7 +9,7 @@ use orrery_api::resources::{pod_limits, pod_requests};
 use orrery_api::types::{Node, Pod, ResourceList};
 use orrery_api::{Key, Quantity, Resource, Typed};
 use orrery_cluster::{Cluster, Search, Session, Time};
-use orrery_i18n::{Lang, Texts, usage as texts};
+use orrery_i18n::{Lang, Texts, dashboards, usage as texts};
 use orrery_kubelet::Used;
 use orrery_sim::{Duration, HostId, VecMap};
 use orrery_ui_model::panel::{Block, Filter, Gauge, Headline};
@@ -61,16 +61,16 @@ impl Samples {
         let (cluster, mut search) = (session.cluster(), Search::new(&filter.search));
         let (topology, Some(nodes)) = (cluster.topology(), cluster.collection(Resource::NODES))
         else {
-            return vec![Block::Note(lang.dashboard_no_api().into())];
+            return vec![Block::Note(dashboards::NO_API[lang].into())];
         };
         let hosts = topology.workers().chain((0..topology.masters()).map(|at| topology.master(at)));
         let names = hosts.map(|host| topology.name(host)).filter(|name| search.finds(&[name]));
         let nodes: Vec<Typed<Node>> =
             names.filter_map(|name| nodes.get(&Key::new("", name))?.typed()).collect();
         let mut blocks = vec![Block::Note(match nodes.len() {
-            0 => lang.dashboard_no_matches().into(),
-            1..=NODES_MAX => lang.usage_hint().into(),
-            count => lang.dashboard_truncated(NODES_MAX, count),
+            0 => dashboards::NO_MATCHES[lang].into(),
+            1..=NODES_MAX => dashboards::USAGE_HINT[lang].into(),
+            count => dashboards::truncated(NODES_MAX, count).text(lang),
         })];
         blocks.extend(
             nodes.iter().take(NODES_MAX).map(|node| Block::Card(self.of_node(session, node, lang))),
@@ -106,7 +106,7 @@ impl Samples {
             _ => allocatable[at].max(peak(&series, at)),
         });
         Some(vec![
-            Block::title(lang.dashboard_usage(), ""),
+            Block::title(dashboards::USAGE[lang], ""),
             gauges(cluster, scales, &[pod], &series, lang),
         ])
     }
@@ -125,18 +125,22 @@ impl Samples {
         let no_fit = pods(cluster).filter(|pod| !pod.is_assigned()).find_map(|pod| {
             let requests = amounts(&pod_requests(&pod.spec));
             let at = (0..2).find(|at| requests[*at] > left[*at])?;
-            Some(lang.usage_no_fit(
-                pod.name(),
-                ["CPU", lang.usage_memory()][at],
-                &format_amount(at, requests[at]),
-                &format_amount(at, left[at]),
-            ))
+            Some(
+                dashboards::usage_no_fit(
+                    pod.name(),
+                    ["CPU", dashboards::USAGE_MEMORY[lang]][at],
+                    &format_amount(at, requests[at]),
+                    &format_amount(at, left[at]),
+                )
+                .plain(lang),
+            )
         });
-        let available = lang.usage_left(
+        let available = dashboards::usage_left(
             &format_amount(0, left[0]),
             &format_amount(1, left[1]),
             free_slots.max(0),
-        );
+        )
+        .plain(lang);
         let closed = reason_to_take_no_pods(cluster, node);
         let taint = node.spec.taints.iter().find(|taint| taint.effect != "PreferNoSchedule");
         let state = if node.is_ready() { PodDisplayState::Ready } else { PodDisplayState::Unknown };
@@ -235,15 +239,15 @@ fn gauges(
         let percent =
             |part: i64, scale: i64| (100.0 * part as f64 / scale.max(1) as f64).min(100.0);
         let bars = [
-            (lang.usage_requested(), requested),
-            (lang.usage_limit(), limit),
-            (lang.usage_used(), used),
+            (dashboards::USAGE_REQUESTED[lang], requested),
+            (dashboards::USAGE_LIMIT[lang], limit),
+            (dashboards::USAGE_USED[lang], used),
         ];
         let point = |(time, amounts): &(Time, Amounts)| {
             let x = percent(time.since(from).as_millis() as i64, to.since(from).as_millis() as i64);
             format!("{x:.1},{:.1} ", 100.0 - percent(amounts[at], scale))
         };
-        let name = ["CPU", lang.usage_memory()][at];
+        let name = ["CPU", dashboards::USAGE_MEMORY[lang]][at];
         vec![Block::Gauge(Gauge {
             title: format!("{name} · {}", format_amount(at, scale)),
             bars: bars
@@ -254,7 +258,7 @@ fn gauges(
             line: series.iter().rev().filter(|_| series.len() > 1).map(point).collect(),
             axis: [
                 format::axis(whole_seconds(cluster, from)),
-                lang.usage_peak(&format_amount(at, peak(series, at))),
+                dashboards::usage_peak(&format_amount(at, peak(series, at))).plain(lang),
                 format::axis(whole_seconds(cluster, to)),
             ],
         })]

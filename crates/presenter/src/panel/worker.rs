@@ -2,7 +2,7 @@
 //! consequences.
 
 use orrery_cluster::Cluster;
-use orrery_i18n::{Lang, Texts};
+use orrery_i18n::{Lang, Texts, stage};
 use orrery_ui_model::panel::{Block, Headline, run_button};
 use orrery_view::node::ComponentState;
 use orrery_view::subject::{Location, Part, Subject};
@@ -125,7 +125,7 @@ pub(super) fn blocks(cluster: &Cluster, subject: &Subject, lang: Lang) -> Option
         ..Headline::default()
     })];
     blocks.extend(note.map(|note| {
-        let title = format!("{}: {}", components.name(*part), lang.component_state(state));
+        let title = format!("{}: {}", components.name(*part), stage::component_state(state)[lang]);
         let (state, text) = (Some(nodes::display_state(state)), text(note).into());
         Block::Card(vec![Block::Headline(Headline { state, title, text, ..Headline::default() })])
     }));

@@ -5,7 +5,7 @@ use smol_str::{SmolStr, format_smolstr};
 use orrery_api::{self as api, Object, Resource};
 use orrery_cluster::{Cluster, Session};
 use orrery_diagnosis::{Context, Diagnosis, Severity};
-use orrery_i18n::{Lang, Message, Texts, caption as texts, in_each};
+use orrery_i18n::{Lang, Message, Texts, caption as texts, in_each, story};
 use orrery_view::flight::FlightKind;
 use orrery_view::geometry::label;
 use orrery_view::source_line::SourceLine;
@@ -75,7 +75,7 @@ pub(super) fn sent(write: &TracedWrite, program: &str) -> Step {
     let TracedWrite { object, request, .. } = write;
     let text = if write.is_creation { texts::sends } else { texts::sends_change };
     let content = content(texts::SEND, object, |lang| {
-        text(program, lang.kind_name(&object.kind), &object.name)
+        text(program, story::kind_name(&object.kind, lang), &object.name)
     });
     let step = Step::new(request.at, request.position, StepContent::Story(Box::new(content)));
     with_message(step, StepMessage { label: object.kind.clone(), ..request.clone() })
@@ -83,7 +83,8 @@ pub(super) fn sent(write: &TracedWrite, program: &str) -> Step {
 
 pub(super) fn refused(session: &Session, write: &TracedWrite, reason: &str) -> Option<Step> {
     let TracedWrite { object, request, .. } = write;
-    let text = |lang: Lang| texts::refused(lang.kind_name(&object.kind), &object.name, reason);
+    let text =
+        |lang: Lang| texts::refused(story::kind_name(&object.kind, lang), &object.name, reason);
     let content = StoryStep { is_failure: true, ..content(texts::REFUSED, object, text) };
     let response = StepMessage {
         id: MessageId::Arrived(write.outcome.0),
@@ -101,15 +102,16 @@ pub(super) fn written(session: &Session, write: &TracedWrite, workload: &Object)
     let TracedWrite { object, writer, .. } = write;
     let ObjectId { kind, name, .. } = object;
     let (content, path) = if matches!(writer, Actor::Client(_)) {
-        let text = |lang: Lang| texts::stored(lang.kind_name(kind), name);
+        let text = |lang: Lang| texts::stored(story::kind_name(kind, lang), name);
         (content(texts::STORE, object, text), &["metadata"][..])
     } else if kind == "Pod" {
-        let text = |lang: Lang| texts::created_pod(&lang.actor(writer), name);
+        let text = |lang: Lang| texts::created_pod(&story::actor(writer, lang), name);
         (content(texts::PODS, object, text), &["spec", "template"][..])
     } else {
         let text = if write.is_creation { texts::created } else { texts::updated };
-        let text = |lang: Lang| text(&lang.actor(writer), lang.kind_name(kind), name);
-        let label = in_each(|lang| lang.kind_name(kind).into());
+        let text =
+            |lang: Lang| text(&story::actor(writer, lang), story::kind_name(kind, lang), name);
+        let label = in_each(|lang| story::kind_name(kind, lang).into());
         (StoryStep { label, ..content(texts::STORE, object, text) }, &["spec", "replicas"][..])
     };
     let line = source_line::find(session, workload, &keys(path));
@@ -134,7 +136,7 @@ pub(super) fn fault(session: &Session, object: &Object, location: Option<Locatio
     let id = id_of(object);
     let mut content = content(texts::PROBLEM, &id, |lang| match object.resource() {
         Resource::PODS => texts::not_ready(&id.name),
-        _ => texts::is_stuck(lang.kind_name(&id.kind), &id.name),
+        _ => texts::is_stuck(story::kind_name(&id.kind, lang), &id.name),
     });
     content.is_failure = true;
     for (text, lang) in content.text.iter_mut().zip([Lang::En, Lang::Ko]) {

@@ -1,5 +1,6 @@
 //! What a first-time visitor does: steps a write and an election, and presses the remedies.
 
+use orrery_i18n::{network, story};
 use orrery_view::timebar::MarkerKind;
 
 use super::*;
@@ -22,7 +23,7 @@ fn a_paused_write_is_stepped_and_its_trace_has_the_same_steps() {
         page.send(Intent::Select(Some(Subject::Command(0))));
         let steps = page.details().steps();
         let trace: Vec<String> =
-            steps[1..].iter().map(|it| plain(&Lang::En.step(&it.content))).collect();
+            steps[1..].iter().map(|it| plain(&story::step(&it.content, Lang::En))).collect();
         let mut stages: Vec<&str> = trace.iter().filter_map(|it| it.split(':').next()).collect();
         stages.dedup();
         assert_eq!(stages, STAGES);
@@ -206,7 +207,7 @@ fn requests_lost_on_a_dead_node_do_not_blame_the_service() {
         page.run("kubectl exec box -- sh -c 'for i in $(seq 8); do wget -qO- -T1 web; done'");
         page.play(35);
         let failed = page.network.requests.iter().filter(|row| row.failed > 0);
-        let reasons: Vec<String> = failed.map(|row| Lang::En.outcome(row)).collect();
+        let reasons: Vec<String> = failed.map(|row| network::outcome(row, Lang::En)).collect();
         assert!(!reasons.is_empty() && reasons.iter().all(|it| it.contains(node)), "{reasons:?}");
     }
 }

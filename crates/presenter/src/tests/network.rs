@@ -1,6 +1,7 @@
 //! Tests of a Service's close-up: requests, their destinations and their failures.
 
 use super::*;
+use orrery_i18n::{network, story};
 use orrery_view::network::{
     GridPod, NoEndpoints, PathHop, RequestOutcome, RuleMatch, RulesSync, ServiceSheet,
 };
@@ -29,7 +30,7 @@ fn send(page: &mut Page) {
 
 /// Returns the English captions of the selected walkthrough.
 fn captions(page: &Page) -> Vec<String> {
-    page.details().steps().iter().map(|step| plain(&Lang::En.step(&step.content))).collect()
+    page.details().steps().iter().map(|step| plain(&story::step(&step.content, Lang::En))).collect()
 }
 
 #[test]
@@ -45,8 +46,8 @@ fn twenty_requests_spread_over_the_pods_of_a_service() {
     assert_eq!(received.iter().sum::<u32>(), 20);
     assert!(received.iter().all(|received| *received > 0), "{received:?}");
     let [request] = &page.network.requests[..] else { panic!("{:#?}", page.network.requests) };
-    assert_eq!(Lang::En.request_endpoints(&request.from, &request.to), "shop → web");
-    assert_eq!(Lang::En.outcome(request), "20 requests, all succeeded");
+    assert_eq!(network::request_endpoints(&request.from, &request.to, Lang::En), "shop → web");
+    assert_eq!(network::outcome(request, Lang::En), "20 requests, all succeeded");
 }
 
 #[test]
@@ -150,7 +151,8 @@ fn shell_requests_are_attributed_to_its_pod() {
         page.perform(Intent::Type(line.into()));
     }
     let requests = page.network.requests.iter();
-    let requests = requests.map(|row| (Lang::En.request_endpoints(&row.from, &row.to), row.count));
+    let requests =
+        requests.map(|row| (network::request_endpoints(&row.from, &row.to, Lang::En), row.count));
     assert_eq!(
         requests.collect::<Vec<_>>(),
         [("shop → web".to_owned(), 1), ("shop → web".to_owned(), 1)]

@@ -1,5 +1,6 @@
 //! The fake page that the tests share.
 
+use orrery_i18n::story;
 use orrery_view::pod::PodId;
 use orrery_view::pod_detail::{CloseUp, PodDetail};
 
@@ -250,7 +251,7 @@ impl<H: Host> Page<H> {
 
     /// Returns the selection's chain of causes in English.
     pub(super) fn causes(&self) -> Vec<String> {
-        self.details().causes.iter().map(|it| plain(&Lang::En.step(&it.content))).collect()
+        self.details().causes.iter().map(|it| plain(&story::step(&it.content, Lang::En))).collect()
     }
 
     pub(super) fn own_pods(&self) -> impl Iterator<Item = &orrery_view::pod::PodView> {
@@ -259,7 +260,7 @@ impl<H: Host> Page<H> {
 
     /// Returns the caption in English.
     pub(super) fn caption(&self) -> String {
-        self.step.deed.as_ref().map(|it| plain(&Lang::En.event(it))).unwrap_or_default()
+        self.step.deed.as_ref().map(|it| plain(&story::event(it, Lang::En))).unwrap_or_default()
     }
 
     /// Steps by message, and returns the caption.

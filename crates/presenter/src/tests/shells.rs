@@ -1,6 +1,7 @@
 //! Buttons pressed during a command: what the page says is held against the cluster.
 
 use orrery_api::Resource;
+use orrery_i18n::story;
 use orrery_terminal::{SHELLS_MAX, Terminal};
 use orrery_ui_model::shells::ShellInput;
 use orrery_view::stream::RecordKind;
@@ -41,7 +42,7 @@ fn reports(page: &mut Page) -> Vec<String> {
     page.perform(Intent::Stream(query));
     let events = page.lanes.markers.iter().map(|marker| &marker.deed);
     let listed = events.filter(|event| page.stream.rows.iter().any(|row| row.deed == **event));
-    listed.map(|event| plain(&Lang::En.event(event))).collect()
+    listed.map(|event| plain(&story::event(event, Lang::En))).collect()
 }
 
 #[test]

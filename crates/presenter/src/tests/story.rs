@@ -3,6 +3,7 @@
 use super::*;
 use orrery_api::Resource;
 use orrery_api::types::Pod;
+use orrery_i18n::story;
 use orrery_ui_model::caption::pods_state;
 use orrery_view::story::StoryAction;
 
@@ -65,7 +66,8 @@ fn check_story(page: &mut Page) -> String {
     let mut pods: Vec<_> = objects.filter(|id| id.kind == "Pod").collect();
     pods.dedup();
     assert!(pods.len() <= 1, "{pods:?}");
-    let labels: Vec<String> = steps.iter().map(|it| Lang::En.step_short(&it.content)).collect();
+    let labels: Vec<String> =
+        steps.iter().map(|it| story::step_short(&it.content, Lang::En)).collect();
     labels.join(", ")
 }
 

@@ -1,6 +1,7 @@
 //! Seeded simulations that hold the page's sentences against the cluster. They read the English
 //! text, as a user does, and look every name, count and state up.
 
+use orrery_i18n::story;
 use orrery_view::node::{NodeCondition, Power, RaftRole};
 
 use super::*;
@@ -176,13 +177,13 @@ fn assert_sentences_hold(page: &mut Page) {
     }
     for name in ["node-1", "node-2", "node-3"] {
         page.send(Intent::Select(Some(Subject::node(name))));
-        let why = plain(&Lang::En.explanation(page.details().answer.as_ref().unwrap()));
+        let why = plain(&story::explanation(page.details().answer.as_ref().unwrap(), Lang::En));
         let drawn = page.own_pods().filter(|it| it.node.as_deref() == Some(name)).count();
         assert!(numbers(&why).first().is_none_or(|it| *it == drawn as u64), "{why}");
     }
     page.send(Intent::Select(Some(id.into())));
     for cause in &page.details().causes {
-        let text = plain(&Lang::En.step(&cause.content));
+        let text = plain(&story::step(&cause.content, Lang::En));
         let lost = page.own_pods().filter_map(|pod| {
             let node = &page.picture.workers[pod.node.as_ref()?];
             let is_lost = node.power == Power::Off || node.condition != NodeCondition::Ready;

@@ -3,6 +3,7 @@
 use super::*;
 use crate::source_line;
 use orrery_api::{Key, Path, Resource};
+use orrery_i18n::network;
 use orrery_view::network::{RequestOutcome, ServiceSheet};
 use orrery_view::traffic::StreamView;
 use orrery_view::traffic::failure::{FailureView, HopState, Party, RepairAction};
@@ -232,7 +233,7 @@ fn the_network_view_counts_each_reason() {
     );
     let row = &page.network.requests[0];
     assert_eq!(row.reasons.iter().map(|it| it.1).sum::<usize>(), row.failed);
-    let text = Lang::En.outcome(row);
+    let text = network::outcome(row, Lang::En);
     assert!(text.contains(" × Service db selects app=db"), "{text}");
     assert!(text.contains(" × nothing listens on 5432"), "{text}");
 }
@@ -245,7 +246,7 @@ fn a_database_is_tested_by_connecting() {
     page.run(&database.send_command);
     let request = &page.network.requests[0];
     assert_eq!(request.outcome, RequestOutcome::Connected);
-    assert_eq!(Lang::En.outcome(request), "20 requests, all succeeded");
+    assert_eq!(network::outcome(request, Lang::En), "20 requests, all succeeded");
 }
 
 #[test]

@@ -143,7 +143,7 @@ fn details(finding: &Finding, parts: Vec<Part>) -> String {
 fn worst_run(report: &Report, finding: &Finding, link: Option<String>, lang: Lang) -> String {
     match link {
         _ if finding.runs == 0 => String::new(),
-        Some(link) => format!("- [{}](<{link}>)\n", lang.stress_open_worst()),
+        Some(link) => format!("- [{}](<{link}>)\n", orrery_i18n::stress::page::OPEN_WORST[lang]),
         None => {
             let how = say(lang, output::add_link(&shell::word(&run_name(report, finding))));
             format!("- **{}**: {}\n", word(lang, texts::WATCH), inline(&how))
@@ -153,10 +153,10 @@ fn worst_run(report: &Report, finding: &Finding, link: Option<String>, lang: Lan
 
 fn table(report: &Report, lang: Lang) -> String {
     let columns = [
-        lang.stress_disruption(),
-        lang.stress_workload(),
+        orrery_i18n::stress::page::DISRUPTION[lang],
+        orrery_i18n::stress::page::WORKLOAD[lang],
         word(lang, texts::SEED_COUNT),
-        lang.stress_verdict(),
+        orrery_i18n::stress::page::VERDICT[lang],
     ];
     let mut out = format!("{}\n\n| {} |\n|---|---|---|---|\n", report.setup, columns.join(" | "));
     for row in &report.rows {

@@ -22,10 +22,12 @@ pub(super) fn verdict(report: &Report, lang: Lang) -> String {
         Some(_) if open == 0 && report.rows.is_empty() => {
             of_change(word(lang, output::NOTHING_RAN))
         }
-        _ if !report.progress.has_rows => return lang.stress_incomplete(open),
+        _ if !report.progress.has_rows => {
+            return orrery_i18n::stress::page::incomplete(open).text(lang);
+        }
         Some(_) if open == 0 => of_change(word(lang, output::NOTHING_NEW)),
         Some(_) => of_change(&texts::count(lang, open, output::findings)),
-        None => lang.stress_result(open),
+        None => orrery_i18n::stress::page::result(open).text(lang),
     };
     let mut counts = Vec::new();
     for severity in Severity::ALL {

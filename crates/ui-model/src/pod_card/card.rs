@@ -1,6 +1,6 @@
 //! A pod's card on a map, in three pieces that change at different rates.
 
-use orrery_i18n::pod_card as texts;
+use orrery_i18n::{pod_card as texts, traffic};
 use orrery_view::focus::Part;
 use orrery_view::format::grouped;
 use orrery_view::pod::{PodDisplayState, PodView};
@@ -89,7 +89,11 @@ pub(super) fn namespace(cx: Context, pod: &PodView) -> Option<Element> {
 
 /// Draws a revision's number, and during a rollout whether it is the old or the new one.
 pub fn revision(cx: Context, revision: Revision, is_rolling: bool) -> Element {
-    let age = if revision.is_old { cx.lang.revision_old() } else { cx.lang.revision_new() };
+    let age = if revision.is_old {
+        traffic::REVISION_OLD[cx.lang]
+    } else {
+        traffic::REVISION_NEW[cx.lang]
+    };
     group("pod-tag pod-card__revision")
         .class_if("pod-card__revision--new", is_rolling && !revision.is_old)
         .with(text("", &format!("#{}", revision.number)))
@@ -129,8 +133,8 @@ pub fn service(
         true if detail.is_some_and(is_in_doubt) => {
             cx.label("is-warning", texts::STILL_IN_ENDPOINTS)
         }
-        true => text("", cx.lang.in_endpoints()),
-        false => text("", cx.lang.out_of_endpoints()),
+        true => text("", traffic::IN_ENDPOINTS[cx.lang]),
+        false => text("", traffic::OUT_OF_ENDPOINTS[cx.lang]),
     };
     let mark = icon(if is_in { "check" } else { "forbid" });
     let membership = group("pod-card__endpoint").with(mark).with(words);
@@ -138,7 +142,10 @@ pub fn service(
     let counts = traffic.map(|PodTraffic { answered, failed, .. }| {
         group("pod-card__counts")
             .with((failed > 0).then(|| cx.label("is-bad", texts::failed(&count(failed)))))
-            .with(text("pod-card__answered", &cx.lang.pod_answered(&count(answered))))
+            .with(text(
+                "pod-card__answered",
+                &traffic::pod_answered(&count(answered)).plain(cx.lang),
+            ))
     });
     Some(group("pod-card__service").with(cx.part(Part::Endpoints, membership)).with(counts))
 }

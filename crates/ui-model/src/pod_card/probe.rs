@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use orrery_i18n::{Texts, pod_card as texts};
+use orrery_i18n::{Texts, pod_card as texts, stage};
 use orrery_view::focus::Part;
 use orrery_view::pod::PodView;
 use orrery_view::pod_detail::{
@@ -92,7 +92,7 @@ pub(super) fn results(cx: Context, probe: &ProbeDetail) -> Element {
     }
     // A full strip may have lost an earlier success.
     if early > 0 && probe.results.len() < PROBE_RESULTS {
-        strip.push(text("pod-note", cx.lang.power_starting()));
+        strip.push(text("pod-note", stage::POWER_STARTING[cx.lang]));
     }
     let all = probe.results.len();
     let passed = probe.results.iter().filter(|&&it| it).count();

@@ -5,7 +5,7 @@ use leptos::prelude::*;
 use super::MapState;
 use crate::derived::memo;
 use crate::text::t;
-use orrery_i18n::Lang;
+use orrery_i18n::overview;
 use orrery_ui_model::overview_paint::{LegendEntry, legend};
 
 #[component]
@@ -16,16 +16,16 @@ pub(super) fn Legend(map: MapState) -> impl IntoView {
         view! { <li><span class="swatch" data-shape=shape style=style></span>{text}</li> }
     };
     let hint = move || match map.overview().colored {
-        Some(_) => map.page.lang.get().cell_height_hint(),
-        None => map.page.lang.get().fullness_hint(),
+        Some(_) => overview::CELL_HEIGHT_HINT[map.page.lang.get()],
+        None => overview::FULLNESS_HINT[map.page.lang.get()],
     };
     view! {
         <div class="large__legend">
             <ul>{move || entries.get().into_iter().map(entry).collect_view()}</ul>
             <span class="large__hint">{hint}</span>
             <details class="large__stand-ins" hidden=move || !map.overview().has_stand_ins>
-                <summary>{t(Lang::stand_ins)}</summary>
-                {t(Lang::stand_ins_hint)}
+                <summary>{t(&overview::STAND_INS)}</summary>
+                {t(&overview::STAND_INS_HINT)}
             </details>
         </div>
     }

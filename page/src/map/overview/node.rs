@@ -14,7 +14,7 @@ use crate::map::table::worker_status;
 use crate::page::Page;
 use crate::pod_card::PodCard;
 use crate::text::t;
-use orrery_i18n::Lang;
+use orrery_i18n::chrome;
 use orrery_view::node::{bytes_of, cores_of};
 use orrery_view::pod::PodId;
 use orrery_view::pod_card::CardSize;
@@ -59,7 +59,7 @@ pub(super) fn NodeCard(map: MapState, name: SmolStr) -> impl IntoView {
                     id="node-actions"
                     class="icon-button"
                     aria-haspopup="menu"
-                    aria-label=move || page.lang.get().actions_of(&name.get_value())
+                    aria-label=move || chrome::actions_of(&name.get_value()).plain(page.lang.get())
                     on:click=open_menu
                 >
                     <Icon name="more"/>
@@ -67,7 +67,7 @@ pub(super) fn NodeCard(map: MapState, name: SmolStr) -> impl IntoView {
                 <button
                     type="button"
                     class="icon-button"
-                    aria-label=t(Lang::close)
+                    aria-label=t(&chrome::CLOSE)
                     on:click=move |_| close()
                 >
                     <Icon name="close"/>

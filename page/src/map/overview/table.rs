@@ -6,7 +6,7 @@ use super::MapState;
 use crate::derived::memo;
 use crate::text::t;
 use crate::widgets::Button;
-use orrery_i18n::Lang;
+use orrery_i18n::{Texts, chrome, overview};
 use orrery_ui_model::overview_table::{Table, TableRow};
 
 #[component]
@@ -38,7 +38,7 @@ pub(super) fn Tables(map: MapState) -> impl IntoView {
         let headers = table.with(|table| table.headers.clone()).into_iter();
         headers.map(|header| view! { <th scope="col">{header}</th> }).collect_view()
     };
-    let turn = move |to: fn(&Table) -> Option<usize>, label: fn(Lang) -> &'static str| {
+    let turn = move |to: fn(&Table) -> Option<usize>, label: &'static Texts| {
         view! {
             <Button
                 disabled=Signal::derive(move || table.with(to).is_none())
@@ -50,14 +50,14 @@ pub(super) fn Tables(map: MapState) -> impl IntoView {
     };
     view! {
         <div class="large__table">
-            <table aria-label=t(Lang::panel_stage)>
+            <table aria-label=t(&chrome::PANEL_STAGE)>
                 <thead><tr>{headers}</tr></thead>
                 <tbody>{move || table.get().rows.into_iter().map(row).collect_view()}</tbody>
             </table>
             <div class="large__pager" hidden=move || table.with(|table| table.range.is_empty())>
-                {turn(|table| table.previous, Lang::previous_rows)}
+                {turn(|table| table.previous, &overview::PREVIOUS_ROWS)}
                 <span role="status">{move || table.with(|table| table.range.clone())}</span>
-                {turn(|table| table.next, Lang::next_rows)}
+                {turn(|table| table.next, &overview::NEXT_ROWS)}
             </div>
         </div>
     }

@@ -7,7 +7,7 @@ use super::MapState;
 use crate::derived::memo;
 use crate::icons::Icon;
 use crate::text::t;
-use orrery_i18n::Lang;
+use orrery_i18n::overview;
 use orrery_view::format::grouped;
 use orrery_view::overview::{Coloring, MATCHES_MAX, Match};
 
@@ -16,7 +16,7 @@ pub(super) fn Toolbar(map: MapState) -> impl IntoView {
     let page = map.page;
     let size = move || {
         let totals = map.overview().totals();
-        page.lang.get().nodes_and_pods(totals.nodes, totals.pods_total())
+        overview::nodes_and_pods(totals.nodes, totals.pods_total()).text(page.lang.get())
     };
     let queued = move || match map.overview().pending_total() {
         0 => String::new(),
@@ -36,7 +36,7 @@ pub(super) fn Toolbar(map: MapState) -> impl IntoView {
                 on:click=zoom_out
             >
                 <Icon name="left"/>
-                {t(Lang::all_zones)}
+                {t(&overview::ALL_ZONES)}
             </button>
             <strong class="large__size">{size}<span class="large__queued">{queued}</span></strong>
             <ColorSelect map=map/>
@@ -48,7 +48,7 @@ pub(super) fn Toolbar(map: MapState) -> impl IntoView {
                 aria-pressed=move || map.is_grouped.get().to_string()
                 on:click=move |_| map.is_grouped.update(|on| *on = !*on)
             >
-                {t(Lang::group_by_state)}
+                {t(&overview::GROUP_BY_STATE)}
             </button>
             <Search map=map/>
         </div>
@@ -68,7 +68,7 @@ fn ColorSelect(map: MapState) -> impl IntoView {
     let has_more = memo(move || map.overview().has_more_workloads);
     let options = move || {
         let (ids, chosen) = choices.get();
-        let fullness = (map.page.lang.get().fullness().to_owned(), chosen.is_none());
+        let fullness = (overview::FULLNESS[map.page.lang.get()].to_owned(), chosen.is_none());
         let workloads = ids.iter().map(|id| (id.name.to_string(), Some(id) == chosen.as_ref()));
         let all = std::iter::once(fullness).chain(workloads).enumerate();
         let option = |(at, (name, is_chosen)): (usize, (String, bool))| {
@@ -83,10 +83,12 @@ fn ColorSelect(map: MapState) -> impl IntoView {
     };
     view! {
         <label class="large__color">
-            <span>{t(Lang::color_by)}</span>
+            <span>{t(&overview::COLOR_BY)}</span>
             <select id="map-color" on:change=choose>
                 {options}
-                <option disabled hidden=move || !has_more.get()>{t(Lang::more_workloads)}</option>
+                <option disabled hidden=move || !has_more.get()>
+                    {t(&overview::MORE_WORKLOADS)}
+                </option>
             </select>
         </label>
     }
@@ -113,9 +115,9 @@ fn Search(map: MapState) -> impl IntoView {
         _ => {}
     };
     let status = move || match matches.with(Vec::len) {
-        0 => page.lang.get().no_match(),
+        0 => overview::NO_MATCH[page.lang.get()],
         1..=MATCHES_MAX => "",
-        _ => page.lang.get().more_matches(),
+        _ => overview::MORE_MATCHES[page.lang.get()],
     };
     let result = move |found: Match| {
         let name = found.id.name.to_string();
@@ -129,8 +131,8 @@ fn Search(map: MapState) -> impl IntoView {
                 autocomplete="off"
                 autocapitalize="off"
                 spellcheck="false"
-                placeholder=t(Lang::find_node_or_pod)
-                aria-label=t(Lang::find_node_or_pod)
+                placeholder=t(&overview::FIND_NODE_OR_POD)
+                aria-label=t(&overview::FIND_NODE_OR_POD)
                 prop:value=move || map.search.get().to_string()
                 on:input=move |event| map.search.set(event_target_value(&event).into())
                 on:keydown=on_key

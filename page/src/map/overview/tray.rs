@@ -6,7 +6,7 @@ use super::MapState;
 use crate::derived::memo;
 use crate::icons::Icon;
 use crate::text::{StateIcon, t};
-use orrery_i18n::Lang;
+use orrery_i18n::{overview, stage};
 use orrery_ui_model::component_status::{PartStatus, Tone};
 use orrery_view::format::grouped;
 use orrery_view::overview::PendingPods;
@@ -20,7 +20,7 @@ pub(super) fn Tray(map: MapState) -> impl IntoView {
     let total = move || map.overview().pending_total();
     let reason = move |pods: PendingPods| {
         let text = match pods.reason.as_str() {
-            "" => page.lang.get().in_scheduling_queue().to_owned(),
+            "" => overview::IN_SCHEDULING_QUEUE[page.lang.get()].to_owned(),
             reason => reason.to_owned(),
         };
         view! {
@@ -31,18 +31,18 @@ pub(super) fn Tray(map: MapState) -> impl IntoView {
                 on:click=move |_| page.select(pods.example.clone().into())
             >
                 {(pods.count < total()).then(|| view! {
-                    <strong>{page.lang.get().pods_grouped(pods.count)}</strong>": "
+                    <strong>{overview::pods_grouped(pods.count).text(page.lang.get())}</strong>": "
                 })}
                 {text.clone()}
             </button>
         }
     };
     let summary = move || match total() {
-        0 => view! { <Icon name="check"/>{t(Lang::unscheduled_none)} }.into_any(),
+        0 => view! { <Icon name="check"/>{t(&stage::UNSCHEDULED_NONE)} }.into_any(),
         total => view! {
             <StateIcon state=PodDisplayState::Waiting/>
             <strong class="tray__count">{grouped(total)}</strong>
-            {t(Lang::pods_pending)}
+            {t(&overview::PODS_PENDING)}
         }
         .into_any(),
     };
@@ -52,7 +52,7 @@ pub(super) fn Tray(map: MapState) -> impl IntoView {
             <section
                 class="tray"
                 class:tray--stuck=move || map.overview().has_unschedulable()
-                aria-label=t(Lang::unscheduled)
+                aria-label=t(&stage::UNSCHEDULED)
             >
                 <span class="tray__summary">{summary}</span>
                 {move || pending.get().into_iter().map(reason).collect_view()}
@@ -100,8 +100,8 @@ fn ControlPlane(map: MapState) -> impl IntoView {
         }
     };
     view! {
-        <section class="large__masters" aria-label=t(Lang::control_plane)>
-            <strong>{t(Lang::control_plane)}</strong>
+        <section class="large__masters" aria-label=t(&stage::CONTROL_PLANE)>
+            <strong>{t(&stage::CONTROL_PLANE)}</strong>
             <div>{move || parts.get().into_iter().map(mark).collect_view()}</div>
         </section>
     }

@@ -12,7 +12,7 @@ use crate::dom;
 use crate::keys::{LocalAction, press};
 use crate::store::set_if_changed;
 use crate::text::{StateIcon, t};
-use orrery_i18n::Lang;
+use orrery_i18n::overview;
 use orrery_ui_model::keys::Area;
 use orrery_ui_model::overview_paint::{Palette, ZoneDrawing};
 use orrery_view::overview::grid::{Grid, Placement};
@@ -112,9 +112,10 @@ pub(super) fn ZoneBlock(
     let placement = memo(move || zone.with(|zone| grid.get().place(zone, map.is_grouped.get())));
     let block = Block { map, zone, grid, placement, cursor: RwSignal::new(None) };
     let totals = memo(move || zone.with(Zone::totals));
-    let title = move || zone.with(|zone| page.lang.get().zone_name(&zone.name).to_owned());
-    let flag = memo(move || page.lang.get().zone_flag(&totals.get()));
-    let load = move || page.lang.get().zone_load(&totals.get());
+    let title =
+        move || zone.with(|zone| overview::zone_name(&zone.name, page.lang.get()).to_owned());
+    let flag = memo(move || overview::zone_flag(&totals.get(), page.lang.get()));
+    let load = move || overview::zone_load(&totals.get(), page.lang.get());
     let label = Signal::derive(move || format!("{}: {}, {}", title(), flag.get().1, load()));
     view! {
         <section class="zone" data-state=move || flag.get().0.slug()>
@@ -175,7 +176,7 @@ fn Cells(block: Block, palette: Memo<Palette>, label: Signal<String>) -> impl In
         zone.with(|zone| zone.cells.iter().position(|cell| cell.name == name))
     };
     let tip_style = move || element.get().and_then(|it| block.tip_style(&it)).unwrap_or_default();
-    let tip = move || block.cell().map(|cell| page.lang.get().cell_sentence(&cell));
+    let tip = move || block.cell().map(|cell| overview::cell_sentence(&cell, page.lang.get()));
     view! {
         <div class="zone__cells">
             <canvas
@@ -185,7 +186,7 @@ fn Cells(block: Block, palette: Memo<Palette>, label: Signal<String>) -> impl In
                 tabindex="0"
                 role="application"
                 aria-label=label
-                aria-description=t(Lang::cell_keys)
+                aria-description=t(&overview::CELL_KEYS)
                 on:mousemove=move |event| block.point_at(&event)
                 on:mouseleave=move |_| cursor.set(None)
                 on:blur=move |_| _ = cursor.try_set(None)

@@ -1,7 +1,7 @@
 //! Tests that each fault is the root of the cause chains of what it affects, and of nothing else.
 
 use orrery_cluster::{Payload, Session};
-use orrery_i18n::Lang;
+use orrery_i18n::{Lang, story};
 use orrery_machines::drills::DRILLS;
 use orrery_scenario::ScriptRunner;
 use orrery_view::pod::PodView;
@@ -57,7 +57,10 @@ impl Inspected {
     fn chain(&self, id: &ObjectId) -> Vec<String> {
         let Self { session, pictures, history } = self;
         let view = object::view(InspectContext { session, pictures, history }, id);
-        view.causes.iter().map(|step| plain(&Lang::En.event(step.event().unwrap()))).collect()
+        view.causes
+            .iter()
+            .map(|step| plain(&story::event(step.event().unwrap(), Lang::En)))
+            .collect()
     }
 
     /// Asserts that an object's chain starts with `root` and mentions none of `others`.

@@ -2,7 +2,7 @@
 
 use super::*;
 use orrery_cluster::Config;
-use orrery_i18n::Lang;
+use orrery_i18n::{Lang, story};
 use orrery_sim::Duration;
 use orrery_view::story::plain;
 
@@ -33,7 +33,7 @@ fn trace_of(line: usize, lines: &[(&str, u64)]) -> WalkthroughView {
 
 /// Returns the English captions of the steps, one per line.
 fn captions(trace: &WalkthroughView) -> String {
-    let captions = |step: &Step| plain(&Lang::En.step(&step.content));
+    let captions = |step: &Step| plain(&story::step(&step.content, Lang::En));
     trace.steps.iter().map(captions).collect::<Vec<_>>().join("\n")
 }
 
@@ -67,7 +67,10 @@ The API server on master-1 rejects it";
     assert_eq!(captions(&trace), expected);
     let last = trace.steps.last().unwrap();
     assert!(last.is_failure() && !trace.is_ongoing);
-    assert_eq!(plain(&Lang::Ko.step_note(&last.content)), "namespaces \"nowhere\" not found");
+    assert_eq!(
+        plain(&story::step_note(&last.content, Lang::Ko)),
+        "namespaces \"nowhere\" not found"
+    );
 }
 
 #[test]
@@ -122,7 +125,7 @@ fn traces_the_hops_of_a_pod_request() {
     );
     let last = lost.steps.last().expect("it has steps");
     assert_eq!(
-        plain(&Lang::Ko.step(&last.content)),
+        plain(&story::step(&last.content, Lang::Ko)),
         "요청 실패: 네임스페이스 default에 서비스 wbe가 없습니다"
     );
 }

@@ -8,7 +8,7 @@ use orrery_api::Object;
 use orrery_diagnosis::outlook::{Outlook, Shortcut};
 use orrery_diagnosis::{self as diagnosis, Context, Diagnosis, LabelComparison, LabelRow};
 use orrery_diagnosis::{ImageEdit, ObjectRef, Remedy, Severity};
-use orrery_i18n::diagnosis as texts;
+use orrery_i18n::{dashboards, diagnosis as texts, story};
 use orrery_ui_model::intent::Intent;
 use orrery_ui_model::panel::{Block, ButtonAction, Cell, Headline};
 use orrery_ui_model::shells::ShellInput;
@@ -137,7 +137,10 @@ fn full(ctx: Context<'_>, object: &Object, found: Diagnosis) -> Vec<Block> {
     let mut buttons: Vec<_> = remedies.into_iter().map(button).collect();
     if let Some(origin) = origin.filter(|origin| *origin != ObjectRef::of(object)) {
         let origin = id_of_ref(&origin);
-        buttons.push(select(ctx.format(texts::open(ctx.lang.kind_name(&origin.kind))), origin));
+        buttons.push(select(
+            ctx.format(texts::open(story::kind_name(&origin.kind, ctx.lang))),
+            origin,
+        ));
     }
     let head = Headline {
         state: Some(icon(state)),
@@ -148,7 +151,7 @@ fn full(ctx: Context<'_>, object: &Object, found: Diagnosis) -> Vec<Block> {
     };
     let mut blocks = vec![Block::Headline(head)];
     blocks.extend(near_matches.into_iter().map(|comparison| table(ctx, comparison)));
-    blocks.extend(is_fault.then(|| Block::title(ctx.lang.advice_title(), "")));
+    blocks.extend(is_fault.then(|| Block::title(dashboards::ADVICE_TITLE[ctx.lang], "")));
     blocks.push(Block::Headline(Headline { text: fix, buttons, ..Headline::default() }));
     blocks
 }

@@ -20,7 +20,7 @@ use orrery_cluster::{
 };
 use orrery_etcd::raft::{RawNode, Role};
 use orrery_etcd::{self as etcd, Proposal};
-use orrery_i18n::{Message, in_each, raft_steps as texts};
+use orrery_i18n::{Message, in_each, raft_steps as texts, story};
 use orrery_view::Bilingual;
 use orrery_view::story::{ActivityEvent, WriteStage};
 
@@ -163,7 +163,7 @@ fn lost(cluster: &Cluster, message: &Summary) -> RaftStep {
     let template = if is_down { texts::lost_to_stopped } else { texts::lost };
     let label = label(&message.said);
     let text = in_each(|lang| {
-        let kind = lang.spell_out_raft_label(&label).unwrap_or_else(|| label.to_string());
+        let kind = story::spell_out_raft_label(&label, lang).unwrap_or_else(|| label.to_string());
         template(to, from, &kind).brief(lang).into()
     });
     RaftStep { stage: None, is_idle: false, text }
