@@ -2,8 +2,8 @@
 //! deprecated aliases. None of it is documented, so a new item of an internal crate promises
 //! nothing.
 //!
-//! A deprecated method cannot be defined outside its type's crate, so those stay beside their
-//! replacements. `docs/reference/upgrading.md` lists both kinds.
+//! A deprecated method cannot be defined outside its type's crate, so each crate keeps those in its
+//! module `released`. `docs/reference/upgrading.md` lists both kinds.
 
 pub(crate) mod api;
 pub mod apiserver;

@@ -33,10 +33,4 @@ impl ControlHandle {
             _ => Err("only machine, process and network directives are supported here".to_owned()),
         }
     }
-
-    #[doc(hidden)]
-    #[deprecated(note = "renamed to `execute`")]
-    pub fn give(&self, line: &str) -> Result<(), String> {
-        self.execute(line)
-    }
 }

@@ -151,12 +151,6 @@ impl Server {
         self.control.clone()
     }
 
-    #[doc(hidden)]
-    #[deprecated(note = "renamed to `control`")]
-    pub fn hands(&self) -> ControlHandle {
-        self.control()
-    }
-
     /// Runs the simulation and serves requests until `stop` is set.
     pub fn run(mut self, stop: &AtomicBool) {
         self.bridge.run(stop);

@@ -69,12 +69,6 @@ impl Token {
         (!id.is_empty() && !secret.is_empty()).then_some(Self { id, secret })
     }
 
-    #[doc(hidden)]
-    #[deprecated(note = "renamed to `from_secret`")]
-    pub fn kept(secret: &Value) -> Option<Self> {
-        Self::from_secret(secret)
-    }
-
     /// Returns the YAML manifest of the token's Secret.
     pub fn manifest(&self, terms: &Terms) -> String {
         let mut data = vec![("auth-extra-groups", terms.groups.join(","))];
@@ -118,12 +112,6 @@ impl Terms {
             usages: usages.map(str::to_owned).collect(),
             groups: groups.split(',').filter(|it| !it.is_empty()).map(str::to_owned).collect(),
         }
-    }
-
-    #[doc(hidden)]
-    #[deprecated(note = "renamed to `from_secret`")]
-    pub fn kept(secret: &Value) -> Self {
-        Self::from_secret(secret)
     }
 
     /// Returns whether the token allows `usage` and has not expired at `now`.

@@ -99,12 +99,6 @@ impl Clock {
         }
     }
 
-    #[doc(hidden)]
-    #[deprecated(note = "renamed to `convert_to_simulated`")]
-    pub fn hear(&self, ty: &Type, value: &mut Value, stored: &Value) {
-        self.convert_to_simulated(ty, value, stored)
-    }
-
     fn convert_to_client(&self, ty: &Type, value: &mut Value) {
         convert_fields(ty, value, &Value::Null, &|micros, _, _| self.client_micros(micros));
     }

@@ -8,6 +8,7 @@ pub mod flags;
 pub mod printers;
 mod process;
 pub mod record;
+mod released;
 pub mod screen;
 pub mod text;
 

@@ -115,12 +115,6 @@ impl Text {
         all
     }
 
-    #[doc(hidden)]
-    #[deprecated(note = "renamed to `from_lines`")]
-    pub fn of_lines<'a>(lines: impl IntoIterator<Item = &'a Self>) -> Self {
-        Self::from_lines(lines)
-    }
-
     /// Returns a substring with the links that lie entirely within it.
     pub fn slice(&self, range: Range<usize>) -> Self {
         let (start, end) = (range.start as u32, range.end as u32);

@@ -72,12 +72,6 @@ impl<T: Clone> Client<T> {
         Self { lost: Some(Vec::new()), ..self }
     }
 
-    #[doc(hidden)]
-    #[deprecated(note = "renamed to `with_resend`")]
-    pub fn keeping(self) -> Self {
-        self.with_resend()
-    }
-
     /// Returns the request number space that `message` belongs to.
     pub fn space_of(message: &ToClient) -> u8 {
         let (ToClient::Response(id, _)
@@ -233,17 +227,6 @@ impl<T: Clone> Client<T> {
         if let Some((&id, _)) = self.open.iter().find(|(_, open)| predicate(&open.token)) {
             out.send(self.server, ToServer::Input(id, text.into()).into());
         }
-    }
-
-    #[doc(hidden)]
-    #[deprecated(note = "renamed to `send_stdin`")]
-    pub fn say<M: From<ToServer>, Tm, R>(
-        &self,
-        out: &mut Outbox<M, Tm, R>,
-        predicate: impl Fn(&T) -> bool,
-        text: &str,
-    ) {
-        self.send_stdin(out, predicate, text)
     }
 
     /// Returns the number of open requests and watches.

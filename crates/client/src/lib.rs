@@ -12,6 +12,7 @@ mod informer;
 mod limiter;
 mod queue;
 mod recorder;
+mod released;
 
 pub use connection::{Client, Identity, Inbound};
 pub use election::{Election, Elector, ElectorStep};

@@ -158,12 +158,6 @@ impl Cluster {
         })
     }
 
-    #[doc(hidden)]
-    #[deprecated(note = "renamed to `member_fault_fixes`")]
-    pub fn troubled(&self) -> impl Iterator<Item = (HostId, MemberAction)> {
-        self.member_fault_fixes()
-    }
-
     /// Returns whether a component is a paused etcd member.
     #[doc(hidden)]
     pub fn is_paused(&self, component: Component) -> bool {

@@ -41,6 +41,7 @@ mod pod_kubectl;
 pub mod portable;
 mod process;
 mod record;
+mod released;
 mod run;
 mod services;
 mod session;
@@ -153,12 +154,6 @@ impl Cluster {
     /// Returns the hosts and their roles.
     pub fn topology(&self) -> &Topology {
         &self.topology
-    }
-
-    #[doc(hidden)]
-    #[deprecated(note = "renamed to `topology`")]
-    pub fn places(&self) -> &Topology {
-        self.topology()
     }
 
     /// Returns the current simulated time.

@@ -216,16 +216,6 @@ impl Cluster {
         self.with_machine_context(("/", None), host, inspect)
     }
 
-    #[doc(hidden)]
-    #[deprecated(note = "renamed to `inspect_machine`")]
-    pub fn look_into<T>(
-        &self,
-        host: HostId,
-        inspect: impl FnOnce(&MachineContext<'_>) -> T,
-    ) -> Option<T> {
-        self.inspect_machine(host, inspect)
-    }
-
     /// Does the same as `inspect_machine`, for a tool with a working directory and stdin. The
     /// workstation is a machine without services.
     fn with_machine_context<T>(

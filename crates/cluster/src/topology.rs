@@ -166,12 +166,6 @@ impl Topology {
         HostId(self.names.len() as u16 - 1)
     }
 
-    #[doc(hidden)]
-    #[deprecated(note = "renamed to `user_host`")]
-    pub fn person(&self) -> HostId {
-        self.user_host()
-    }
-
     pub fn is_master(&self, host: HostId) -> bool {
         host.0 < self.masters.into()
     }

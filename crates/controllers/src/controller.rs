@@ -136,12 +136,6 @@ impl Replies {
     pub fn first_error(&self, is_failure: impl Fn(&Status) -> bool) -> Option<&Status> {
         self.iter().filter_map(Result::err).find(|status| is_failure(status))
     }
-
-    #[doc(hidden)]
-    #[deprecated(note = "renamed to `first_error`")]
-    pub fn refusal(&self, is_failure: impl Fn(&Status) -> bool) -> Option<&Status> {
-        self.first_error(is_failure)
-    }
 }
 
 /// A handle to a controller's work queue, passed to its informer event handlers.
@@ -221,17 +215,6 @@ impl<'a, K> Ctx<'a, K> {
         message: Str,
     ) {
         self.emitted.push(Emitted::Event(EventSpec { object, is_warning, reason, message }));
-    }
-
-    #[doc(hidden)]
-    #[deprecated(note = "renamed to `emit_event`")]
-    pub fn tell(
-        &mut self,
-        object: ObjectReference,
-        (is_warning, reason): (bool, &'static str),
-        message: Str,
-    ) {
-        self.emit_event(object, (is_warning, reason), message)
     }
 
     /// Logs `message` with named numeric values.

@@ -42,6 +42,7 @@ mod node_ttl;
 mod persistentvolume;
 mod pod_owners;
 mod podgc;
+mod released;
 mod replicaset;
 mod resourcequota;
 mod root_ca;

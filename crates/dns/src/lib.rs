@@ -12,6 +12,7 @@ mod corefile;
 mod hosts;
 mod kubernetes;
 mod message;
+mod released;
 mod resolver;
 mod rewrite;
 mod server;

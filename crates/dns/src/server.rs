@@ -136,12 +136,6 @@ impl Server {
         self.serve(question, &mut exchange)
     }
 
-    #[doc(hidden)]
-    #[deprecated(note = "renamed to `resolve`")]
-    pub fn answer(&self, question: &Question, view: View) -> DnsResponse {
-        self.resolve(question, view)
-    }
-
     /// Responds to a query.
     pub fn serve(&self, question: &Question, exchange: &mut Exchange) -> DnsResponse {
         Chain { server: self, exchange, lookups: 0, is_forwarded: false }.run(question)

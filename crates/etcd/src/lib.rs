@@ -13,6 +13,7 @@ mod member;
 mod membership;
 pub mod mvcc;
 mod record;
+mod released;
 pub mod rpc;
 mod snapshot;
 mod tuning;

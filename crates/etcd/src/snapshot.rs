@@ -60,12 +60,6 @@ impl<V: StoredValue> Backup<V> {
         Self { state, ..self.clone() }
     }
 
-    #[doc(hidden)]
-    #[deprecated(note = "renamed to `corrupted`")]
-    pub fn altered(&self) -> Self {
-        self.corrupted()
-    }
-
     pub fn status(&self) -> BackupStatus {
         let store = &self.state.store;
         let live = store.range(&KeyRange::prefix(""), store.compacted().max(1), 1);

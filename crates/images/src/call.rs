@@ -194,12 +194,6 @@ impl View<'_> {
         self.calls.loads.insert(process, load);
     }
 
-    #[doc(hidden)]
-    #[deprecated(note = "renamed to `send_load_requests`")]
-    pub fn ask_more(&mut self, process: u32, count: u32) {
-        self.send_load_requests(process, count)
-    }
-
     /// Serves a request to the pod's own address `ip`. Fails with the ID of the pending reply if
     /// the server forwards the request.
     pub(super) fn serve_locally(

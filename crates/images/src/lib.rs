@@ -47,6 +47,7 @@ mod processes;
 pub mod profile;
 pub mod proxies;
 mod reference;
+mod released;
 mod requests;
 mod servers;
 mod shutdown;

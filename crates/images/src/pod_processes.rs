@@ -384,12 +384,6 @@ impl PodProcesses {
         }
     }
 
-    #[doc(hidden)]
-    #[deprecated(note = "renamed to `kill_container`")]
-    pub fn cut(&mut self, name: &str) {
-        self.kill_container(name)
-    }
-
     /// Returns whether a container's main process is still running.
     pub fn is_running(&self, name: &str) -> bool {
         self.process_of(name, 0).is_some_and(|id| self.machine.is_alive(id))
@@ -431,12 +425,6 @@ impl PodProcesses {
     pub fn any_view<'a>(&'a mut self, disks: &'a mut Disks) -> Option<View<'a>> {
         let index = self.containers.iter().position(Option::is_some)?;
         Some(self.view(Attachment { env_id: index as u16, channel: 0 }, disks).0)
-    }
-
-    #[doc(hidden)]
-    #[deprecated(note = "renamed to `any_view`")]
-    pub fn look<'a>(&'a mut self, disks: &'a mut Disks) -> Option<View<'a>> {
-        self.any_view(disks)
     }
 }
 

@@ -93,12 +93,6 @@ impl View<'_> {
             .expect("the container has started")
     }
 
-    #[doc(hidden)]
-    #[deprecated(note = "renamed to `container`")]
-    pub fn room(&self) -> &ContainerInstance {
-        self.container()
-    }
-
     /// Writes to the stderr log of the named container, as its main process would.
     pub fn print_in(&mut self, name: &str, text: &str) {
         let mut containers = self.containers.iter_mut().flatten();
@@ -111,12 +105,6 @@ impl View<'_> {
         self.containers[usize::from(self.attachment.env_id)]
             .as_mut()
             .expect("the container has started")
-    }
-
-    #[doc(hidden)]
-    #[deprecated(note = "renamed to `container_mut`")]
-    pub fn room_mut(&mut self) -> &mut ContainerInstance {
-        self.container_mut()
     }
 
     /// Returns the innermost mount that contains `path`, and the path on its disk.

@@ -59,10 +59,4 @@ impl Kubelet {
         };
         events.into_iter().filter_map(with_pod).collect()
     }
-
-    #[doc(hidden)]
-    #[deprecated(note = "renamed to `take_container_events`")]
-    pub fn take_turns(&mut self) -> Vec<ContainerEvent<Object>> {
-        self.take_container_events()
-    }
 }

@@ -212,12 +212,6 @@ impl Kubelet {
         self.host.runtime.processes.has_process_requests()
     }
 
-    #[doc(hidden)]
-    #[deprecated(note = "renamed to `has_process_requests`")]
-    pub fn has_asked(&self) -> bool {
-        self.has_process_requests()
-    }
-
     /// Registers external processes that start as soon as their containers do.
     pub fn expect_processes(&mut self, names: &[&'static str]) {
         for name in names {
@@ -228,12 +222,6 @@ impl Kubelet {
     /// Takes the pending requests to start (`true`) or stop external processes.
     pub fn take_process_requests(&mut self) -> Vec<(Str, bool)> {
         self.host.runtime.processes.take_process_requests()
-    }
-
-    #[doc(hidden)]
-    #[deprecated(note = "renamed to `take_process_requests`")]
-    pub fn take_asked(&mut self) -> Vec<(Str, bool)> {
-        self.take_process_requests()
     }
 
     /// Simulates a power loss.

@@ -54,6 +54,7 @@ mod probe;
 mod probe_manager;
 mod probe_target;
 mod record;
+mod released;
 #[doc(hidden)]
 pub mod report;
 mod reset;

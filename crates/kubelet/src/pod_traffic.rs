@@ -188,12 +188,6 @@ impl Kubelet {
         }
     }
 
-    #[doc(hidden)]
-    #[deprecated(note = "renamed to `set_call_result`")]
-    pub fn hear(&mut self, number: u32, result: NetResult) {
-        self.set_call_result(number, result)
-    }
-
     /// Delivers the result of a call to its program.
     pub(super) fn on_call_result(&mut self, number: u32, out: &mut Out) {
         let Some(PendingCall { pod, call, result: Some(result) }) =

@@ -17,10 +17,4 @@ impl Kubelet {
         self.static_pods.clear();
         self.waiting_static_pods.clear();
     }
-
-    #[doc(hidden)]
-    #[deprecated(note = "renamed to `remove_all_pods`")]
-    pub fn empty(&mut self) {
-        self.remove_all_pods()
-    }
 }

@@ -7,6 +7,7 @@
 //! Invariant: a verdict depends only on the policies, the pods and the namespaces.
 
 mod policy;
+mod released;
 
 use std::fmt;
 use std::net::Ipv4Addr;
@@ -74,17 +75,6 @@ impl View<'_> {
         Policies::parse(self.policies).evaluate(self.namespaces, flow, (from, to), is_from_own_node)
     }
 
-    #[doc(hidden)]
-    #[deprecated(note = "renamed to `evaluate`")]
-    pub fn judge(
-        &self,
-        flow: Flow,
-        (from, to): (End, End),
-        is_from_own_node: bool,
-    ) -> Result<(), Refusal> {
-        self.evaluate(flow, (from, to), is_from_own_node)
-    }
-
     /// Returns the policies that isolate `pod` in the given direction.
     pub fn isolating_policies<'a>(
         &'a self,
@@ -93,16 +83,6 @@ impl View<'_> {
     ) -> impl Iterator<Item = &'a Object> + 'a {
         let all = self.policies.in_namespace(pod.namespace());
         all.filter(move |policy| way.is_isolated_by(policy) && selects(policy, pod))
-    }
-
-    #[doc(hidden)]
-    #[deprecated(note = "renamed to `isolating_policies`")]
-    pub fn closing<'a>(
-        &'a self,
-        way: Way,
-        pod: &'a Object,
-    ) -> impl Iterator<Item = &'a Object> + 'a {
-        self.isolating_policies(way, pod)
     }
 }
 

@@ -10,6 +10,7 @@
 mod flow;
 mod interface;
 mod packet;
+mod released;
 mod rule;
 
 use std::sync::Arc;
@@ -205,12 +206,6 @@ impl<P> Network<P> {
             Some(middle) => hop(from, middle) && hop(middle, to),
             None => hop(from, to),
         }
-    }
-
-    #[doc(hidden)]
-    #[deprecated(note = "renamed to `is_reachable`")]
-    pub fn is_open_way(&self, from: HostId, through: Option<HostId>, to: HostId) -> bool {
-        self.is_reachable(from, through, to)
     }
 
     /// Returns whether no rule cuts the link from `from` to `to`.

@@ -462,10 +462,4 @@ impl Agent {
             synced_services.iter().chain(synced_slices.iter()).map(|object| object.revision);
         (!is_same).then(|| revisions.max().unwrap_or(0))
     }
-
-    #[doc(hidden)]
-    #[deprecated(note = "renamed to `stale_revision`")]
-    pub fn is_behind_since(&self, services: &Collection, slices: &Collection) -> Option<u64> {
-        self.stale_revision(services, slices)
-    }
 }

@@ -18,6 +18,7 @@ mod kernel;
 mod names;
 pub mod nftables;
 mod node;
+mod released;
 mod service;
 
 pub use agent::{Agent, DELAY_ANNOTATION, DELAY_MAX, Input, Out, Record, Timer};

@@ -81,6 +81,7 @@ mod quorum;
 mod read_only;
 mod ready;
 mod reconfigure;
+mod released;
 mod replication;
 mod status;
 mod storage;

@@ -89,12 +89,6 @@ impl LessonStep {
         }
     }
 
-    #[doc(hidden)]
-    #[deprecated(note = "renamed to `push_line`")]
-    pub fn say(&mut self, line: &str) {
-        self.push_line(line)
-    }
-
     /// Adds a view or an object to display.
     pub fn add_shown(&mut self, token: Token<'_>) -> Result<(), ScriptError> {
         if orrery_manifest::nearest(token.text, VIEWS.into_iter()).is_some()
@@ -107,12 +101,6 @@ impl LessonStep {
         }
         self.show.push(token.text.to_owned());
         Ok(())
-    }
-
-    #[doc(hidden)]
-    #[deprecated(note = "renamed to `add_shown`")]
-    pub fn look_at(&mut self, token: Token<'_>) -> Result<(), ScriptError> {
-        self.add_shown(token)
     }
 }
 

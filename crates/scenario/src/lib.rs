@@ -69,6 +69,7 @@ pub mod network;
 mod normalise;
 mod parse;
 mod question;
+mod released;
 mod run;
 mod setup;
 mod task;

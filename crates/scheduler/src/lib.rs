@@ -39,6 +39,7 @@ pub mod pod;
 mod pod_counts;
 pub mod queue;
 mod record;
+mod released;
 pub mod resources;
 mod services;
 #[cfg(test)]
@@ -233,12 +234,6 @@ impl Scheduler {
     /// Returns how many times the process has exited after losing its Lease.
     pub fn incarnation(&self) -> u32 {
         self.incarnation
-    }
-
-    #[doc(hidden)]
-    #[deprecated(note = "renamed to `incarnation`")]
-    pub fn life(&self) -> u32 {
-        self.incarnation()
     }
 
     /// Returns whether this scheduler holds the Lease.

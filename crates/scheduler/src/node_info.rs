@@ -152,10 +152,6 @@ impl NodeInfo {
         [details.hostname, details.zone] = labels;
     }
 
-    #[doc(hidden)]
-    #[deprecated(note = "has no effect")]
-    pub fn warm(&self) {}
-
     pub fn node(&self) -> Option<&Typed<Node>> {
         self.details.node.as_ref()
     }

@@ -196,12 +196,6 @@ impl Queue {
         }
     }
 
-    #[doc(hidden)]
-    #[deprecated(note = "renamed to `set_in_flight_rejectors`")]
-    pub fn foresee(&mut self, rejectors: PluginSet) {
-        self.set_in_flight_rejectors(rejectors)
-    }
-
     /// Stops tracking the in-flight pod.
     pub fn done(&mut self) {
         self.in_flight = None;
@@ -359,12 +353,6 @@ impl Queue {
 impl Queued {
     pub fn sub_queue(&self) -> SubQueue {
         self.sub_queue
-    }
-
-    #[doc(hidden)]
-    #[deprecated(note = "renamed to `sub_queue`")]
-    pub fn place(&self) -> SubQueue {
-        self.sub_queue()
     }
 
     /// Returns the plugins that rejected the pod in its last attempt.

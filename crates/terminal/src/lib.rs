@@ -25,6 +25,7 @@ mod lines;
 mod message;
 mod packages;
 mod program;
+mod released;
 mod runs;
 mod sessions;
 mod shell_view;
@@ -198,13 +199,6 @@ impl Terminal {
     pub fn file(&self, name: &str) -> Option<&Str> {
         let (env_id, path) = self.world.find(name);
         self.world.files_at(env_id).get(&absolute_path(HOME, path))
-    }
-
-    /// Returns the text files below the home directory, by their relative paths.
-    #[deprecated(note = "use `Terminal::file`")]
-    pub fn files(&self) -> &Map<Str, Str> {
-        let files = || self.world.files.read_recursive(HOME).into_iter();
-        self.home_files.get_or_init(|| files().map(|(path, text)| (path.into(), text)).collect())
     }
 
     /// Returns whether a running command blocks the next line. A command that serves a port does

@@ -8,6 +8,7 @@
 //! retained after its segment is evicted may have less detail.
 
 mod record;
+mod released;
 mod run;
 mod segment;
 mod steps;
@@ -112,12 +113,6 @@ impl<P: Payload> Timeline<P> {
         }
     }
 
-    #[doc(hidden)]
-    #[deprecated(note = "renamed to `push_replayed`")]
-    pub fn push_again(&mut self, id: RecordId, record: Record<P>) {
-        self.push_replayed(id, record)
-    }
-
     /// Returns record `id`, unless it has been evicted.
     pub fn get(&self, id: RecordId) -> Option<&Record<P>> {
         self.recent.get(id).or_else(|| self.replayed.get(id)).or_else(|| {
@@ -129,12 +124,6 @@ impl<P: Payload> Timeline<P> {
     /// Returns the ID from which no record has been evicted.
     pub fn first_unevicted(&self) -> RecordId {
         self.recent.start()
-    }
-
-    #[doc(hidden)]
-    #[deprecated(note = "renamed to `first_unevicted`")]
-    pub fn first_whole(&self) -> RecordId {
-        self.first_unevicted()
     }
 
     /// Returns the first record at or after `position`, using the replayed records if they cover it
@@ -161,12 +150,6 @@ impl<P: Payload> Timeline<P> {
     /// [`Timeline::from`], the result does not depend on what has been replayed.
     pub fn retained_from(&self, from: RecordId) -> impl Iterator<Item = (RecordId, &Record<P>)> {
         self.kept_between(from, self.recent.start()).chain(self.recent.from(from))
-    }
-
-    #[doc(hidden)]
-    #[deprecated(note = "renamed to `retained_from`")]
-    pub fn lasting(&self, from: RecordId) -> impl Iterator<Item = (RecordId, &Record<P>)> {
-        self.retained_from(from)
     }
 
     /// Iterates backward over the available records, starting at `to` (inclusive).

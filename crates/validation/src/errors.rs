@@ -113,12 +113,6 @@ impl Errors {
         self.add("FieldValueInvalid", message, Str::new_static("<nil>"));
     }
 
-    #[doc(hidden)]
-    #[deprecated(note = "renamed to `invalid_without_path`")]
-    pub fn unplaced(&mut self, value: impl Shown, detail: &str) {
-        self.invalid_without_path(value, detail)
-    }
-
     /// Appends the errors of `other`.
     pub fn append(&mut self, mut other: Self) {
         self.causes.append(&mut other.causes);

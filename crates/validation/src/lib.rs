@@ -43,6 +43,7 @@ mod priorityclass;
 mod quantity;
 mod rbac;
 mod regexp;
+mod released;
 mod replicaset;
 mod replicationcontroller;
 mod resourcequota;

@@ -55,6 +55,7 @@ pub mod pod_card;
 pub mod pod_detail;
 pub mod progress;
 pub mod raft;
+mod released;
 pub mod review;
 pub mod rollout;
 pub mod sample;

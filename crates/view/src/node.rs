@@ -39,24 +39,12 @@ impl NodeCondition {
         }
     }
 
-    #[doc(hidden)]
-    #[deprecated(note = "renamed to `display_state`")]
-    pub const fn look(self) -> PodDisplayState {
-        self.display_state()
-    }
-
     /// Returns the status that `kubectl get nodes` prints.
     pub const fn label(self) -> &'static str {
         match self {
             Self::Ready => "Ready",
             Self::NotReady | Self::Unreachable => "NotReady",
         }
-    }
-
-    #[doc(hidden)]
-    #[deprecated(note = "renamed to `label`")]
-    pub const fn word(self) -> &'static str {
-        self.label()
     }
 }
 

@@ -160,12 +160,6 @@ impl PodView {
             _ => self.status.clone(),
         }
     }
-
-    #[doc(hidden)]
-    #[deprecated(note = "renamed to `short_status`")]
-    pub fn word(&self) -> SmolStr {
-        self.short_status()
-    }
 }
 
 /// Returns the list of reasons in the scheduler's message, without those for preemption.

@@ -119,12 +119,6 @@ impl Decoded {
         self.mistakes.iter().find(|error| error.fatal).or(self.mistakes.first())
     }
 
-    #[doc(hidden)]
-    #[deprecated(note = "renamed to `error`")]
-    pub fn mistake(&self) -> Option<&DecodeError> {
-        self.error()
-    }
-
     /// Returns the error for `fieldValidation=Strict` if there are unknown fields: `strict decoding
     /// error: unknown field "spec.replica", unknown field "spec.foo"`.
     pub fn strict(&self) -> Option<Str> {

@@ -49,12 +49,6 @@ impl<'a> Versions<'a> {
             .map_or(Str::new_static("autoscaling/v1"), |requested| requested.api_version().into())
     }
 
-    #[doc(hidden)]
-    #[deprecated(note = "renamed to `requested`")]
-    pub fn asked(self) -> Str {
-        self.requested()
-    }
-
     fn custom_version(self, version: &str) -> Option<&'a Value> {
         let spec = self.definition?.at("spec");
         let name = version.strip_prefix(spec.at("group").text())?.strip_prefix('/')?;
@@ -98,12 +92,6 @@ impl<'a> Versions<'a> {
             (Some(from), Some(to)) => convert::from_stored(to, convert::to_stored(from, object)),
             _ => object,
         }
-    }
-
-    #[doc(hidden)]
-    #[deprecated(note = "renamed to `convert`")]
-    pub fn shown(self, object: Value, version: &str) -> Value {
-        self.convert(object, version)
     }
 
     /// Removes from `set` the fields that a write to `subresource` cannot change.

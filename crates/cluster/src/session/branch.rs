@@ -106,12 +106,6 @@ impl Branch {
         })
     }
 
-    #[doc(hidden)]
-    #[deprecated(note = "renamed to `ancestry`")]
-    pub fn way(branches: &[Self], to: BranchId) -> impl Iterator<Item = (BranchId, Moment)> {
-        Self::ancestry(branches, to)
-    }
-
     /// Returns the furthest moment reached.
     pub fn head(&self) -> Moment {
         self.head
@@ -136,12 +130,6 @@ impl Branch {
     pub fn issued_by(&self, moment: Moment) -> usize {
         let by = (moment.time, moment.position);
         self.commands.iter().take_while(|issued| (issued.at.time, issued.at.position) <= by).count()
-    }
-
-    #[doc(hidden)]
-    #[deprecated(note = "renamed to `issued_by`")]
-    pub fn given_by(&self, moment: Moment) -> usize {
-        self.issued_by(moment)
     }
 
     /// Moves the head forward to `moment`, unless it is already further.

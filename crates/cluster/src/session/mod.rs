@@ -234,12 +234,6 @@ impl Session {
         self.seeking.map_or(Duration::ZERO, |target| target.moment.time.since(self.cluster.now()))
     }
 
-    #[doc(hidden)]
-    #[deprecated(note = "renamed to `seek_remaining`")]
-    pub fn seek_left(&self) -> Duration {
-        self.seek_remaining()
-    }
-
     /// Seeks synchronously to just before the event at `position` on the active branch.
     #[doc(hidden)]
     pub fn seek_position(&mut self, position: u64) {
@@ -273,12 +267,6 @@ impl Session {
             self.switch(branch);
         }
         self.begin_seek(Target { moment, applied: issued }, other_branch);
-    }
-
-    #[doc(hidden)]
-    #[deprecated(note = "renamed to `seek_exact`")]
-    pub fn stand(&mut self, branch: BranchId, moment: Moment, undone: usize) {
-        self.seek_exact(branch, moment, undone)
     }
 
     /// Returns all commands of the active branch, including inherited ones.

@@ -144,12 +144,6 @@ impl<V: StoredValue> Store<V> {
         written_then.map(event).collect()
     }
 
-    #[doc(hidden)]
-    #[deprecated(note = "renamed to `compacted_revision_events`")]
-    pub fn survivors(&self, range: &KeyRange) -> Vec<Arc<Event<V>>> {
-        self.compacted_revision_events(range)
-    }
-
     /// Corrupts one key's value without creating a revision, as a failing disk would. Returns
     /// `false` if the store is empty.
     pub fn corrupt(&mut self) -> bool {

@@ -130,12 +130,6 @@ impl<V> Op<V> {
         }
     }
 
-    #[doc(hidden)]
-    #[deprecated(note = "renamed to `put_key`")]
-    pub const fn written(&self) -> Option<&Key> {
-        self.put_key()
-    }
-
     /// Returns the lease that the operation attaches, or 0 for none.
     pub fn lease(&self) -> i64 {
         match self {
@@ -148,12 +142,6 @@ impl<V> Op<V> {
     /// Returns whether the operation puts the empty key, which is invalid.
     pub fn puts_empty_key(&self) -> bool {
         self.put_key().is_some_and(|key| key.is_empty())
-    }
-
-    #[doc(hidden)]
-    #[deprecated(note = "renamed to `puts_empty_key`")]
-    pub fn is_keyless(&self) -> bool {
-        self.puts_empty_key()
     }
 }
 
@@ -171,12 +159,6 @@ impl<V> Txn<V> {
     /// Returns whether either branch may grow the store.
     pub fn has_puts(&self) -> bool {
         self.success.iter().chain(&self.failure).any(|op| op.put_key().is_some())
-    }
-
-    #[doc(hidden)]
-    #[deprecated(note = "renamed to `has_puts`")]
-    pub fn adds(&self) -> bool {
-        self.has_puts()
     }
 
     /// Rejects too many operations and duplicate keys.

@@ -80,12 +80,6 @@ impl Error {
                 | Self::Unhealthy
         )
     }
-
-    #[doc(hidden)]
-    #[deprecated(note = "renamed to `is_transient`")]
-    pub fn is_passing(self) -> bool {
-        self.is_transient()
-    }
 }
 
 /// The reason a watch was canceled.

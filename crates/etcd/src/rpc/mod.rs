@@ -129,12 +129,6 @@ impl<V> Request<V> {
             _ => true,
         }
     }
-
-    #[doc(hidden)]
-    #[deprecated(note = "renamed to `is_safe_to_retry`")]
-    pub fn is_repeatable(&self) -> bool {
-        self.is_safe_to_retry()
-    }
 }
 
 /// A short string, such as a name or a URL.

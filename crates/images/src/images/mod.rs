@@ -87,12 +87,6 @@ impl ResolvedImage {
         files::os_release(self.base)
     }
 
-    #[doc(hidden)]
-    #[deprecated(note = "renamed to `dirs`")]
-    pub fn folders(&self) -> &'static [&'static str] {
-        self.dirs()
-    }
-
     /// Returns whether the image has a program. `is_main` marks the container's command, which an
     /// image with an unknown base layer always has.
     pub fn has(&self, name: &str, is_main: bool) -> bool {

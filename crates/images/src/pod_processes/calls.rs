@@ -125,10 +125,4 @@ impl PodProcesses {
         }
         self.run(disks);
     }
-
-    #[doc(hidden)]
-    #[deprecated(note = "renamed to `complete_call`")]
-    pub fn hear(&mut self, call: &Call, result: &NetResult, disks: &mut Disks) {
-        self.complete_call(call, result, disks)
-    }
 }

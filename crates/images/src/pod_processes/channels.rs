@@ -113,12 +113,6 @@ impl PodProcesses {
         self.output.extract_if(.., |chunk| chunk.channel == channel).collect()
     }
 
-    #[doc(hidden)]
-    #[deprecated(note = "renamed to `take_output`")]
-    pub fn take_told(&mut self, channel: u32) -> Vec<ExecOutput> {
-        self.take_output(channel)
-    }
-
     /// Returns whether a channel has buffered output or its process has exited.
     pub fn has_news(&self, channel: u32) -> bool {
         self.output.iter().any(|chunk| chunk.channel == channel) || self.end_of(channel).is_some()

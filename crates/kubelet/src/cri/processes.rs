@@ -115,21 +115,9 @@ impl Processes {
         std::mem::take(&mut self.requests)
     }
 
-    #[doc(hidden)]
-    #[deprecated(note = "renamed to `take_process_requests`")]
-    pub fn take_asked(&mut self) -> Vec<(Str, bool)> {
-        self.take_process_requests()
-    }
-
     /// Returns whether there are pending requests.
     pub fn has_process_requests(&self) -> bool {
         !self.requests.is_empty()
-    }
-
-    #[doc(hidden)]
-    #[deprecated(note = "renamed to `has_process_requests`")]
-    pub fn has_asked(&self) -> bool {
-        self.has_process_requests()
     }
 
     /// Stores the failure of one container attempt.

@@ -5,7 +5,6 @@
 //! Invariant: a container's exit is determined when it is started or signaled; [`Runtime::advance`]
 //! applies the exits that are due by a given time.
 
-mod deprecated;
 mod id;
 mod inside;
 mod network;
@@ -45,7 +44,7 @@ pub struct Runtime {
     pub disks: Disks,
     pods: Map<Uid, Arc<PodRuntime>>,
     network: PodIpAllocator,
-    network_ready_at: Option<Time>,
+    pub(crate) network_ready_at: Option<Time>,
     /// True if the Node has no `spec.podCIDR`.
     pub lacks_pod_cidr: bool,
     /// The time until which an installed pod network waits for the Node's first `spec.podCIDR`.

@@ -36,12 +36,6 @@ impl Table {
         (!text.is_empty()).then_some(text)
     }
 
-    #[doc(hidden)]
-    #[deprecated(note = "renamed to `list_rules`")]
-    pub fn written(&self, chain: Option<&str>) -> Option<String> {
-        self.list_rules(chain)
-    }
-
     fn references(&self, chain: &str) -> usize {
         let jumps_to_chain =
             |rule: &&Rule| matches!(&rule.target, Target::Chain(name) if name == chain);

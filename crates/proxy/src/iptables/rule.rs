@@ -112,21 +112,9 @@ impl Rule {
         Self { matches: vec![Match::Comment(comment.into())], target, ..Self::default() }
     }
 
-    #[doc(hidden)]
-    #[deprecated(note = "renamed to `commented`")]
-    pub fn saying(comment: impl Into<Str>, target: Target) -> Self {
-        Self::commented(comment, target)
-    }
-
     /// Creates a commented rule that jumps to `chain`.
     pub fn jump(comment: impl Into<Str>, chain: &str) -> Self {
         Self::commented(comment, Target::Chain(chain.into()))
-    }
-
-    #[doc(hidden)]
-    #[deprecated(note = "renamed to `jump`")]
-    pub fn going(comment: impl Into<Str>, chain: &str) -> Self {
-        Self::jump(comment, chain)
     }
 
     /// Restricts the rule to a source range.

@@ -61,12 +61,6 @@ impl Suite {
             Self::ConfChange => "confchange",
         }
     }
-
-    #[doc(hidden)]
-    #[deprecated(note = "renamed to `dir_name`")]
-    pub const fn folder(self) -> &'static str {
-        self.dir_name()
-    }
 }
 
 /// Runs the script `text` and reports the result under `name`.

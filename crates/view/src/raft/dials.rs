@@ -98,12 +98,6 @@ impl Cables {
             None
         }
     }
-
-    #[doc(hidden)]
-    #[deprecated(note = "renamed to `stability_warning`")]
-    pub fn unrest(&self, timing: Timing) -> Option<StabilityWarning> {
-        self.stability_warning(timing)
-    }
 }
 
 #[cfg(test)]

@@ -383,12 +383,6 @@ impl LogEdges {
             EntryState::Durable
         }
     }
-
-    #[doc(hidden)]
-    #[deprecated(note = "renamed to `entry_state`")]
-    pub const fn standing(self, index: u64) -> EntryState {
-        self.entry_state(index)
-    }
 }
 
 impl EntryState {

@@ -26,12 +26,6 @@ impl Runtime {
         }
     }
 
-    #[doc(hidden)]
-    #[deprecated(note = "renamed to `set_note`")]
-    pub fn leave(&mut self, pod: Uid, name: &str, note: Note) {
-        self.set_note(pod, name, note)
-    }
-
     /// Starts a container whose program is interpreted. Fails with the runtime's message if the
     /// program cannot be executed.
     pub fn start_inside(
@@ -107,17 +101,6 @@ impl Runtime {
             }
         }
         !others.is_empty()
-    }
-
-    #[doc(hidden)]
-    #[deprecated(note = "renamed to `with_interpreter`")]
-    pub fn within<T>(
-        &mut self,
-        pod: Uid,
-        now: Time,
-        act: impl FnOnce(&mut PodProcesses, &mut Disks) -> T,
-    ) -> Option<T> {
-        self.with_interpreter(pod, now, act)
     }
 
     /// Runs a command in a container, and returns its predicted outcome and exec channel. A command

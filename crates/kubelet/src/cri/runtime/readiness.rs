@@ -23,12 +23,6 @@ impl Runtime {
         }
     }
 
-    #[doc(hidden)]
-    #[deprecated(note = "renamed to `not_ready_reason`")]
-    pub fn trouble(&self, now: Time) -> Option<&'static str> {
-        self.not_ready_reason(now)
-    }
-
     /// Sets the time from which the pod network is ready, unless already set, and returns the
     /// effective time.
     pub fn set_up_network(&mut self, at: Time) -> Time {

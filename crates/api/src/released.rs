@@ -1,7 +1,57 @@
-//! Deprecated functions of earlier releases, unused in this workspace.
-//! See `docs/reference/upgrading.md`.
+//! Deprecated methods that only released programs call.
 
+use crate::Value;
+use crate::bootstrap::{Terms, Token};
+use crate::clock::Clock;
+use crate::decode::{DecodeError, Decoded};
+use crate::managed::Versions;
+use crate::schema::Type;
 use crate::{Cause, Reason, Status, Str, Uid, Version, quote};
+
+#[doc(hidden)]
+impl Token {
+    #[deprecated(note = "renamed to `from_secret`")]
+    pub fn kept(secret: &Value) -> Option<Self> {
+        Self::from_secret(secret)
+    }
+}
+
+#[doc(hidden)]
+impl Terms {
+    #[deprecated(note = "renamed to `from_secret`")]
+    pub fn kept(secret: &Value) -> Self {
+        Self::from_secret(secret)
+    }
+}
+
+#[doc(hidden)]
+impl Clock {
+    #[deprecated(note = "renamed to `convert_to_simulated`")]
+    pub fn hear(&self, ty: &Type, value: &mut Value, stored: &Value) {
+        self.convert_to_simulated(ty, value, stored)
+    }
+}
+
+#[doc(hidden)]
+impl Decoded {
+    #[deprecated(note = "renamed to `error`")]
+    pub fn mistake(&self) -> Option<&DecodeError> {
+        self.error()
+    }
+}
+
+#[doc(hidden)]
+impl<'a> Versions<'a> {
+    #[deprecated(note = "renamed to `requested`")]
+    pub fn asked(self) -> Str {
+        self.requested()
+    }
+
+    #[deprecated(note = "renamed to `convert`")]
+    pub fn shown(self, object: Value, version: &str) -> Value {
+        self.convert(object, version)
+    }
+}
 
 impl Uid {
     /// Parses a UUID such as `0f8fad5b-d9cb-469f-a165-70867728950e`.
