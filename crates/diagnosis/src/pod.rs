@@ -53,7 +53,9 @@ fn failed(ctx: Context<'_>, object: &Object, pod: &Pod) -> Option<Diagnosis> {
             let found = ctx.diagnosis(texts::evicted_memory(node));
             container::with_override(ctx, object, None, "memory", found)
         }
-        "Evicted" => ctx.diagnosis(texts::evicted_disk(node)).fix(ctx.lang.advice_full_disk()),
+        "Evicted" => ctx
+            .diagnosis(texts::evicted_disk(node))
+            .fix(orrery_i18n::dashboards::ADVICE_FULL_DISK[ctx.lang]),
         "DeadlineExceeded" => ctx.diagnosis(texts::deadline()),
         _ => ctx.diagnosis(texts::rejected(node, reason)),
     };
@@ -106,7 +108,7 @@ fn setup_fault(ctx: Context<'_>, object: &Object, pod: &Pod) -> Option<Diagnosis
             stand_ins::volume(ctx, object, volume, found)
         }
         "FailedAttachVolume" if message.contains("Multi-Attach") => {
-            ctx.diagnosis(texts::multi_attach(volume)).fix(ctx.lang.advice_attached())
+            ctx.diagnosis(texts::multi_attach(volume)).fix(orrery_i18n::dashboards::ADVICE_ATTACHED[ctx.lang])
         }
         "FailedMount" | "FailedAttachVolume" => {
             stand_ins::volume(ctx, object, volume, ctx.diagnosis(texts::mount(volume)))

@@ -52,6 +52,7 @@ pub mod profile;
 pub mod proxies;
 mod records;
 mod reference;
+mod released;
 mod requests;
 mod servers;
 mod shutdown;
