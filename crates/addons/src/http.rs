@@ -42,7 +42,7 @@ pub(crate) fn redirect(code: u16, rule: Str, to: String) -> HttpReply {
 pub(crate) fn not_simulated(rule: Str, options: &[String]) -> HttpReply {
     let body = format!("{rule}: {}\n", unsimulated::message(options));
     let verdict = RoutingVerdict::NotSimulated(rule, options.join(", ").into());
-    HttpReply::Respond(HttpResponse::new(501, "text/plain", body), verdict)
+    HttpReply::Respond(HttpResponse::new(501, "text/plain", body).declined(), verdict)
 }
 
 /// Returns a request's path with its query.

@@ -46,6 +46,8 @@ pub struct HttpResponse {
     pub streams: bool,
     /// The body, or its first part if it streams.
     pub body: Str,
+    /// True if it stands in for a response that is not simulated. No header shows this.
+    pub is_declined: bool,
 }
 
 impl HttpRequest {
@@ -105,7 +107,14 @@ impl HttpResponse {
             headers: Vec::new(),
             streams: false,
             body: body.into(),
+            is_declined: false,
         }
+    }
+
+    /// Marks the response as standing in for one that is not simulated.
+    #[must_use]
+    pub fn declined(self) -> Self {
+        Self { is_declined: true, ..self }
     }
 }
 

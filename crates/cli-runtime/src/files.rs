@@ -8,7 +8,7 @@
 use std::sync::Arc;
 
 use orrery_api::Str;
-use orrery_sim::{Map, Time};
+use orrery_sim::{Map, Time, declined};
 use orrery_userland::Files as _;
 use orrery_userland::files::{
     Entry, FileKind, FsError, VirtualFiles, absolute_path, check_limits, parent_dir,
@@ -27,9 +27,9 @@ const PROTECTED_DIRS: [&str; 4] = ["/etc", "/home", HOME, "/tmp"];
 
 /// Maximum total size of stored file contents, in bytes.
 const BYTES_MAX: u64 = 64 << 20;
-const DISK_FULL: FsError = FsError::Limit(
-    "No space left on device (simulation limit exceeded: more than 64 MiB of files)",
-);
+const DISK_FULL: FsError = FsError::Limit(declined!(
+    "No space left on device (simulation limit exceeded: more than 64 MiB of files)"
+));
 
 static EMPTY: Str = Str::new_static("");
 

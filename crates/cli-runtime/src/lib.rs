@@ -8,6 +8,7 @@ pub mod flags;
 pub mod printers;
 mod process;
 pub mod record;
+pub mod results;
 pub mod screen;
 pub mod text;
 

@@ -13,7 +13,7 @@ use orrery_kubectl::command::{self, ResolvedCommand};
 use orrery_kubectl::config::{KubeConfig, NamedEntry, loader};
 use orrery_kubectl::process::{Process, ProcessSpec};
 use orrery_kubectl::step::LocalListener;
-use orrery_sim::{Address, Duration, Time};
+use orrery_sim::{Address, Duration, Time, declined};
 use orrery_userland::Stream;
 use orrery_userland::files::Entry;
 use orrery_userland::net::{KubectlCommand, KubectlOutput, LocalPort};
@@ -143,8 +143,10 @@ impl PodKubectl {
         }
         match step.exec {
             Some(exec) if exec.host.is_none() => self.output.exec = exec.args.clone(),
-            Some(_) => self.fail("error: exec from a pod into etcd is not simulated"),
-            None if step.edits.is_some() => self.fail("error: an editor in a pod is not simulated"),
+            Some(_) => self.fail(declined!("error: exec from a pod into etcd is not simulated")),
+            None if step.edits.is_some() => {
+                self.fail(declined!("error: an editor in a pod is not simulated"))
+            }
             None => {}
         }
     }

@@ -1,6 +1,7 @@
 //! The terminal's commands that were refused, and the documents that they did not create.
 
-use orrery_api::{Object, Resource, Str, Value};
+use orrery_api::{Object, Resource, Status, Str, Value};
+use orrery_terminal::results::{Cause, Failure};
 use orrery_terminal::{Run, RunStart, RunState};
 
 use super::placeholders::Placeholders;
@@ -14,9 +15,6 @@ const REFUSALS_MAX: usize = 4;
 const DOCUMENTS_MAX: usize = 200;
 /// Seconds for which a running command is expected to create more objects.
 const CREATION_SECONDS: u64 = 10;
-/// The starts of the lines in which kubectl says why it failed.
-const ERROR_STARTS: [&str; 7] =
-    ["error", "Error", "The ", "Unable ", "resource mapping", "for: ", "* "];
 
 /// A command that failed to create objects.
 pub(crate) struct Refusal {
@@ -24,7 +22,7 @@ pub(crate) struct Refusal {
     pub line: String,
     /// The file that it applied, if that is all it did.
     pub file: Option<Str>,
-    pub errors: Vec<String>,
+    pub errors: Vec<Failure>,
     /// The file's documents that the cluster does not have, each with its namespace.
     pub absent: Vec<Value>,
 }
@@ -54,7 +52,13 @@ impl Manifests {
                     refusals.push(Refusal {
                         line: file.map_or_else(|| typed.to_owned(), apply_line),
                         file: text.and(file).map(Str::from),
-                        errors: errors_in(&terminal.output_of(run)),
+                        errors: run
+                            .results
+                            .failures()
+                            .iter()
+                            .take(DOCUMENTS_MAX)
+                            .cloned()
+                            .collect(),
                         absent,
                     });
                 }
@@ -138,33 +142,45 @@ fn supersedes(line: &str, file: &str) -> bool {
         && (creates_objects(line) || line.contains(" delete ") || line.contains(" replace "))
 }
 
-fn errors_in(output: &str) -> Vec<String> {
-    let is_error = |line: &&str| ERROR_STARTS.iter().any(|start| line.starts_with(start));
-    output.lines().filter(is_error).take(DOCUMENTS_MAX).map(str::to_owned).collect()
+fn status_of(error: &Failure) -> Option<&Status> {
+    if let Cause::Refused(status) = &error.cause { Some(status) } else { None }
+}
+
+fn missing_namespace(error: &Failure) -> Option<&str> {
+    let status = status_of(error).filter(|it| it.is_not_found() && it.kind == "namespaces")?;
+    Some(&status.name)
+}
+
+/// Returns the namespace and the name of a missing ServiceAccount, which the server's admission
+/// plugin gives only in its message.
+fn missing_account(error: &Failure) -> Option<(&str, &str)> {
+    let message = status_of(error)?.message.strip_suffix("\" not found")?;
+    message.rsplit_once(" service account ")?.1.split(':').next()?.split_once('/')
 }
 
 impl Refusal {
     /// Adds the Namespaces and ServiceAccounts that the errors name.
     pub(crate) fn add_missing(&self, missing: &mut Placeholders<'_>) {
-        for error in self.errors.iter().filter(|line| line.ends_with("\" not found")) {
-            let after = |part: &str, end: char| error.rsplit_once(part)?.1.split(end).next();
-            if let Some(name) = after(" namespaces \"", '"') {
+        for error in &self.errors {
+            if let Some(name) = missing_namespace(error) {
                 missing.add_empty(Resource::NAMESPACES, "", name);
             }
-            if let Some((namespace, name)) =
-                after(" service account ", ':').and_then(|it| it.split_once('/'))
-            {
+            if let Some((namespace, name)) = missing_account(error) {
                 missing.add_empty(Resource::SERVICEACCOUNTS, namespace, name);
             }
         }
     }
 
+    /// Returns the errors, one on each line.
+    pub(crate) fn evidence(&self) -> String {
+        self.errors.iter().map(|it| it.text.as_str()).collect::<Vec<_>>().join("\n")
+    }
+
     /// Returns whether every error is about a Namespace that exists by now.
     pub(crate) fn was_too_early(&self, ctx: Context<'_>) -> bool {
-        let exists = |error: &String| {
-            let missing =
-                error.strip_suffix("\" not found").and_then(|it| it.rsplit_once(" namespaces \""));
-            missing.is_some_and(|(_, name)| ctx.get(Resource::NAMESPACES, "", name).is_some())
+        let exists = |error: &Failure| {
+            missing_namespace(error)
+                .is_some_and(|it| ctx.get(Resource::NAMESPACES, "", it).is_some())
         };
         !self.absent.is_empty() && !self.errors.is_empty() && self.errors.iter().all(exists)
     }
@@ -174,9 +190,12 @@ impl Refusal {
         let mut notes = Vec::new();
         for document in self.absent.iter().filter(|it| is_third_party(it)) {
             let kind = document.at("kind").text();
-            let error = format!("no matches for kind \"{kind}\"");
-            if !has_definition(ctx, document) && self.errors.iter().any(|it| it.contains(&error)) {
-                self.errors.retain(|it| !it.contains(&error));
+            let is_about = |error: &Failure| match &error.cause {
+                Cause::UnknownKind { kind: unknown, .. } => unknown == kind,
+                _ => false,
+            };
+            if !has_definition(ctx, document) && self.errors.iter().any(is_about) {
+                self.errors.retain(|it| !is_about(it));
                 notes.push(ctx.format(texts::no_definition(kind)));
             }
         }

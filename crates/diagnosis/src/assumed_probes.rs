@@ -11,19 +11,25 @@ pub fn images(cluster: &Cluster, selects: &dyn Fn(&Object) -> bool) -> Vec<Strin
     let mut images: Vec<String> = Vec::new();
     let pods = cluster.collection(Resource::PODS).into_iter().flat_map(|all| all.iter());
     for object in pods.filter(|it| it.namespace() != "kube-system" && selects(it)) {
-        let Some(pod) = object.get::<Pod>() else { continue };
-        for container in pod.spec.containers.iter().filter(|it| has_http_probe(it)) {
-            let image = container.image.as_str();
-            if assumed::is_addon(image) || images.iter().any(|it| it == image) {
-                continue;
-            }
-            let behavior = Behavior::of(container, &pod.spec, object.meta(), cluster.profiles());
-            if behavior.is_assumed() && behavior.stated("status").is_none() {
-                images.push(image.to_owned());
+        for image in images_of(cluster, object) {
+            if !images.contains(&image) {
+                images.push(image);
             }
         }
     }
     images
+}
+
+/// Returns the images that have such a probe in a pod.
+pub(crate) fn images_of(cluster: &Cluster, object: &Object) -> Vec<String> {
+    let Some(pod) = object.get::<Pod>() else { return Vec::new() };
+    let is_assumed = |container: &&Container| {
+        let behavior = Behavior::of(container, &pod.spec, object.meta(), cluster.profiles());
+        behavior.is_assumed() && behavior.stated("status").is_none()
+    };
+    let probed = pod.spec.containers.iter().filter(|it| has_http_probe(it));
+    let own = probed.filter(|it| !assumed::is_addon(&it.image));
+    own.filter(is_assumed).map(|it| it.image.to_string()).collect()
 }
 
 fn has_http_probe(container: &Container) -> bool {

@@ -4,6 +4,7 @@
 
 use orrery_api::{Object, Resource, Value};
 use orrery_i18n::application as texts;
+use orrery_terminal::results::Failure;
 
 use super::applied::{self, Refusal};
 use super::placeholders::Placeholders;
@@ -105,7 +106,7 @@ impl Lacks {
 
     fn explain(&mut self, refusal: &mut Refusal, missing: &Placeholders<'_>) {
         let gateway_api = self.needs.iter().find(|it| it.examples == ["gateway-api"]);
-        let reason = |error: &String| {
+        let reason = |Failure { text: error, .. }: &Failure| {
             let of_api = gateway_api.filter(|_| error.contains(needs::GATEWAY_GROUP));
             missing.refusal(error).or_else(|| of_api?.faults.first().cloned())
         };

@@ -12,6 +12,13 @@ const WORKLOADS: [Resource; 2] = [Resource::DEPLOYMENTS, Resource::DAEMONSETS];
 
 /// Returns one note for each option of an object that is not simulated.
 pub fn notes(ctx: Context<'_>, object: &Object) -> Vec<String> {
+    let note =
+        |(program, option): &addons::Unsimulated| ctx.format(texts::not_simulated(option, program));
+    options(ctx, object).iter().take(NOTES_MAX).map(note).collect()
+}
+
+/// Returns the options of an object that are not simulated, each with the program that has it.
+pub(crate) fn options(ctx: Context<'_>, object: &Object) -> Vec<addons::Unsimulated> {
     let mut options = addons::unsimulated(object);
     let kind = object.resource().info().kind;
     options.extend(super::fields::unsimulated(object).into_iter().map(|field| (kind, field)));
@@ -29,7 +36,5 @@ pub fn notes(ctx: Context<'_>, object: &Object) -> Vec<String> {
         }
         _ => {}
     }
-    let note =
-        |(program, option): &addons::Unsimulated| ctx.format(texts::not_simulated(option, program));
-    options.iter().take(NOTES_MAX).map(note).collect()
+    options
 }

@@ -10,6 +10,7 @@ use super::{
 };
 use orrery_api::quote;
 use orrery_cli_runtime::flags::{self, FlagTables, Flags};
+use orrery_sim::format_declined;
 
 /// An etcdctl or etcdutl subcommand.
 #[derive(Debug)]
@@ -102,10 +103,12 @@ pub fn parse(start: &ProcessSpec) -> Result<Invocation, (String, i32)> {
     let second = typed.get(1).and_then(|typed| match_command(subcommands, typed));
     let path = second.map_or(first.to_owned(), |second| format!("{first} {second}"));
     let Some(command) = commands().find(|command| command.path == path) else {
-        let is_group = commands().any(|command| command.path.split(' ').next() == Some(first));
         let wants_help = args.iter().any(|arg| arg == "--help" || arg == "-h");
-        let help_text = help::render(program, first).filter(|_| is_group || wants_help);
-        if let Some(text) = help_text {
+        let words = [&[first], &typed[1..]].concat();
+        if let Some(command) = help::real_command(program, &words).filter(|_| !wants_help) {
+            return Err((format_declined!("{command} is not simulated"), exit::ERROR));
+        }
+        if let Some(text) = help::render(program, first) {
             // cobra reports an unknown flag before an unknown subcommand.
             let all: Vec<&flags::Flag> = options::GLOBALS.iter().collect();
             return match unknown_flag(args, &all) {

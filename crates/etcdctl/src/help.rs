@@ -78,6 +78,15 @@ impl<'a> HelpEntry<'a> {
     }
 }
 
+/// Returns the real program's command that `words` start with, unless they name only a group.
+pub(crate) fn real_command(program: &str, words: &[&str]) -> Option<&'static str> {
+    let all = HelpEntry::all();
+    let paths =
+        (1..=words.len().min(2)).map(|count| format!("{program} {}", words[..count].join(" ")));
+    let mut named = paths.filter_map(|path| all.iter().find(|entry| entry.path == path));
+    named.find(|entry| !all.iter().any(|other| other.is_below(entry.path))).map(|entry| entry.path)
+}
+
 /// Returns the help for `path` within `program`, or `None` if there is no such command.
 pub(crate) fn render(program: &str, path: &str) -> Option<String> {
     let all = HelpEntry::all();

@@ -5,7 +5,7 @@
 
 use orrery_api::{Str, parse_bool, parse_duration, quote};
 use orrery_sim::support::{Arity, Support, Table};
-use orrery_sim::{Duration, VecMap};
+use orrery_sim::{Duration, VecMap, format_declined};
 use orrery_userland::getopt::{Flags, Style};
 
 const SUPPORT: &str = include_str!("helm.support");
@@ -59,7 +59,7 @@ impl Invocation {
             }
             match table.get(word) {
                 Some(entry) if entry.support == Support::NotSimulated => {
-                    return Err(format!("{path} {} is not simulated", entry.name()));
+                    return Err(format_declined!("{path} {} is not simulated", entry.name()));
                 }
                 Some(_) if word == "help" => rest[at] = "--help",
                 Some(entry) => {
@@ -118,7 +118,10 @@ impl Invocation {
                 .is_some_and(|it| it.arity == Arity::Switch);
             let problem = match (name.as_str(), value.as_str()) {
                 ("server-side", "false") | ("wait", "legacy") => {
-                    return Err(format!("{}: --{name}={value} is not simulated", self.path));
+                    return Err(format_declined!(
+                        "{}: --{name}={value} is not simulated",
+                        self.path
+                    ));
                 }
                 ("wait", "" | "true" | "false" | "watcher" | "hookOnly")
                 | ("output", "table" | "json" | "yaml")

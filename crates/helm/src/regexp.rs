@@ -3,6 +3,7 @@
 //! Invariant: a pattern is only called invalid if Go rejects it too.
 
 use orrery_sim::budget::{Budget, Exceeded};
+use orrery_sim::format_declined;
 use regex_lite::{Regex, RegexBuilder};
 
 /// Parts of those errors of regex-lite whose causes are errors in Go too.
@@ -29,7 +30,9 @@ impl std::fmt::Display for Error {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match self {
             Self::Invalid(reason) => write!(f, "error parsing regexp: {reason}"),
-            Self::NotSimulated(it) => write!(f, "the regular expression `{it}` is not simulated"),
+            Self::NotSimulated(it) => {
+                write!(f, "{}", format_declined!("the regular expression `{it}` is not simulated"))
+            }
             Self::Limit(limit) => limit.fmt(f),
         }
     }

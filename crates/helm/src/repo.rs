@@ -10,6 +10,7 @@ use crate::{Flow, output, semver, values};
 use orrery_api::{Value, quote};
 use orrery_cli_runtime::files::{Files, HOME};
 use orrery_kubectl::step::Ctx;
+use orrery_sim::{declined, format_declined};
 
 const URL: &str = "https://charts.orrery.example";
 const REDIS: &str = include_str!("charts/redis.txt");
@@ -49,7 +50,7 @@ fn added(invocation: &Invocation, files: &Files) -> Result<Vec<Value>, String> {
 fn check_url(url: &str) -> Result<(), String> {
     match url.trim_end_matches('/') {
         URL => Ok(()),
-        _ => Err(format!(
+        _ => Err(format_declined!(
             "{url} is not simulated. The only chart repository is {URL}; to use another chart, \
              drop its folder on the page"
         )),
@@ -220,7 +221,10 @@ fn pull(plan: &mut Plan, files: &Files) -> Flow<String> {
     for reference in &invocation.args {
         let chart = fetch(reference, &invocation, files)?;
         if !invocation.is_on("untar") {
-            return Err("downloading a chart as an archive is not simulated; add --untar".into());
+            return Err(declined!(
+                "downloading a chart as an archive is not simulated; add --untar"
+            )
+            .into());
         }
         let name = reference.rsplit('/').next().unwrap_or_default();
         let dir = match [invocation.text("destination"), invocation.text("untardir")] {

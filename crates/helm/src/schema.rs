@@ -7,6 +7,7 @@ use crate::chart::Chart;
 use crate::{regexp, values};
 use orrery_api::Value;
 use orrery_sim::budget::{Budget, Exceeded};
+use orrery_sim::format_declined;
 
 const UNCHECKED: &str = "contains dependencies dependentRequired dependentSchemas format \
     multipleOf prefixItems unevaluatedProperties";
@@ -43,7 +44,7 @@ fn line(at: &str, problem: &str) -> String {
 
 impl Check<'_> {
     fn skip(&mut self, what: &str) {
-        let warning = format!("Warning: values.schema.json: {what} is not simulated\n");
+        let warning = format_declined!("Warning: values.schema.json: {what} is not simulated\n");
         self.log.extend((!self.log.contains(&warning)).then_some(warning));
         self.skipped += 1;
     }

@@ -9,6 +9,7 @@ use crate::strvals;
 use orrery_api::{Fields, Value};
 use orrery_kubectl::step::CommandEnv;
 use orrery_manifest as manifest;
+use orrery_sim::format_declined;
 
 pub(crate) fn empty() -> Value {
     Fields::new().into()
@@ -120,7 +121,9 @@ fn overlay(base: &mut Value, over: &Value) {
 pub(crate) fn of_flags(invocation: &Invocation, env: &CommandEnv) -> Result<Value, String> {
     let read = |name: &str| match name {
         "-" => Ok(env.stdin.clone().unwrap_or_default()),
-        _ if name.contains("://") => Err(format!("reading values from {name} is not simulated")),
+        _ if name.contains("://") => {
+            Err(format_declined!("reading values from {name} is not simulated"))
+        }
         _ => {
             let text = env.files.get(name).cloned();
             text.ok_or_else(|| format!("open {name}: no such file or directory"))

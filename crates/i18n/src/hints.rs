@@ -1,4 +1,4 @@
-//! The hints for a lab that was written for another cluster, and the labels of their buttons.
+//! The hints that follow a command, and the labels of their buttons.
 
 crate::texts! {
     PREFIX = "hint: ", "힌트: ";
@@ -42,4 +42,44 @@ crate::texts! {
     NO_INGRESS = "An Ingress needs a controller, and this cluster has no IngressClass.",
         "인그레스에는 컨트롤러가 필요한데, 이 클러스터에는 등록된 IngressClass가 없습니다.";
     ADD_INGRESS = "Install ingress-nginx", "ingress-nginx 설치";
+    ignored_fields(fields: &str, kind: &str, name: &str) =
+        "Orrery does not simulate {fields} of {kind} {name}. A real cluster may behave \
+         differently.",
+        "Orrery는 {kind} {name}의 {fields} 설정을 시뮬레이션하지 않습니다. 실제 클러스터에서는 \
+         다르게 동작할 수 있습니다.";
+    unknown_program_succeeds(container: &str, kind: &str, name: &str, image: &str) =
+        "The success of container {container} in {kind} {name} is assumed: Orrery did not run its \
+         program, and did not check that the image {image} exists. The pod annotation \
+         orrery.sim/exit-code sets the result.",
+        "{kind} {name}의 {container} 컨테이너는 성공한 것으로 가정했습니다. Orrery는 프로그램을 \
+         실행하지 않았고 {image} 이미지가 실제로 있는지도 확인하지 않았습니다. 결과는 파드의 \
+         orrery.sim/exit-code 어노테이션으로 지정할 수 있습니다.";
+    skipped_program_succeeds(container: &str, kind: &str, name: &str) =
+        "The success of container {container} in {kind} {name} is assumed: Orrery did not simulate \
+         everything that it runs. The pod annotation orrery.sim/exit-code sets the result.",
+        "{kind} {name}의 {container} 컨테이너는 성공한 것으로 가정했습니다. 컨테이너가 실행하는 \
+         내용 중에 Orrery가 시뮬레이션하지 않은 것이 있습니다. 결과는 파드의 orrery.sim/exit-code \
+         어노테이션으로 지정할 수 있습니다.";
+    assumed_readiness(kind: &str, name: &str, image: &str) =
+        "The readiness of {kind} {name} is assumed: Orrery does not know the image {image}, so it \
+         answers every probe with 200. The pod annotation orrery.sim/status sets the answer.",
+        "{kind} {name}의 준비 상태는 가정한 결과입니다. {image} 이미지는 Orrery에 정보가 없어 모든 \
+         프로브에 200으로 응답합니다. 응답 코드는 파드의 orrery.sim/status 어노테이션으로 지정할 \
+         수 있습니다.";
+    misspelled_command(typed: &str, meant: &str) =
+        "The shell has no command called {typed}. Did you mean {meant}?",
+        "{typed} 명령은 없습니다. 혹시 {meant} 명령인가요?";
+    typed_in_hangul(typed: &str, meant: &str) =
+        "{typed} is {meant}, typed with the keyboard set to Korean. Switch it to English.",
+        "한글 입력 상태에서 {meant} 명령을 입력해 {typed}{이} 되었습니다. 한/영 키를 누르고 다시 \
+         입력하세요.";
+    file_without_flag(file: &str) =
+        "{file} is a file, and kubectl reads a file only after -f.",
+        "kubectl에 파일을 넘기려면 {file} 앞에 -f를 붙여야 합니다.";
+    name_without_kind(name: &str, kind: &str, resource: &str) =
+        "There is a {kind} called {name}. kubectl needs the kind before the name: {resource} \
+         {name}.",
+        "{name}{은} {kind}의 이름입니다. kubectl에는 {resource} {name}처럼 이름 앞에 리소스 종류를 \
+         적어야 합니다.";
+    run_with(words: &str) = "Run with {words}", "{words}{으로} 다시 실행";
 }

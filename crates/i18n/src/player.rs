@@ -20,6 +20,12 @@ crate::texts! {
     broke_after(seconds: u64) =
         "This check failed {seconds} s into the task. Press **Reset** to try again.",
         "과제 시작 {seconds}초 뒤에 이 검사가 실패했습니다. **초기화**를 눌러 다시 시도하세요.";
+    was_deleted(name: &str) =
+        "You deleted `{name}`. If that was a mistake, press **Reset**.",
+        "`{name}`{을} 삭제했습니다. 실수였다면 **초기화**를 누르세요.";
+    was_turned_off(name: &str) =
+        "You turned off `{name}`. If that was a mistake, press **Reset**.",
+        "`{name}`의 전원을 껐습니다. 실수였다면 **초기화**를 누르세요.";
     SKIP_TO_TERMINAL = "Skip to the terminal", "터미널로 바로 가기";
     DOWNLOADING = "Downloading the lesson…", "레슨을 내려받는 중…";
     DOWNLOAD_IS_SLOW = "The lesson has not arrived yet.", "레슨을 아직 받지 못했습니다.";

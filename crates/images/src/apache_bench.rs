@@ -9,7 +9,7 @@ use std::sync::Arc;
 use super::launch::failed;
 use super::load::NextAction;
 use orrery_api::HttpResponse;
-use orrery_sim::{Duration, Log, SharedSort, Time, VecMap};
+use orrery_sim::{Duration, Log, SharedSort, Time, VecMap, format_declined};
 use orrery_userland::net::{ConnectionId, Fetch, NetRequest, NetResult, reason_phrase};
 use orrery_userland::{ProgramState, Stream};
 
@@ -65,7 +65,10 @@ fn usage_error(reason: &str) -> ProgramState {
 /// Checks the numbers of `-n` and `-c`.
 fn check_counts(requests: u32, concurrency: u32) -> Result<(), ProgramState> {
     if requests > REQUESTS_MAX {
-        return Err(failed(22, format!("ab: at most {REQUESTS_MAX} requests are simulated\n")));
+        return Err(failed(
+            22,
+            format_declined!("ab: at most {REQUESTS_MAX} requests are simulated\n"),
+        ));
     }
     if concurrency > CONCURRENCY_MAX {
         return Err(usage_error(&format!("Invalid Concurrency [Range 0..{CONCURRENCY_MAX}]")));
@@ -101,7 +104,7 @@ impl ApacheBench {
                 ("s", Some(_)) => options[1] = value,
                 ("H", _) => options.extend(["--header", value]),
                 ("m" | "p" | "T" | "C" | "i" | "w", _) => {
-                    return Err(failed(22, format!("ab: -{name} is not simulated\n")));
+                    return Err(failed(22, format_declined!("ab: -{name} is not simulated\n")));
                 }
                 ("n", Some(number)) => requests = number,
                 ("n", None) => return Err(usage_error("Invalid number of requests")),

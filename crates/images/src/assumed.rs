@@ -8,6 +8,7 @@ mod pages;
 mod ports;
 
 pub use self::ports::{leads_to, protocol, selects};
+use super::container::Decline;
 use super::disk::Disks;
 use super::hidden_files::{self, StartFile};
 use super::images::{BINARY, Image, ServerTiming, base_name};
@@ -206,7 +207,7 @@ pub fn is_addon(image: &str) -> bool {
 
 impl View<'_> {
     /// Says once in the container's log what is not simulated, unless the user describes the log.
-    pub(super) fn log_notice(&mut self, text: &str) {
+    pub(super) fn log_notice(&mut self, what: Decline, text: &str) {
         let now = self.now;
         let container = self.container_mut();
         let is_first = !std::mem::replace(&mut container.has_logged_notice, true);
@@ -215,6 +216,7 @@ impl View<'_> {
             && container.overrides.0.log.is_empty()
             && container.described().is_none_or(|it| it.request_log.is_empty())
         {
+            container.declined = Some((0, what));
             container.log(now, Stream::Err, &format!("orrery: {text}\n"));
         }
     }
@@ -223,11 +225,14 @@ impl View<'_> {
 /// Starts an unknown program in the current container, and says so in its log.
 pub fn start(view: &mut View<'_>) -> ProgramState {
     let image = &*view.container().config.image;
-    let notice = match view.container().overrides.0.is_described() {
-        true => format!("the log of {image} is not simulated"),
-        false => format!("this program of {image} is not simulated, so its behavior is assumed"),
-    };
-    view.log_notice(&notice);
+    if view.container().overrides.0.is_described() {
+        let notice = format!("the log of {image} is not simulated");
+        view.log_notice(Decline::Log, &notice);
+    } else {
+        let notice =
+            format!("this program of {image} is not simulated, so its behavior is assumed");
+        view.log_notice(Decline::Program, &notice);
+    }
     start_silently(view)
 }
 

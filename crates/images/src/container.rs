@@ -17,13 +17,24 @@ use super::template::{Context, as_lines};
 use super::usage::{Meter, memory_of};
 use super::usage_history::UsageHistory;
 use orrery_api::Str;
-use orrery_sim::{Log, Map, Time};
+use orrery_sim::{Log, Map, Time, decline};
 use orrery_userland::files::Entry;
 use orrery_userland::shell::{Dialect, Shell, Var};
 use orrery_userland::{ExitStatus, Flavour, ProcessEnv, Stream};
 
 /// Maximum bytes of log kept. A real kubelet keeps ten million.
 const LOG_MAX: usize = 256 << 10;
+
+/// What Orrery does not simulate of a container.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Decline {
+    /// The log of its program.
+    Log,
+    /// Its program, whose behavior is assumed.
+    Program,
+    /// Something that a simulated program was asked to do.
+    Request,
+}
 
 /// One write to a container's log.
 #[derive(Clone, PartialEq, Debug)]
@@ -33,6 +44,8 @@ pub struct LogEntry {
     /// Stdout or stderr.
     pub stream: Stream,
     pub text: Str,
+    /// What was declined since the previous write.
+    pub decline: Option<Decline>,
 }
 
 /// One write to an exec channel.
@@ -41,6 +54,8 @@ pub struct ExecOutput {
     pub channel: u32,
     pub stream: Stream,
     pub text: Str,
+    /// What was declined since the previous write.
+    pub decline: Option<Decline>,
 }
 
 /// The state of one attempt of a container.
@@ -61,6 +76,8 @@ pub struct ContainerInstance {
     pub(super) follows_services: bool,
     /// True once its log says that its program is not simulated.
     pub(super) has_logged_notice: bool,
+    /// The channel whose next write reports that something was declined.
+    pub(super) declined: Option<(u32, Decline)>,
     /// The current overrides, and the time at which those of memory were set.
     pub(super) overrides: (Overrides, Time),
     /// The time at which the overridden exit was set.
@@ -123,6 +140,7 @@ impl ContainerInstance {
             assumed_ready_at: None,
             follows_services: false,
             has_logged_notice: false,
+            declined: None,
             overrides: (Overrides::default(), started),
             exit_set_at: started,
             overridden_listeners: None,
@@ -290,13 +308,23 @@ impl ContainerInstance {
 
     /// Appends to the log and drops the oldest entries beyond `LOG_MAX`.
     pub fn log(&mut self, at: Time, stream: Stream, text: &str) {
+        let (text, decline) = self.written(0, text);
         self.log_bytes += text.len();
-        self.log.push(LogEntry { at, stream, text: text.into() });
+        self.log.push(LogEntry { at, stream, text, decline });
         while self.log_bytes > LOG_MAX
             && let Some(oldest) = self.log.get(self.log.start())
         {
             self.log_bytes -= oldest.text.len().min(self.log_bytes);
             self.log.cut_front(self.log.start() + 1);
+        }
+    }
+
+    /// Returns the text of a write to a channel, and what was declined in it or before it.
+    pub(super) fn written(&mut self, channel: u32, text: &str) -> (Str, Option<Decline>) {
+        let earlier = self.declined.take_if(|(of, _)| *of == channel).map(|(_, what)| what);
+        match decline::find(text) {
+            Some(_) => (decline::unmarked(text).into(), Some(Decline::Request)),
+            None => (text.into(), earlier),
         }
     }
 

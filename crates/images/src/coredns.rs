@@ -196,7 +196,7 @@ pub fn log(view: &mut View<'_>, text: &str) -> Option<()> {
 pub(crate) fn respond(request: &HttpRequest) -> HttpResponse {
     match request.path.as_str() {
         "/health" | "/ready" => plain(200, "OK"),
-        "/metrics" => plain(200, "# The metrics of CoreDNS are not simulated.\n"),
+        "/metrics" => plain(200, "# The metrics of CoreDNS are not simulated.\n").declined(),
         _ => plain(404, "404 page not found\n"),
     }
 }

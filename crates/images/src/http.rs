@@ -148,7 +148,7 @@ fn refuse_stream(listener: &Listener) -> Option<HttpResponse> {
     match (listener.protocol, &listener.handler) {
         (Protocol::Tcp, Handler::Agnhost(_)) => None,
         (Protocol::Http, _) => Some(plain(400, "400 Bad Request")),
-        _ => Some(plain(501, "the protocol of this server is not simulated\n")),
+        _ => Some(plain(501, "the protocol of this server is not simulated\n").declined()),
     }
 }
 
@@ -213,7 +213,7 @@ fn discovery(request: &HttpRequest) -> Option<HttpResponse> {
     ]);
     Some(match path.matches('/').count() {
         1 => HttpResponse::new(200, "application/json", body.to_json()),
-        _ => plain(501, "the API of this image is not simulated\n"),
+        _ => plain(501, "the API of this image is not simulated\n").declined(),
     })
 }
 

@@ -6,6 +6,7 @@ use super::servers::{option, serve};
 use super::view::View;
 use super::{assumed, one_liners};
 use orrery_api::Str;
+use orrery_sim::format_declined;
 use orrery_userland::files::{Files, absolute_path};
 use orrery_userland::{ProgramState, Stream, World};
 
@@ -40,7 +41,8 @@ pub(crate) fn start(view: &mut View<'_>, name: &str, argv: &[Str]) -> ProgramSta
     if let Some(state) = one_liners::run(view, name, code) {
         return state;
     }
-    let notice = format!("{name}: this code was not run, because running it is not simulated");
+    let notice =
+        format_declined!("{name}: this code was not run, because running it is not simulated");
     if view.attachment.channel == 0 && RUNS_ON.iter().any(|sign| code.contains(sign)) {
         view.print(Stream::Err, &format!("{notice}; assumed to keep running\n"));
         return assumed::start_silently(view);

@@ -22,6 +22,6 @@ pub(crate) fn respond(view: &mut View<'_>, name: &str, request: &HttpRequest) ->
     match name {
         "kubia-pet" => plain(200, &page),
         _ if request.path == "/data" => plain(200, data),
-        _ => plain(200, &(page + "Asking the other pods is not simulated.\n")),
+        _ => plain(200, &(page + "Asking the other pods is not simulated.\n")).declined(),
     }
 }

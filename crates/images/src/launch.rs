@@ -16,7 +16,7 @@ use super::{
     processes, proxies, startup,
 };
 use orrery_api::Str;
-use orrery_sim::Duration;
+use orrery_sim::{Duration, format_declined};
 use orrery_userland::files::{Files, absolute_path};
 use orrery_userland::net::{ClientEnv, NetRequest, Reach};
 use orrery_userland::shell::{DEV_TCP, Shell};
@@ -39,7 +39,7 @@ pub(super) fn failed(code: i32, err: impl Into<String>) -> ProgramState {
 }
 
 pub(super) fn not_simulated(what: &str) -> ProgramState {
-    failed(1, format!("{what}: this is not part of the simulation\n"))
+    failed(1, format_declined!("{what}: this is not part of the simulation\n"))
 }
 
 pub(super) fn runs(code: i32) -> ProgramState {
@@ -230,7 +230,7 @@ pub(super) fn start_unknown(view: &mut View<'_>, argv: &[Str]) -> ProgramState {
         (_, true) if known.is_some_and(|image| image.like() == "calico") => calico::start(view),
         (_, true) => assumed::start(view),
         (_, false) if config.expected.names(name) => {
-            failed(0, format!("{name}: not simulated; assumed to succeed\n"))
+            failed(0, format_declined!("{name}: not simulated; assumed to succeed\n"))
         }
         (_, false) => not_simulated(name),
     }

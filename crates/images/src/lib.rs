@@ -62,7 +62,7 @@ mod view;
 mod world;
 
 pub use call::Call;
-pub use container::LogEntry;
+pub use container::{Decline, LogEntry};
 pub use container_config::{ContainerConfig, Mount, PidNamespace};
 pub use coredns::{log as log_in_name_server, server as name_server};
 pub use disk::{Disk, Disks, MACHINE, Untouched, disk_of_volume};

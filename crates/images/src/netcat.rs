@@ -7,7 +7,7 @@ use super::listeners::Handler;
 use super::servers::serve;
 use super::view::View;
 use orrery_api::{HttpResponse, Str};
-use orrery_sim::Duration;
+use orrery_sim::{Duration, declined};
 use orrery_userland::{ProgramState, Stream, World};
 
 /// What `nc -l` sends to its clients.
@@ -54,8 +54,9 @@ pub(crate) fn listen(view: &mut View<'_>, args: &[&str], input: Option<&str>) ->
     match serve(view, port, Handler::Netcat(answer)) {
         ProgramState::Running { .. } if input.is_none() => ProgramState::NeedsStdin,
         state @ ProgramState::Running { .. } => {
-            let note =
-                "exiting after one connection is not simulated; every client gets this input";
+            let note = declined!(
+                "exiting after one connection is not simulated; every client gets this input"
+            );
             view.print(Stream::Err, &format!("nc: {note}\n"));
             state
         }

@@ -5,7 +5,7 @@
 
 use super::launch::done;
 use super::view::View;
-use orrery_sim::Duration;
+use orrery_sim::{Duration, format_declined};
 use orrery_userland::shell::quote;
 use orrery_userland::{ProgramState, Stream, World};
 
@@ -26,9 +26,10 @@ pub(crate) fn run(view: &mut View<'_>, interpreter: &str, code: &str) -> Option<
             view.print(Stream::Out, &(pi(digits) + "\n"));
             ProgramState::Running { end: Some((PI_TIME, 0)), on_term: None }
         }
-        _ => {
-            done(1, format!("simulation limit exceeded: more than {PI_DIGITS_MAX} digits of pi\n"))
-        }
+        _ => done(
+            1,
+            format_declined!("simulation limit exceeded: more than {PI_DIGITS_MAX} digits of pi\n"),
+        ),
     })
 }
 

@@ -6,6 +6,7 @@
 use super::images::{BINARY, base_name};
 use super::launch::{failed, not_simulated};
 use super::view::View;
+use orrery_sim::format_declined;
 use orrery_userland::ProgramState;
 use orrery_userland::files::{FileKind, Files};
 
@@ -70,5 +71,5 @@ pub(crate) fn run(view: &mut View<'_>, manager: &str, args: &[&str]) -> ProgramS
             }
         }
     }
-    failed(0, format!("{manager} {command}: not simulated; assumed to succeed\n"))
+    failed(0, format_declined!("{manager} {command}: not simulated; assumed to succeed\n"))
 }

@@ -10,6 +10,7 @@ use super::listeners::Handler;
 use super::view::View;
 use super::{nginx, usage};
 use orrery_api::Str;
+use orrery_sim::declined;
 use orrery_userland::{Attachment, ProcessEntry, ProcessStatus};
 
 /// The user and group of the pod's `pause` process.
@@ -127,7 +128,9 @@ impl View<'_> {
     pub(crate) fn refuses_signal(&self, id: u32) -> Option<&'static str> {
         let config = &self.container().config;
         if id == 0 && !self.outer_processes().is_empty() {
-            return Some("signaling a process outside the pod's containers is not simulated");
+            return Some(declined!(
+                "signaling a process outside the pod's containers is not simulated"
+            ));
         }
         let process = self.processes.iter().find(|it| it.id == id)?;
         let is_own_user = self.container_of(process)?.config.place.uid == config.place.uid;

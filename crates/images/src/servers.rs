@@ -2,6 +2,7 @@
 
 use super::assumed;
 use super::capabilities::SETGID_SETUID;
+use super::container::Decline;
 use super::images::{Image, ServerTiming};
 use super::launch::{failed, runs};
 use super::listeners::{Handler, Listener, is_loopback};
@@ -118,10 +119,10 @@ fn log_start_line(view: &mut View<'_>, image: Image, port: Option<u16>) {
             let line = line.replace("{port}", &port.to_string()) + "\n";
             view.container_mut().log(now, Stream::Out, &line);
         }
-        None => view.log_notice(&format!(
-            "{} starts on port {port}; its own log is not simulated",
-            image.name
-        )),
+        None => view.log_notice(
+            Decline::Log,
+            &format!("{} starts on port {port}; its own log is not simulated", image.name),
+        ),
     }
 }
 

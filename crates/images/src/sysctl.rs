@@ -5,6 +5,7 @@
 
 use super::launch::{done, failed};
 use super::view::View;
+use orrery_sim::{declined, format_declined};
 use orrery_userland::files::{Entry, FileKind, Files};
 use orrery_userland::{Flavour, ProgramState, Stream};
 
@@ -32,7 +33,7 @@ pub(crate) fn sysctl(view: &mut View<'_>, args: &[&str]) -> ProgramState {
     let (flags, settings): (Vec<&str>, Vec<&str>) = args.iter().partition(|it| it.starts_with('-'));
     let flags = flags.concat();
     if settings.is_empty() || flags.contains(|c| !"-enqw".contains(c)) {
-        return failed(1, "sysctl: only reading and writing single keys is simulated\n");
+        return failed(1, declined!("sysctl: only reading and writing single keys is simulated\n"));
     }
     let (mut text, mut has_written) = (String::new(), false);
     for setting in settings {
@@ -53,7 +54,7 @@ pub(crate) fn sysctl(view: &mut View<'_>, args: &[&str]) -> ProgramState {
     if !has_written {
         return done(0, text);
     }
-    let note = "sysctl: the effect on programs and other containers is not simulated\n";
+    let note = declined!("sysctl: the effect on programs and other containers is not simulated\n");
     ProgramState::Exited { output: vec![(Stream::Out, text), (Stream::Err, note.into())], code: 0 }
 }
 
@@ -62,7 +63,9 @@ fn read(view: &View<'_>, key: &str) -> Result<String, String> {
         return Ok(text.trim_end().to_owned());
     }
     let known = DEFAULTS.iter().find(|(known, _)| *known == key);
-    known.map(|(_, value)| (*value).to_owned()).ok_or_else(|| format!("{key} is not simulated"))
+    known
+        .map(|(_, value)| (*value).to_owned())
+        .ok_or_else(|| format_declined!("{key} is not simulated"))
 }
 
 fn write(view: &mut View<'_>, key: &str, value: &str) -> Result<String, String> {
@@ -77,7 +80,9 @@ fn write(view: &mut View<'_>, key: &str, value: &str) -> Result<String, String> 
     }
     let files = &mut view.container_mut().writable_layer;
     if key.len() + value.len() > 256 || files.len() > 10_000 {
-        return Err("simulation limit exceeded: too many or too long settings".to_owned());
+        return Err(
+            declined!("simulation limit exceeded: too many or too long settings").to_owned()
+        );
     }
     files.insert(sysctl_path(key).into(), Some(Entry::text(format!("{value}\n"))));
     Ok(value.to_owned())

@@ -21,7 +21,7 @@ fn is_whoami(image: &ResolvedImage) -> bool {
 }
 
 fn unknown_path() -> HttpResponse {
-    plain(501, "this path of the server is not simulated\n")
+    plain(501, "this path of the server is not simulated\n").declined()
 }
 
 /// Returns the time for which a server waits before it answers a request.

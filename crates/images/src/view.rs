@@ -11,7 +11,7 @@ use super::images;
 use super::mounts;
 use super::throttling::{CPU_STAT, cpu_stat};
 use orrery_api::Str;
-use orrery_sim::{SharedSort, Time};
+use orrery_sim::{SharedSort, Time, declined};
 use orrery_userland::files::{
     Entry, FileKind, Files, FsError, absolute_path, parent_dir, resolve_symlinks,
 };
@@ -215,7 +215,7 @@ impl View<'_> {
     fn resolve(&self, path: &str) -> Result<String, FsError> {
         let in_process = path.strip_prefix("/proc/").and_then(|rest| rest.split('/').nth(1));
         if matches!(in_process, Some("root" | "cwd" | "environ" | "cmdline")) {
-            return Err(FsError::Limit("this part of /proc is not simulated"));
+            return Err(FsError::Limit(declined!("this part of /proc is not simulated")));
         }
         resolve_symlinks(path, |path| {
             let entry = match self.backing(path) {

@@ -1,6 +1,6 @@
 //! A container as the world of its processes: their clock, output, programs and neighbors.
 
-use super::container::{ContainerInstance, ExecOutput};
+use super::container::{ContainerInstance, Decline, ExecOutput};
 use super::dependencies::StartupGate;
 use super::view::View;
 use super::{launch, shutdown};
@@ -28,8 +28,16 @@ impl World for View<'_> {
         let (now, channel) = (self.now, self.attachment.channel);
         match channel {
             0 => self.container_mut().log(now, stream, text),
-            _ => self.output.push(ExecOutput { channel, stream, text: text.into() }),
+            _ => {
+                let (text, decline) = self.container_mut().written(channel, text);
+                self.output.push(ExecOutput { channel, stream, text, decline });
+            }
         }
+    }
+
+    fn on_declined(&mut self, _: &str) {
+        let channel = self.attachment.channel;
+        self.container_mut().declined = Some((channel, Decline::Request));
     }
 
     fn has_program(&self, program: &str) -> bool {

@@ -3,7 +3,7 @@
 //! Models github.com/spf13/cobra as kubectl uses it: the positional arguments select the command,
 //! then the rest of the line is parsed with that command's flag tables.
 
-use super::error::Error;
+use super::error::{Error, Unknown};
 use super::flags::{self, FlagTables, Flags};
 use super::help;
 use super::step::CommandEnv;
@@ -231,5 +231,5 @@ fn unknown_command(
         text.push_str("\n\nDid you mean this?\n");
         similar.iter().for_each(|name| text.push_str(&format!("\t{name}\n")));
     }
-    Err(Error::plain(text))
+    Err(Unknown::Command(first_arg.into()).error(text))
 }

@@ -14,6 +14,8 @@ pub enum Error {
     Unreachable(Box<Unreachable>),
     /// A client-side error, printed after `error: `.
     Plain(String),
+    /// A name that kubectl or the server does not know, printed after `error: `.
+    Unknown(Box<Unknown>, String),
     /// A client-side error, printed without a prefix.
     Bare(String),
     /// An error raised before discovery has run; discovery may resolve it.
@@ -26,6 +28,25 @@ pub enum Error {
     WithOutput(String, Box<Error>),
     /// An error that has already been reported.
     Silent,
+}
+
+/// What an [`Error::Unknown`] is about.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum Unknown {
+    Command(Str),
+    /// A resource type on the command line.
+    Resource(Str),
+    /// The kind of a manifest.
+    Kind {
+        api_version: Str,
+        kind: Str,
+    },
+}
+
+impl Unknown {
+    pub fn error(self, text: String) -> Error {
+        Error::Unknown(Box::new(self), text)
+    }
 }
 
 /// A request that did not reach the API server.
@@ -59,8 +80,9 @@ impl Error {
 
     /// Creates the error for an unknown resource type.
     pub fn no_resource(name: &str) -> Self {
-        let name = name.split('.').next().unwrap_or(name);
-        Self::Plain(format!("the server doesn't have a resource type {}", quote(name)))
+        let shown = quote(name.split('.').next().unwrap_or(name));
+        let text = format!("the server doesn't have a resource type {shown}");
+        Unknown::Resource(name.into()).error(text)
     }
 
     /// Combines `errors` into none, the only one, or an aggregate. Models NewAggregate.
@@ -111,6 +133,18 @@ impl Error {
         Self::Plain(format!("{prefix}{}", self.message()))
     }
 
+    /// Returns the single errors that this one consists of.
+    pub fn leaves(&self) -> Vec<&Self> {
+        match self {
+            Self::Silent => Vec::new(),
+            Self::Many(errors) => errors.iter().flat_map(Self::leaves).collect(),
+            Self::NeedsDiscovery(error) | Self::Manifest(error) | Self::WithOutput(_, error) => {
+                error.leaves()
+            }
+            single => vec![single],
+        }
+    }
+
     /// Returns whether the server responded with Forbidden.
     pub fn is_forbidden(&self) -> bool {
         matches!(self, Self::Api(status) if status.reason == Reason::Forbidden)
@@ -140,7 +174,7 @@ impl Error {
     pub fn message(&self) -> String {
         match self {
             Self::Api(status) => status.message.to_string(),
-            Self::Plain(text) | Self::Bare(text) => text.clone(),
+            Self::Plain(text) | Self::Unknown(_, text) | Self::Bare(text) => text.clone(),
             Self::Unreachable(request) => request.to_string(),
             Self::Many(errors) => {
                 let messages: Vec<_> = errors.iter().map(Self::message).collect();
@@ -165,7 +199,9 @@ impl Error {
                 let lines = errors.iter().map(|error| error.line() + "\n");
                 lines.collect()
             }
-            Self::Plain(text) if !text.starts_with("error: ") => format!("error: {text}"),
+            Self::Plain(text) | Self::Unknown(_, text) if !text.starts_with("error: ") => {
+                format!("error: {text}")
+            }
             other => other.line(),
         };
         if text.ends_with('\n') { text } else { text + "\n" }

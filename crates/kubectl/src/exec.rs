@@ -15,6 +15,7 @@ use super::step::{CommandEnv, Ctx, Flow, InboundEvent, Next};
 use super::task::Task;
 use orrery_api::{Connect, ExecOptions, Key, Resource, Str, channel};
 use orrery_manifest as manifest;
+use orrery_sim::declined;
 
 pub const COMMAND: Subcommand = Subcommand {
     path: "exec",
@@ -66,7 +67,7 @@ fn start(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
     }
     let Some(pod) = args.first().filter(|_| command_start > 0) else {
         return Err(Error::plain(match flags.is_given("filename") {
-            true => "kubectl exec --filename is not simulated",
+            true => declined!("kubectl exec --filename is not simulated"),
             false => "pod, type/name or --filename must be specified",
         }));
     };

@@ -68,6 +68,8 @@ pub struct Globals {
     pub address: Option<Address>,
     /// The TLS verification error, if the server's certificate is rejected.
     pub tls_error: Option<Str>,
+    /// Why the client's key does not go with its certificate. The first request fails with it.
+    pub key_error: Option<Str>,
     /// The timeout of a single request; `None` waits forever.
     pub request_timeout: Option<Duration>,
     /// The value of `-v`.
@@ -140,6 +142,7 @@ impl Globals {
         let namespace = if namespace.is_empty() { Str::new_static("default") } else { namespace };
         Ok(Self {
             tls_error: None,
+            key_error: None,
             groups,
             impersonate,
             namespace_given: flags.is_given("namespace"),
@@ -195,6 +198,9 @@ impl Globals {
             fields.insert(field, path.into());
         }
         let config = &config;
+        if self.server.starts_with("https://") {
+            self.key_error = tls::key_error(&self.user, config, files).map(Str::from);
+        }
         if flags.text("token").is_empty()
             && let Some((user, groups)) = tls::identity(&self.user, config, files, files.now)
                 .or_else(|| stored_token_identity(&self.user, config, files))

@@ -5,7 +5,7 @@
 
 use super::command::{self, ResolvedCommand};
 use super::create::unstored;
-use super::error::Error;
+use super::error::{Error, Unknown};
 use super::flags::Flags;
 use super::kustomize;
 use super::step::CommandEnv;
@@ -13,6 +13,7 @@ use orrery_api::labels::Selector;
 use orrery_api::rpc::{FieldValidation, Payload};
 use orrery_api::{Codec, Key, Resource, Str, StrMap, Value, decode, quote};
 use orrery_manifest as manifest;
+use orrery_sim::format_declined;
 use orrery_userland::shell::expand_glob;
 
 /// An object read from a file.
@@ -137,7 +138,7 @@ fn expand_path(name: &str, env: &CommandEnv, is_recursive: bool) -> Result<Vec<(
         return match env.downloads.iter().find(|(url, _)| url == name) {
             Some((url, Ok(text))) => Ok(vec![(url.clone(), text.clone())]),
             Some((_, Err(message))) => Err(Error::plain(message.as_str())),
-            None => Err(Error::plain(format!(
+            None => Err(Error::plain(format_declined!(
                 "unable to read URL {}, the simulation has no internet",
                 quote(name)
             ))),
@@ -245,15 +246,16 @@ fn read_object(
     };
     let resource = resource_of(api_version, kind, env);
     let Some(resource) = resource.or_else(|| read_options.is_local.then(unmapped)) else {
+        let unknown = Unknown::Kind { api_version: api_version.into(), kind: kind.into() };
         if depth > 0 {
             let (kind, version) = (quote(kind), quote(api_version));
-            return objects.push(Err(env.needs_discovery(Error::plain(format!(
+            return objects.push(Err(env.needs_discovery(unknown.error(format!(
                 "unable to recognize no matches for kind {kind} in version {version}"
             )))));
         }
         let [name, namespace, source, kind, version] =
             [name, namespace, source, kind, api_version].map(quote);
-        return objects.push(Err(env.needs_discovery(Error::plain(format!(
+        return objects.push(Err(env.needs_discovery(unknown.error(format!(
             "resource mapping not found for name: {name} namespace: {namespace} from {source}: no \
              matches for kind {kind} in version {version}\nensure CRDs are installed first"
         )))));

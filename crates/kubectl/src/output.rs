@@ -11,6 +11,7 @@ use orrery_cli_runtime::printers::jsonpath::JsonPathTemplate;
 use orrery_cli_runtime::printers::kyaml;
 use orrery_cli_runtime::text::Text;
 use orrery_manifest as manifest;
+use orrery_sim::format_declined;
 
 /// The flags of commands that print objects.
 pub const FLAGS: &[Flag] = &[
@@ -277,7 +278,7 @@ impl Format {
 }
 
 fn not_simulated(format: &str) -> Error {
-    Error::plain(format!(
+    Error::plain(format_declined!(
         "the output format {} is not part of this simulation; jsonpath, go-template and \
          custom-columns are",
         quote(format)

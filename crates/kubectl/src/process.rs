@@ -5,11 +5,13 @@
 //! QPS with a burst of 300. Invariant: a response that arrives after the process has exited never
 //! reaches the next process.
 
+mod recorder;
 mod tunnel;
 
 use std::collections::VecDeque;
 use std::sync::{Arc, OnceLock};
 
+use self::recorder::Recorder;
 use super::command::{self, ResolvedCommand};
 use super::config::{self, KubeConfig};
 use super::error::Error;
@@ -25,6 +27,7 @@ use super::{support, verbosity};
 use orrery_api::rpc::{Call, ToClient};
 use orrery_api::{Connect, List, Served, Str};
 use orrery_cli_runtime::files::Files;
+use orrery_cli_runtime::results::Results;
 use orrery_cli_runtime::screen::OutputChunk;
 use orrery_cli_runtime::{Out, Timer};
 use orrery_cli_runtime::{ProcessEvent, ProcessStep};
@@ -88,6 +91,7 @@ pub struct Process {
     stream_count: u32,
     /// The interactive terminal session with a container, if any.
     tty: Option<TtySession>,
+    recorder: Box<Recorder>,
     /// Whether stdout goes to a pipe or a file.
     pub is_redirected: bool,
 }
@@ -121,6 +125,7 @@ impl Process {
         let address = env.globals.address.unwrap_or_default();
         Self {
             client: Client::new(address, identity, RATE_LIMIT, (spec.number % 256) as u8),
+            recorder: Box::new(Recorder::new(&spec)),
             start: Arc::new(spec),
             env: Arc::new(env),
             task: Box::new(task),
@@ -151,6 +156,7 @@ impl Process {
         // Any command without flags of its own resolves the client's configuration.
         spec.args.insert(0, "api-versions".into());
         let mut process = Self::start(spec, now, out);
+        *process.recorder = Recorder::default();
         // If the configuration is invalid, the task stays the one that says so.
         if !process.env.globals.server.is_empty() {
             *process.task = Task::Guest(guest);
@@ -179,6 +185,11 @@ impl Process {
             self.disconnect(out);
         }
         step
+    }
+
+    /// Takes the results that are new since the last call.
+    pub fn take_results(&mut self) -> Results {
+        std::mem::take(&mut self.recorder.results)
     }
 
     /// Closes the connection.
@@ -255,15 +266,18 @@ impl Process {
     fn on_message(&mut self, now: Time, message: ToClient) -> bool {
         match self.client.receive(message) {
             Some(Inbound::Response(_, response)) if self.waiting == Some(WaitState::Response) => {
+                self.recorder.on_response(&response);
                 self.reply(now, Reply::ApiResponse(response))
             }
             Some(Inbound::Events(_, events)) => {
+                self.recorder.on_events(&events);
                 self.enqueue_event(now, InboundEvent::Events(events))
             }
             Some(Inbound::Text(_, text)) if self.listener.is_some() => {
                 self.on_tunnel_message(now, &text)
             }
             Some(Inbound::Text(Token::Stream(number), text)) => {
+                let text = self.recorder.on_text(text);
                 let visible = match &mut self.tty {
                     Some(tty) => tty.filter_output(text),
                     None => text,
@@ -348,6 +362,7 @@ impl Process {
             match flow {
                 Ok(Next::Again) => {
                     self.task = task;
+                    outcome.unchanged.into_iter().for_each(|it| self.recorder.on_unchanged(it));
                     if let Some(discovered) = outcome.discovered {
                         let (env, task, _) = prepare_command(&self.start, Some(discovered));
                         (self.env, self.task) = (Arc::new(env), Box::new(task));
@@ -366,12 +381,16 @@ impl Process {
                     let error = || format!("error: {count} warning{plural} received\n");
                     step.printed.extend(fails.then(error).map(OutputChunk::err));
                     step.exit = Some(if fails { 1 } else { code });
+                    if code != 0 {
+                        self.recorder.on_failure(None, &self.env.globals.namespace);
+                    }
                     return;
                 }
                 Err(Stop::Failed(error)) => {
                     if let Error::WithOutput(printed, _) = &error {
                         step.printed.push(OutputChunk::out(printed.clone()));
                     }
+                    self.recorder.on_failure(Some(&error), &self.env.globals.namespace);
                     let report = error.report();
                     step.printed.extend((!report.is_empty()).then(|| OutputChunk::err(report)));
                     step.exit = Some(1);
@@ -420,6 +439,7 @@ impl Process {
                     _ => Token::Response,
                 };
                 self.client.send(out, (*request).clone(), token);
+                self.recorder.request = Some(request);
                 self.waiting = Some(WaitState::Response);
                 if let Some(timeout) = self.env.globals.request_timeout {
                     out.timer(timeout, Timer(self.timer));

@@ -8,6 +8,7 @@ use super::error::Error;
 use super::flags::{Flag, FlagKind};
 use super::step::{CommandEnv, Ctx, Flow, LocalListener, Next};
 use super::task::Task;
+use orrery_sim::declined;
 
 pub const COMMAND: Subcommand = Subcommand {
     path: "proxy",
@@ -54,7 +55,7 @@ fn start(invocation: &Invocation, _: &CommandEnv) -> Result<Task, Error> {
     if flags.is_given("unix-socket") {
         return Err(Error::plain(match flags.is_given("port") {
             true => "cannot set --unix-socket and --port at the same time",
-            false => "--unix-socket is not part of this simulation",
+            false => declined!("--unix-socket is not part of this simulation"),
         }));
     }
     let port = match flags.int("port") {

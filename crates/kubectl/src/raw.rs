@@ -15,6 +15,7 @@ use super::task::Task;
 use orrery_api::rpc::{Call, ResponseBody};
 use orrery_api::{HttpRequest, HttpResponse, Status, Str, quote};
 use orrery_manifest as manifest;
+use orrery_sim::declined;
 use orrery_userland::net::{self, Fetch, NetResult};
 use orrery_userland::{Files as _, Stream};
 
@@ -97,11 +98,11 @@ fn print_as_curl(fetch: &Fetch, response: Arc<HttpResponse>, ctx: &mut Ctx<'_>) 
     let (result, before) = (NetResult::Response(Ipv4Addr::LOCALHOST, response), files.version());
     let (output, next) = fetch.advance(&result, ctx.now(), &mut files);
     let net::Next::Exit(code) = next else {
-        ctx.eprintln("curl: a second request is not simulated for kubectl proxy");
+        ctx.eprintln(declined!("curl: a second request is not simulated for kubectl proxy"));
         return Next::Exit(2);
     };
     if files.version() != before {
-        ctx.eprintln("curl: -o FILE is not simulated for kubectl proxy; use > FILE");
+        ctx.eprintln(declined!("curl: -o FILE is not simulated for kubectl proxy; use > FILE"));
         return Next::Exit(23);
     }
     for (stream, text) in output {

@@ -231,6 +231,7 @@ pub struct Ctx<'a> {
     config: Option<Arc<KubeConfig>>,
     exec: Option<Arc<Exec>>,
     discovered: Option<List<Served>>,
+    unchanged: Vec<Object>,
 }
 
 /// The effects of running a step.
@@ -248,6 +249,8 @@ pub struct StepOutcome {
     pub exec: Option<Arc<Exec>>,
     /// The discovery result, if discovery ran. The command then restarts.
     pub discovered: Option<List<Served>>,
+    /// The objects that needed no write.
+    pub unchanged: Vec<Object>,
     /// The time at the end of the step.
     pub now: Time,
 }
@@ -260,15 +263,23 @@ impl<'a> Ctx<'a> {
         replies: &'a [(Time, Reply)],
         warned: Vec<Str>,
     ) -> Self {
-        let replies = replies.iter();
-        let output = Vec::new();
-        let (config, exec, discovered) = (None, None, None);
-        Self { env, replies, now, wait_for: None, output, warned, config, exec, discovered }
+        Self {
+            env,
+            replies: replies.iter(),
+            now,
+            wait_for: None,
+            output: Vec::new(),
+            warned,
+            config: None,
+            exec: None,
+            discovered: None,
+            unchanged: Vec::new(),
+        }
     }
 
     pub fn finish(self) -> StepOutcome {
-        let Self { wait_for, output, warned, config, exec, discovered, now, .. } = self;
-        StepOutcome { wait_for, output, warned, config, exec, discovered, now }
+        let Self { wait_for, output, warned, config, exec, discovered, unchanged, now, .. } = self;
+        StepOutcome { wait_for, output, warned, config, exec, discovered, unchanged, now }
     }
 
     /// Returns the time of the last replayed reply, or of the start of the step.
@@ -321,6 +332,11 @@ impl<'a> Ctx<'a> {
         self.discovered = Some(discovered);
     }
 
+    /// Records that an object needs no write.
+    pub fn note_unchanged(&mut self, object: Object) {
+        self.unchanged.push(object);
+    }
+
     /// Replaces this process with a program in a container.
     pub fn exec(&mut self, exec: Exec) {
         self.exec = Some(Arc::new(exec));
@@ -357,6 +373,9 @@ impl<'a> Ctx<'a> {
             return Ok(self.request(post, options)?.and_then(unstored::decode));
         }
         let globals = &self.env.globals;
+        if let Some(reason) = &globals.key_error {
+            return Err(Error::plain(reason.as_str()).into());
+        }
         let unreachable = |timed_out| {
             let (verb, url) = (url::verb(&call), url::of(&globals.server, &call));
             let host = url::host(&globals.server);

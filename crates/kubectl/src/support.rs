@@ -5,6 +5,7 @@
 use super::command::Invocation;
 use super::error::Error;
 use super::flags;
+use orrery_sim::format_declined;
 use orrery_sim::support::{Support, Table};
 
 const TABLES: &str = include_str!("kubectl.support");
@@ -26,7 +27,7 @@ pub(crate) fn check(invocation: &Invocation) -> Result<Vec<String>, Error> {
         if tables.find_map(|table| table.support(flag.name)) != Some(Support::NotSimulated) {
             continue;
         }
-        let note = format!("{path}: --{} is not simulated", flag.name);
+        let note = format_declined!("{path}: --{} is not simulated", flag.name);
         if REFUSED.split(' ').any(|name| name == flag.name) {
             return Err(Error::plain(note));
         }

@@ -9,6 +9,7 @@ use orrery_api::rpc::BEARER;
 use orrery_api::{Str, base64};
 use orrery_cli_runtime::files::Files;
 use orrery_pki::certificate::{Certificate, names_other_key};
+use orrery_pki::key;
 use orrery_sim::{HostId, Time};
 
 /// The common name of the CA that signs client and API server certificates.
@@ -50,6 +51,15 @@ pub(crate) fn identity(
     }
     let groups = certificate.organizations.iter().map(Str::from).collect();
     Some((certificate.name.into(), groups))
+}
+
+/// Returns why the client key of a kubeconfig `user` cannot be used with its certificate.
+pub(crate) fn key_error(user: &Str, config: &KubeConfig, files: &Files) -> Option<String> {
+    let entry = config.users.iter().find(|entry| entry.name == *user)?;
+    let certificate = load_data_or_file(entry, "client-certificate", files)?;
+    // The workstation's own kubeconfig has placeholders.
+    Certificate::read(&certificate)?;
+    key::check_pair(&certificate, &load_data_or_file(entry, "client-key", files)?).err()
 }
 
 /// Returns whether the cluster's certificate authority is either absent or PEM data.

@@ -12,6 +12,7 @@ use super::output;
 use super::step::CommandEnv;
 use super::task::Task;
 use orrery_api::quote;
+use orrery_sim::format_declined;
 
 pub const COMPLETION: Subcommand = Subcommand {
     path: "completion",
@@ -52,7 +53,7 @@ pub const KUBERC_VIEW: Subcommand = Subcommand {
 
 /// Returns the error for an unsupported command, with a hint.
 fn unsupported_error(command: &str, hint: &str) -> Error {
-    Error::plain(format!("kubectl {command} is not part of this simulation; {hint}"))
+    Error::plain(format_declined!("kubectl {command} is not part of this simulation; {hint}"))
 }
 
 fn kuberc_error() -> Error {

@@ -9,7 +9,7 @@ use orrery_api::quote;
 use orrery_api::rpc::{Call, FieldValidation, Request, Response, ResponseBody};
 use orrery_cli_runtime::files::Files;
 use orrery_cli_runtime::screen::OutputChunk;
-use orrery_sim::Time;
+use orrery_sim::{Time, declined};
 use orrery_telemetry::klog;
 use orrery_userland::net::reason_phrase;
 
@@ -25,7 +25,9 @@ pub(crate) fn preamble(flags: &Flags, files: &Files) -> Option<OutputChunk> {
     let text = format!("Config loaded from file:  {}", path.unwrap_or(DEFAULT_PATH));
     let mut lines = klog::line('I', files.now, PID, "loader.go:407", &text);
     if verbosity > REQUESTS {
-        lines += "kubectl: the headers and bodies that -v=7 and above add are not simulated\n";
+        lines += declined!(
+            "kubectl: the headers and bodies that -v=7 and above add are not simulated\n"
+        );
     }
     Some(OutputChunk::err(lines))
 }

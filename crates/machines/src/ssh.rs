@@ -5,8 +5,8 @@
 use super::read_text;
 use super::tools::ToolResult;
 use orrery_api::Str;
-use orrery_sim::Duration;
 use orrery_sim::support::{Support, Table};
+use orrery_sim::{Duration, declined};
 use orrery_userland::files::{Entry, Files, absolute_path};
 use orrery_userland::getopt::{Args, Flags, Style};
 
@@ -87,7 +87,7 @@ pub fn read_tree(
     files: &dyn Files,
 ) -> Result<Vec<(String, Entry)>, String> {
     let root = files.entry(path).map_err(|error| match path.contains(['*', '?']) {
-        true => "a wildcard for the other machine is not simulated",
+        true => declined!("a wildcard for the other machine is not simulated"),
         false => error.message(),
     })?;
     if root.is_dir() && !is_recursive {

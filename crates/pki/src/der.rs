@@ -98,6 +98,12 @@ pub fn to_pem(label: &str, bytes: &[u8]) -> String {
     format!("-----BEGIN {label}-----\n{}-----END {label}-----\n", lines.collect::<String>())
 }
 
+/// Returns the label of each PEM block.
+pub fn pem_labels(text: &str) -> Vec<&str> {
+    let blocks = text.split("-----BEGIN ").skip(1);
+    blocks.filter_map(|block| Some(block.split_once("-----")?.0)).collect()
+}
+
 /// Decodes the first PEM block that has this label.
 pub fn from_pem(label: &str, text: &str) -> Option<Vec<u8>> {
     let (_, rest) = text.split_once(&format!("-----BEGIN {label}-----"))?;

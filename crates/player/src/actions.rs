@@ -125,6 +125,7 @@ impl Player {
         let mut record = Record::new(Position::of(session));
         let step = self.step();
         if let Some(task) = &step.task {
+            record.stopped_hosts = Some(super::losses::stopped_hosts(session.cluster()));
             record.baseline = task.baseline(session.cluster());
             record.baseline.extend(orrery_scenario::simulation_annotations(session.cluster()));
         }

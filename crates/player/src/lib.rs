@@ -16,6 +16,7 @@ mod files;
 mod grading;
 mod hand_in;
 mod introduction;
+mod losses;
 mod monitoring;
 mod playback;
 mod progress;
@@ -31,6 +32,7 @@ use orrery_cluster::{Branch, BranchId, Command, IssuedCommand, Moment, Session, 
 use orrery_scenario::{
     Action, Check, CheckResult, Control, Evaluation, FinalResult, LessonStep, Monitor, Script,
 };
+use orrery_sim::HostId;
 use orrery_view::Bilingual;
 use orrery_view::editor::FileView;
 use orrery_view::player::{Outcome, Phase};
@@ -58,6 +60,8 @@ pub struct Player {
     results: Vec<Option<CheckResult>>,
     /// Whether the learner had changed anything when those results were read.
     has_tried: bool,
+    /// The sentence on what the learner had deleted or turned off by then.
+    loss: Option<Bilingual>,
     /// The shown files at the start of the last evaluation.
     files: Option<files::Snapshot>,
     monitor: Monitor,
@@ -135,6 +139,8 @@ struct Record {
     baseline: Vec<String>,
     /// The line at which the task's file opens. It is not saved.
     line_to_edit: Option<u32>,
+    /// The machines that were off at its start. They are not saved.
+    stopped_hosts: Option<Vec<HostId>>,
     /// Why the step failed to play.
     error: Option<String>,
 }
@@ -186,6 +192,7 @@ impl Record {
             decisions: Vec::new(),
             baseline: Vec::new(),
             line_to_edit: None,
+            stopped_hosts: None,
             error: None,
         }
     }
@@ -215,6 +222,7 @@ impl Player {
             evaluated: None,
             results: Vec::new(),
             has_tried: false,
+            loss: None,
             files: None,
             monitor: Monitor::default(),
             monitored: None,
@@ -237,6 +245,10 @@ impl Player {
     pub fn add_translation(&mut self, both: &Script) {
         let Script { titles, beats, .. } = Arc::make_mut(&mut self.script);
         self.is_changed |= orrery_scenario::add_translation(titles, beats, both);
+    }
+
+    pub fn is_exam(&self) -> bool {
+        self.is_exam
     }
 
     fn step(&self) -> &LessonStep {

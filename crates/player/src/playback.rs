@@ -129,6 +129,9 @@ impl Player {
         let has_tried = self.changes(session).any(|it| !matches!(it, Command::Write { .. }));
         self.is_changed |= has_tried != self.has_tried || !self.known.is_empty();
         self.has_tried = has_tried;
+        let loss = self.find_loss(session);
+        self.is_changed |= loss != self.loss;
+        self.loss = loss;
         if is_solved && self.phase() == Phase::Working {
             let evaluated = self.evaluated;
             let record = self.record_mut();

@@ -78,7 +78,10 @@ impl Player {
         view.is_broken = broken.is_some();
         let start = self.record().start.moment.time;
         let note = broken.map(|it| texts::broke_after(it.time.since(start).as_secs()));
-        let note = note.map(|it| in_each(|lang| it.text(lang)));
+        let mut earlier = self.results[..at].iter().flatten();
+        let is_first_failure = earlier.all(|it| it.holds);
+        let loss = self.loss.clone().filter(|_| is_first_failure);
+        let note = note.map(|it| in_each(|lang| it.text(lang))).or(loss);
         for (language, words) in self.step().words.iter().enumerate() {
             let sentence = words.exercise.failures.get(&at).filter(|_| self.has_tried);
             let sentence = sentence.and_then(|it| with_found(it, result, &view.value[language]));

@@ -24,6 +24,11 @@ pub(crate) fn applied_file(line: &str) -> Option<&str> {
     }
 }
 
+/// Returns whether the server accepted any object of a `kubectl apply`.
+pub(crate) fn has_applied_any(run: &Run) -> bool {
+    run.results.changed() + run.results.unchanged() > 0
+}
+
 /// Returns whether a tutorial, and not its reader, typed this to learn an exit code.
 pub(crate) fn is_code_query(command: &Command) -> bool {
     matches!(command, Command::Type { line } if line == CODE_QUERY)
@@ -38,12 +43,16 @@ pub(crate) fn run_event(run: &Run) -> ActivityEvent {
         (RunState::Discarded, _) => did(shells::discarded(&line)),
         (RunState::Interrupted, _) => did(shells::interrupted(&line)),
         (RunState::Running, Some(file)) => did(shells::applying(file)),
-        (RunState::Exited(0), Some(file)) if run.changed > 0 => ActivityEvent::Applied(file.into()),
-        (RunState::Exited(0), Some(file)) if run.unchanged > 0 => did(shells::unchanged(file)),
+        (RunState::Exited(0), Some(file)) if run.results.changed() > 0 => {
+            ActivityEvent::Applied(file.into())
+        }
+        (RunState::Exited(0), Some(file)) if run.results.unchanged() > 0 => {
+            did(shells::unchanged(file))
+        }
         (RunState::Running | RunState::HandedOn | RunState::Exited(0), _) => {
             ActivityEvent::Ran(run.line.clone())
         }
-        (RunState::Exited(_), Some(file)) if run.changed + run.unchanged > 0 => {
+        (RunState::Exited(_), Some(file)) if has_applied_any(run) => {
             did(shells::partly_refused(file))
         }
         (RunState::Exited(_), Some(file)) => did(shells::refused(file)),

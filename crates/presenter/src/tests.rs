@@ -24,6 +24,7 @@ mod raft;
 mod raft_sandbox;
 mod raft_writes;
 mod relay;
+mod results;
 mod router;
 pub(crate) mod scripts;
 mod sentences;

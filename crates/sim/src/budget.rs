@@ -7,6 +7,8 @@ mod lookahead;
 
 use std::fmt;
 
+use crate::declined;
+
 pub use lookahead::{Lookahead, search_steps};
 
 /// Maximum nesting or recursion depth. It fits the 1 MB stack of WebAssembly.
@@ -26,7 +28,7 @@ pub enum Exceeded {
 
 impl fmt::Display for Exceeded {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("simulation limit exceeded: more than ")?;
+        f.write_str(declined!("simulation limit exceeded: more than "))?;
         match self {
             Self::Depth => write!(f, "{DEPTH_MAX} levels of nesting"),
             Self::Steps => write!(f, "{STEPS_MAX} steps"),
@@ -94,6 +96,7 @@ mod tests {
         assert_eq!((budget.step(STEPS_MAX), budget.step(1)), (Ok(()), Err(Exceeded::Steps)));
         assert_eq!(budget.allocate(BYTES_MAX), Ok(()));
         let error = budget.allocate(usize::MAX).unwrap_err();
-        assert_eq!(error.to_string(), "simulation limit exceeded: more than 32 MiB of data");
+        let expected = declined!("simulation limit exceeded: more than 32 MiB of data");
+        assert_eq!(error.to_string(), expected);
     }
 }

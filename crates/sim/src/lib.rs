@@ -7,6 +7,7 @@
 //! Invariant: nothing here reads a clock, a global or an unordered map.
 
 pub mod budget;
+pub mod decline;
 mod hash;
 mod log;
 mod map;

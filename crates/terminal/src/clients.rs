@@ -141,6 +141,12 @@ impl Clients {
             }
             step
         });
+        let new = client.program.take_results();
+        if !new.is_empty()
+            && let Some(results) = world.results(client.shell)
+        {
+            results.merge(new);
+        }
         world.finish_forwarded(&mut client.program, machine);
         printed.iter().for_each(|piece| print(id, piece, machine, world));
         if let Some((name, text)) = edits {

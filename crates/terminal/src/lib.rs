@@ -54,9 +54,11 @@ pub use world::programs;
 pub use {
     detours::{Attempt, Detour, DetourKind},
     lines::has_open_quote,
+    orrery_cli_runtime::results,
     runs::{Run, RunStart, RunState, Runs},
     shell_view::ShellView,
     shells::{SHELLS_MAX, ShellAction},
+    world::names as command_names,
 };
 
 use clients::Clients;

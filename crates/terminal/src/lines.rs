@@ -9,7 +9,7 @@ use orrery_userland::shell::{Dialect, parse_interactive};
 use crate::clients::Client;
 use crate::message::Out;
 use crate::shells::{QueuedLine, number_at};
-use crate::{PROMPT, QUEUED_MAX, Record, Run, RunStart, RunState, Terminal};
+use crate::{PROMPT, QUEUED_MAX, Record, RunStart, RunState, Terminal};
 
 /// The line that stands for Ctrl+D.
 const EOF_LINE: &str = "^D";
@@ -50,9 +50,11 @@ impl Terminal {
         }
     }
 
-    /// Ends the run of a shell and returns it, if one is under way.
-    pub(crate) fn end_run(&mut self, at: usize, state: RunState, by: RecordId) -> Option<&mut Run> {
-        self.world.runs.finish(self.world.shells[at].run?, state, by)
+    /// Ends the run of a shell, if one is under way.
+    pub(crate) fn end_run(&mut self, at: usize, state: RunState, by: RecordId) {
+        if let Some(run) = self.world.shells[at].run {
+            self.world.runs.finish(run, state, by);
+        }
     }
 
     /// Finishes the current command if the shell is idle or has exited. Returns whether it made
@@ -78,13 +80,12 @@ impl Terminal {
             self.world.files.cwd = shell.cwd.clone();
         }
         let code = end.map_or(shell.code, |end| end.code);
-        let Some(line) = state.current_command.take() else { return end.is_some() };
+        if state.current_command.take().is_none() {
+            return end.is_some();
+        }
         state.screen.end(now, code);
         self.world.attribute(out.record(Record::Ended { code }), at);
-        let applied = line.starts_with("kubectl apply ").then(|| self.view(at).last_output());
-        if let Some(run) = self.end_run(at, RunState::Exited(code), out.current()) {
-            run.count_applied(&applied.unwrap_or_default());
-        }
+        self.end_run(at, RunState::Exited(code), out.current());
         true
     }
 

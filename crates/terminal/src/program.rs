@@ -7,6 +7,7 @@ use std::sync::Arc;
 
 use crate::message::Out;
 use orrery_api::Str;
+use orrery_cli_runtime::results::Results;
 use orrery_cli_runtime::{ProcessEvent, ProcessStep};
 use orrery_etcdctl as etcdctl;
 use orrery_kubectl as kubectl;
@@ -57,6 +58,11 @@ impl ClientProgram {
     /// Takes the etcd snapshots that an exited program has written.
     pub(crate) fn take_saved(&mut self) -> Vec<etcdctl::SavedSnapshot> {
         if let Self::Etcdctl(process) = self { process.take_saved() } else { Vec::new() }
+    }
+
+    /// Takes the results that are new since the last call.
+    pub(crate) fn take_results(&mut self) -> Results {
+        if let Self::Kubectl(process) = self { process.take_results() } else { Results::default() }
     }
 
     /// Closes the program's connections.

@@ -1,12 +1,17 @@
-//! What became of each line that was entered: where it ran, and how it ended.
+//! What became of each line that was entered: where it ran, what it did, and how it ended.
 //!
 //! Invariant: nothing here is a record, so none of it changes a session's hash.
 
+use std::sync::Arc;
+
 use orrery_api::Str;
+use orrery_cli_runtime::results::Results;
 use orrery_sim::{Log, RecordId, Time};
 
 /// Maximum number of runs kept, and of records whose shell is known.
 const KEPT: u64 = 10_000;
+/// The number of the latest runs whose results keep their objects.
+const KEPT_WITH_OBJECTS: u64 = 64;
 
 /// How far a line has come.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -23,7 +28,7 @@ pub enum RunState {
 }
 
 /// A line that was entered.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, Debug)]
 pub struct Run {
     pub line: Str,
     /// The record of the command that entered it.
@@ -32,10 +37,8 @@ pub struct Run {
     pub start: Option<RunStart>,
     /// The input during which it stopped running.
     pub ended_by: Option<RecordId>,
-    /// The number of objects that `kubectl apply` reported as created or configured.
-    pub changed: usize,
-    /// The number that it reported as unchanged.
-    pub unchanged: usize,
+    /// What the programs of its shell did until the next line started.
+    pub results: Arc<Results>,
 }
 
 /// Where and when a line started.
@@ -48,15 +51,6 @@ pub struct RunStart {
     pub time: Time,
     /// The input during which it started.
     pub trigger: RecordId,
-}
-
-impl Run {
-    pub(crate) fn count_applied(&mut self, output: &str) {
-        for (_, verb) in output.lines().filter_map(|line| line.split_once(' ')) {
-            self.changed += usize::from(matches!(verb, "created" | "configured"));
-            self.unchanged += usize::from(verb == "unchanged");
-        }
-    }
 }
 
 /// The latest runs, numbered in the order in which they were entered.
@@ -109,8 +103,7 @@ impl Runs {
             state,
             start: None,
             ended_by: None,
-            changed: 0,
-            unchanged: 0,
+            results: Arc::default(),
         });
         self.all.cut_front(self.end().saturating_sub(KEPT));
         number
@@ -122,18 +115,21 @@ impl Runs {
             run.start = Some(start);
             run.state = RunState::Running;
         }
+        if let Some(old) = number.checked_sub(KEPT_WITH_OBJECTS).and_then(|it| self.results_mut(it))
+        {
+            old.forget_objects();
+        }
     }
 
-    /// Ends a run and returns it, unless it has ended before.
-    pub(crate) fn finish(
-        &mut self,
-        number: u64,
-        state: RunState,
-        by: RecordId,
-    ) -> Option<&mut Run> {
-        let run = self.all.get_mut(number).filter(|run| run.ended_by.is_none())?;
-        run.state = state;
-        run.ended_by = Some(by);
-        Some(run)
+    pub(crate) fn results_mut(&mut self, number: u64) -> Option<&mut Results> {
+        Some(Arc::make_mut(&mut self.all.get_mut(number)?.results))
+    }
+
+    /// Ends a run, unless it has ended before.
+    pub(crate) fn finish(&mut self, number: u64, state: RunState, by: RecordId) {
+        if let Some(run) = self.all.get_mut(number).filter(|run| run.ended_by.is_none()) {
+            run.state = state;
+            run.ended_by = Some(by);
+        }
     }
 }

@@ -5,7 +5,7 @@ use orrery_api::{Key, Resource, Str};
 use crate::clients::Client;
 use crate::completion::{self, Completion, CompletionSource};
 use crate::shells::{ShellState, number_at};
-use crate::{Command, Hint, Screen, Terminal};
+use crate::{Command, Hint, Run, Screen, Terminal};
 
 /// One shell of a terminal.
 #[derive(Clone, Copy)]
@@ -33,6 +33,12 @@ impl<'a> ShellView<'a> {
 
     pub fn last_command(self) -> Option<&'a Command> {
         self.screen().command(self.screen().commands_end().checked_sub(1)?)
+    }
+
+    /// Returns the run of the last command on its screen.
+    pub fn last_run(self) -> Option<&'a Run> {
+        let run = self.terminal.runs().get(self.state().run?)?;
+        (run.start?.command + 1 == self.screen().commands_end()).then_some(run)
     }
 
     /// Returns what the last command has printed so far.

@@ -13,10 +13,11 @@ use super::shells::{ShellState, number_at};
 use crate::forwarding::{ForwardedCall, Served, is_localhost};
 use orrery_api::Str;
 use orrery_cli_runtime::files::{Files, USER};
+use orrery_cli_runtime::results::{MissingProgram, Results};
 use orrery_cli_runtime::screen::{OutputChunk, Stream};
 use orrery_cli_runtime::text::Text;
 use orrery_kubectl::manifests::Download;
-use orrery_sim::{HostId, RecordId, Time, VecMap};
+use orrery_sim::{HostId, RecordId, Time, VecMap, decline, format_declined};
 use orrery_userland::files::{Entry, FileKind, FsError};
 use orrery_userland::net::{ClientEnv, NetRequest, NetResult};
 use orrery_userland::shell::{Dialect, Shell};
@@ -163,7 +164,7 @@ impl Default for Workstation {
 }
 
 /// Returns the names of all programs and builtins.
-pub(crate) fn names() -> impl Iterator<Item = &'static str> {
+pub fn names() -> impl Iterator<Item = &'static str> {
     let common = userland::names().filter(|name| *name != "[");
     common.chain(userland::shell::names()).chain(PROCESS_UTILS).chain(TERMINAL_PROGRAMS)
 }
@@ -188,6 +189,11 @@ impl Workstation {
         if self.shells.len() > 1 {
             self.runs.attribute(record, number_at(at));
         }
+    }
+
+    /// Returns the results of the line that started last in the shell at this index.
+    pub(crate) fn results(&mut self, at: usize) -> Option<&mut Results> {
+        self.runs.results_mut(self.shells.get(at)?.run?)
     }
 
     /// Returns the files of the machine `env_id`.
@@ -224,9 +230,7 @@ impl Workstation {
 
     /// Prints an error of the terminal itself.
     pub(crate) fn print_error(&mut self, text: &str) {
-        self.shells[self.current_shell]
-            .screen
-            .print(&OutputChunk { stream: Stream::Err, text: text.into() });
+        self.shells[self.current_shell].screen.print(&OutputChunk::err(decline::unmarked(text)));
     }
 
     /// Checks that an editor's arguments name a file and not a directory.
@@ -278,6 +282,7 @@ impl Workstation {
     ) {
         // Output files belong on the caller's machine, whichever process ran last.
         self.current_env_id = machine.env_id(call.id);
+        self.current_shell = machine.channel(call.id) as usize;
         let (output, code) = call.request.resume(result, self, |world, next| {
             machine.set_interrupt_text(call.id, next.interrupt_text());
             world.call(call.id, next)
@@ -382,6 +387,21 @@ impl userland::World for Workstation {
         }
     }
 
+    fn on_declined(&mut self, message: &str) {
+        // The text with the links still has the mark.
+        self.rich_text = None;
+        if let Some(results) = self.results(self.current_shell) {
+            results.add_declined(message);
+        }
+    }
+
+    fn on_missing_program(&mut self, name: &Str) {
+        let program = MissingProgram { name: name.clone(), is_on_node: self.current_env_id > 0 };
+        if let Some(results) = self.results(self.current_shell) {
+            results.add_missing_program(program);
+        }
+    }
+
     fn has_program(&self, program: &str) -> bool {
         if self.hosts.get(&self.current_env_id).is_some_and(|it| it.lacks_package(program)) {
             return false;
@@ -462,7 +482,8 @@ impl userland::World for Workstation {
             }
             "killall" | "pgrep" | "pidof" | "pkill" => {
                 if self.current_env_id > 0 {
-                    let text = format!("{name}: not simulated on a node; use ps or systemctl\n");
+                    let text =
+                        format_declined!("{name}: not simulated on a node; use ps or systemctl\n");
                     return done((userland::Stream::Err, text), 2);
                 }
                 let mut others = self.processes();

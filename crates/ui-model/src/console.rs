@@ -97,32 +97,6 @@ impl Line {
     }
 }
 
-/// What `kubectl apply` printed.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub struct ApplyOutput {
-    pub text: String,
-    /// Whether kubectl printed an error, as opposed to only warnings.
-    pub has_failed: bool,
-}
-
-/// Returns the output of the last command among `lines`, if it applied a file and printed anything.
-pub fn last_apply<'a>(
-    lines: impl DoubleEndedIterator<Item = &'a Line>,
-    lang: Lang,
-) -> Option<ApplyOutput> {
-    let mut output: Vec<&Line> = Vec::new();
-    let command = lines.rev().filter(|line| line.kind.is_shown_in(lang)).find(|line| {
-        output.extend((line.kind != LineKind::Prompt).then_some(*line));
-        line.kind == LineKind::Prompt
-    })?;
-    if output.is_empty() || !command.text().starts_with("kubectl apply -f ") {
-        return None;
-    }
-    let is_error = |it: &&Line| it.kind == LineKind::Error && !it.text().starts_with("Warning:");
-    let text: Vec<String> = output.iter().rev().map(|line| line.text()).collect();
-    Some(ApplyOutput { text: text.join("\n"), has_failed: output.iter().any(is_error) })
-}
-
 fn push(pieces: &mut Vec<Piece>, text: &str, link: Option<Subject>) {
     if !text.is_empty() {
         pieces.push(Piece { text: text.into(), link });
@@ -302,22 +276,6 @@ mod tests {
         assert!(has_columns("    image: nginx"));
         assert!(!has_columns("I0101 09:00:01.123456       1 server.go:530] \"Version info\""));
         assert!(!has_columns("10.244.1.1 - - [01/Jan/2026:09:00:01 +0000] \"GET /\" 200"));
-    }
-
-    #[test]
-    fn only_the_last_command_counts_as_an_apply() {
-        let apply = Line::plain(LineKind::Prompt, "kubectl apply -f a.yaml");
-        let warning = Line::plain(LineKind::Error, "Warning: deprecated");
-        let error = Line::plain(LineKind::Error, "error: no kind");
-        let other = Line::plain(LineKind::Prompt, "ls");
-        let of = |lines: &[&Line]| {
-            last_apply(lines.iter().copied(), Lang::En).map(|it| (it.text, it.has_failed))
-        };
-        assert_eq!(of(&[&other, &apply, &warning]), Some(("Warning: deprecated".into(), false)));
-        let both = "Warning: deprecated\nerror: no kind".to_owned();
-        assert_eq!(of(&[&apply, &warning, &error]), Some((both, true)));
-        assert_eq!(of(&[&apply, &error, &other, &error]), None);
-        assert_eq!(of(&[&apply]), None);
     }
 
     #[test]

@@ -28,6 +28,15 @@ pub struct ShellTab {
     pub command: Option<String>,
 }
 
+/// The result of a line that applies a file.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct ApplyResult {
+    /// The number of the command in its shell, which tells equal results apart.
+    pub command: u64,
+    /// kubectl's errors, or `None` if it succeeded.
+    pub refusal: Option<String>,
+}
+
 /// The open shells, in the order of their numbers.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct ShellList {
@@ -40,12 +49,21 @@ pub struct ShellList {
     pub commands: u64,
     /// The starts of the lines that have not run yet.
     pub waiting: Vec<String>,
+    /// The result of the latest shell's last command, if that applied a file and has ended.
+    pub applied: Option<ApplyResult>,
 }
 
 impl Default for ShellList {
     fn default() -> Self {
         let tabs = vec![ShellTab { number: FIRST_SHELL, command: None }];
-        Self { tabs, selected: FIRST_SHELL, latest: FIRST_SHELL, commands: 0, waiting: Vec::new() }
+        Self {
+            tabs,
+            selected: FIRST_SHELL,
+            latest: FIRST_SHELL,
+            commands: 0,
+            waiting: Vec::new(),
+            applied: None,
+        }
     }
 }
 

@@ -5,8 +5,8 @@
 use std::sync::{Arc, OnceLock};
 
 use orrery_api::Str;
-use orrery_sim::Time;
 use orrery_sim::budget::check_size;
+use orrery_sim::{Time, declined};
 
 /// Maximum number of files and directories in a file system.
 pub const FILES_MAX: usize = 5000;
@@ -154,10 +154,12 @@ impl std::error::Error for FsError {}
 
 impl FsError {
     const NAME_TOO_LONG: Self = Self::Limit("File name too long");
-    const TOO_LARGE: Self =
-        Self::Limit("File too large (simulation limit exceeded: more than 32 MiB of data)");
-    const TOO_MANY_FILES: Self =
-        Self::Limit("No space left on device (simulation limit exceeded: more than 5000 files)");
+    const TOO_LARGE: Self = Self::Limit(declined!(
+        "File too large (simulation limit exceeded: more than 32 MiB of data)"
+    ));
+    const TOO_MANY_FILES: Self = Self::Limit(declined!(
+        "No space left on device (simulation limit exceeded: more than 5000 files)"
+    ));
 
     /// Returns the `strerror` message.
     pub fn message(self) -> &'static str {

@@ -148,6 +148,12 @@ pub trait World: Files {
     /// Receives process output that is not redirected.
     fn print(&mut self, stream: Stream, text: &str);
 
+    /// Learns that the running process declines something, wherever it sends the message.
+    fn on_declined(&mut self, _message: &str) {}
+
+    /// Learns that the shell of the running process has not found a program.
+    fn on_missing_program(&mut self, _name: &Str) {}
+
     /// Returns whether the standard program `program` is installed.
     fn has_program(&self, program: &str) -> bool;
 

@@ -19,7 +19,7 @@ use super::{Stream, World};
 use crate::files::{FileKind, FsError};
 use orrery_api::Str;
 use orrery_sim::budget::{Budget, Exceeded};
-use orrery_sim::{Duration, Time};
+use orrery_sim::{Duration, Time, decline};
 
 /// Size in bytes up to which the writes of an endless program grow, like a stdio buffer.
 const FLOOD_BYTES: usize = 32 << 10;
@@ -287,6 +287,10 @@ impl Process {
     pub(crate) fn print(&mut self, kernel: &mut Kernel<'_>, stream: Stream, text: &str) {
         if text.is_empty() {
             return;
+        }
+        if let Some(message) = decline::find(text) {
+            kernel.world.on_declined(&message);
+            return self.print(kernel, stream, &decline::unmarked(text));
         }
         kernel.bytes = kernel.bytes.saturating_add(text.len());
         let sink = if stream == Stream::Out { &self.io.out } else { &self.io.err };

@@ -12,6 +12,7 @@ use std::ops::Range;
 
 use self::longest::Alternatives;
 use orrery_sim::budget::{Lookahead, search_steps};
+use orrery_sim::declined;
 
 /// The number of groups that capture: `\1` to `\9`. A search takes memory for each of them in each
 /// state of the automaton.
@@ -48,7 +49,8 @@ impl Regex {
     pub fn compile(text: &str, syntax: Syntax, ignore_case: bool) -> Result<Self, &'static str> {
         const INVALID: &str = "Invalid regular expression";
         let source = if syntax == Syntax::Perl {
-            perl::translate(text).ok_or("this lookaround or backreference is not simulated")?
+            perl::translate(text)
+                .ok_or(declined!("this lookaround or backreference is not simulated"))?
         } else {
             let (extended, out) = (syntax != Syntax::Basic, String::new());
             let mut translator =
@@ -56,7 +58,7 @@ impl Regex {
             loop {
                 let after = translator.rest.strip_prefix('\\');
                 if after.is_some_and(|it| it.starts_with(|c| matches!(c, '1'..='9'))) {
-                    return Err("backreferences in a pattern are not simulated");
+                    return Err(declined!("backreferences in a pattern are not simulated"));
                 }
                 if translator.next().ok_or(INVALID)?.is_none() {
                     break translator.out;

@@ -1,4 +1,4 @@
-//! The output of the last `kubectl apply`, for places where the terminal is not in view.
+//! The result of the last `kubectl apply`, for places where the terminal is not in view.
 
 use std::time::Duration;
 
@@ -8,21 +8,18 @@ use crate::derived::memo;
 use crate::page::{LayoutPanel, Page, page};
 use crate::text::t;
 use orrery_i18n::Lang;
-use orrery_ui_model::console::{ApplyOutput, last_apply};
+use orrery_ui_model::shells::ApplyResult;
 
-/// Returns a memo of the last command's output, if that command applied a manifest.
-pub fn apply_output(page: Page) -> Memo<Option<ApplyOutput>> {
-    memo(move || {
-        let lang = page.lang.get();
-        page.store.lines.with(|lines| last_apply(lines.iter().map(|(_, line)| line), lang))
-    })
+/// Returns a memo of the last command's result, if that command applied a manifest.
+pub fn apply_output(page: Page) -> Memo<Option<ApplyResult>> {
+    memo(move || page.store.shells.list.with(|list| list.applied.clone()))
 }
 
 /// Goes from the editor to the map after a successful apply, where only one of them is in view. A
 /// lesson's task may take several edits, so it keeps the editor.
 pub fn show_map_after_apply(page: Page) {
-    /// The time without further output after which kubectl is taken to have no error to add.
-    const QUIET: Duration = Duration::from_millis(400);
+    /// The time for which the editor stays in view.
+    const DELAY: Duration = Duration::from_millis(400);
     let output = apply_output(page);
     let hides_map = move || {
         page.layout.shows_one_panel()
@@ -30,7 +27,7 @@ pub fn show_map_after_apply(page: Page) {
             && page.store.lesson.with(|it| it.as_ref().is_none_or(|it| it.step.is_action))
     };
     Effect::new(move || {
-        let seen = output.get().filter(|it| !it.has_failed);
+        let seen = output.get().filter(|it| it.refusal.is_none());
         // A reset or a rewind can also make an earlier apply the last output.
         if seen.is_none() || !page.editor.has_just_applied.get_value() || !untrack(hides_map) {
             return;
@@ -41,16 +38,16 @@ pub fn show_map_after_apply(page: Page) {
                 crate::dom::focus_soon("stage");
             }
         };
-        set_timeout(move || untrack(show), QUIET);
+        set_timeout(move || untrack(show), DELAY);
     });
 }
 
 /// kubectl's refusal of a manifest; takes no space for `None`.
 #[component]
-pub fn ApplyReport(#[prop(into)] output: Signal<Option<ApplyOutput>>) -> impl IntoView {
+pub fn ApplyReport(#[prop(into)] output: Signal<Option<ApplyResult>>) -> impl IntoView {
     let lang = page().lang;
     move || {
-        let text = output.get()?.text;
+        let text = output.get()?.refusal?;
         Some(view! {
             <div class="apply-report" role="status">
                 <h2>{t(Lang::apply_failed)}</h2>

@@ -104,7 +104,7 @@ pub fn Editor() -> impl IntoView {
         let is_alone = page.embed
             || page.layout.is_phone.get()
             || page.layout.terminal.get() == TerminalSize::Closed;
-        output.get().filter(|output| is_alone && output.has_failed)
+        output.get().filter(|output| is_alone && output.refusal.is_some())
     });
     let offers_tutorial = memo(move || {
         let file = page.editor.files.active().filter(|_| !page.embed && !vi.is_active());

@@ -38,7 +38,7 @@ pub fn Problems(
         found.get().into_iter().enumerate().map(row).collect_view()
     };
     let output = apply_output(page);
-    let has_failed = memo(move || output.get().is_some_and(|it| it.has_failed));
+    let has_failed = memo(move || output.get().is_some_and(|it| it.refusal.is_some()));
     let is_valid = memo(move || is_valid(page) && !has_failed.get());
     let summary = memo(move || summary(page, is_valid.get(), has_failed.get()));
     let is_clean = move || found.with(Vec::is_empty);

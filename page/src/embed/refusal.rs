@@ -10,8 +10,9 @@ use orrery_ui_model::intent::Intent;
 /// Shows the editor, which explains the refusal at its line, until the manifest is accepted.
 pub fn open_in_editor(page: Page) {
     let output = apply_output(page);
-    let is_refused =
-        memo(move || output.get().is_some_and(|it| it.has_failed) && !page.store.has_lesson());
+    let is_refused = memo(move || {
+        output.get().is_some_and(|it| it.refusal.is_some()) && !page.store.has_lesson()
+    });
     Effect::new(move |was_refused: Option<bool>| {
         if is_refused.get() {
             // A document that opens shows its picture first.

@@ -5,8 +5,8 @@
 use orrery_api::quote;
 use orrery_kubelet::cri::Reference;
 use orrery_machines::tools::ToolResult;
-use orrery_sim::HostId;
 use orrery_sim::support::Table;
+use orrery_sim::{HostId, declined};
 use orrery_userland::getopt::{Flags, Style};
 
 use crate::Cluster;
@@ -37,7 +37,7 @@ impl Cluster {
         let mut references = Vec::new();
         for image in images {
             if [".tar", ".tar.gz", ".tgz"].iter().any(|it| image.ends_with(it)) {
-                return Err("loading an archive is not simulated".into());
+                return Err(declined!("loading an archive is not simulated").into());
             }
             references.push(Reference::parse(image).map_err(|error| error.to_string())?);
         }

@@ -20,7 +20,9 @@ use orrery_api::types::Uid;
 use orrery_cli_runtime::{self as cli, Out, ProcessEvent};
 use orrery_kubelet::Call;
 use orrery_network::{Packet, Transport};
-use orrery_sim::{Address, Causes, Duration, Effect, HostId, Map, RecordId, Time};
+use orrery_sim::{
+    Address, Causes, Duration, Effect, HostId, Map, RecordId, Time, declined, format_declined,
+};
 use orrery_userland::Stream;
 use orrery_userland::net::{KubectlCommand, KubectlOutput, NetResult};
 
@@ -102,7 +104,7 @@ impl DataPlane<'_> {
         if self.traffic.pod_clients.running.values().filter(|it| it.pod == pod).count()
             >= PER_POD_MAX
         {
-            return Some(failure(&format!(
+            return Some(failure(&format_declined!(
                 "kubectl: simulation limit exceeded: more than {PER_POD_MAX} kubectl processes in a pod"
             )));
         }
@@ -110,7 +112,7 @@ impl DataPlane<'_> {
         let Some(address) = addresses.find(|it| !self.traffic.pod_clients.running.contains_key(it))
         else {
             let limit = port::POD_CLIENTS.len();
-            return Some(failure(&format!(
+            return Some(failure(&format_declined!(
                 "kubectl: simulation limit exceeded: more than {limit} kubectl processes on a node"
             )));
         };
@@ -288,7 +290,10 @@ impl DataPlane<'_> {
                 "The connection to the server {name}:{port} was refused - did you specify the right \
                  host or port?"
             )),
-            _ => client.kubectl.fail("error: a server other than kube-apiserver is not simulated"),
+            _ => {
+                let text = declined!("error: a server other than kube-apiserver is not simulated");
+                client.kubectl.fail(text);
+            }
         }
     }
 

@@ -92,7 +92,11 @@ impl View<'_> {
             (2381, "/livez") => (200, "ok\n".to_owned()),
             (10_259, "/livez" | "/readyz") => (200, "ok".to_owned()),
             (_, "/healthz") if !matches!(port, 2381 | 10_250) => (200, "ok".to_owned()),
-            (_, path) => (501, format!("{path} on port {port} is not simulated\n")),
+            (_, path) => {
+                let body = format!("{path} on port {port} is not simulated\n");
+                let response = HttpResponse::new(501, "text/plain", body).declined();
+                return NetResult::Response(ip, response.into());
+            }
         };
         NetResult::Response(ip, HttpResponse::new(code, "text/plain", body).into())
     }

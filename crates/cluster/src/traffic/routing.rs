@@ -69,7 +69,7 @@ fn external_response(ip: Ipv4Addr) -> HttpResponse {
         format!("<!doctype html><title>{ip}</title><h1>The internet is not simulated</h1>\n");
     // `curl -I` shows no body.
     let server = "the internet is not simulated".into();
-    HttpResponse { server, ..HttpResponse::new(200, "text/html", body) }
+    HttpResponse { server, ..HttpResponse::new(200, "text/html", body).declined() }
 }
 
 impl DataPlane<'_> {

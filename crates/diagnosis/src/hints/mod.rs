@@ -1,8 +1,10 @@
-//! Hints for a command that was written for another cluster, each with a command that helps.
-//!
-//! They are read from the command's output and from the objects that it names.
+//! The hints that follow a command: for `slips` in typing, for `assumptions` behind what it shows,
+//! and for a lab that was written for another cluster.
 
+mod assumptions;
+mod keyboard;
 mod nodes;
+mod slips;
 
 use orrery_api::types::Pod;
 use orrery_api::{Object, Resource, Value, volumes};
@@ -10,28 +12,58 @@ use orrery_cluster::Cluster;
 use orrery_i18n::{Bilingual, Lang, Message, hints as texts};
 use orrery_terminal::{Detour, DetourKind, Hint, Line, Run, ShellView, Stream};
 
+pub use self::slips::meant_command;
 use crate::{Context, claim, is_drill_unsolved, needs};
 
 /// Maximum number of lines read, from the end of the screen.
 const LINES_MAX: u64 = 200;
-/// Maximum number of hints for one command.
+/// Maximum number of hints for one command that are about slips, or about another cluster.
 const HINTS_MAX: usize = 3;
+/// Maximum number of hints for one command that are about assumptions.
+const ASSUMPTIONS_MAX: usize = 10;
 
-/// A hint with a remedy. Its texts are indexed by `Lang`.
+/// A hint for a command. Its texts are indexed by `Lang`.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct RunHint {
+    pub kind: HintKind,
     pub text: Bilingual,
+    pub button: Option<HintButton>,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum HintKind {
+    /// The command has a slip in typing.
+    Slip,
+    /// What the command wrote or showed rests on an ignored field or an assumed program.
+    Assumption,
+    /// An object needs an add-on, as the application's problems say too.
+    Need,
+    /// The command was written for another cluster, or another machine.
+    Elsewhere,
+}
+
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct HintButton {
     pub label: Bilingual,
-    /// The remedy's command line. It needs none of the page's files.
+    /// The command line that it runs. It needs none of the page's files.
     pub line: String,
-    /// Whether it is about an add-on that an object needs, as the application's problems are too.
-    pub is_need: bool,
+}
+
+fn both(message: &Message) -> Bilingual {
+    [message.text(Lang::En), message.text(Lang::Ko)]
 }
 
 impl RunHint {
+    fn plain(kind: HintKind, text: &Message) -> Self {
+        Self { kind, text: both(text), button: None }
+    }
+
+    fn with_button(self, label: &Message, line: String) -> Self {
+        Self { button: Some(HintButton { label: both(label), line }), ..self }
+    }
+
     fn new(text: &Message, label: &Message, line: String) -> Self {
-        let both = |message: &Message| [message.text(Lang::En), message.text(Lang::Ko)];
-        Self { text: both(text), label: both(label), line, is_need: false }
+        Self::plain(HintKind::Elsewhere, text).with_button(label, line)
     }
 
     /// Translates a hint that the terminal has printed.
@@ -43,6 +75,14 @@ impl RunHint {
         };
         Self::new(&text, &label.into(), line.clone())
     }
+
+    /// Returns whether two hints say or do the same.
+    fn is_like(&self, other: &Self) -> bool {
+        match (&self.button, &other.button) {
+            (Some(own), Some(others)) => own.line == others.line,
+            _ => self.text == other.text,
+        }
+    }
 }
 
 /// Returns the hints of a run that has ended or still runs, including the screen's `Hint::Detour`.
@@ -53,21 +93,33 @@ pub fn of_run(cluster: &Cluster, run: &Run) -> Vec<RunHint> {
         Hint::Detour(detour) => Some(RunHint::of_detour(detour)),
         _ => None,
     });
-    detours.chain(of_command(cluster, shell, start.command)).collect()
+    detours.chain(unprinted(cluster, run)).collect()
 }
 
-/// Returns the hints for a command of a shell, other than those on its screen.
-pub fn of_command(cluster: &Cluster, shell: ShellView<'_>, command: u64) -> Vec<RunHint> {
+/// Returns the hints of a run, other than those on its screen.
+pub fn unprinted(cluster: &Cluster, run: &Run) -> Vec<RunHint> {
     let ctx = Context { cluster, session: None, lang: Lang::En, is_brief: false };
-    let typed = shell.screen().command(command).map_or("", |it| it.typed.as_str());
+    let mut hints = distinct(slips::hints(ctx, run), HINTS_MAX);
+    hints.extend(distinct(of_output(ctx, run), HINTS_MAX));
+    hints.extend(distinct(assumptions::hints(ctx, &run.results), ASSUMPTIONS_MAX));
+    hints.retain(|hint| hint.kind == HintKind::Slip || !is_drill_unsolved(cluster));
+    hints
+}
+
+fn distinct(all: Vec<RunHint>, max: usize) -> Vec<RunHint> {
     let mut hints: Vec<RunHint> = Vec::new();
-    for hint in output(shell, command).filter_map(|(_, line)| of_line(ctx, typed, line)) {
-        if hints.len() < HINTS_MAX && hints.iter().all(|it| it.line != hint.line) {
+    for hint in all {
+        if hints.len() < max && !hints.iter().any(|it| it.is_like(&hint)) {
             hints.push(hint);
         }
     }
-    hints.retain(|_| !is_drill_unsolved(cluster));
     hints
+}
+
+fn of_output(ctx: Context<'_>, run: &Run) -> Vec<RunHint> {
+    let Some(start) = run.start else { return Vec::new() };
+    let Some(shell) = ctx.cluster.terminal().shell(start.shell) else { return Vec::new() };
+    output(shell, start.command).filter_map(|(_, line)| of_line(ctx, &run.line, line)).collect()
 }
 
 fn output(shell: ShellView<'_>, command: u64) -> impl Iterator<Item = (u64, &Line)> {
@@ -78,7 +130,8 @@ fn output(shell: ShellView<'_>, command: u64) -> impl Iterator<Item = (u64, &Lin
 fn of_line(ctx: Context<'_>, typed: &str, line: &Line) -> Option<RunHint> {
     let text = line.text.as_str();
     if text == "error: Metrics API not available" {
-        return metrics(ctx, &Value::default()).map(|hint| RunHint { is_need: false, ..hint });
+        return metrics(ctx, &Value::default())
+            .map(|hint| RunHint { kind: HintKind::Elsewhere, ..hint });
     }
     if line.stream == Stream::Err {
         return nodes::in_error(ctx, typed, text);
@@ -115,7 +168,7 @@ fn enable(ctx: Context<'_>, text: &Message, label: &Message, addons: &[&str]) ->
     let lines: Vec<String> =
         addons.iter().map(|it| format!("minikube addons enable {it}")).collect();
     needs::can_install(ctx)
-        .then(|| RunHint { is_need: true, ..RunHint::new(text, label, lines.join(" && ")) })
+        .then(|| RunHint { kind: HintKind::Need, ..RunHint::new(text, label, lines.join(" && ")) })
 }
 
 fn metrics(ctx: Context<'_>, autoscaler: &Value) -> Option<RunHint> {

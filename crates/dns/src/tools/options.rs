@@ -3,6 +3,7 @@
 use super::Printed;
 use crate::Resolver;
 use crate::message::{Kind, reverse_name};
+use orrery_sim::format_declined;
 use orrery_sim::support::{Arity, Entry, Support, Table};
 
 const SUPPORT: &str = include_str!("tools.support");
@@ -149,7 +150,7 @@ fn is_kind(word: &str) -> bool {
 }
 
 pub(super) fn not_simulated(program: &str, what: &str) -> Printed {
-    (format!("{program}: {what} is not simulated\n"), 1)
+    (format_declined!("{program}: {what} is not simulated\n"), 1)
 }
 
 /// Returns the entry of an option that may be used.

@@ -10,6 +10,7 @@ use crate::{regexp, values};
 use orrery_api::{Fields, Value, base64, quote};
 use orrery_cli_runtime::printers::go_template::{Library, Runtime, TemplateValue};
 use orrery_sim::budget::check_size;
+use orrery_sim::declined;
 use orrery_userland::glob;
 
 const TABLE: &str = "include:sa tpl:sa required:sa fail:s lookup:ssss getHostByName:s \
@@ -167,7 +168,7 @@ impl Functions<'_> {
                 data(String::from_iter(all))
             }
             _ if name.starts_with("rand") || name == "uuidv4" => self.random(name, args)?,
-            _ => return Err("this function is not simulated".to_owned().into()),
+            _ => return Err(declined!("this function is not simulated").to_owned().into()),
         })
     }
 

@@ -10,7 +10,7 @@ use crate::{Flow, context, manifests, revert};
 use orrery_api::rpc::Propagation;
 use orrery_api::{Key, Timestamp};
 use orrery_kubectl::step::Ctx;
-use orrery_sim::SharedSort;
+use orrery_sim::{SharedSort, declined};
 
 impl Plan {
     /// Returns the operations that delete a hook's objects if it has the delete policy `policy`.
@@ -69,7 +69,7 @@ impl Plan {
         let hook = &self.release.hooks()[at];
         let path = hook.at("path").text();
         if !hook.at("output_log_policies").is_empty() {
-            ctx.warn("helm.sh/hook-output-log-policy is not simulated");
+            ctx.warn(declined!("helm.sh/hook-output-log-policy is not simulated"));
         }
         let targets = self.server.build(hook.at("manifest").text(), self.release.text("namespace"));
         let mut targets = context(

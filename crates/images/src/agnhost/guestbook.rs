@@ -61,11 +61,11 @@ pub(super) fn respond(view: &mut View<'_>, request: &HttpRequest) -> Reply {
             plain(200, "{\"data\":{}}")
         }
         ("/get" | "/set" | "/guestbook", _) if get("key").is_empty() => {
-            plain(400, "agnhost: a request without a key is not simulated\n")
+            plain(400, "agnhost: a request without a key is not simulated\n").declined()
         }
         ("/get", _) => plain(200, &Value::map([("data", value.as_str().into())]).to_json()),
         ("/set", _) if !store(view, get("key").into(), get("value").into()) => {
-            plain(507, "simulation limit exceeded: the store is full\n")
+            plain(507, "simulation limit exceeded: the store is full\n").declined()
         }
         ("/set", _) => {
             let calls = replicas.split_whitespace().map(|replica| call(replica, "set"));

@@ -7,6 +7,7 @@ use super::mounttest;
 use crate::launch::{done, failed};
 use crate::view::View;
 use orrery_api::Str;
+use orrery_sim::format_declined;
 use orrery_sim::support::Table;
 use orrery_userland::ProgramState;
 use orrery_userland::files::Files;
@@ -115,7 +116,7 @@ fn connect(args: &Args<'_>) -> Result<ProgramState, String> {
     let mode = match args.value("protocol").unwrap_or("tcp") {
         "" | "tcp" => "-z",
         "udp" => "-u",
-        other => return Err(format!("the protocol {other} is not simulated")),
+        other => return Err(format_declined!("the protocol {other} is not simulated")),
     };
     let all = [host, port, args.value("udp-data").unwrap_or("hostname"), mode, &wait];
     Ok(run_script(CONNECT, &all[..all.len() - usize::from(timeout.is_zero())]))

@@ -196,7 +196,7 @@ pub(crate) fn respond(
 }
 
 fn unsimulated_path(request: &HttpRequest) -> HttpResponse {
-    plain(501, &format!("agnhost: {} is not simulated\n", request.path))
+    plain(501, &format!("agnhost: {} is not simulated\n", request.path)).declined()
 }
 
 /// Responds with the value of the port's environment variable.

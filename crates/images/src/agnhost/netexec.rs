@@ -72,7 +72,9 @@ fn dial(view: &mut View<'_>, request: &HttpRequest) -> Reply {
         (text, _) if text.is_empty() => return refuse("request parameter not specified. <nil>"),
         (path, "" | "http") => HttpRequest::get(&format!("/{path}")),
         (text, "udp") => HttpRequest { method: DATAGRAM.into(), ..HttpRequest::post("/", text) },
-        (_, "sctp") => return Reply::Ready(plain(501, "agnhost: SCTP is not simulated\n")),
+        (_, "sctp") => {
+            return Reply::Ready(plain(501, "agnhost: SCTP is not simulated\n").declined());
+        }
         (_, other) => return refuse(&format!("unsupported protocol. {other}")),
     };
     Relay::start(view, vec![relay::fetch(&get("host"), port, sent); tries], report)

@@ -11,7 +11,7 @@ use crate::images::base_name;
 use crate::launch::failed;
 use crate::view::View;
 use orrery_api::{Str, Timestamp};
-use orrery_sim::Fingerprint;
+use orrery_sim::{Fingerprint, declined};
 use orrery_userland::files::{Entry, FileKind, Files};
 use orrery_userland::shell::Shell;
 use orrery_userland::{ProgramState, Stream, World};
@@ -324,7 +324,7 @@ impl Entrypoint<'_, '_> {
                 "sh" => ("sourcing", format!(". {file}")),
                 "sql" => ("running", format!("docker_process_sql {read} {file}")),
                 _ if name.contains(".sql.") => {
-                    ("decompression is not simulated; ignoring", String::new())
+                    (declined!("decompression is not simulated; ignoring"), String::new())
                 }
                 _ => ("ignoring", String::new()),
             };

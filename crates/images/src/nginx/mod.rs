@@ -25,7 +25,7 @@ use super::servers::option;
 use super::startup::slash_timestamp;
 use super::view::View;
 use orrery_api::Str;
-use orrery_sim::Duration;
+use orrery_sim::{Duration, format_declined};
 use orrery_userland::files::{FileKind, Files, FsError};
 use orrery_userland::{BYTES_MAX, ExitStatus, ProgramState, Stream, variable_reference};
 
@@ -271,7 +271,11 @@ fn listen(view: &mut View<'_>, site: Site) {
     let all = site.main.descendants();
     for directive in all.iter().filter(|it| !request::is_simulated(it)) {
         let (name, position) = (directive.name(), &directive.position);
-        log(view, "warn", &format!("directive \"{name}\" is not simulated as written {position}"));
+        log(
+            view,
+            "warn",
+            &format_declined!("directive \"{name}\" is not simulated as written {position}"),
+        );
     }
     let config = &view.container().config;
     if config.place.uid == 0 && !config.is_capable(SETGID_SETUID) {

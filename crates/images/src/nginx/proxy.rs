@@ -204,7 +204,9 @@ pub(super) fn resolve_upstreams(view: &mut View<'_>, mut site: Site) {
 /// Forwards a request to the next backend of a `proxy_pass`.
 pub(super) fn forward(view: &mut View<'_>, ctx: &Context<'_>, proxy_pass: &Directive) -> Reply {
     if proxy_pass.arg(1).contains('$') {
-        return Reply::Ready(plain(501, "nginx: variables in proxy_pass are not simulated\n"));
+        return Reply::Ready(
+            plain(501, "nginx: variables in proxy_pass are not simulated\n").declined(),
+        );
     }
     let (authority, default_port, path) = split_url(proxy_pass.arg(1));
     let servers = &mut view.calls.servers;

@@ -1,6 +1,7 @@
 //! The grammar of nginx.conf: parses a file and its includes into a tree of directives, or reports
 //! why nginx cannot start.
 
+use orrery_sim::format_declined;
 use orrery_sim::support::{Support, Table};
 use orrery_userland::files::{FileKind, Files};
 use orrery_userland::glob;
@@ -74,7 +75,9 @@ fn expand(
     for mut directive in all {
         let (name, position) = (directive.name().to_owned(), &directive.position);
         let Some(fewer) = left.checked_sub(1).filter(|_| depth < DEPTH_MAX) else {
-            return Err(format!("simulation limit exceeded: too many directives {position}"));
+            return Err(format_declined!(
+                "simulation limit exceeded: too many directives {position}"
+            ));
         };
         *left = fewer;
         if support(&name).is_none() {

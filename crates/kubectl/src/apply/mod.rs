@@ -24,7 +24,7 @@ use crate::resources::{self, FindOptions, Target, Targets};
 use crate::step::{self, CommandEnv, Ctx, Flow, Next, RequestOptions};
 use crate::task::Task;
 use orrery_api::rpc::{Call, DeleteOptions, FieldValidation, Part, Patch};
-use orrery_api::{List, Resource, Value, patch};
+use orrery_api::{List, Object, Resource, Value, patch};
 use orrery_manifest as manifest;
 use orrery_sim::Duration;
 
@@ -248,7 +248,7 @@ impl Apply {
             ctx.get(manifest.resource, &manifest.key)?
         };
         match current {
-            Ok(current) => self.patch_existing(ctx, manifest, &modified, current.to_value()),
+            Ok(current) => self.patch_existing(ctx, manifest, &modified, current),
             Err(error) if error.is_not_found() => self.create(ctx, manifest, modified, "created"),
             Err(error) => {
                 let operation = manifest.describe();
@@ -294,8 +294,9 @@ impl Apply {
         ctx: &mut Ctx<'_>,
         manifest: &Manifest,
         modified: &Value,
-        mut current: Value,
+        mut object: Object,
     ) -> Flow<Result<(), Error>> {
+        let mut current = object.to_value();
         if current.at_path(&["metadata", "annotations", LAST_APPLIED]).is_null() {
             self.warn_missing_annotation(ctx, manifest);
         }
@@ -309,6 +310,9 @@ impl Apply {
                 }
             };
             if diff.as_map().is_none_or(|fields| fields.is_empty()) {
+                if self.dry_run == DryRun::None {
+                    ctx.note_unchanged(object);
+                }
                 return self.report(ctx, manifest, "unchanged", current).map(Ok);
             }
             if self.dry_run == DryRun::Client {
@@ -334,10 +338,11 @@ impl Apply {
                     if attempt > 1 {
                         ctx.pause(BACKOFF_PERIOD)?;
                     }
-                    current = match ctx.get(manifest.resource, &manifest.key)? {
-                        Ok(object) => object.to_value(),
+                    object = match ctx.get(manifest.resource, &manifest.key)? {
+                        Ok(object) => object,
                         Err(error) => return Ok(Err(error)),
                     };
+                    current = object.to_value();
                 }
                 Err(error) if self.force && (error.is_conflict() || error.is_invalid()) => {
                     return self.delete_and_create(ctx, manifest, modified);

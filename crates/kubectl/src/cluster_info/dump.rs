@@ -14,6 +14,7 @@ use crate::step::{CommandEnv, Ctx, Flow, Next};
 use crate::task::Task;
 use orrery_api::rpc::Selection;
 use orrery_api::{Connect, Key, LogOptions, Object, Resource, Str, Value};
+use orrery_sim::declined;
 
 pub const COMMAND: Subcommand = Subcommand {
     path: "cluster-info dump",
@@ -71,7 +72,8 @@ fn start(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
     }
     let format = Format::of(&output_flags, output::OPERATION_FORMATS)?;
     if !matches!(flags.text("output-directory"), "" | "-") {
-        let text = "--output-directory is not part of this simulation: leave it out and use >";
+        let text =
+            declined!("--output-directory is not part of this simulation: leave it out and use >");
         return Err(Error::plain(text));
     }
     let mut pending = VecDeque::from([DumpSection::List(Resource::NODES, Str::default())]);

@@ -125,19 +125,18 @@ fn tls(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
     if cert.is_empty() || key.is_empty() {
         return Err(Error::plain("key and cert must be specified"));
     }
-    let mut data = Fields::new();
-    for (field, path) in [("tls.crt", cert), ("tls.key", key)] {
-        let text = env.files.get(path).ok_or_else(|| {
+    let read = |path: &str| {
+        env.files.get(path).ok_or_else(|| {
             let text = format!("Cannot read file {path}, open {path}: no such file or directory");
             Error::plain(text)
-        })?;
-        if !text.contains("-----BEGIN ") {
-            let input_kind = if field == "tls.crt" { "certificate" } else { "key" };
-            let text = format!("tls: failed to find any PEM data in {input_kind} input");
-            return Err(Error::plain(text));
-        }
-        data.insert(field, text.clone().into());
-    }
+        })
+    };
+    let cert = read(cert)?;
+    let key = read(key)?;
+    orrery_pki::key::check_pair(cert, key).map_err(Error::plain)?;
+    let mut data = Fields::new();
+    data.insert("tls.crt", cert.clone().into());
+    data.insert("tls.key", key.clone().into());
     create(invocation, env, name, data, "kubernetes.io/tls")
 }
 

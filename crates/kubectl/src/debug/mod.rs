@@ -16,7 +16,7 @@ use super::walk::Walk;
 use super::{attach, until};
 use orrery_api::rpc::{Call, DeleteOptions, Part, Patch, Payload};
 use orrery_api::{Key, Object, Resource, Str, Value, names, patch, quote};
-use orrery_sim::{Duration, Fingerprint, Rng};
+use orrery_sim::{Duration, Fingerprint, Rng, declined};
 use profile::{DebugStyle, Profile};
 
 pub const COMMAND: Subcommand = Subcommand {
@@ -76,7 +76,7 @@ fn start(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
     let flags = &invocation.flags;
     let profile = Profile::from_name(flags.text("profile"))?;
     if flags.is_given("custom") {
-        let text = "--custom is not part of this simulation; --profile is";
+        let text = declined!("--custom is not part of this simulation; --profile is");
         return Err(Error::plain(text));
     }
     let before = invocation.args_before_dash.unwrap_or(invocation.args.len());

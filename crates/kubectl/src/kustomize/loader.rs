@@ -5,6 +5,7 @@
 
 use orrery_api::{Str, quote};
 use orrery_cli_runtime::files::Files;
+use orrery_sim::format_declined;
 
 /// A file loader rooted at a kustomization's directory.
 #[derive(Clone, Debug)]
@@ -134,7 +135,7 @@ pub(super) fn is_remote(name: &str) -> bool {
 }
 
 fn remote_error(name: &str) -> String {
-    format!(
+    format_declined!(
         "unable to read URL {}: remote resources of a kustomization are not simulated; paste the \
          files into the editor and list them by name",
         quote(name)

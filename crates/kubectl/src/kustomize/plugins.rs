@@ -11,6 +11,7 @@ use super::resmap::ResMap;
 use super::resource::{Resource, scalar};
 use super::{generators, names, target};
 use orrery_api::{Fields, Value};
+use orrery_sim::format_declined;
 
 /// Returns the kind of a built-in plugin; empty for an external program.
 fn builtin_kind(plugin: &Value) -> &str {
@@ -18,7 +19,7 @@ fn builtin_kind(plugin: &Value) -> &str {
 }
 
 fn not_simulated(plugin: &Value) -> String {
-    format!("the plugin {} is not part of this simulation", ResId::of(plugin))
+    format_declined!("the plugin {} is not part of this simulation", ResId::of(plugin))
 }
 
 /// Returns a field whose name may be in any case, as Go reads it.

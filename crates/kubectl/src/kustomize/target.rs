@@ -15,6 +15,7 @@ use super::{
 };
 use orrery_api::{Fields, Str, Value, quote};
 use orrery_manifest as manifest;
+use orrery_sim::format_declined;
 
 const MAX_DIRS: usize = 200;
 const MAX_DEPTH: usize = 30;
@@ -294,9 +295,10 @@ fn validate(kustomization: &Value, loader: &Loader<'_>) -> Result<(), String> {
         return Err(format!("Failed to read kustomization file under {root}:\n{errors}"));
     }
     match UNSUPPORTED_FIELDS.iter().find(|name| !kustomization.at(name).is_empty()) {
-        Some(name) => {
-            Err(format!("the field '{name}' in '{}' is not part of this simulation", loader.root))
-        }
+        Some(name) => Err(format_declined!(
+            "the field '{name}' in '{}' is not part of this simulation",
+            loader.root
+        )),
         None => Ok(()),
     }
 }

@@ -14,7 +14,7 @@ use crate::worker::{PodWorker, container_at};
 use orrery_api::channel::{CLOSE, END, ERROR, INTERRUPT, STDERR, STDIN, STDOUT};
 use orrery_api::{Connect, ExecOptions, HttpResponse, Str, Value};
 use orrery_images::PodProcesses;
-use orrery_sim::Time;
+use orrery_sim::{Time, decline};
 use orrery_userland::{Input, Stream as Channel};
 
 /// The maximum number of buffered stdin bytes.
@@ -46,6 +46,8 @@ pub(super) struct ExecSession {
     log_position: u64,
     /// The version of the pod's files at the last poll.
     files_version: u64,
+    /// True if a program has declined something that no message has reported yet.
+    has_declined: bool,
 }
 
 /// A chunk of output and its stream.
@@ -78,6 +80,7 @@ impl ExecSession {
             has_prompted: false,
             log_position: 0,
             files_version: 0,
+            has_declined: false,
         }
     }
 
@@ -122,7 +125,13 @@ impl ExecSession {
             (Channel::Err, false) => format!("{STDERR}{text}"),
             (Channel::Out, false) => format!("{STDOUT}{text}"),
         };
-        chunks.into_iter().map(message).collect()
+        let mut messages: Vec<String> = chunks.into_iter().map(message).collect();
+        if let Some(first) = messages.first_mut()
+            && std::mem::take(&mut self.has_declined)
+        {
+            *first = decline::marked(first);
+        }
+        messages
     }
 }
 
@@ -278,18 +287,19 @@ impl Kubelet {
             session.files_version = inside.files_version(disks);
             session.awaits_input = !had_exited && inside.awaits(name, channel);
             if channel > 0 {
-                let output = inside.take_output(channel).into_iter();
+                let output = inside.take_output(channel);
+                session.has_declined |= output.iter().any(|it| it.decline.is_some());
                 let chunks: Vec<OutputChunk> =
-                    output.map(|output| (output.stream, output.text)).collect();
+                    output.into_iter().map(|output| (output.stream, output.text)).collect();
                 return (chunks, inside.end_of(channel), inside.next_event());
             }
             let mut chunks = Vec::new();
             if let Some(log) = inside.log(name, stream.attempt) {
                 let new = log.range(session.log_position.max(log.start())..log.end());
-                chunks.extend(
-                    new.take_while(|chunks| chunks.at <= now)
-                        .map(|it| (it.stream, it.text.clone())),
-                );
+                for entry in new.take_while(|entry| entry.at <= now) {
+                    session.has_declined |= entry.decline.is_some();
+                    chunks.push((entry.stream, entry.text.clone()));
+                }
                 session.log_position = session.log_position.max(log.start()) + chunks.len() as u64;
             }
             (chunks, None, inside.next_event())

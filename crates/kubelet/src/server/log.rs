@@ -17,8 +17,8 @@ use crate::worker::{PodWorker, container_at};
 use orrery_api::rpc::NodeRequest;
 use orrery_api::types::Uid;
 use orrery_api::{Connect, HttpResponse, Key, LogOptions, MicroTime, Str, bytes, quote};
-use orrery_images::{self as images, PodProcesses};
-use orrery_sim::{Address, Duration, HostId, SharedSort, Time};
+use orrery_images::{self as images, Decline, PodProcesses};
+use orrery_sim::{Address, Duration, HostId, SharedSort, Time, decline};
 use orrery_userland::{Input, Stream as Channel};
 
 /// The progress of a log request.
@@ -37,6 +37,8 @@ pub struct LogLine {
     /// True for stderr.
     pub is_error: bool,
     pub text: String,
+    /// What the line, or a message that went elsewhere just before it, declines.
+    pub decline: Option<Decline>,
 }
 
 /// Selects the container instance whose log is requested, or fails with an HTTP status code and
@@ -96,7 +98,8 @@ impl Kubelet {
             Ok(stream) => {
                 let lines =
                     self.stream_target(&stream).map(|found| self.log_lines(&found, &stream, now).0);
-                format_lines(&lines.unwrap_or_default(), &options, now, true)
+                let lines = lines.unwrap_or_default();
+                format_lines(&select_lines(&lines, &options, now, true), &options)
             }
             Err((_, message)) => message,
         }
@@ -141,7 +144,9 @@ impl Kubelet {
         if let Some(sent_until) = cursor.sent_until {
             lines.retain(|line| line.time > sent_until);
         }
-        let mut text = format_lines(&lines, options, now, is_first);
+        let lines = select_lines(&lines, options, now, is_first);
+        let is_declined = lines.iter().any(|line| line.decline.is_some());
+        let mut text = format_lines(&lines, options);
         if let Some(limit) = options.limit_bytes.and_then(|limit| usize::try_from(limit).ok()) {
             let bytes = bytes::from_text(&text);
             text = bytes::to_text(&bytes[..limit.saturating_sub(cursor.bytes).min(bytes.len())]);
@@ -150,7 +155,8 @@ impl Kubelet {
         let is_full = options.limit_bytes.is_some_and(|limit| cursor.bytes as i64 >= limit);
         let keeps_following = options.follow && !ended && !is_full;
         if is_first && !options.follow {
-            respond(stream.client, HttpResponse::new(200, TEXT_PLAIN, text), out);
+            let response = HttpResponse { is_declined, ..HttpResponse::new(200, TEXT_PLAIN, text) };
+            respond(stream.client, response, out);
         } else {
             if is_first {
                 let response =
@@ -158,7 +164,8 @@ impl Kubelet {
                 respond(stream.client, response, out);
             }
             if !text.is_empty() {
-                send_chunk(stream.client, text, out);
+                let chunk = if is_declined { decline::marked(&text) } else { text };
+                send_chunk(stream.client, chunk, out);
             }
         }
         if options.follow && !keeps_following {
@@ -225,7 +232,11 @@ impl Kubelet {
             let channel = usize::from(entry.stream == Channel::Err);
             for piece in entry.text.split_inclusive('\n') {
                 match open[channel] {
-                    Some(at) => log_lines[at].text.push_str(piece),
+                    Some(at) => {
+                        let line = &mut log_lines[at];
+                        line.text.push_str(piece);
+                        line.decline = line.decline.or(entry.decline);
+                    }
                     None => {
                         open[channel] = Some(log_lines.len());
                         let is_error = entry.stream == Channel::Err;
@@ -233,6 +244,7 @@ impl Kubelet {
                             time: entry.at,
                             is_error,
                             text: piece.to_owned(),
+                            decline: entry.decline,
                         });
                     }
                 }
@@ -250,8 +262,13 @@ impl Kubelet {
     }
 }
 
-/// Formats lines according to the `since`, `tail` and `timestamps` options.
-fn format_lines(lines: &[LogLine], options: &LogOptions, now: Time, is_first: bool) -> String {
+/// Returns the lines that the `since` and `tail` options select.
+fn select_lines<'a>(
+    lines: &'a [LogLine],
+    options: &LogOptions,
+    now: Time,
+    is_first: bool,
+) -> Vec<&'a LogLine> {
     let seconds = options.since_seconds.and_then(|secs| u64::try_from(secs).ok());
     let since = match (seconds, options.since_time) {
         (Some(secs), _) => Some(now - Duration::from_secs(secs).min(now.since(Time::default()))),
@@ -262,8 +279,13 @@ fn format_lines(lines: &[LogLine], options: &LogOptions, now: Time, is_first: bo
         lines.iter().filter(|line| since.is_none_or(|since| line.time >= since)).collect();
     let tail = options.tail_lines.filter(|_| is_first).and_then(|n| usize::try_from(n).ok());
     let skipped = lines.len() - tail.unwrap_or(lines.len()).min(lines.len());
+    lines[skipped..].to_vec()
+}
+
+/// Joins lines, with their timestamps if the options ask for them.
+fn format_lines(lines: &[&LogLine], options: &LogOptions) -> String {
     let mut text = String::new();
-    for line in &lines[skipped..] {
+    for line in lines {
         if options.timestamps {
             let time = MicroTime::at(line.time).to_string();
             text += &format!("{}000Z ", time.trim_end_matches('Z'));
@@ -281,6 +303,7 @@ mod tests {
     #[test]
     fn options_select_lines() {
         let line = |secs: u64| LogLine {
+            decline: None,
             time: Time::from_secs(secs),
             is_error: false,
             text: format!("line {secs}\n"),
@@ -288,7 +311,7 @@ mod tests {
         let lines = [line(1), line(2), line(3)];
         let check = |options: LogOptions, expected: &str| {
             assert_eq!(
-                format_lines(&lines, &options, Time::from_secs(4), true),
+                format_lines(&select_lines(&lines, &options, Time::from_secs(4), true), &options),
                 expected,
                 "{options:?}"
             );
@@ -306,6 +329,6 @@ mod tests {
         });
         // `tail_lines` does not limit lines that arrive later.
         let none = LogOptions { tail_lines: Some(0), ..options() };
-        assert_eq!(format_lines(&lines[2..], &none, Time::from_secs(4), false), "line 3\n");
+        assert_eq!(select_lines(&lines[2..], &none, Time::from_secs(4), false), [&lines[2]]);
     }
 }

@@ -28,7 +28,8 @@ impl Kubelet {
                 501,
                 TEXT_PLAIN,
                 format!("the kubelet's {path} is not simulated\n"),
-            ),
+            )
+            .declined(),
             _ => HttpResponse::new(404, TEXT_PLAIN, "404 page not found\n"),
         }
     }

@@ -7,7 +7,7 @@ use orrery_api::types::Uid;
 use orrery_api::{Str, quote};
 use orrery_kubelet::Seen;
 use orrery_kubelet::cri::{Engine, Reference, digest_text, resolve};
-use orrery_sim::{Duration, Fingerprint, Time};
+use orrery_sim::{Duration, Fingerprint, Time, declined, format_declined};
 
 /// Maximum number of unmanaged containers per machine.
 const UNMANAGED_MAX: usize = 50;
@@ -123,7 +123,7 @@ pub(super) fn create(
         return Err(format!("the container name {} is already in use", quote(name)));
     }
     if ctx.containers.len() >= UNMANAGED_MAX {
-        return Err(format!(
+        return Err(format_declined!(
             "no more than {UNMANAGED_MAX} containers are simulated here; remove some"
         ));
     }
@@ -151,7 +151,9 @@ pub(super) fn run_attached(
     let (code, until) = container.ended.unwrap_or((0, ctx.now + TIMEOUT));
     (result.code, result.duration) = (code, until.since(ctx.now));
     if container.ended.is_none() {
-        let note = "the container goes on in the background: staying attached is not simulated\n";
+        let note = declined!(
+            "the container goes on in the background: staying attached is not simulated\n"
+        );
         result.output.push((orrery_userland::Stream::Err, note.to_owned()));
     }
     result.effects.extend(

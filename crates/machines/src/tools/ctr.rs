@@ -6,7 +6,7 @@
 use super::containers::{self, ContainerSummary};
 use super::{Effect, MachineContext, ToolResult, crictl};
 use orrery_kubelet::cri::{self, Engine};
-use orrery_sim::{Duration, SharedSort};
+use orrery_sim::{Duration, SharedSort, format_declined};
 
 const RUNTIME: &str = "io.containerd.runc.v2";
 const MANIFEST: &str = "application/vnd.docker.distribution.manifest.v2+json";
@@ -150,7 +150,7 @@ fn run_mutating(
             ToolResult::with_effect(containers::find_container(namespace, id, ctx)?.remove(false)?)
         }
         _ => {
-            return Err(format!(
+            return Err(format_declined!(
                 "{}: this is not simulated",
                 positional[..positional.len().min(2)].join(" ")
             ));

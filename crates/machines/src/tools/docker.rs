@@ -8,7 +8,7 @@ use super::text::{ago, columns, size};
 use super::{Effect, MachineContext, ToolResult, Unit, crictl};
 use orrery_api::{Str, Timestamp, Value};
 use orrery_kubelet::cri::Engine;
-use orrery_sim::{Duration, SharedSort};
+use orrery_sim::{Duration, SharedSort, format_declined};
 use orrery_userland::getopt::{Args, Style, Syntax};
 
 const SYNTAX: Syntax<'static> = Syntax {
@@ -131,7 +131,7 @@ fn run(namespace: &str, argv: &[&str], ctx: &MachineContext<'_>) -> Result<ToolR
                 }
             }
         }
-        _ => return Err(format!("{command}: this is not simulated")),
+        _ => return Err(format_declined!("{command}: this is not simulated")),
     })
 }
 

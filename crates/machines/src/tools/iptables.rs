@@ -7,11 +7,14 @@ use super::{MachineContext, ToolResult};
 use orrery_api::Timestamp;
 use orrery_proxy::iptables::{Table, Tables};
 use orrery_proxy::{Agent, Rules};
+use orrery_sim::{declined, format_declined};
 use orrery_userland::Stream;
 
 /// The error for commands that would modify rules.
-const READ_ONLY_ERROR: &str = "the rules follow the Services here, and are not changed by hand: that is not \
-                     simulated\n";
+const READ_ONLY_ERROR: &str = declined!(
+    "the rules follow the Services here, and are not changed by hand: that is not \
+                     simulated\n"
+);
 
 /// Returns the tables that kube-proxy has programmed, or empty ones.
 fn tables(ctx: &MachineContext<'_>) -> [Table; 3] {
@@ -49,7 +52,7 @@ fn has_switch(args: &[&str], short: char, long: &str) -> bool {
 fn print_rules(program: &str, rules: String, wants_counters: bool) -> ToolResult {
     let mut result = ToolResult::stdout(rules);
     if wants_counters {
-        let warning = format!("{program}: packet and byte counters are not simulated\n");
+        let warning = format_declined!("{program}: packet and byte counters are not simulated\n");
         result.output.insert(0, (Stream::Err, warning));
     }
     result

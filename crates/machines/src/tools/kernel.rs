@@ -4,6 +4,7 @@
 
 use super::{MachineContext, ToolResult};
 use crate::kernel::{self, SWAP_DEVICE};
+use orrery_sim::format_declined;
 use orrery_sim::support::Table;
 use orrery_userland::Stream;
 use orrery_userland::getopt::{Args, Flags, Style};
@@ -42,7 +43,7 @@ fn swap(name: &str, args: &Args<'_>, ctx: &MachineContext<'_>) -> ToolResult {
             "NAME      TYPE      SIZE USED PRIO\n{SWAP_DEVICE} partition   2G   0B   -2\n"
         )),
         [SWAP_DEVICE] => ToolResult::with_effect(kernel::set_swap(turns_on)),
-        _ => ToolResult::failed(2, format!("{name}: only {SWAP_DEVICE} is simulated\n")),
+        _ => ToolResult::failed(2, format_declined!("{name}: only {SWAP_DEVICE} is simulated\n")),
     }
 }
 
@@ -64,7 +65,7 @@ fn modprobe(args: &Args<'_>, ctx: &MachineContext<'_>) -> ToolResult {
     let count = if args.has("a|r") { usize::MAX } else { 1 };
     for name in args.operands.iter().take(count).map(|name| name.replace('-', "_")) {
         if kernel::module_size(&name).is_none() {
-            let text = format!(
+            let text = format_declined!(
                 "modprobe: FATAL: Module {name} not found in directory /lib/modules/6.1.0\n\
                  modprobe: modules other than those for Kubernetes are not simulated\n"
             );
@@ -147,7 +148,7 @@ impl Sysctl<'_, '_> {
         let key = &key.replace('/', ".");
         let Some(old) = kernel::parameter(key, self.ctx.files) else {
             if !key.starts_with("net.bridge.") {
-                self.fail(&format!("{key} is not simulated"));
+                self.fail(&format_declined!("{key} is not simulated"));
             } else if !self.args.has("e") {
                 let path = kernel::parameter_path(key);
                 self.fail(&format!("cannot stat {path}: No such file or directory"));
@@ -159,7 +160,7 @@ impl Sysctl<'_, '_> {
                 return self.fail(&format!("setting key \"{key}\": Invalid argument"));
             }
             if new == "0" && (key.ends_with("ip_forward") || key.ends_with("call-iptables")) {
-                self.warn(&format!("the effect of {key} on traffic is not simulated"));
+                self.warn(&format_declined!("the effect of {key} on traffic is not simulated"));
             }
             self.result.effects.push(kernel::set_parameter(key, new));
         }

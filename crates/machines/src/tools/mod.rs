@@ -40,7 +40,7 @@ use orrery_api::{Collection, Resource, Str};
 use orrery_kubelet::Kubelet;
 use orrery_proxy as proxy;
 use orrery_sim::support::Table;
-use orrery_sim::{Duration, Rng, Time};
+use orrery_sim::{Duration, Rng, Time, format_declined};
 use orrery_userland::Stream;
 use orrery_userland::files::{Entry, Files, absolute_path};
 use orrery_userland::getopt::{Args, FlagError, Flags, Style};
@@ -162,7 +162,7 @@ impl ToolResult {
 
     /// Returns the refusal of a feature that the real program has.
     pub fn not_simulated(feature: &str) -> Self {
-        Self::failed(2, format!("{feature} is not simulated\n"))
+        Self::failed(2, format_declined!("{feature} is not simulated\n"))
     }
 
     /// Returns a successful result with one effect and no output.
@@ -257,7 +257,7 @@ pub fn run(argv: &[Str], ctx: &MachineContext<'_>) -> ToolResult {
         "uptime" => processes::uptime(ctx),
         name => {
             let command = [&[name][..], &args[..args.len().min(1)]].concat().join(" ");
-            ToolResult::failed(1, format!("{command}: this is not simulated\n"))
+            ToolResult::failed(1, format_declined!("{command}: this is not simulated\n"))
         }
     }
 }

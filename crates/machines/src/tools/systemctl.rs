@@ -5,6 +5,7 @@
 use super::systemctl_status::{property, status};
 use super::{Effect, MachineContext, Service, ToolResult, Unit};
 use crate::systemd::{self, UnitFiles, unit_file_state};
+use orrery_sim::format_declined;
 use orrery_sim::support::{Support, Table};
 use orrery_userland::Stream;
 use orrery_userland::files::read_link;
@@ -221,7 +222,9 @@ fn change_state(command: &str, service: &Service, ctx: &MachineContext<'_>) -> T
     if starts && unit == Unit::Kubelet {
         let settings = crate::kubelet::start(ctx.units, (ctx.info, None), ctx.files);
         for setting in settings.into_iter().flat_map(|it| it.ignored.unsimulated) {
-            result.output.push((Stream::Err, format!("kubelet: {setting} is not simulated\n")));
+            result
+                .output
+                .push((Stream::Err, format_declined!("kubelet: {setting} is not simulated\n")));
         }
     }
     result

@@ -11,14 +11,16 @@ use std::collections::VecDeque;
 use smol_str::SmolStr;
 
 use orrery_cluster::{Cluster, Command, Session};
-use orrery_diagnosis::hints::{RunHint, of_command};
+use orrery_diagnosis::hints::{HintKind, RunHint, unprinted};
 use orrery_i18n::{Lang, in_each};
 use orrery_protocol::host::Change;
 use orrery_terminal::{
     self as terminal, Run, RunStart, RunState, ShellAction, ShellView, Stream, Terminal,
 };
 use orrery_ui_model::console::{Completion, ConsoleChange, LINES_MAX, Line, LineKind, Piece};
-use orrery_ui_model::shells::{FIRST_SHELL, SHELL_COUNT, ShellInput, ShellList, ShellTab};
+use orrery_ui_model::shells::{
+    ApplyResult, FIRST_SHELL, SHELL_COUNT, ShellInput, ShellList, ShellTab,
+};
 use orrery_view::editor::FileView;
 use orrery_view::subject::Subject;
 
@@ -48,8 +50,9 @@ const _: () = assert!(SHELL_COUNT == terminal::SHELLS_MAX);
 /// The hints that follow a command.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Hints {
-    /// A hint could give a lesson's answer away.
     None,
+    /// Only those for slips in typing. Any other could give a lesson's answer away.
+    Slips,
     /// Only those that the list of problems does not cover.
     Unlisted,
     All,
@@ -111,12 +114,28 @@ impl Console {
                 out.extend(emptied(number));
             }
         }
-        let list = shell_list(terminal);
+        let list = ShellList { applied: self.last_apply(terminal), ..shell_list(terminal) };
         if list != self.list {
             self.list = list.clone();
             out.push(ConsoleChange::Shells(list));
         }
         out
+    }
+
+    /// Returns the result of the latest shell's last command, if that applied a file.
+    fn last_apply(&self, terminal: &Terminal) -> Option<ApplyResult> {
+        let run = terminal.latest().last_run()?;
+        let start = run.start.filter(|it| !self.hides(*it))?;
+        let RunState::Exited(code) = run.state else { return None };
+        if !run.line.starts_with("kubectl apply -f ") {
+            return None;
+        }
+        let errors: Vec<&str> = run.results.failures().iter().map(|it| it.text.as_str()).collect();
+        let refusal = match errors[..] {
+            [] => (code != 0).then(|| terminal.output_of(run)),
+            _ => Some(errors.join("\n")),
+        };
+        Some(ApplyResult { command: start.command, refusal })
     }
 
     /// Returns whether lines are waiting to be emitted.
@@ -162,6 +181,7 @@ fn shell_list(terminal: &Terminal) -> ShellList {
         latest: terminal.latest().number(),
         commands: terminal.latest().screen().commands_end(),
         waiting,
+        applied: None,
     }
 }
 
@@ -263,12 +283,14 @@ impl ShellScreen {
         let Some(command) = shell.screen().commands_end().checked_sub(1) else { return };
         if command >= self.hidden && self.examined != Some(command) && !shell.is_busy() {
             self.examined = Some(command);
-            let mut hints = of_command(session.cluster(), shell, command);
-            // The list is about to show what an applied file needs.
-            let typed = shell.screen().command(command).map_or("", |it| it.typed.as_str());
-            if wanted == Hints::Unlisted || applied_file(typed).is_some() {
-                hints.retain(|hint| !hint.is_need);
-            }
+            let Some(run) = shell.last_run() else { return };
+            let mut hints = unprinted(session.cluster(), run);
+            hints.retain(|hint| match hint.kind {
+                HintKind::Slip => true,
+                HintKind::Assumption | HintKind::Elsewhere => wanted != Hints::Slips,
+                // The list is about to show what an applied file needs.
+                HintKind::Need => wanted == Hints::All && applied_file(&run.line).is_none(),
+            });
             self.pending.extend(hints.iter().flat_map(hint_lines));
         }
     }
@@ -334,11 +356,14 @@ fn line_views(
     }
 }
 
-/// Returns a hint with its button, in each language.
+/// Returns a hint with its button, if it has one, in each language.
 fn hint_lines(hint: &RunHint) -> [Line; 2] {
     in_each(|lang| {
         let text = [orrery_i18n::hints::PREFIX[lang], &hint.text[lang]].concat();
-        Line::with_button(lang, &text, &hint.label[lang], &hint.line)
+        match &hint.button {
+            Some(button) => Line::with_button(lang, &text, &button.label[lang], &button.line),
+            None => Line::plain(LineKind::Hint(lang), &text),
+        }
     })
 }
 

@@ -11,7 +11,7 @@ use orrery_terminal::{Run, RunState};
 use orrery_ui_model::console::ConsoleChange;
 use orrery_view::story::ActivityEvent;
 
-use crate::command_events::{applied_file, brief_line, run_event};
+use crate::command_events::{applied_file, brief_line, has_applied_any, run_event};
 use crate::console;
 use crate::context::{Context, notice};
 use crate::work::Work;
@@ -147,7 +147,7 @@ impl Presses {
         // that are meant to fail, and explain them.
         let is_explained = match applied_file(&run.line) {
             _ if run.state == RunState::Discarded => false,
-            Some(_) => run.changed + run.unchanged == 0,
+            Some(_) => !has_applied_any(run),
             None => is_in_raft || cx.has_player,
         };
         let notice = match run_event(run) {

@@ -6,15 +6,13 @@ use orrery_api::Value;
 use orrery_cluster::{Command, IssuedCommand, Session};
 use orrery_protocol::host::Change;
 use orrery_terminal::RunState;
+use orrery_terminal::results::Cause;
 use orrery_view::editor::FileView;
 
 use crate::command_events::applied_file;
 
 /// The number of the latest command lines whose end is watched for.
 const WATCHED_RUNS: usize = 32;
-/// What kubectl prints about a document of a known kind that it could not apply.
-const REFUSALS: [&str; 4] =
-    ["Error from server", " is invalid", "error parsing", "error validating"];
 
 #[derive(Default)]
 pub(crate) struct AppliedFiles {
@@ -105,9 +103,10 @@ fn last_applied(session: &Session) -> Vec<FileView> {
             continue;
         }
         let Some(run) = runs.find(|it| it.line.as_str() == line) else { break };
-        let output = terminal.output_of(run);
-        let is_refused = REFUSALS.iter().any(|it| output.contains(it));
-        if run.changed == 0 && (is_refused || run.state != RunState::Exited(0)) {
+        // A kind that the cluster lacks leaves the rest of its file as it would be with it.
+        let mut failures = run.results.failures().iter();
+        let is_refused = failures.any(|it| !matches!(it.cause, Cause::UnknownKind { .. }));
+        if run.results.changed() == 0 && (is_refused || run.state != RunState::Exited(0)) {
             continue;
         }
         for FileUse { name, is_apply } in uses.into_iter().rev() {

@@ -137,8 +137,9 @@ impl Presenter {
             self.out.push(Change::Clock(self.clock()));
         }
         if dirty || self.console.is_behind() {
-            let hints = match self.derived.player {
-                Some(_) => Hints::None,
+            let hints = match &self.derived.player {
+                Some(player) if player.is_exam() => Hints::None,
+                Some(_) => Hints::Slips,
                 None if self.panels.lists_needs => Hints::Unlisted,
                 None => Hints::All,
             };

@@ -15,7 +15,7 @@ fn follow_hint(page: &mut Page, line: &str) -> String {
     let found = hints(page, line);
     let [hint] = &found[..] else { panic!("{line}: {found:?}") };
     assert!(page.output.contains(&format!("hint: {}", hint.text[0])), "{:?}", page.output);
-    page.run_for(&hint.line, 60);
+    page.run_for(&hint.button.as_ref().unwrap().line, 60);
     last_output(page)
 }
 
@@ -75,4 +75,65 @@ fn a_missing_addon_is_installed() {
         follow_hint(&mut page, line);
         assert_cured(&mut page, line, expected);
     }
+}
+
+#[test]
+fn a_slip_in_typing_is_corrected() {
+    let mut page = Page::new();
+    page.run("kubectl create deployment shop --image=nginx");
+    page.run("kubectl create configmap notes --dry-run=client -o yaml > notes.yaml");
+    for (line, expected) in [
+        ("kubctl get deploy -o name", "deployment.apps/shop"),
+        ("ㅏㅕㅠㄷㅊ시 ㅎㄷㅅ ㅇ데ㅣㅐㅛ", "shop"),
+        ("kubectl apply notes.yaml", "configmap/notes created"),
+        ("kubectl delete notes.yaml", "deleted"),
+        ("kubectl scale shop --replicas=2", "deployment.apps/shop scaled"),
+        ("kubectl rollout status shop", "successfully rolled out"),
+    ] {
+        let output = follow_hint(&mut page, line);
+        assert!(output.contains(expected), "{line}: {output}");
+    }
+    for line in ["kubectl apply absent.yaml", "kubectl get widgets", "kubectx", "echo kubctl"] {
+        assert_eq!(hints(&mut page, line), [], "{line}");
+    }
+}
+
+fn only_hint(page: &mut Page, line: &str) -> String {
+    let found = hints(page, line);
+    let [hint] = &found[..] else { panic!("{line}: {found:?}") };
+    assert!(page.output.contains(&format!("힌트: {}", hint.text[1])), "{:?}", page.output);
+    hint.text[0].clone()
+}
+
+#[test]
+fn an_ignored_field_is_named_when_it_is_written_or_described() {
+    let mut page = Page::new();
+    let fields = r#"--overrides='{"spec":{"hostUsers":false,"hostIPC":true}}'"#;
+    let run = format!("kubectl run web --image=nginx {fields}");
+    assert_eq!(hints(&mut page, &format!("{run} --dry-run=server")), []);
+    for line in [&run, "kubectl describe pod web"] {
+        assert!(only_hint(&mut page, line).contains("spec.hostIPC, spec.hostUsers of Pod web"));
+    }
+    assert_eq!(hints(&mut page, "kubectl get pods"), []);
+}
+
+#[test]
+fn a_success_that_is_assumed_says_so() {
+    let mut page = Page::new();
+    page.run("kubectl create deployment server --image=acme/server");
+    page.run("kubectl create job plain --image=acme/tools -- sh -c 'echo it is not simulated'");
+    page.run("kubectl create job unknown --image=acme/absent");
+    assert_eq!(hints(&mut page, "kubectl get job plain"), []);
+    page.run_for(
+        "kubectl create job script --image=python:3.12 -- python3 -c 'import os; f()'",
+        90,
+    );
+    for line in ["kubectl get job unknown", "kubectl wait --for=condition=complete job/unknown"] {
+        assert!(only_hint(&mut page, line).contains("did not check that the image acme/absent"));
+    }
+    for line in ["kubectl describe job script", "kubectl get pods -l job-name=script -o name"] {
+        assert!(only_hint(&mut page, line).contains("script in Job script is assumed"));
+    }
+    assert_cured(&mut page, "kubectl get job plain", "Complete");
+    assert_cured(&mut page, "kubectl get deploy,pods -l app=server", "Running");
 }

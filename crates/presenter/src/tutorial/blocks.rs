@@ -111,8 +111,10 @@ impl Tutorial {
             for hint in runs.iter().flat_map(|run| hints::of_run(cluster, run)) {
                 if !view.notes.contains(&hint.text) {
                     view.notes.push(hint.text);
-                    view.choices.push(hint.label);
-                    remedies.push((view.block, hint.line));
+                    if let Some(button) = hint.button {
+                        view.choices.push(button.label);
+                        remedies.push((view.block, button.line));
+                    }
                 }
             }
         }

@@ -23,7 +23,7 @@ use crate::message::Out;
 use address::{LibraryManifest, is_github_page};
 use orrery_api::{HttpResponse, Str, quote};
 use orrery_kubectl::manifests;
-use orrery_sim::{Duration, Map, Time};
+use orrery_sim::{Duration, Map, Time, declined};
 use orrery_userland::net::{NetRequest, NetResult, reason_phrase};
 
 /// The simulated time for which a program waits for a download.
@@ -89,7 +89,9 @@ impl DownloadError {
                 let status = format!("{code} {}", reason_phrase(code));
                 format!("server reported {}, status code={code}", status.trim_end())
             }
-            Self::Offline | Self::Unsupported => "the simulation has no internet".to_owned(),
+            Self::Offline | Self::Unsupported => {
+                declined!("the simulation has no internet").to_owned()
+            }
             Self::Declined => "the download was canceled".to_owned(),
             _ => "the download failed".to_owned(),
         };

@@ -4,8 +4,9 @@ use std::collections::BTreeMap;
 
 use orrery_cluster::{Command, Session};
 use orrery_diagnosis::assumed_probes;
+use orrery_diagnosis::hints::{self, HintKind, RunHint};
 use orrery_i18n::{Lang, blocks as texts};
-use orrery_terminal::DownloadError;
+use orrery_terminal::{DownloadError, HINT_PREFIX};
 use orrery_view::tutorial::TutorialPage;
 
 use super::{Outcome, Runner, Setup, SetupError, lines};
@@ -21,7 +22,8 @@ pub struct BlockReport {
     pub commands: Vec<CommandReport>,
     /// The lines that did not run, although they are not plainly output.
     pub doubtful: Vec<ShellCommand>,
-    /// The assumptions that first applied while it ran.
+    /// The assumptions behind what its commands wrote or showed, and those that first applied
+    /// while it ran.
     pub warnings: Vec<String>,
 }
 
@@ -40,6 +42,8 @@ pub struct CommandReport {
 pub struct Checker {
     session: Session,
     runner: Runner,
+    /// The hints of each run, by its number, as they were when it ended.
+    hints: BTreeMap<u64, Vec<RunHint>>,
 }
 
 impl Checker {
@@ -49,7 +53,7 @@ impl Checker {
         while !setup.go_on()? {}
         let mut runner = Runner::default();
         runner.start_over(script);
-        Ok(Self { session: setup.into_session(), runner })
+        Ok(Self { session: setup.into_session(), runner, hints: BTreeMap::new() })
     }
 
     /// Runs every block that has a button. `download` returns the text at an address.
@@ -68,6 +72,7 @@ impl Checker {
         let mut assumed = BTreeMap::new();
         while let Some(key) = self.runner.jobs.front().map(|job| job.key) {
             self.runner.advance(&mut self.session);
+            self.collect_hints();
             if self.runner.jobs.front().is_none_or(|job| job.key != key) {
                 for image in assumed_probes::images(self.session.cluster(), &|_| true) {
                     assumed.entry(image).or_insert(key);
@@ -85,14 +90,33 @@ impl Checker {
             let outcome = if is_endless { Outcome::Stopped } else { Outcome::TimedOut };
             self.runner.interrupt(at, outcome, &mut self.session);
         }
+        self.collect_hints();
         blocks.into_iter().map(|block| self.report(block, &assumed)).collect()
+    }
+
+    fn collect_hints(&mut self) {
+        let cluster = self.session.cluster();
+        for entry in self.runner.entries.iter().filter(|entry| entry.end.is_some()) {
+            if let Some((number, run)) = entry.run.zip(entry.terminal_run(&self.session)) {
+                self.hints.entry(number).or_insert_with(|| hints::unprinted(cluster, run));
+            }
+        }
     }
 
     /// `assumed` has the key of the block after which each unknown image was first probed.
     fn report(&self, block: usize, assumed: &BTreeMap<String, u64>) -> BlockReport {
         let entries = self.runner.entries_of(block, &self.session).into_iter();
+        let mut warnings = Vec::new();
         let commands = entries.map(|entry| {
-            let reading = entry.read(&self.session);
+            let mut reading = entry.read(&self.session);
+            for hint in entry.run.and_then(|it| self.hints.get(&it)).into_iter().flatten() {
+                let text = &hint.text[Lang::En];
+                if hint.kind != HintKind::Assumption {
+                    reading.hints.extend([HINT_PREFIX, text, "\n"]);
+                } else if !warnings.contains(text) {
+                    warnings.push(text.clone());
+                }
+            }
             // A command that lost its shell was stopped too, but must not pass.
             let may_stop = lines::is_endless(&entry.text) || lines::is_exit(&entry.text);
             let outcome = reading.outcome.filter(|it| may_stop || *it != Outcome::Stopped);
@@ -103,9 +127,10 @@ impl Checker {
                 output: reading.output + &reading.hints,
             }
         });
+        let commands = commands.collect();
         let doubtful = self.runner.plans[block].doubtful().to_vec();
         let own = assumed.iter().filter(|(_, key)| **key == self.runner.keys[block]);
-        let warnings = own.map(|(image, _)| texts::assumed_probes(image).text(Lang::En)).collect();
-        BlockReport { block, commands: commands.collect(), doubtful, warnings }
+        warnings.extend(own.map(|(image, _)| texts::assumed_probes(image).text(Lang::En)));
+        BlockReport { block, commands, doubtful, warnings }
     }
 }

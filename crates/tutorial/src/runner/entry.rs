@@ -24,7 +24,7 @@ pub enum Outcome {
     Done,
     /// It exited with this code.
     Failed(i32),
-    /// It said that something is not simulated, whatever its exit code.
+    /// It needed something that is not simulated, whatever its exit code.
     NotSimulated,
     /// It ran until it was stopped, as a watch does.
     Stopped,
@@ -188,22 +188,24 @@ impl Entry {
     }
 
     fn read_screen(&self, outcome: Option<Outcome>, session: &Session) -> Reading {
+        let results = self.terminal_run(session).map(|run| &*run.results);
+        let has_failure = results.is_some_and(|it| !it.failures().is_empty());
+        let outcome = match outcome {
+            Some(_) if results.is_some_and(unsimulated::met_limit) => Some(Outcome::NotSimulated),
+            // A background command gives no exit code.
+            Some(Outcome::Done) if self.text.ends_with('&') && has_failure => {
+                Some(Outcome::Failed(1))
+            }
+            other => other,
+        };
         let mut reading = Reading { outcome, ..Reading::default() };
         let Some(shell) = self.shell(session) else { return reading };
         let start_of =
             |run: Option<&Run>| run.and_then(|it| it.start).map_or(u64::MAX, |it| it.command);
         let own = start_of(self.terminal_run(session))..start_of(self.next_run(session));
-        let quotes = lines::quotes_text(&self.text);
-        // Neither a database's statement nor a background command gives its exit code.
-        let error_starts: &[&str] = if self.is_in_container && !has_container_shell(shell) {
-            &["ERROR", "(error)"]
-        } else if self.text.ends_with('&') {
-            &["error: ", "Error from server"]
-        } else {
-            &[]
-        };
-        // An image lacks a program just as the real one does.
-        let is_on_machine = !self.is_in_container && !lines::shows_container(&self.text);
+        // A database's statement gives no exit code.
+        let is_statement = self.is_in_container && !has_container_shell(shell);
+        let error_starts: &[&str] = if is_statement { &["ERROR", "(error)"] } else { &[] };
         let mut count = 0;
         for (number, line) in shell.screen().lines().filter(|(_, it)| own.contains(&it.command)) {
             count += 1;
@@ -211,11 +213,6 @@ impl Entry {
                 continue;
             }
             let text = line.text.as_str();
-            let may_decline = outcome.is_some() && (line.stream == Stream::Err || !quotes);
-            let is_missing = is_on_machine && unsimulated::misses_program(text);
-            if may_decline && (is_missing || unsimulated::is_declined(text)) {
-                reading.outcome = Some(Outcome::NotSimulated);
-            }
             let is_error = error_starts.iter().any(|start| text.starts_with(start));
             if is_error && reading.outcome == Some(Outcome::Done) {
                 reading.outcome = Some(Outcome::Failed(1));

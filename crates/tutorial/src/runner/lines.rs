@@ -101,11 +101,6 @@ pub(super) fn opens_container(text: &str) -> bool {
         && has(text, &["-it", "-ti", "-i", "--stdin", "--tty"])
 }
 
-/// Returns whether a command prints what a container's programs print.
-pub(super) fn shows_container(text: &str) -> bool {
-    is_for_host(text) && has(text, &["exec", "run", "attach", "debug", "logs"])
-}
-
 /// Returns whether a placeholder is left. The shell would take it literally or for redirections,
 /// and the command could seem to succeed.
 pub(super) fn lacks_value(text: &str) -> bool {
@@ -120,13 +115,6 @@ pub(super) fn logs_in(text: &str) -> bool {
 
 pub(super) fn is_exit(text: &str) -> bool {
     matches!(program(text), "exit" | "logout" | "quit" | "\\q" | "^D")
-}
-
-/// Returns whether a command prints stored text, which says nothing about the command itself.
-pub(super) fn quotes_text(text: &str) -> bool {
-    let quotes = matches!(program(text), "echo" | "printf")
-        || has(text, &["get", "describe", "events", "help", "--help", "-h"]);
-    quotes && !needs_pods(text)
 }
 
 /// Returns the local port of a `port-forward`.

@@ -1,6 +1,7 @@
 //! Parses a command line against a program's [support table](orrery_sim::support).
 
 use super::{Arg, Args, Parser, Style};
+use orrery_sim::format_declined;
 use orrery_sim::support::{Arity, Support, Table};
 
 /// The exit code of a program that was given a flag that is not simulated.
@@ -51,7 +52,7 @@ impl<'t> Flags<'t> {
             let entry = entry.ok_or_else(|| self.unknown(name, is_long))?;
             let (program, typed) = (self.program, || self.spell(name, is_long));
             if entry.support == Support::NotSimulated {
-                let message = format!("{program}: {} is not simulated", typed());
+                let message = format_declined!("{program}: {} is not simulated", typed());
                 return Err(FlagError { message, code: NOT_SIMULATED });
             }
             let value = match entry.arity {
@@ -119,7 +120,7 @@ mod tests {
     #[test]
     fn no_flag_is_dropped() {
         for (line, code, message) in [
-            ("--zero", 2, "tool: --zero is not simulated"),
+            ("--zero", 2, orrery_sim::declined!("tool: --zero is not simulated")),
             ("-qy", 3, "tool: invalid option -- 'y'"),
             ("--why", 3, "tool: unrecognized option '--why'"),
             ("-n", 3, "tool: option requires an argument -- 'n'"),

@@ -19,7 +19,7 @@ use crate::files::Files;
 use crate::{BYTES_MAX, ProgramState, Stream};
 use orrery_api::{HttpResponse, Str};
 use orrery_sim::budget::Exceeded;
-use orrery_sim::{Duration, Time};
+use orrery_sim::{Duration, Time, declined, format_declined};
 
 const DATA_FLAGS: &str = "d|data|data-ascii|data-binary|data-raw|data-urlencode|json";
 const TRY_HELP: &str = "curl: try 'curl --help' or 'curl --manual' for more information\n";
@@ -44,7 +44,10 @@ pub(super) fn configure(
     check_values(command)?;
     let is_default = |name: &str| name == "eth0" || env.is_none_or(|env| env.address == name);
     if !command.value("interface").is_none_or(is_default) {
-        return Err(failed("curl: a source other than eth0 is not simulated\n".to_owned(), 2));
+        return Err(failed(
+            declined!("curl: a source other than eth0 is not simulated\n").to_owned(),
+            2,
+        ));
     }
     if let Some(env) = env {
         read_files(command, env)?;
@@ -106,7 +109,7 @@ fn check_values(command: &mut FetchArgs) -> Result<(), ProgramState> {
         return Err(failed(format!("curl: option {dashes}{name}: {problem}\n{TRY_HELP}"), 2));
     }
     if command.value("u").is_some_and(|login| !login.contains(':')) {
-        let text = "curl: the password prompt is not simulated; use -u USER:PASSWORD\n";
+        let text = declined!("curl: the password prompt is not simulated; use -u USER:PASSWORD\n");
         return Err(failed(text.to_owned(), 2));
     }
     for (_, rule) in command.flags("resolve") {
@@ -211,7 +214,7 @@ pub(super) fn url_error(url: Option<&Str>) -> (String, i32) {
     match url.map(|url| url.split_once("://")) {
         None => (format!("curl: (2) no URL specified\n{TRY_HELP}"), 2),
         Some(Some((scheme, _))) if !matches!(scheme, "http" | "https") => {
-            (format!("curl: (1) Protocol \"{scheme}\" is not simulated\n"), 1)
+            (format_declined!("curl: (1) Protocol \"{scheme}\" is not simulated\n"), 1)
         }
         Some(_) => ("curl: (3) URL using bad/illegal format or missing URL\n".to_owned(), 3),
     }
@@ -388,7 +391,10 @@ impl Report<'_> {
                 Err((22, format!("The requested URL returned error: {}", response.code)))
             }
             _ if response.streams => {
-                self.error("curl: the rest of a streaming response is not simulated\n".to_owned());
+                self.error(
+                    declined!("curl: the rest of a streaming response is not simulated\n")
+                        .to_owned(),
+                );
                 Err((18, "transfer closed with outstanding read data remaining".to_owned()))
             }
             Some(_) if fetch.redirects >= limit => {

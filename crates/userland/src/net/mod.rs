@@ -38,7 +38,7 @@ use super::shell::Shell;
 use super::{Flavour, ProgramState, Stream, World};
 use orrery_api::{HttpResponse, Str};
 use orrery_sim::support::Table;
-use orrery_sim::{Duration, Time};
+use orrery_sim::{Duration, Time, declined};
 
 /// The network operation that a program requests.
 #[derive(Clone, PartialEq, Debug)]
@@ -249,12 +249,14 @@ impl NetRequest {
     }
 
     /// Handles the result of this request. Returns the program's output and what it does next.
-    fn advance(
-        &self,
-        result: &NetResult,
-        now: Time,
-        files: &mut dyn Files,
-    ) -> (ProgramOutput, Next) {
+    fn advance(&self, result: &NetResult, world: &mut dyn World) -> (ProgramOutput, Next) {
+        if let NetResult::Response(_, response) = result
+            && response.is_declined
+        {
+            world.on_declined(&response.body);
+        }
+        let now = world.now();
+        let files: &mut dyn Files = world;
         let exit = |(output, code)| (output, Next::Exit(code));
         match (self, result) {
             (Self::Pause(_, then), _) => (then.0.clone(), Next::Request(then.1.clone())),
@@ -275,7 +277,7 @@ impl NetRequest {
             }
             (Self::Dns(_), _) => exit((Vec::new(), 1)),
             (Self::Kubectl(_), _) => {
-                let text = "kubectl: not simulated in a container that has no pod\n";
+                let text = declined!("kubectl: not simulated in a container that has no pod\n");
                 exit((vec![(Stream::Err, text.to_owned())], 1))
             }
         }
@@ -289,7 +291,7 @@ impl NetRequest {
         world: &mut W,
         call: impl FnOnce(&mut W, Self) -> ProgramState,
     ) -> (ProgramOutput, Option<i32>) {
-        match self.advance(result, world.now(), world) {
+        match self.advance(result, world) {
             (output, Next::Exit(code)) => (output, Some(code)),
             (output, Next::Request(request)) => match call(world, request) {
                 ProgramState::Exited { output: rest, code } => {
@@ -307,7 +309,7 @@ impl NetRequest {
         result: &NetResult,
         world: &mut dyn World,
     ) -> Result<ProgramState, Self> {
-        match self.advance(result, world.now(), world) {
+        match self.advance(result, world) {
             (output, Next::Exit(code)) => Ok(ProgramState::Exited { output, code }),
             (output, Next::Request(next)) => {
                 Err(Self::Pause(Duration::ZERO, Arc::new((output, next))))

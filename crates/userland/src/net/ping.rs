@@ -9,7 +9,7 @@ use super::{NetRequest, NetResult, Next, ProgramOutput, Reach};
 use crate::Stream;
 use crate::getopt::Args;
 use orrery_api::Str;
-use orrery_sim::Duration;
+use orrery_sim::{Duration, declined};
 
 const INTERVAL_DEFAULT: Duration = Duration::from_secs(1);
 /// The shortest interval between packets.
@@ -42,7 +42,7 @@ impl Ping {
         };
         let interval = seconds('i')?.unwrap_or(INTERVAL_DEFAULT);
         if interval < INTERVAL_MIN {
-            return Err("an interval below 0.01 s is not simulated");
+            return Err(declined!("an interval below 0.01 s is not simulated"));
         }
         let count = args.value('c').map(str::parse::<u64>).transpose().map_err(|_| INVALID)?;
         Ok(Self {

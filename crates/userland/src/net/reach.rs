@@ -6,7 +6,7 @@ use super::ping::Ping;
 use super::{NetResult, ProgramOutput, parse_flags};
 use crate::Stream;
 use orrery_api::Str;
-use orrery_sim::Duration;
+use orrery_sim::{Duration, declined};
 
 /// A parsed `ping`, `nc` or `telnet` invocation.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -54,7 +54,7 @@ impl Reach {
         let port =
             args.operands.get(1).copied().unwrap_or(if program == "telnet" { "23" } else { "" });
         if args.operands.len() > 2 || port.contains('-') {
-            return Err("more than one port is not simulated");
+            return Err(declined!("more than one port is not simulated"));
         }
         reach.port = Some(port.parse().map_err(|_| "bad port")?);
         Ok(reach)

@@ -3,6 +3,7 @@
 use std::fmt::Write;
 
 use orrery_api::Str;
+use orrery_sim::format_declined;
 
 /// Maximum number of URLs of one command.
 const URLS_MAX: usize = 10_000;
@@ -54,7 +55,7 @@ fn expand_one(url: &str, limit: usize) -> Result<Vec<Str>, String> {
         };
         let count = all.len() * choices.len();
         if count > limit || count.saturating_mul(url.len()) > crate::BYTES_MAX {
-            return Err(format!("simulation limit exceeded: more than {URLS_MAX} URLs"));
+            return Err(format_declined!("simulation limit exceeded: more than {URLS_MAX} URLs"));
         }
         match &choices[..] {
             [only] => all.iter_mut().for_each(|start| *start += only),

@@ -6,8 +6,8 @@ use super::headers::{joined, response_lines};
 use super::{Fetch, ProgramOutput};
 use crate::{BYTES_MAX, Stream};
 use orrery_api::HttpResponse;
-use orrery_sim::Time;
 use orrery_sim::budget::Exceeded;
+use orrery_sim::{Time, format_declined};
 
 /// The end of a transfer: the server's address and response, the exit code and its message.
 type Outcome<'a> = (Option<(Ipv4Addr, &'a HttpResponse)>, i32, &'a str);
@@ -38,7 +38,7 @@ pub(super) fn write_out(fetch: &Fetch, outcome: Outcome, now: Time, output: &mut
         } else if let Some((name, after)) = between("{") {
             let value = variable(name, fetch, outcome, (&head, now));
             let error = match NOT_SIMULATED.split(' ').any(|known| known == name) {
-                true => format!("curl: --write-out variable '{name}' is not simulated\n"),
+                true => format_declined!("curl: --write-out variable '{name}' is not simulated\n"),
                 false => format!("curl: unknown --write-out variable: '{name}'\n"),
             };
             output.extend(value.is_none().then_some((Stream::Err, error)));

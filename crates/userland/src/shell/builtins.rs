@@ -19,6 +19,7 @@ use crate::process::{Kernel, Process};
 use crate::tools::find_tool;
 use crate::tools::printf::sprintf;
 use orrery_api::Str;
+use orrery_sim::format_declined;
 
 /// bash builtins whose effect could not be observed, such as that of completion.
 const NO_OPS: [&str; 6] = ["bind", "complete", "compopt", "disown", "enable", "hash"];
@@ -143,7 +144,7 @@ impl Process {
             }
             _ if is_bash && NO_OPS.contains(&name) => {}
             _ if NOT_SIMULATED.contains(&name) => {
-                self.print_error(kernel, &format!("{name} is not simulated"));
+                self.print_error(kernel, &format_declined!("{name} is not simulated"));
                 code = 2;
             }
             _ => return false,
@@ -312,7 +313,7 @@ impl Process {
                 Some(name) => _ = self.shell.traps.insert(name.into(), handler.into()),
                 // The script goes on, even with `set -e`.
                 None if matches!(*signal, "ERR" | "DEBUG" | "RETURN") => {
-                    self.print_error(kernel, &format!("trap: {signal} is not simulated"))
+                    self.print_error(kernel, &format_declined!("trap: {signal} is not simulated"))
                 }
                 None => {
                     self.print_error(

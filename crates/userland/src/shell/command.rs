@@ -267,6 +267,7 @@ impl Process {
                 self.task = Some(Task::BufferStdin(argv.into(), String::new()))
             }
             ProgramState::NotFound => {
+                kernel.world.on_missing_program(&argv[0]);
                 let text = match self.shell.dialect {
                     Dialect::Interactive | Dialect::Bash if argv[0].contains('/') => {
                         format!("{}: No such file or directory", argv[0])

@@ -21,6 +21,7 @@ use crate::files::{Files, absolute_path};
 use crate::{ITEM_BYTES, glob, list_size};
 use orrery_api::Str;
 use orrery_sim::budget::{Budget, Exceeded, check_size};
+use orrery_sim::{declined, format_declined};
 
 /// The number of characters of `IFS` that separate fields.
 const IFS_MAX: usize = 32;
@@ -361,7 +362,7 @@ impl Expander<'_> {
     /// Fails for the variables that bash maintains and this shell does not.
     fn check_variable(&self, name: &str) -> Result<()> {
         match matches!(name, "SECONDS" | "PIPESTATUS") && self.shell.dialect.is_bash() {
-            true => Err(ExpandError::Fail(format!("{name} is not simulated"))),
+            true => Err(ExpandError::Fail(format_declined!("{name} is not simulated"))),
             false => Ok(()),
         }
     }
@@ -401,7 +402,7 @@ impl Expander<'_> {
             Value::Variable(name, op) => return self.parameter(name, op),
             Value::Indirect(name, op) => return self.parameter(&self.shell.get(name), op),
             Value::Unknown(text) => {
-                let reason = "bad substitution, or one that is not simulated";
+                let reason = declined!("bad substitution, or one that is not simulated");
                 return Err(ExpandError::Fail(format!("${{{text}}}: {reason}")));
             }
         }))

@@ -9,6 +9,7 @@ use crate::files::FileKind;
 use crate::getopt::{Args, Style, Syntax};
 use crate::process::{Kernel, Process};
 use orrery_api::Str;
+use orrery_sim::{declined, format_declined};
 
 const UNLIMITED: u64 = u64::MAX;
 /// The capability to raise a hard limit.
@@ -49,7 +50,9 @@ impl Process {
         let flag = flags.next().unwrap_or("f");
         let known = RESOURCES.iter().find(|(letter, ..)| flag.starts_with(*letter));
         let (Some((letter, name, initial)), None) = (known, flags.next()) else {
-            return Err("only one of -c, -f, -l, -n, -s, -u and -v is simulated".to_owned());
+            return Err(
+                declined!("only one of -c, -f, -l, -n, -s, -u and -v is simulated").to_owned()
+            );
         };
         let changed = self.shell.limits.changed.iter().find(|(other, _)| other == letter);
         let [soft, hard] = changed.map_or(*initial, |(_, values)| *values);
@@ -90,7 +93,8 @@ impl Process {
     pub(super) fn umask(&mut self, args: &[Str], kernel: &mut Kernel<'_>) -> Result<(), String> {
         if let Some(text) = args.first() {
             let mask = u16::from_str_radix(text, 8).ok().filter(|mask| *mask <= 0o777);
-            let mask = mask.ok_or_else(|| format!("{text}: only an octal mask is simulated"))?;
+            let mask =
+                mask.ok_or_else(|| format_declined!("{text}: only an octal mask is simulated"))?;
             self.shell.limits.umask = Some(mask);
         } else {
             let text = format!("{:04o}\n", self.shell.limits.umask.unwrap_or(0o022));

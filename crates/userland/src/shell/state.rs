@@ -12,7 +12,7 @@ use super::limits::Limits;
 use crate::{BYTES_MAX, list_size};
 use orrery_api::Str;
 use orrery_sim::budget::Exceeded;
-use orrery_sim::{Fingerprint, Map};
+use orrery_sim::{Fingerprint, Map, format_declined};
 
 /// Maximum number of variables.
 const VARIABLES_MAX: usize = 10_000;
@@ -169,7 +169,8 @@ impl Shell {
         let others = self.vars.iter().filter(|(other, _)| **other != name);
         let (before, bytes) = (self.vars.get(&name), size(&name, &var));
         if before.is_none() && self.vars.len() >= VARIABLES_MAX {
-            let limit = format!("simulation limit exceeded: more than {VARIABLES_MAX} variables");
+            let limit =
+                format_declined!("simulation limit exceeded: more than {VARIABLES_MAX} variables");
             self.exceeded = Some(limit.into());
             return;
         }

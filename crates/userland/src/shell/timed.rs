@@ -12,7 +12,7 @@ use crate::process::{Kernel, Process, Task};
 use crate::tools::filter::part;
 use crate::{Flavour, Stream};
 use orrery_api::Str;
-use orrery_sim::Duration;
+use orrery_sim::{Duration, declined, format_declined};
 
 /// Programs that read to EOF before printing. They are OOM-killed on an endless file.
 const READ_TO_EOF: [&str; 5] = ["sort", "tac", "tail", "wc", "rev"];
@@ -128,14 +128,19 @@ impl Process {
     /// has `sudo` may already do what root may.
     fn run_sudo(&mut self, args: &Args<'_>, kernel: &mut Kernel<'_>) {
         if args.value('u').is_some_and(|user| user != "root") {
-            self.print(kernel, Stream::Err, "sudo: a user other than root is not simulated\n");
+            self.print(
+                kernel,
+                Stream::Err,
+                declined!("sudo: a user other than root is not simulated\n"),
+            );
             return self.finish(2);
         }
         let is_shell = args.operands.is_empty() && args.has("i|s")
             || matches!(args.operands[..], ["su"] | ["su", "-" | "root"] | ["su", "-", "root"]);
         let shows_user = matches!(args.operands[..], ["id" | "whoami" | "bash" | "sh", ..]);
         if (is_shell || shows_user) && kernel.world.process_env().uid != 0 {
-            let text = "sudo: becoming root is not simulated here; you keep your own user\n";
+            let text =
+                declined!("sudo: becoming root is not simulated here; you keep your own user\n");
             self.print(kernel, Stream::Err, text);
         }
         if is_shell {
@@ -154,8 +159,9 @@ impl Process {
             return;
         };
         if args.operands.len() > 1 {
-            let text =
-                format!("tail: following several files is not simulated; following '{name}'\n");
+            let text = format_declined!(
+                "tail: following several files is not simulated; following '{name}'\n"
+            );
             self.print(kernel, Stream::Err, &text);
         }
         let path = absolute_path(&self.shell.cwd, name);

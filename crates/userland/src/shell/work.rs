@@ -18,7 +18,7 @@ use crate::machine::{Attachment, Io};
 use crate::process::{Kernel, Process, Task};
 use orrery_api::Str;
 use orrery_sim::budget::Exceeded;
-use orrery_sim::{Duration, Fingerprint, Time};
+use orrery_sim::{Duration, Fingerprint, Time, declined, format_declined};
 
 /// Stack size beyond which the shell aborts with a recursion error.
 const WORK_MAX: usize = 5000;
@@ -136,7 +136,9 @@ impl Process {
     /// Starts executing a script.
     pub(crate) fn begin(&mut self, script: &Script, kernel: &mut Kernel<'_>) {
         if self.work.len() > WORK_MAX {
-            let limit = format!("simulation limit exceeded: more than {WORK_MAX} pending commands");
+            let limit = format_declined!(
+                "simulation limit exceeded: more than {WORK_MAX} pending commands"
+            );
             return self.abort(&format!("maximum recursion depth exceeded ({limit})"), kernel);
         }
         if let Node::Pipeline(_) | Node::Subshell(_) | Node::Arithmetic(_) | Node::Conditional(_) =
@@ -374,7 +376,8 @@ impl Process {
         if let Some(at) = self.work.iter().position(is_expired) {
             let is_nested = self.work[at..].iter().any(|it| matches!(it, Work::RestoreShell(_)));
             if is_nested && ["TERM", "EXIT"].iter().any(|it| self.shell.traps.contains_key(*it)) {
-                let text = "timeout: running the traps of the command is not simulated\n";
+                let text =
+                    declined!("timeout: running the traps of the command is not simulated\n");
                 self.print(kernel, crate::Stream::Err, text);
             }
             for work in self.work.split_off(at).into_iter().rev() {

@@ -10,6 +10,7 @@ use crate::{Stream, gzip as format};
 use orrery_api::base64 as coding;
 use orrery_api::bytes::{from_text, to_text};
 use orrery_sim::support::Support;
+use orrery_sim::{declined, format_declined};
 
 /// The size in bytes up to which `dd` stores the random data that it writes to a file.
 const STORED_RANDOM_BYTES: u64 = 1 << 20;
@@ -117,7 +118,10 @@ pub(super) fn od(call: &mut Call<'_>) -> ToolResult {
         ["x4" | "x"] => ('x', 4, 8),
         ["u2"] => ('u', 2, 5),
         ["u4" | "u"] => ('u', 4, 10),
-        _ => return call.fail(2, &format!("the type {} is not simulated", types.join(" "))),
+        _ => {
+            return call
+                .fail(2, &format_declined!("the type {} is not simulated", types.join(" ")));
+        }
     };
     let limit = args.value('N').and_then(parse_size).map(|it| it.try_into().unwrap_or(usize::MAX));
     let (texts, all_read) = call.file_contents(&args.operands, limit.is_some())?;
@@ -221,7 +225,7 @@ fn check_operands(args: &[orrery_api::Str]) -> Result<(), String> {
             Some(Support::Honored) => {
                 _ = parse_size(value).ok_or(format!("invalid number: '{value}'"))?
             }
-            Some(_) => return Err(format!("{arg} is not simulated")),
+            Some(_) => return Err(format_declined!("{arg} is not simulated")),
         }
     }
     Ok(())
@@ -244,7 +248,9 @@ pub(super) fn dd(call: &mut Call<'_>) -> ToolResult {
         }
         Some((_, Some(device))) => {
             if device != Device::Zero && value("of=") != Some("/dev/null") {
-                call.print_error("more than 1 MiB of random data is not simulated; writing zeros");
+                call.print_error(declined!(
+                    "more than 1 MiB of random data is not simulated; writing zeros"
+                ));
             }
             FileKind::Bytes(u64::MAX)
         }

@@ -6,6 +6,7 @@ use super::echo::unescape;
 use super::{Call, ToolResult, lines};
 use orrery_api::bytes::{from_text, to_text};
 use orrery_sim::budget::check_size;
+use orrery_sim::declined;
 
 /// Implements `cut -d C -f LIST` and `cut -c LIST`.
 pub(super) fn cut(call: &mut Call<'_>) -> ToolResult {
@@ -88,7 +89,7 @@ pub(super) fn paste(call: &mut Call<'_>) -> ToolResult {
 pub(super) fn column(call: &mut Call<'_>) -> ToolResult {
     let args = call.options;
     if !args.has('t') {
-        return call.fail(2, "filling columns without -t is not simulated");
+        return call.fail(2, declined!("filling columns without -t is not simulated"));
     }
     let (texts, all_read) = call.file_contents(&args.operands, false)?;
     let (mut rows, mut widths) = (Vec::new(), Vec::new());

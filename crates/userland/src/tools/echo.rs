@@ -6,6 +6,7 @@ use super::printf::{check_len, format_once, pad};
 use super::{Call, ToolResult};
 use orrery_api::Str;
 use orrery_api::bytes::{from_text, to_text};
+use orrery_sim::declined;
 
 /// Implements `echo [-neE] [TEXT]...`.
 pub(crate) fn echo(call: &mut Call<'_>) -> ToolResult {
@@ -67,7 +68,7 @@ pub(crate) fn seq(call: &mut Call<'_>) -> ToolResult {
     let args = call.options;
     let separator = args.value('s').unwrap_or("\n");
     if args.operands.iter().any(|arg| arg.contains('.')) {
-        return call.fail(2, "fractions are not simulated");
+        return call.fail(2, declined!("fractions are not simulated"));
     }
     let numbers: Vec<Option<i64>> = args.operands.iter().map(|arg| arg.parse().ok()).collect();
     let (first, step, last) = match numbers[..] {

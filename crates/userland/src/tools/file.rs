@@ -6,6 +6,7 @@ use super::printf::pad;
 use super::{Call, ToolResult};
 use crate::files::{FILES_MAX, FileKind, FsError, read_link, walk};
 use orrery_api::Str;
+use orrery_sim::{declined, format_declined};
 
 /// Prints `cannot ACTION 'NAME': ERROR`, in GNU or BusyBox wording.
 pub(crate) fn print_cannot(call: &mut Call<'_>, action: &str, name: &str, error: FsError) {
@@ -184,7 +185,7 @@ pub(crate) fn ln(call: &mut Call<'_>) -> ToolResult {
         [] => return call.fail_missing("file operand"),
         [target] => (target, "."),
         [target, name] => (target, name),
-        _ => return call.fail(2, "linking several files is not simulated"),
+        _ => return call.fail(2, declined!("linking several files is not simulated")),
     };
     let is_into = !args.has('T') && call.entry(name, !args.has('n')).is_ok_and(|it| it.is_dir());
     let last = target.rsplit('/').find(|last| !last.is_empty()).unwrap_or_default();
@@ -208,7 +209,9 @@ pub(crate) fn ln(call: &mut Call<'_>) -> ToolResult {
         true => FileKind::Link(target.into()),
         false => match call.world.entry(&call.path(target)) {
             Ok(entry) => {
-                call.print_error(&format!("hard links are not simulated; '{name}' is a copy"));
+                call.print_error(&format_declined!(
+                    "hard links are not simulated; '{name}' is a copy"
+                ));
                 entry.kind
             }
             Err(error) => {

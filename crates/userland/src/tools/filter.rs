@@ -10,6 +10,7 @@ use crate::Stream;
 use crate::files::FileKind;
 use orrery_api::bytes::{from_text, to_text};
 use orrery_sim::budget::{Budget, Exceeded, check_size};
+use orrery_sim::declined;
 
 /// Implements `cat [-AbnsETv] [FILE]...`.
 pub(crate) fn cat(call: &mut Call<'_>) -> ToolResult {
@@ -269,7 +270,7 @@ pub(crate) fn nl(call: &mut Call<'_>) -> ToolResult {
     let (Ok(first), Ok(width), style @ ("a" | "t")) =
         (number('v', "1"), number('w', "6"), args.value('b').unwrap_or("t"))
     else {
-        return call.fail(2, "this numbering is not simulated");
+        return call.fail(2, declined!("this numbering is not simulated"));
     };
     let (texts, all_read) = call.file_contents(&args.operands, true)?;
     let (mut next, separator) = (u64::from(first), args.value('s').unwrap_or("\t"));

@@ -10,6 +10,7 @@ use crate::{glob, replace_bounded};
 use orrery_api::Str;
 use orrery_sim::budget::{Budget, Exceeded};
 use orrery_sim::support::{Arity, Support};
+use orrery_sim::{declined, format_declined};
 
 /// Implements `find [PATH]... [EXPRESSION]`.
 pub(super) fn find(call: &mut Call<'_>) -> ToolResult {
@@ -126,7 +127,7 @@ impl<'a> Search<'a> {
         let entry =
             options::table("find").get(name).ok_or(format!("unknown predicate `{flag}'"))?;
         if entry.support == Support::NotSimulated {
-            return Err(format!("{flag} is not simulated"));
+            return Err(format_declined!("{flag} is not simulated"));
         }
         let (name, missing) = (entry.name(), format!("missing argument to `{flag}'"));
         let value = if entry.arity == Arity::Value { self.take().ok_or(&missing)? } else { "" };
@@ -157,7 +158,7 @@ impl<'a> Search<'a> {
                     .first()
                     .is_some_and(|it| matches!(*it, "-print" | "-print0" | "-delete"))
                 {
-                    return Err("-exec as a test is not simulated".into());
+                    return Err(declined!("-exec as a test is not simulated").into());
                 }
                 if rest[end] == ";" {
                     return Ok(Expression::Exec(&rest[..end]));

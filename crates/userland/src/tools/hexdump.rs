@@ -6,12 +6,13 @@ use super::{Call, ToolResult};
 use crate::BYTES_MAX;
 use orrery_api::bytes::from_text;
 use orrery_sim::budget::Exceeded;
+use orrery_sim::declined;
 
 /// Implements `hexdump -C [-v] [FILE]...`.
 pub(super) fn hexdump(call: &mut Call<'_>) -> ToolResult {
     let args = call.options;
     if !args.has('C') {
-        return call.fail(1, "a format other than -C is not simulated");
+        return call.fail(1, declined!("a format other than -C is not simulated"));
     }
     let (texts, all_read) = call.file_contents(&args.operands, false)?;
     let text: String = texts.iter().map(|(_, text)| text.as_str()).collect();

@@ -8,7 +8,7 @@ use super::system::lookup_name;
 use super::{Args, Call, ToolResult};
 use crate::files::{Entry, FileKind, FsError, parent_dir, read_link, resolve_symlinks, walk};
 use orrery_api::{Str, Timestamp};
-use orrery_sim::SharedSort;
+use orrery_sim::{SharedSort, format_declined};
 
 /// The output options of `ls`.
 #[derive(Clone, Copy)]
@@ -253,7 +253,7 @@ pub(super) fn stat(call: &mut Call<'_>) -> ToolResult {
                 piece.split_at(piece.bytes().take_while(u8::is_ascii_digit).count());
             let Some(text) = rest.chars().next().and_then(|it| stat_field(call, it, name, &entry))
             else {
-                return call.fail(2, &format!("%{rest:.1} is not simulated"));
+                return call.fail(2, &format_declined!("%{rest:.1} is not simulated"));
             };
             let fill = if width.starts_with('0') { "0" } else { " " };
             call.print(pad(&text, width.parse::<u8>().unwrap_or(0).into(), fill) + &rest[1..]);

@@ -35,11 +35,12 @@ use super::shell::state::Shell;
 use super::{BYTES_MAX, Flavour, Stream, World};
 use orrery_api::Str;
 use orrery_sim::budget::Exceeded;
+use orrery_sim::declined;
 
 /// Maximum number of lines in an input of a utility that keeps a record for each.
 const LINES_MAX: usize = 2_000_000;
 const TOO_MANY_LINES: FsError =
-    FsError::Limit("simulation limit exceeded: more than 2000000 lines");
+    FsError::Limit(declined!("simulation limit exceeded: more than 2000000 lines"));
 
 /// The error that a utility returns when it needs more stdin before it can print.
 pub(crate) struct NeedsInput;

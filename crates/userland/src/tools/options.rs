@@ -6,6 +6,7 @@ use std::sync::LazyLock;
 
 use crate::getopt::{Args, FlagError, Flags, Style};
 use orrery_api::Str;
+use orrery_sim::decline;
 use orrery_sim::support::Table;
 
 const SUPPORT: &str = include_str!("tools.support");
@@ -117,7 +118,7 @@ pub(crate) fn parse<'a>(
     parsed.map_err(|FlagError { message, code }| {
         let reason = message.lines().next().unwrap_or_default();
         let message = match is_busybox {
-            _ if reason.ends_with("is not simulated") => message,
+            _ if decline::find(reason).is_some() => message,
             true => format!("{reason}\nBusyBox v1.37.0 multi-call binary."),
             false => format!("{message}\nTry '{name} --help' for more information."),
         };

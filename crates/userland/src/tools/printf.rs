@@ -7,6 +7,7 @@ use super::{Call, ToolResult};
 use crate::shell::quote;
 use orrery_api::Str;
 use orrery_sim::budget::check_size;
+use orrery_sim::format_declined;
 
 /// The number of decimal places after which every `f64` has only zeros.
 const EXACT_PLACES: usize = 1074;
@@ -151,7 +152,9 @@ fn convert(spec: &str, kind: char, value: &Argument) -> Result<String, String> {
             let (digits, exponent) = scientific(number()?, places);
             format!("{digits}e{exponent:+03}")
         }
-        'a' | 'A' | 'E' | 'G' | '(' | '\'' => return Err(format!("%{kind} is not simulated")),
+        'a' | 'A' | 'E' | 'G' | '(' | '\'' => {
+            return Err(format_declined!("%{kind} is not simulated"));
+        }
         other => return Err(format!("%{other}: invalid directive")),
     };
     let is_number = !"sbqc".contains(kind);

@@ -6,7 +6,7 @@ use std::cmp::Ordering;
 
 use super::{Call, ToolResult, lines};
 use crate::files::FileKind;
-use orrery_sim::SharedSort;
+use orrery_sim::{SharedSort, declined};
 
 /// The flags that a key can override.
 const ORDERINGS: &str = "bfghnrV";
@@ -161,7 +161,7 @@ fn version_parts(mut text: &str) -> Vec<u64> {
 pub(super) fn uniq(call: &mut Call<'_>) -> ToolResult {
     let args = call.options;
     if args.operands.len() > 1 {
-        return call.fail(2, "an output file is not simulated");
+        return call.fail(2, declined!("an output file is not simulated"));
     }
     let (texts, all_read) = call.file_contents(&args.operands, false)?;
     let lines: Vec<&str> = texts.iter().flat_map(|(_, text)| lines(text)).collect();

@@ -7,7 +7,7 @@ use super::{Call, ToolResult};
 use crate::ProcessEnv;
 use crate::files::{read_link, resolve_symlinks};
 use orrery_api::Str;
-use orrery_sim::SharedSort;
+use orrery_sim::{SharedSort, declined};
 
 /// The kernel release printed by `uname -r`.
 const KERNEL: &str = "6.1.0";
@@ -16,7 +16,7 @@ const KERNEL: &str = "6.1.0";
 pub(super) fn hostname(call: &mut Call<'_>) -> ToolResult {
     let args = call.options;
     if !args.operands.is_empty() {
-        return call.fail(2, "setting the hostname is not simulated");
+        return call.fail(2, declined!("setting the hostname is not simulated"));
     }
     let process_env = call.world.process_env();
     let text = match () {
@@ -67,7 +67,7 @@ pub(super) fn id(call: &mut Call<'_>) -> ToolResult {
     let args = call.options;
     let ProcessEnv { uid: user, gid: group, groups, .. } = call.world.process_env().clone();
     if args.operands.iter().any(|name| user_name(call, user).as_deref() != Some(name)) {
-        return call.fail(2, "looking up another user is not simulated");
+        return call.fail(2, declined!("looking up another user is not simulated"));
     }
     let mut all = groups;
     if !all.contains(&group) {

@@ -9,6 +9,7 @@ use crate::{Stream, glob, gzip};
 use orrery_api::Str;
 use orrery_api::bytes::{from_text, to_text};
 use orrery_sim::budget::check_size;
+use orrery_sim::declined;
 
 /// The archive block size in bytes.
 const BLOCK: usize = 512;
@@ -19,7 +20,7 @@ pub(super) fn tar(call: &mut Call<'_>) -> ToolResult {
     let cwd = call.path(args.value('C').unwrap_or("."));
     let archive = args.value('f').filter(|name| *name != "-").map(|name| call.path(name));
     if args.has('t') && args.has('v') {
-        call.print_error("the long listing of -tv is not simulated");
+        call.print_error(declined!("the long listing of -tv is not simulated"));
     }
     match () {
         () if args.has('c') => pack(call, args, &cwd, archive),

@@ -5,6 +5,7 @@ use super::TemplateValue;
 use crate::printers::printed_size;
 use orrery_api::{Value, quote};
 use orrery_sim::budget::check_size;
+use orrery_sim::format_declined;
 
 /// Maximum width and precision of a verb.
 const WIDTH_MAX: usize = 1000;
@@ -71,7 +72,9 @@ pub(super) fn sprintf(format: &str, items: &[TemplateValue]) -> Result<String, S
         rest = after;
         let width = verb.width.max(verb.precision.unwrap_or(0));
         if width > WIDTH_MAX {
-            return Err(format!("simulation limit exceeded: a width of more than {WIDTH_MAX}"));
+            return Err(format_declined!(
+                "simulation limit exceeded: a width of more than {WIDTH_MAX}"
+            ));
         }
         is_reordered |= verb.index.is_some();
         match verb.index {

@@ -4,6 +4,7 @@
 
 use orrery_api::Resource;
 use orrery_machines::tools::ToolResult;
+use orrery_sim::format_declined;
 use orrery_userland::getopt::Args;
 
 use super::{Outcome, echo, exiting, printed, run_script, table};
@@ -132,8 +133,9 @@ impl Cluster {
         let primary = self.topology.name(self.running_primary()?);
         let find = |name: &str| {
             let known = Addon::ALL.map(Addon::name).join(", ");
-            let text =
-                format!("minikube: the addon {name} is not simulated\nOrrery has: {known}\n");
+            let text = format_declined!(
+                "minikube: the addon {name} is not simulated\nOrrery has: {known}\n"
+            );
             Addon::named(name).ok_or_else(|| ToolResult::failed(2, text))
         };
         match args.operands[..] {

@@ -2,6 +2,7 @@
 
 use orrery_api::{Object, Resource, Value};
 use orrery_machines::tools::ToolResult;
+use orrery_sim::format_declined;
 use orrery_userland::getopt::Args;
 
 use super::{Outcome, echo, exiting, is_on, printed, run_script, table};
@@ -26,7 +27,7 @@ impl Cluster {
             let name = service.name();
             return Err(ToolResult::failed(
                 2,
-                format!(
+                format_declined!(
                     "* service {namespace}/{name} has no node port\n\
                  A tunnel to it is not simulated. Use: \
                  kubectl port-forward -n {namespace} service/{name} LOCAL_PORT:PORT\n"

@@ -2,6 +2,7 @@
 
 use orrery_api::{Object, Resource};
 use orrery_machines::tools::ToolResult;
+use orrery_sim::format_declined;
 use orrery_sim::support::{Arity, Support, Table};
 use orrery_userland::getopt::{Arg, Parser, Style};
 
@@ -75,7 +76,7 @@ impl Cluster {
         ));
         for flag in &options.ignored {
             script += ">&2 ";
-            script += &echo(&format!("! {flag} is not simulated, and has no effect here"));
+            script += &echo(&format_declined!("! {flag} is not simulated, and has no effect here"));
         }
         let node = self.served_object(Resource::NODES, "", primary).map(Object::to_value);
         let mut taints = node.iter().flat_map(|it| it.at("spec").at("taints").items());

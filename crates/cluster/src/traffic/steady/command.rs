@@ -6,7 +6,7 @@ use crate::traffic::{DataPlane, View};
 use orrery_api::{Key, Resource, Str, parse_duration, quote};
 use orrery_app::ObjectRef;
 use orrery_sim::support::Table;
-use orrery_sim::{Duration, HostId};
+use orrery_sim::{Duration, HostId, declined, format_declined};
 use orrery_terminal::HostResult;
 use orrery_userland::Stream;
 use orrery_userland::getopt::{self, Args, Flags};
@@ -170,7 +170,9 @@ impl DataPlane<'_> {
 
     fn check_has_kubelets(&self) -> Result<(), String> {
         match self.config.style {
-            Style::Bare => Err("requests are not simulated on stand-in kubelets".to_owned()),
+            Style::Bare => {
+                Err(declined!("requests are not simulated on stand-in kubelets").to_owned())
+            }
             _ => Ok(()),
         }
     }
@@ -207,7 +209,7 @@ impl DataPlane<'_> {
         if self.has_other_protocol(plan, node) {
             let target = &plan.target;
             if !self.config.has_outside_users {
-                return Err(format!(
+                return Err(format_declined!(
                     "{target} does not speak HTTP, and other traffic is not simulated"
                 ));
             }

@@ -2,6 +2,7 @@
 //! on a real server.
 
 use super::StatementResult;
+use orrery_sim::format_declined;
 
 /// Statements that change nothing that the engine stores.
 const WITHOUT_EFFECT: [&str; 19] = [
@@ -77,7 +78,7 @@ pub(super) fn is_complex(keys: &[&str], database: &str) -> bool {
 /// Returns the notice that a statement was not executed.
 pub(super) fn notice(keys: &[&str]) -> StatementResult {
     let verb = keys[0].to_uppercase();
-    StatementResult::Skipped(format!(
+    StatementResult::Skipped(format_declined!(
         "Warning: this {verb} statement is not simulated and was skipped\n"
     ))
 }

@@ -5,8 +5,8 @@
 
 use super::{MachineContext, configuration};
 use orrery_api::{Str, Value};
-use orrery_sim::SharedSort;
 use orrery_sim::support::{Support, Table};
+use orrery_sim::{SharedSort, format_declined};
 use orrery_userland::getopt::{Flags, Style};
 
 const SUPPORT: &str = include_str!("flags.support");
@@ -105,7 +105,7 @@ impl<'a> KubeadmArgs<'a> {
     /// Warns about a node name other than the hostname. The rest of a guide works without it.
     pub(super) fn check_node_name(&mut self, name: &str, ctx: &MachineContext<'_>) {
         if !name.eq_ignore_ascii_case(ctx.hostname) {
-            self.warnings += &format!(
+            self.warnings += &format_declined!(
                 "kubeadm: the node name \"{name}\" is not simulated; the node is named after its \
                  host, \"{}\"\n",
                 ctx.hostname
@@ -157,7 +157,7 @@ impl<'a> KubeadmArgs<'a> {
         match self.values("skip-phases").into_iter().find(|name| !lists(skippable, name)) {
             None => Ok(()),
             Some(name) if lists(others, name.split('/').next().unwrap_or_default()) => {
-                Err(format!("skipping the phase {name} is not simulated"))
+                Err(format_declined!("skipping the phase {name} is not simulated"))
             }
             Some(name) => Err(format!("invalid phase name: {name}")),
         }

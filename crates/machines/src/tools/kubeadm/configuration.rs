@@ -7,6 +7,7 @@ use super::arguments::is_default;
 use super::{KubeadmArgs, MachineContext, warning};
 use orrery_api::{Value, quote};
 use orrery_manifest as manifest;
+use orrery_sim::format_declined;
 use orrery_sim::support::{Arity, Support, Table};
 
 const SUPPORT: &str = include_str!("configuration.support");
@@ -222,7 +223,7 @@ impl Checker<'_, '_, '_> {
             if path == "nodeRegistration.name" {
                 self.parsed.check_node_name(&text, self.ctx);
             } else if !is_default(key, &text) {
-                return Err(format!("{}: {path} is not simulated", self.kind));
+                return Err(format_declined!("{}: {path} is not simulated", self.kind));
             }
         }
         Ok(())

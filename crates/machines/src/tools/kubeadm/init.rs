@@ -15,7 +15,7 @@ use super::{
 };
 use crate::kubeadm::parse_cidr;
 use crate::{Installation, MANIFESTS, MachineInfo};
-use orrery_sim::Duration;
+use orrery_sim::{Duration, declined, format_declined};
 
 /// The preflight checks.
 const CHECKS: [Check; 16] = [
@@ -137,9 +137,10 @@ fn run_all_phases(
         return Ok(finish(script, parsed, info, ctx));
     }
     if ctx.info.master_index != Some(0) || is_apiserver_reachable(ctx) {
-        return Err(
-            "init is simulated only on the first master, and only if no cluster exists".to_owned()
-        );
+        return Err(declined!(
+            "init is simulated only on the first master, and only if no cluster exists"
+        )
+        .to_owned());
     }
     let checking = CHECKING_OUTPUT.replace("$IP", &info.ip);
     let crashed = Script::default().print(CRASHED_OUTPUT).fail(&format!(
@@ -176,7 +177,7 @@ fn overlap_notice(info: &MachineInfo) -> String {
     let notice = |subnet: &str| {
         let range = parse_cidr(subnet)?;
         (parse_cidr(&format!("{}/{}", info.balancer_ip, range.1.min(24)))? == range).then(|| {
-            format!(
+            format_declined!(
                 "kubeadm: {subnet} contains the machines' addresses; the conflicts that this can \
                  cause are not simulated\n"
             )

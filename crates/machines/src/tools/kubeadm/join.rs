@@ -17,7 +17,7 @@ use orrery_api::bootstrap::{self, Token};
 use orrery_api::types::Node;
 use orrery_api::{Key, Object, Resource, base64, quote};
 use orrery_pki::der::{self, tag};
-use orrery_sim::Duration;
+use orrery_sim::{Duration, format_declined};
 use orrery_userland::files::Entry;
 
 /// The phases that cannot be skipped.
@@ -125,7 +125,7 @@ fn check_simulated(
     } else {
         return Ok(());
     };
-    Err(format!("{subject} is not simulated"))
+    Err(format_declined!("{subject} is not simulated"))
 }
 
 fn discovery<'a>(

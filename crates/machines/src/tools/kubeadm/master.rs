@@ -18,7 +18,7 @@ use crate::tools::Unit;
 use crate::{MANIFESTS, MachineInfo};
 use orrery_api::bootstrap::{Terms, Token};
 use orrery_api::{Resource, base64, quote};
-use orrery_sim::Duration;
+use orrery_sim::{Duration, declined};
 
 const SECRET: &str = "kubeadm-certs";
 const PKI: &str = "/etc/kubernetes/pki";
@@ -119,7 +119,7 @@ pub(super) fn check(
     let has_authorities = ctx.files.entry(&format!("{PKI}/ca.key")).is_ok();
     let Some(key) = parsed.value("certificate-key") else {
         return match has_authorities {
-            true => Err(failed("only --certificate-key is simulated")),
+            true => Err(failed(declined!("only --certificate-key is simulated"))),
             false => Err(not_ready(&format!(
                 "[failure loading certificate for CA: couldn't load the certificate file {PKI}/ca.crt: \
                  open {PKI}/ca.crt: no such file or directory]"

@@ -27,7 +27,7 @@ use crate::{Certificate, VERSION, kubeadm as files};
 use arguments::KubeadmArgs;
 use orrery_api::{Key, Resource, Value, quote};
 use orrery_kubelet::cri;
-use orrery_sim::Duration;
+use orrery_sim::{Duration, declined, format_declined};
 use orrery_telemetry::klog;
 use orrery_userland::Stream;
 use script::Script;
@@ -93,7 +93,7 @@ fn run(parsed: &KubeadmArgs<'_>, ctx: &MachineContext<'_>) -> Result<ToolResult,
 
 /// Returns the error for a command that exists but is not simulated.
 fn not_simulated(parsed: &KubeadmArgs<'_>) -> String {
-    format!("kubeadm {} is not simulated", parsed.words.join(" "))
+    format_declined!("kubeadm {} is not simulated", parsed.words.join(" "))
 }
 
 /// Formats a fatal error as kubeadm prints it.
@@ -159,7 +159,7 @@ fn kubeconfig_user(
     let group = match parsed.values("org")[..] {
         [] => "",
         [group] => group,
-        _ => return Err("more than one --org is not simulated".to_owned()),
+        _ => return Err(declined!("more than one --org is not simulated").to_owned()),
     };
     Ok(ToolResult::stdout(files::kubeconfig_for_user(info, (name, group), ctx.now, validity)))
 }

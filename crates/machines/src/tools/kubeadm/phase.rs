@@ -13,7 +13,7 @@ use crate::kubeadm::{PhaseObjects, master_files};
 use crate::tools::Unit;
 use crate::{Authority, MANIFESTS, MachineInfo};
 use orrery_api::{Str, quote};
-use orrery_sim::Duration;
+use orrery_sim::{Duration, declined};
 use orrery_userland::files::{Entry, FileKind};
 
 const PKI: &str = "/etc/kubernetes/pki";
@@ -65,7 +65,7 @@ pub(super) fn run(
     ctx: &MachineContext<'_>,
 ) -> Result<ToolResult, String> {
     if ctx.info.master_index.is_none() {
-        return Err("init phases are simulated only on a master".to_owned());
+        return Err(declined!("init phases are simulated only on a master").to_owned());
     }
     let info = &settings::of_arguments(parsed, ctx.rng.clone(), ctx)?;
     let mut runner = PhaseRunner::new(info, parsed, ctx);

@@ -12,7 +12,7 @@ use crate::kubeadm::{default_token_options, document, initial_token, merged, par
 use crate::{Authority, Installation, MachineInfo, is_release};
 use orrery_api::bootstrap::{Terms, Token};
 use orrery_api::{Resource, Str, Value, parse_duration, quote};
-use orrery_sim::{Duration, Rng};
+use orrery_sim::{Duration, Rng, declined, format_declined};
 
 pub(super) const INIT_DEFAULTS: &str = include_str!("init-defaults.yaml");
 /// Flags, and the keys of the ClusterConfiguration that they set.
@@ -132,7 +132,7 @@ pub(super) fn check_simulated(info: &MachineInfo, ctx: &MachineContext<'_>) -> R
     } else {
         return Ok(());
     };
-    Err(format!("{subject} is not simulated"))
+    Err(format_declined!("{subject} is not simulated"))
 }
 
 fn advertised(address: &str) -> Result<&str, String> {
@@ -141,7 +141,9 @@ fn advertised(address: &str) -> Result<&str, String> {
             "couldn't use \"{address}\" as \"apiserver-advertise-address\", must be ipv4 or ipv6 \
              address"
         )),
-        Ok(ip) if ip.is_ipv6() => Err("an IPv6 advertise address is not simulated".to_owned()),
+        Ok(ip) if ip.is_ipv6() => {
+            Err(declined!("an IPv6 advertise address is not simulated").to_owned())
+        }
         Ok(ip) if ip.is_loopback() => {
             Err(format!("cannot use {} as the bind address for the API Server", quote(address)))
         }

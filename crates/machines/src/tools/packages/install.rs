@@ -3,7 +3,7 @@
 use super::save;
 use crate::packages::{Package, available, files_of, installed, parse_version};
 use crate::tools::{Effect, MachineContext, ToolResult, Unit};
-use orrery_sim::Duration;
+use orrery_sim::{Duration, format_declined};
 use orrery_userland::getopt::Args;
 use orrery_userland::{Stream, glob};
 
@@ -78,8 +78,9 @@ pub(super) fn install(specs: &[&str], args: &Args<'_>, ctx: &MachineContext<'_>)
         let wanted = match resolve(spec, ctx) {
             Ok(Some(wanted)) => wanted,
             Ok(None) => {
-                notes +=
-                    &format!("W: The package {spec} is not simulated, and is not installed.\n");
+                notes += &format_declined!(
+                    "W: The package {spec} is not simulated, and is not installed.\n"
+                );
                 continue;
             }
             Err(error) => return failure(&out, &error),

@@ -6,7 +6,7 @@ use crate::manifest::read_text_files;
 use crate::packages::{DOCKER_URL, KUBERNETES_SIGNER, KUBERNETES_URL, LISTS, RELEASES, list_path};
 use crate::tools::kubeadm::shell_quote;
 use crate::tools::{Effect, MachineContext, ToolResult};
-use orrery_sim::Duration;
+use orrery_sim::{Duration, format_declined};
 use orrery_userland::Stream;
 use orrery_userland::files::Entry;
 use orrery_userland::getopt::Args;
@@ -83,10 +83,11 @@ fn fetch_error(source: &Source, ctx: &MachineContext<'_>) -> Option<String> {
             ));
         }
         _ => {
-            return Some(format!(
+            return Some(format_declined!(
                 "E: The repository '{url}' is not simulated. The machine runs Debian 12, and \
                  pkgs.k8s.io has v{} to v{}.\n",
-                RELEASES[0].0, RELEASES[2].0
+                RELEASES[0].0,
+                RELEASES[2].0
             ));
         }
     };

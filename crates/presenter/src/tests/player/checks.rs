@@ -171,3 +171,30 @@ fn a_skipped_step_shows_its_pod_that_has_come_and_gone() {
     assert!(shown.is_gone && shown.pod.name == page.step().focus.zoom, "{:?}", shown.pod);
     assert!(page.main_container().stop.unwrap().was_killed);
 }
+
+#[test]
+fn a_failed_check_names_reset_after_a_loss_and_slips_get_their_hints() {
+    for (line, expected) in [
+        (
+            "kubectl delete service web",
+            "You deleted `web`. If that was a mistake, press **Reset**.",
+        ),
+        ("ssh node-1 poweroff", "You turned off `node-1`. If that was a mistake, press **Reset**."),
+        ("kubectl create cm own; kubectl delete cm own", "Only `2` pods are ready."),
+    ] {
+        let script = sample().replacen(
+            "\naction\n",
+            "\n$ kubectl expose deployment web --port=80\naction\n",
+            1,
+        );
+        let mut page = Page::opened(script);
+        page.act(PlayerAction::ShowSolution);
+        page.act(PlayerAction::Next);
+        page.enter("kubctl get pods");
+        assert!(page.output.iter().any(|it| it.ends_with("Did you mean kubectl?")));
+        page.enter(line);
+        page.play(5);
+        page.work();
+        assert!(reason(&page, 0).ends_with(expected), "{line}: {:?}", page.step());
+    }
+}

@@ -20,6 +20,10 @@ fn the_checker_ends_every_command_and_says_how() {
         ("export TEAM=<your-team>", Outcome::Incomplete),
         ("kubectl get cm <name> -o yaml | cat", Outcome::Incomplete),
         ("ssh node-1 curl -I 203.0.113.5", Outcome::NotSimulated),
+        ("etcdctl lock a", Outcome::NotSimulated),
+        ("echo 'the outage is not simulated' >&2", Outcome::Done),
+        ("kubectl krew install ctx", Outcome::NotSimulated),
+        ("kubectl gte pods", Outcome::Failed(1)),
         ("kubctl get pods", Outcome::Failed(127)),
         ("kubectl exec deploy/web -- bash -c absent", Outcome::Failed(127)),
         ("kubectl port-forward svc/none 8081:80 &", Outcome::Failed(1)),
@@ -33,6 +37,31 @@ fn the_checker_ends_every_command_and_says_how() {
 
 fn check_all(texts: &[&str]) -> Vec<BlockReport> {
     Checker::new("").unwrap().run_page(&page("", texts), &|_| Err(String::new()))
+}
+
+#[test]
+fn only_the_kinds_of_other_projects_are_not_simulated() {
+    for (api_version, expected) in [
+        ("networking.istio.io/v1", Outcome::NotSimulated),
+        ("stable.example.com/v1", Outcome::Failed(1)),
+    ] {
+        let object = format!("apiVersion: {api_version}\nkind: Gateway\nmetadata: {{name: a}}");
+        let reports = check_all(&[&format!("kubectl apply -f - <<EOF\n{object}\nEOF")]);
+        assert_eq!(reports[0].commands[0].outcome, expected, "{reports:#?}");
+    }
+}
+
+#[test]
+fn the_checker_reports_hints_and_declines_in_a_container() {
+    let reports = check_all(&[
+        "kubctl get pods",
+        "kubectl create job sums --image=acme/sums\nsleep 30\nkubectl get job sums",
+        "kubectl run box --rm -it --image=busybox -- sh\necho | sed 'w a'\necho not simulated\nexit",
+    ]);
+    assert!(reports[0].commands[0].output.ends_with("Did you mean kubectl?\n"), "{reports:#?}");
+    assert!(reports[1].warnings[0].contains("orrery.sim/exit-code"), "{reports:#?}");
+    let outcomes: Vec<Outcome> = reports[2].commands.iter().map(|it| it.outcome).collect();
+    assert_eq!(outcomes[1..3], [Outcome::NotSimulated, Outcome::Done], "{reports:#?}");
 }
 
 #[test]

@@ -4,6 +4,7 @@ use crate::getopt::{Args, Flags, Style};
 use crate::shell::{Dialect, Shell};
 use orrery_api::Str;
 use orrery_sim::support::{Support, Table};
+use orrery_sim::{declined, format_declined};
 
 const SUPPORT: &str = include_str!("builtins.support");
 
@@ -53,7 +54,9 @@ impl Shell {
             match letters {
                 "" | "-" => break,
                 "-login" | "-norc" | "-noprofile" => continue,
-                _ if letters.starts_with('-') => return Err(format!("{arg} is not simulated")),
+                _ if letters.starts_with('-') => {
+                    return Err(format_declined!("{arg} is not simulated"));
+                }
                 _ => {}
             }
             for letter in letters.matches(|_| true) {
@@ -67,7 +70,7 @@ impl Shell {
                     Some(letter)
                 };
                 self.set_option(
-                    name.ok_or("listing the options is not simulated")?,
+                    name.ok_or(declined!("listing the options is not simulated"))?,
                     arg.starts_with('-'),
                 )?;
             }
@@ -87,7 +90,7 @@ impl Shell {
             "x" => self.options.xtrace = is_on,
             "pipefail" => self.options.pipefail = is_on,
             _ if is_on && entry.support == Support::NotSimulated => {
-                return Err(format!("{flag} is not simulated"));
+                return Err(format_declined!("{flag} is not simulated"));
             }
             _ => {}
         }
@@ -97,13 +100,13 @@ impl Shell {
     /// Implements `shopt -s|-u OPTION...`.
     pub(super) fn shopt(&mut self, args: &Args<'_>) -> Result<(), String> {
         if !args.has("s|u") {
-            return Err("listing the options is not simulated".into());
+            return Err(declined!("listing the options is not simulated").into());
         }
         for name in &args.operands {
             match Table::of(SUPPORT, "shopt").support(name) {
                 Some(Support::Honored) => self.options.nullglob = args.has('s'),
                 Some(Support::Harmless) => {}
-                _ => return Err(format!("{name} is not simulated")),
+                _ => return Err(format_declined!("{name} is not simulated")),
             }
         }
         Ok(())

@@ -10,6 +10,7 @@ use crate::shell::ast::Dialect;
 use crate::shell::expand::RedirectTarget;
 use crate::shell::work::Work;
 use orrery_api::Str;
+use orrery_sim::format_declined;
 
 impl Process {
     /// Applies redirections. Prints an error and returns `false` if one fails.
@@ -127,7 +128,9 @@ impl Process {
         let text = match self.shell.read_fd_file(name) {
             Some(text) => Ok(text.clone()),
             None if name.starts_with("/dev/fd/") => {
-                return Err(format!("{name}: reading from a file descriptor is not simulated"));
+                return Err(format_declined!(
+                    "{name}: reading from a file descriptor is not simulated"
+                ));
             }
             None => kernel.world.entry(&path).and_then(|entry| entry.kind.read()),
         };

@@ -7,6 +7,7 @@ use super::ast::{AwkProgram, Expr, Pattern, Statement};
 use super::lex::{identifier, number_len, regex_literal_len, string_literal};
 use crate::regex::{Regex, Syntax};
 use orrery_sim::budget::Budget;
+use orrery_sim::{declined, format_declined};
 
 /// Binary operators by precedence, lowest first. The empty one is concatenation.
 const PRECEDENCE: [&[&str]; 7] = [
@@ -38,7 +39,7 @@ pub(super) fn parse(text: &str) -> ParseResult<AwkProgram> {
             break;
         }
         if parser.keyword("function") {
-            return Err("user-defined functions are not simulated".into());
+            return Err(declined!("user-defined functions are not simulated").into());
         } else if parser.keyword("BEGIN") {
             program.begin.extend(parser.block()?);
         } else if parser.keyword("END") {
@@ -151,7 +152,7 @@ impl<'a> Parser<'a> {
             }
             statements.push(self.statement()?);
             if self.eat("|") {
-                return Err("`COMMAND | getline' is not simulated".into());
+                return Err(declined!("`COMMAND | getline' is not simulated").into());
             }
         }
     }
@@ -269,7 +270,7 @@ impl<'a> Parser<'a> {
         }
         self.is_printing = was_printing;
         if self.eat("|") {
-            return Err("`COMMAND | getline' is not simulated".into());
+            return Err(declined!("`COMMAND | getline' is not simulated").into());
         }
         self.expect(close).map(|()| all)
     }
@@ -451,7 +452,7 @@ impl<'a> Parser<'a> {
             let has_target = self.rest().starts_with(|c: char| c.is_alphabetic() || c == '$');
             let target = has_target.then(|| self.unary()).transpose()?;
             return match self.eat("<") {
-                true => Err("`getline < FILE' is not simulated".into()),
+                true => Err(declined!("`getline < FILE' is not simulated").into()),
                 false => Ok(Expr::Getline(target.map(Box::new))),
             };
         }
@@ -461,9 +462,11 @@ impl<'a> Parser<'a> {
         match FUNCTIONS.split(' ').any(|it| it == name) {
             true if self.eat("(") && !self.eat(")") => Ok(Expr::Call(name, self.list(")")?)),
             true => Ok(Expr::Call(name, Vec::new())),
-            false if self.rest().starts_with('(') => Err(format!("{name}() is not simulated")),
+            false if self.rest().starts_with('(') => {
+                Err(format_declined!("{name}() is not simulated"))
+            }
             false if matches!(&*name, "nextfile" | "OFMT" | "CONVFMT" | "ARGV" | "ARGC") => {
-                Err(format!("{name} is not simulated"))
+                Err(format_declined!("{name} is not simulated"))
             }
             false => Ok(Expr::Variable(name)),
         }

@@ -10,6 +10,7 @@ use super::filter::{Dialect, Filter, Function, JqProgram, Link, Pattern};
 use super::value::Json;
 use orrery_api::Str;
 use orrery_sim::budget::Budget;
+use orrery_sim::declined;
 
 /// Binary operators by precedence, lowest first.
 const PRECEDENCE: [&str; 9] =
@@ -152,7 +153,7 @@ impl<'a> Parser<'a> {
         }
         let pattern = self.pattern()?;
         if self.eat("ireduce") || self.eat("?//") {
-            return Err("ireduce and ?// are not simulated".to_owned());
+            return Err(declined!("ireduce and ?// are not simulated").to_owned());
         }
         self.expect("|")?;
         self.declare(&pattern);

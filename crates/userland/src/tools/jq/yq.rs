@@ -13,6 +13,7 @@ use crate::Stream;
 use crate::files::FileKind;
 use crate::getopt::{Args, Flags, Style};
 use orrery_api::Str;
+use orrery_sim::format_declined;
 use orrery_sim::support::Table;
 
 /// Implements `yq [eval] [FLAG]... [EXPRESSION] [FILE]...`.
@@ -55,7 +56,7 @@ fn take_expression(call: &Call<'_>, args: &mut Args<'_>) -> Result<Str, String> 
     match args.operands.first().copied() {
         Some("e" | "eval") => _ = args.operands.remove(0),
         Some(other @ ("ea" | "eval-all" | "completion" | "help")) => {
-            return Err(format!("{other} is not simulated"));
+            return Err(format_declined!("{other} is not simulated"));
         }
         _ => {}
     }
@@ -83,7 +84,7 @@ fn is_json(format: Option<&str>, default: bool) -> Result<bool, String> {
         None | Some("a" | "auto") => Ok(default),
         Some("j" | "json") => Ok(true),
         Some("y" | "yaml" | "yml") => Ok(false),
-        Some(other) => Err(format!("the format {other} is not simulated")),
+        Some(other) => Err(format_declined!("the format {other} is not simulated")),
     }
 }
 
@@ -151,7 +152,7 @@ fn eval(call: &mut Call<'_>, args: &Args, expression: &str) -> Result<(), String
         }
     }
     if let Some(losses) = yaml.losses().filter(|_| has_collection && !writes_json) {
-        call.print_error(&format!(
+        call.print_error(&format_declined!(
             "the output lacks the input's {losses}: keeping them is not simulated"
         ));
     }

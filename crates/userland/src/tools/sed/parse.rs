@@ -5,8 +5,8 @@ use crate::files::FsError;
 use crate::regex::{Regex, Syntax};
 use orrery_api::Str;
 use orrery_api::bytes::{canonical, to_text};
-use orrery_sim::VecMap;
 use orrery_sim::budget::Budget;
+use orrery_sim::{VecMap, declined, format_declined};
 
 /// The bytes charged for a command, besides its text.
 const COMMAND_BYTES: usize = 1024;
@@ -183,7 +183,7 @@ impl<'a> Parser<'a> {
             'r' => {
                 let name = self.take_until(|c| c == '\n').trim_start();
                 if matches!(name, "/dev/stdin" | "-") {
-                    return Err("`r' from stdin is not simulated".into());
+                    return Err(declined!("`r' from stdin is not simulated").into());
                 }
                 Action::Text('a', (self.read)(name).unwrap_or_default())
             }
@@ -197,7 +197,9 @@ impl<'a> Parser<'a> {
                 Action::Transliterate(from, to)
             }
             's' => Action::Substitute(self.substitution()?),
-            _ if "elFRvwW".contains(letter) => return Err(format!("`{letter}' is not simulated")),
+            _ if "elFRvwW".contains(letter) => {
+                return Err(format_declined!("`{letter}' is not simulated"));
+            }
             _ => return Err(format!("unknown command: `{letter}'")),
         })
     }
@@ -234,7 +236,7 @@ impl<'a> Parser<'a> {
                 'p' => prints = true,
                 'i' | 'I' => ignores_case = true,
                 flag if "emMw".contains(flag) => {
-                    return Err(format!("`s///{flag}' is not simulated"));
+                    return Err(format_declined!("`s///{flag}' is not simulated"));
                 }
                 _ => return Err("unknown option to `s'".into()),
             }

@@ -11,6 +11,7 @@ use crate::tools::kubeadm::{
 };
 use crate::{MANIFESTS, MachineInfo, etcd};
 use orrery_api::{Resource, quote};
+use orrery_sim::format_declined;
 use orrery_userland::files::Entry;
 
 /// The components in upgrade order, each with its certificates.
@@ -99,7 +100,7 @@ pub(super) fn upgrade(
 
 /// Appends a wait of up to five minutes until a component runs the image for `version`.
 pub(crate) fn wait_for_component(script: Script, name: &str, version: &str) -> Script {
-    let failure = Script::default().fail(&format!(
+    let failure = Script::default().fail(&format_declined!(
         "error execution phase control-plane: {name} did not start within 5m0s; the rollback to the \
          old manifest is not simulated"
     ));

@@ -3,6 +3,7 @@
 use super::{AwkInterpreter, BYTES_PER_STEP, Expr, ITEM_BYTES, Output, Regex, Val};
 use crate::tools::printf::{self, Argument};
 use orrery_sim::budget::STEPS_MAX;
+use orrery_sim::declined;
 
 impl AwkInterpreter<'_> {
     // long: one arm for each function.
@@ -103,7 +104,8 @@ impl AwkInterpreter<'_> {
             "%" => left % right,
             _ if right == 0.5 => left.sqrt(),
             _ if right != right.trunc() => {
-                self.error.get_or_insert_with(|| "a fractional power is not simulated".into());
+                self.error
+                    .get_or_insert_with(|| declined!("a fractional power is not simulated").into());
                 0.0
             }
             // Repeated multiplication gives the same digits on every platform.

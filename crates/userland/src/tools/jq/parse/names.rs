@@ -6,6 +6,7 @@ use super::super::filter::{Dialect, Filter};
 use super::super::run::BUILTINS;
 use super::{ParseResult, Parser};
 use orrery_api::Str;
+use orrery_sim::format_declined;
 use orrery_sim::support::{Support, Table};
 
 const LIBRARY: &str = include_str!("../library.jq");
@@ -34,7 +35,7 @@ impl Parser<'_> {
         let (is_yq, signature) = (self.dialect == Dialect::Yq, format!("{name}/{arity}"));
         let table = Table::of(SUPPORT, if is_yq { "yq operators" } else { "jq functions" });
         match table.support(&name) {
-            Some(Support::NotSimulated) => return Err(format!("{name} is not simulated")),
+            Some(Support::NotSimulated) => return Err(format_declined!("{name} is not simulated")),
             None if is_yq => return Err(format!("lexer: invalid input text \"{name}\"")),
             _ => {}
         }

@@ -4,6 +4,7 @@ use super::super::filter::{Dialect, Filter};
 use super::super::json::unescape;
 use super::super::value::Json;
 use super::{ParseResult, Parser, is_word, starts_key};
+use orrery_sim::declined;
 
 impl Parser<'_> {
     pub(super) fn term(&mut self) -> ParseResult {
@@ -68,7 +69,7 @@ impl Parser<'_> {
                 Ok(Filter::Label(label, self.pipe()?.into()))
             }
             "break" => self.name().map(Filter::Break),
-            "import" | "include" => Err("modules are not simulated".to_owned()),
+            "import" | "include" => Err(declined!("modules are not simulated").to_owned()),
             _ if name.starts_with('@') && self.peek().starts_with('"') => self.string(&name),
             _ => self.call(name),
         }

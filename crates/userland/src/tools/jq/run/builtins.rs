@@ -3,7 +3,7 @@
 use super::super::value::Json;
 use super::paths::items_of;
 use super::{Evaluator, Outcome, Stop};
-use orrery_sim::SharedSort;
+use orrery_sim::{SharedSort, declined};
 
 /// The builtins that are written in Rust, with their numbers of arguments.
 pub(crate) const BUILTINS: &str = "empty/0 inputs/0 path/1 limit/2 recurse/1 walk/1 range/3 getpath/1 \
@@ -88,7 +88,9 @@ impl Evaluator<'_> {
                 Json::Number(if *exponent < 0.0 { 1.0 / power } else { power })
             }
             ("pow", ..) => {
-                return Err("pow is simulated only for whole exponents".to_owned().into());
+                return Err(declined!("pow is simulated only for whole exponents")
+                    .to_owned()
+                    .into());
             }
             ("$ENV", ..) => self.global(name),
             ("now", ..) => Json::Number(self.now),

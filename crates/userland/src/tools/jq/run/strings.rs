@@ -6,6 +6,7 @@ use super::paths::items_of;
 use super::{Evaluator, Outcome};
 use orrery_api::{Timestamp, base64, parse_rfc3339};
 use orrery_sim::budget::check_size;
+use orrery_sim::format_declined;
 use regex_lite::{Match, RegexBuilder};
 
 /// Maximum size of a compiled regular expression, in bytes, and its number of groups.
@@ -97,7 +98,7 @@ impl Evaluator<'_> {
             .build();
         let regex =
             regex.ok().filter(|regex| regex.captures_len() <= GROUPS_MAX).ok_or_else(|| {
-                format!("{pattern} is not a valid regex, or is one that is not simulated")
+                format_declined!("{pattern} is not a valid regex, or is one that is not simulated")
             })?;
         let describe = |found: Option<Match>, keys, last| {
             let offset = found.map_or(-1.0, |it| text[..it.start()].chars().count() as f64);

@@ -1,0 +1,195 @@
+//! The results of a command line, as data: what it wrote, read, declined and failed to do.
+//!
+//! Invariant: every list is bounded, and nothing here is a record.
+
+use orrery_api::{Key, Object, Resource, Status, Str};
+
+/// Maximum number of writes, and of failures.
+const WRITES_MAX: usize = 1000;
+/// Maximum number of objects that were read.
+const READS_MAX: usize = 100;
+/// Maximum number of declined requests, and of missing programs.
+const MESSAGES_MAX: usize = 8;
+/// Maximum number of characters of a message that declines something.
+const MESSAGE_CHARS: usize = 200;
+
+/// What the programs of a command line did.
+#[derive(Clone, Debug, Default)]
+pub struct Results {
+    writes: Vec<Write>,
+    reads: Vec<Read>,
+    failures: Vec<Failure>,
+    declined: Vec<Str>,
+    missing_programs: Vec<MissingProgram>,
+}
+
+/// The last attempt to write an object. A dry run is none.
+#[derive(Clone, Debug)]
+pub struct Write {
+    /// kubectl's command, such as `apply` or `create job`; empty for another client.
+    pub command: &'static str,
+    pub resource: Resource,
+    pub key: Key,
+    pub effect: Effect,
+    /// The object that the server returned, until [`Results::forget_objects`].
+    pub object: Option<Object>,
+}
+
+#[derive(Clone, PartialEq, Debug)]
+pub enum Effect {
+    Created,
+    Changed,
+    /// `kubectl apply` found nothing to change.
+    Unchanged,
+    Deleted,
+    Refused(Box<Status>),
+}
+
+/// The last state in which `kubectl get`, `describe` or `wait` saw an object.
+#[derive(Clone, Debug)]
+pub struct Read {
+    pub command: &'static str,
+    pub object: Object,
+}
+
+/// An error of kubectl or Helm.
+#[derive(Clone, PartialEq, Debug)]
+pub struct Failure {
+    /// The error as kubectl words it, without the patch or the object that it may print too.
+    pub text: String,
+    pub cause: Cause,
+}
+
+#[derive(Clone, PartialEq, Debug)]
+pub enum Cause {
+    /// The server refused a write.
+    Refused(Box<Status>),
+    /// The server does not have the kind of a manifest.
+    UnknownKind {
+        api_version: Str,
+        kind: Str,
+    },
+    /// An argument of this command of kubectl should have been a resource type.
+    UnknownResource {
+        command: &'static str,
+        name: Str,
+        namespace: Str,
+    },
+    UnknownCommand(Str),
+    /// The first argument is this file, and the command takes files only after `-f`.
+    FileWithoutFlag(Str),
+    Other,
+}
+
+/// A program that a shell did not find, outside a container.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct MissingProgram {
+    pub name: Str,
+    pub is_on_node: bool,
+}
+
+impl Results {
+    pub fn writes(&self) -> &[Write] {
+        &self.writes
+    }
+
+    pub fn reads(&self) -> &[Read] {
+        &self.reads
+    }
+
+    pub fn failures(&self) -> &[Failure] {
+        &self.failures
+    }
+
+    /// Returns the messages with which programs declined what is not simulated.
+    pub fn declined(&self) -> &[Str] {
+        &self.declined
+    }
+
+    pub fn missing_programs(&self) -> &[MissingProgram] {
+        &self.missing_programs
+    }
+
+    /// Returns the number of objects that `kubectl apply` created or changed.
+    pub fn changed(&self) -> usize {
+        self.applied().filter(|it| matches!(it, Effect::Created | Effect::Changed)).count()
+    }
+
+    /// Returns the number of objects that `kubectl apply` left as they were.
+    pub fn unchanged(&self) -> usize {
+        self.applied().filter(|it| **it == Effect::Unchanged).count()
+    }
+
+    /// Returns the writes of `kubectl delete` that succeeded.
+    pub fn deleted(&self) -> impl Iterator<Item = &Write> {
+        self.writes.iter().filter(|it| it.command == "delete" && it.effect == Effect::Deleted)
+    }
+
+    fn applied(&self) -> impl Iterator<Item = &Effect> {
+        self.writes.iter().filter(|it| it.command == "apply").map(|it| &it.effect)
+    }
+
+    pub fn is_empty(&self) -> bool {
+        self.writes.is_empty()
+            && self.reads.is_empty()
+            && self.failures.is_empty()
+            && self.declined.is_empty()
+            && self.missing_programs.is_empty()
+    }
+
+    /// Adds a write. It replaces a refused attempt of the same command at the same object.
+    pub fn add_write(&mut self, write: Write) {
+        self.writes.retain(|it| {
+            let is_same = it.key == write.key && it.resource == write.resource;
+            !(is_same && it.command == write.command && matches!(it.effect, Effect::Refused(_)))
+        });
+        if self.writes.len() < WRITES_MAX {
+            self.writes.push(write);
+        }
+    }
+
+    /// Adds the states of objects, which replace their earlier ones.
+    pub fn add_reads(&mut self, reads: impl Iterator<Item = Read>) {
+        for read in reads.take(READS_MAX) {
+            match self.reads.iter().position(|it| it.object.uid() == read.object.uid()) {
+                Some(at) => self.reads[at] = read,
+                None if self.reads.len() < READS_MAX => self.reads.push(read),
+                None => {}
+            }
+        }
+    }
+
+    pub fn add_failure(&mut self, failure: Failure) {
+        add_new(&mut self.failures, failure, WRITES_MAX);
+    }
+
+    pub fn add_declined(&mut self, message: &str) {
+        let line = message.lines().next().unwrap_or_default();
+        add_new(&mut self.declined, line.chars().take(MESSAGE_CHARS).collect(), MESSAGES_MAX);
+    }
+
+    pub fn add_missing_program(&mut self, program: MissingProgram) {
+        add_new(&mut self.missing_programs, program, MESSAGES_MAX);
+    }
+
+    /// Adds the results of a later program.
+    pub fn merge(&mut self, later: Self) {
+        later.writes.into_iter().for_each(|it| self.add_write(it));
+        self.add_reads(later.reads.into_iter());
+        later.failures.into_iter().for_each(|it| self.add_failure(it));
+        later.declined.iter().for_each(|it| self.add_declined(it));
+        later.missing_programs.into_iter().for_each(|it| self.add_missing_program(it));
+    }
+
+    /// Drops the objects, so that an old command keeps no old versions alive.
+    pub fn forget_objects(&mut self) {
+        self.reads = Vec::new();
+        self.writes.iter_mut().for_each(|write| write.object = None);
+    }
+}
+
+fn add_new<T: PartialEq>(list: &mut Vec<T>, item: T, max: usize) {
+    if list.len() < max && !list.contains(&item) {
+        list.push(item);
+    }
+}

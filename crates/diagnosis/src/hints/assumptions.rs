@@ -1,0 +1,115 @@
+//! Hints for what looks like success, but rests on an ignored field or an assumed program.
+//!
+//! `kubectl get` is typed all the time, so it gets a hint only for a success at the end of a pod.
+//! `describe` and `wait` also get those for init containers, probes and ignored fields.
+
+use orrery_api::types::{Container, Pod};
+use orrery_api::{Object, Resource};
+use orrery_i18n::{Message, hints as texts};
+use orrery_images::behavior::Behavior;
+use orrery_images::{Decline, is_sidecar};
+use orrery_terminal::results::{Effect, Read, Results};
+
+use super::{HintKind, RunHint};
+use crate::{Context, assumed_probes, unsimulated};
+
+/// Maximum number of written objects that are examined.
+const WRITES_MAX: usize = 200;
+/// Maximum number of read objects that are examined, each of which may replay a container.
+const READS_MAX: usize = 10;
+/// The commands, besides those that create an object, in which the user states its fields.
+const EDITORS: [&str; 4] = ["apply", "edit", "patch", "replace"];
+
+pub(super) fn hints(ctx: Context<'_>, results: &Results) -> Vec<RunHint> {
+    let writes = results.writes().iter().take(WRITES_MAX);
+    let stated = writes.filter(|it| it.effect == Effect::Created || EDITORS.contains(&it.command));
+    let ignored = stated.filter_map(|write| ignored_fields(ctx, write.object.as_ref()?));
+    let reads =
+        results.reads().iter().filter(|it| it.command != "get" || has_succeeded(&it.object));
+    let shown = reads.take(READS_MAX).flat_map(|read| of_read(ctx, read));
+    ignored.chain(shown).map(|text| RunHint::plain(HintKind::Assumption, &text)).collect()
+}
+
+fn kind_of(object: &Object) -> &'static str {
+    object.resource().info().kind
+}
+
+fn ignored_fields(ctx: Context<'_>, object: &Object) -> Option<Message> {
+    let options = unsimulated::options(ctx, object);
+    let fields: Vec<&str> = options.iter().map(|(_, option)| option.as_str()).collect();
+    let text = || texts::ignored_fields(&fields.join(", "), kind_of(object), object.name());
+    (!fields.is_empty()).then(text)
+}
+
+fn has_succeeded(object: &Object) -> bool {
+    match object.get::<Pod>() {
+        Some(pod) => pod.status.phase == "Succeeded",
+        None if object.resource() == Resource::JOBS => {
+            object.part("status").at("succeeded").as_int().is_some_and(|count| count > 0)
+        }
+        None => false,
+    }
+}
+
+fn of_read(ctx: Context<'_>, Read { command, object }: &Read) -> Vec<Message> {
+    let is_thorough = *command != "get";
+    let owner = ctx.top_owner(object);
+    let mut found = Vec::new();
+    if owner.namespace() == "kube-system" {
+        return found;
+    }
+    found.extend(is_thorough.then(|| ignored_fields(ctx, owner)).flatten());
+    let Some(sample) = sample_pod(ctx, object) else { return found };
+    let Some(pod) = sample.get::<Pod>() else { return found };
+    let ordinary = pod.spec.init_containers.iter().filter(|it| !is_sidecar(it));
+    let is_initialized = pod.is_ready() || has_succeeded(sample);
+    let inits = ordinary.filter(|_| is_initialized);
+    let finished = pod.spec.containers.iter().filter(|_| has_succeeded(sample));
+    found.extend(inits.chain(finished).filter_map(|it| assumed_success(ctx, sample, it)));
+    if pod.is_ready() {
+        let images = assumed_probes::images_of(ctx.cluster, sample);
+        let text = |image: &String| texts::assumed_readiness(kind_of(owner), owner.name(), image);
+        found.extend(images.iter().map(text));
+    }
+    found
+}
+
+/// Returns a pod that an object's good status rests on: itself, or one that it controls.
+fn sample_pod<'a>(ctx: Context<'a>, object: &'a Object) -> Option<&'a Object> {
+    let is_ready = |it: &&Object| it.get::<Pod>().is_some_and(Pod::is_ready);
+    let pods = |owner: &'a Object| ctx.owned(Resource::PODS, owner);
+    match object.resource() {
+        Resource::PODS => Some(object),
+        Resource::JOBS => pods(object).find(|it| has_succeeded(it) && has_succeeded(object)),
+        Resource::DEPLOYMENTS => {
+            ctx.owned(Resource::REPLICASETS, object).flat_map(pods).find(is_ready)
+        }
+        Resource::DAEMONSETS | Resource::REPLICASETS | Resource::STATEFULSETS => {
+            pods(object).find(is_ready)
+        }
+        _ => None,
+    }
+}
+
+/// Explains the exit code 0 of a container, if its program was not simulated to its end.
+fn assumed_success(ctx: Context<'_>, object: &Object, container: &Container) -> Option<Message> {
+    let cluster = ctx.cluster;
+    let spec = &object.get::<Pod>()?.spec;
+    let behavior = Behavior::of(container, spec, object.meta(), cluster.profiles());
+    if behavior.stated("exit-code").is_some() {
+        return None;
+    }
+    let kubelet = cluster.kubelet(cluster.topology().host(&spec.node_name)?)?;
+    let runs = kubelet.containers_called("");
+    let own = runs.filter(|(pod, run)| pod.uid() == object.uid() && run.name == container.name);
+    let (_, run) = own.max_by_key(|(_, run)| run.attempt)?;
+    let lines = kubelet.lines_of(object.uid(), run, cluster.now());
+    let decline = lines.iter().find_map(|line| line.decline)?;
+    let owner = ctx.top_owner(object);
+    let kind = kind_of(owner);
+    Some(if decline == Decline::Program && behavior.is_assumed() {
+        texts::unknown_program_succeeds(&container.name, kind, owner.name(), &container.image)
+    } else {
+        texts::skipped_program_succeeds(&container.name, kind, owner.name())
+    })
+}

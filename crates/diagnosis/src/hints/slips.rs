@@ -1,0 +1,129 @@
+//! Hints for slips in typing, each with the corrected command line.
+
+use orrery_api::Resource;
+use orrery_i18n::{Message, hints as texts};
+use orrery_rules::near_miss::is_slip;
+use orrery_sim::SharedSort;
+use orrery_terminal::results::{Cause, MissingProgram};
+use orrery_terminal::{HOST_TOOLS, Run, command_names, programs};
+
+use super::{HintKind, RunHint, keyboard};
+use crate::Context;
+
+/// The kinds that a name without its kind is looked up in, workloads first.
+const NAMED_KINDS: [Resource; 13] = [
+    Resource::DEPLOYMENTS,
+    Resource::STATEFULSETS,
+    Resource::DAEMONSETS,
+    Resource::CRONJOBS,
+    Resource::JOBS,
+    Resource::REPLICASETS,
+    Resource::PODS,
+    Resource::SERVICES,
+    Resource::INGRESSES,
+    Resource::CONFIGMAPS,
+    Resource::SECRETS,
+    Resource::PERSISTENTVOLUMECLAIMS,
+    Resource::NODES,
+];
+/// The commands that take every kind alike. Any other gets only the first kind that has the name.
+const GENERIC_COMMANDS: [&str; 7] =
+    ["annotate", "delete", "describe", "edit", "get", "label", "patch"];
+
+pub(super) fn hints(ctx: Context<'_>, run: &Run) -> Vec<RunHint> {
+    let missing = run.results.missing_programs().iter();
+    let mut hints: Vec<RunHint> = missing.filter_map(|it| of_program(&run.line, it)).collect();
+    for failure in run.results.failures() {
+        match &failure.cause {
+            Cause::FileWithoutFlag(file) => {
+                let text = texts::file_without_flag(file);
+                hints.push(corrected(&text, &run.line, file, &format!("-f {file}")));
+            }
+            Cause::UnknownResource { command, name, namespace } => {
+                let count = if GENERIC_COMMANDS.contains(command) { NAMED_KINDS.len() } else { 1 };
+                let kinds =
+                    NAMED_KINDS.iter().filter(|it| ctx.get(**it, namespace, name).is_some());
+                for info in kinds.take(count).map(|it| it.info()) {
+                    let text = texts::name_without_kind(name, info.kind, info.singular);
+                    let words = format!("{} {name}", info.singular);
+                    hints.push(corrected(&text, &run.line, name, &words));
+                }
+            }
+            _ => {}
+        }
+    }
+    hints
+}
+
+/// Returns the command that a program's name was probably meant as.
+pub fn meant_command(program: &MissingProgram) -> Option<&'static str> {
+    let node_tools = HOST_TOOLS.into_iter().filter(|_| program.is_on_node);
+    let main: Vec<&str> = programs().chain(node_tools).collect();
+    let all = || main.iter().copied().chain(command_names());
+    let name = program.name.as_str();
+    if all().any(|it| it == name) {
+        // A node may lack the package.
+        return None;
+    }
+    let typed = keyboard::in_english(name).to_ascii_lowercase();
+    let same = all().find(|it| *it == typed);
+    // Small tools have so many real neighbors, such as tree for true, that only a swap counts.
+    let is_swap = |other: &str| other.len() == typed.len() && sorted(other) == sorted(&typed);
+    let is_meant = |it: &&str| is_swap(it) || main.contains(it) && !has_far_key(&typed, it);
+    let near = || all().find(|it| is_slip(&typed, it) && is_meant(it));
+    same.or_else(|| name.is_ascii().then(near)?)
+}
+
+fn sorted(word: &str) -> Vec<u8> {
+    let mut letters = word.as_bytes().to_vec();
+    letters.shared_sort();
+    letters
+}
+
+/// Returns whether a letter stands for one that no finger would miss for it, as in kubectx.
+fn has_far_key(typed: &str, meant: &str) -> bool {
+    let mut pairs = typed.chars().zip(meant.chars());
+    typed.len() == meant.len() && pairs.any(|(a, b)| a != b && !keyboard::are_neighbors(a, b))
+}
+
+fn of_program(line: &str, program: &MissingProgram) -> Option<RunHint> {
+    let meant = meant_command(program)?;
+    let name = program.name.as_str();
+    if keyboard::in_english(name) == name {
+        return Some(corrected(&texts::misspelled_command(name, meant), line, name, meant));
+    }
+    let text = texts::typed_in_hangul(name, meant);
+    let hint = RunHint::plain(HintKind::Slip, &text);
+    Some(hint.with_button(&texts::run_with(meant), keyboard::in_english(line)))
+}
+
+/// Returns a hint whose button replaces a word, if a line of its own has that word just once.
+fn corrected(text: &Message, line: &str, old: &str, new: &str) -> RunHint {
+    let hint = RunHint::plain(HintKind::Slip, text);
+    let words: Vec<&str> = line.split(' ').collect();
+    if line.contains('\n') || words.iter().filter(|it| **it == old).count() != 1 {
+        return hint;
+    }
+    let words: Vec<&str> = words.into_iter().map(|it| if it == old { new } else { it }).collect();
+    hint.with_button(&texts::run_with(new), words.join(" "))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn meant(name: &str) -> Option<&'static str> {
+        meant_command(&MissingProgram { name: name.into(), is_on_node: false })
+    }
+
+    #[test]
+    fn a_slip_names_its_command_and_another_real_program_names_none() {
+        for name in ["kubctl", "kubetcl", "kubectll", "kubecti", "Kubectl", "ㅏㅕㅠㄷㅊ시"] {
+            assert_eq!(meant(name), Some("kubectl"), "{name}");
+        }
+        assert_eq!([meant("hlem"), meant("gerp")], [Some("helm"), Some("grep")]);
+        for name in ["kubectx", "kubens", "kubeadm", "istioctl", "tree", "make", "k9s", "확인"] {
+            assert_eq!(meant(name), None, "{name}");
+        }
+    }
+}

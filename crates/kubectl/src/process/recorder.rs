@@ -1,0 +1,173 @@
+//! Derives the [`Results`] of a process from its requests, their responses and its last error.
+
+use std::sync::Arc;
+
+use orrery_api::rpc::{Call, Request, Response, ResponseBody, WatchEvent};
+use orrery_api::{Key, Object, Resource, Status, Str};
+use orrery_cli_runtime::results::{Cause, Effect, Failure, Read, Results, Write};
+use orrery_sim::decline;
+
+use super::ProcessSpec;
+use crate::command::{self, ResolvedCommand};
+use crate::error::{Error, Unknown};
+use crate::{flags, options};
+
+/// The commands whose purpose is the state of the objects that they read.
+const READERS: [&str; 3] = ["describe", "get", "wait"];
+/// Maximum number of refusals that wait for the end of the process.
+const REFUSALS_MAX: usize = 200;
+
+#[derive(Clone, Debug, Default)]
+pub(super) struct Recorder {
+    /// The results that have not been taken.
+    pub results: Results,
+    command: &'static str,
+    /// The first argument, if it is a file and the command would read it after `-f`.
+    stray_file: Option<Str>,
+    /// The request that awaits its response.
+    pub request: Option<Arc<Request>>,
+    /// The writes that were refused, and did not succeed later.
+    refusals: Vec<(Resource, Key, Status)>,
+}
+
+impl Recorder {
+    pub(super) fn new(spec: &ProcessSpec) -> Self {
+        let Ok(ResolvedCommand::Command(invocation)) = command::find(&spec.args) else {
+            return Self::default();
+        };
+        let lacks_flag = flags::find(invocation.command.flags, "filename").is_some()
+            && !options::has_file_input(&invocation.flags);
+        let first = invocation.args.first();
+        let stray_file = first.filter(|name| lacks_flag && spec.files.get(name).is_some());
+        Self {
+            command: invocation.command.path,
+            stray_file: stray_file.map(Str::from),
+            ..Self::default()
+        }
+    }
+
+    pub(super) fn on_response(&mut self, response: &Response) {
+        let Some(request) = self.request.take() else { return };
+        // The arguments were good enough for a request.
+        self.stray_file.take_if(|_| !matches!(request.call, Call::Discover));
+        match &response.result {
+            _ if request.dry_run => {}
+            result if request.call.is_write() => self.on_write(&request.call, result),
+            Ok(ResponseBody::Object(object)) => self.read(std::iter::once(object.clone())),
+            Ok(ResponseBody::List(_, objects, _)) => self.read(objects.iter().cloned()),
+            Ok(ResponseBody::Table(table)) => {
+                self.read(table.rows.iter().map(|row| row.object.clone()));
+            }
+            Ok(ResponseBody::Http(http)) if http.is_declined => {
+                self.results.add_declined(&http.body)
+            }
+            Ok(_) | Err(_) => {}
+        }
+    }
+
+    pub(super) fn on_events(&mut self, events: &[WatchEvent]) {
+        self.read(events.iter().filter_map(WatchEvent::object));
+    }
+
+    /// Returns a message of a container's stream without the mark of a declined request.
+    pub(super) fn on_text(&mut self, text: Str) -> Str {
+        let Some(plain) = text.strip_prefix(decline::MARK) else { return text };
+        self.results.add_declined(plain.trim_start_matches(char::is_control));
+        plain.into()
+    }
+
+    pub(super) fn on_unchanged(&mut self, object: Object) {
+        self.results.add_write(Write {
+            command: self.command,
+            resource: object.resource(),
+            key: object.key(),
+            effect: Effect::Unchanged,
+            object: Some(object),
+        });
+    }
+
+    fn read(&mut self, objects: impl Iterator<Item = Object>) {
+        let command = self.command;
+        if READERS.contains(&command) {
+            self.results.add_reads(objects.map(|object| Read { command, object }));
+        }
+    }
+
+    fn on_write(&mut self, call: &Call, result: &Result<ResponseBody, Status>) {
+        let object = match result {
+            Ok(ResponseBody::Object(object)) => Some(object.clone()),
+            _ => None,
+        };
+        let resource = call.resource();
+        let key = object.as_ref().map_or_else(|| call.key(), Object::key);
+        self.refusals.retain(|it| it.0 != resource || it.1 != key);
+        let effect = match (result, call) {
+            (Err(status), _) => Effect::Refused(Box::new(status.clone())),
+            (_, Call::Create { .. }) => Effect::Created,
+            (_, Call::Delete { .. } | Call::DeleteCollection { .. }) => Effect::Deleted,
+            _ => Effect::Changed,
+        };
+        if let Err(status) = result
+            && self.refusals.len() < REFUSALS_MAX
+        {
+            self.refusals.push((resource, key.clone(), status.clone()));
+        }
+        self.results.add_write(Write { command: self.command, resource, key, effect, object });
+    }
+
+    /// Adds the failures of a process that has failed. One without an `error` has printed its own.
+    pub(super) fn on_failure(&mut self, error: Option<&Error>, namespace: &Str) {
+        for (resource, key, status) in &self.refusals {
+            let text = refusal_text(*resource, key, status);
+            let cause = Cause::Refused(Box::new(status.clone()));
+            self.results.add_failure(Failure { text, cause });
+        }
+        for error in error.map(Error::leaves).unwrap_or_default() {
+            let message = error.message();
+            // kubectl puts what it was doing before the server's message.
+            if self.refusals.iter().all(|it| !message.ends_with(it.2.message.as_str())) {
+                let text = decline::unmarked(error.report().trim_end());
+                let cause = self.cause_of(error, namespace);
+                self.results.add_failure(Failure { text, cause });
+            }
+        }
+    }
+
+    fn cause_of(&self, error: &Error, namespace: &Str) -> Cause {
+        if let Some(file) = &self.stray_file {
+            return Cause::FileWithoutFlag(file.clone());
+        }
+        let Error::Unknown(unknown, _) = error else { return Cause::Other };
+        match (**unknown).clone() {
+            Unknown::Kind { api_version, kind } => Cause::UnknownKind { api_version, kind },
+            Unknown::Command(name) => Cause::UnknownCommand(name),
+            Unknown::Resource(name) => {
+                Cause::UnknownResource { command: self.command, name, namespace: namespace.clone() }
+            }
+        }
+    }
+}
+
+/// Words a refusal as kubectl does. The server quotes a patch that it cannot decode, or the whole
+/// patched object, and names no object; this names the object instead.
+fn refusal_text(resource: Resource, key: &Key, status: &Status) -> String {
+    let of_patch = status.causes.iter().find(|cause| cause.field == "patch");
+    match of_patch.and_then(|cause| after_quoted(&cause.message)) {
+        Some(reason) => {
+            format!("The {} \"{}\" is invalid{reason}", resource.info().kind, key.name())
+        }
+        None => Error::from(status.clone()).report().trim_end().to_owned(),
+    }
+}
+
+/// Returns the text after the first string in Go's quotes.
+fn after_quoted(text: &str) -> Option<&str> {
+    let mut chars = text.split_once('"')?.1.chars();
+    loop {
+        match chars.next()? {
+            '\\' => _ = chars.next(),
+            '"' => return Some(chars.as_str()),
+            _ => {}
+        }
+    }
+}
