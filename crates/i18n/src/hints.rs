@@ -54,12 +54,18 @@ crate::texts! {
         "{kind} {name}의 {container} 컨테이너는 성공한 것으로 가정했습니다. Orrery는 프로그램을 \
          실행하지 않았고 {image} 이미지가 실제로 있는지도 확인하지 않았습니다. 결과는 파드의 \
          orrery.sim/exit-code 어노테이션으로 지정할 수 있습니다.";
-    skipped_program_succeeds(container: &str, kind: &str, name: &str) =
+    program_succeeds(container: &str, kind: &str, name: &str) =
+        "The success of container {container} in {kind} {name} is assumed: Orrery did not run its \
+         program. The pod annotation orrery.sim/exit-code sets the result.",
+        "{kind} {name}의 {container} 컨테이너는 프로그램을 실행하지 않고 성공한 것으로 가정했습니다. \
+         결과는 파드의 orrery.sim/exit-code 어노테이션으로 지정할 수 있습니다.";
+    skipped_step_succeeds(container: &str, kind: &str, name: &str) =
         "The success of container {container} in {kind} {name} is assumed: Orrery did not simulate \
-         everything that it runs. The pod annotation orrery.sim/exit-code sets the result.",
-        "{kind} {name}의 {container} 컨테이너는 성공한 것으로 가정했습니다. 컨테이너가 실행하는 \
-         내용 중에 Orrery가 시뮬레이션하지 않은 것이 있습니다. 결과는 파드의 orrery.sim/exit-code \
-         어노테이션으로 지정할 수 있습니다.";
+         all of its command. The pod annotation orrery.sim/exit-code fails a container that runs \
+         for over 2 s. To fail a quicker one, change its command to false.",
+        "{kind} {name}의 {container} 컨테이너는 명령에 시뮬레이션하지 않는 부분이 있어 성공한 것으로 \
+         가정했습니다. 2초 넘게 실행되는 컨테이너는 파드의 orrery.sim/exit-code 어노테이션으로, \
+         그보다 빨리 끝나는 컨테이너는 명령을 false로 바꿔서 실패하게 할 수 있습니다.";
     assumed_readiness(kind: &str, name: &str, image: &str) =
         "The readiness of {kind} {name} is assumed: Orrery does not know the image {image}, so it \
          answers every probe with 200. The pod annotation orrery.sim/status sets the answer.",

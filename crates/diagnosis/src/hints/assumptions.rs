@@ -96,9 +96,6 @@ fn assumed_success(ctx: Context<'_>, object: &Object, container: &Container) -> 
     let cluster = ctx.cluster;
     let spec = &object.get::<Pod>()?.spec;
     let behavior = Behavior::of(container, spec, object.meta(), cluster.profiles());
-    if behavior.stated("exit-code").is_some() {
-        return None;
-    }
     let kubelet = cluster.kubelet(cluster.topology().host(&spec.node_name)?)?;
     let runs = kubelet.containers_called("");
     let own = runs.filter(|(pod, run)| pod.uid() == object.uid() && run.name == container.name);
@@ -107,9 +104,13 @@ fn assumed_success(ctx: Context<'_>, object: &Object, container: &Container) -> 
     let decline = lines.iter().find_map(|line| line.decline)?;
     let owner = ctx.top_owner(object);
     let kind = kind_of(owner);
-    Some(if decline == Decline::Program && behavior.is_assumed() {
-        texts::unknown_program_succeeds(&container.name, kind, owner.name(), &container.image)
-    } else {
-        texts::skipped_program_succeeds(&container.name, kind, owner.name())
+    let name = owner.name();
+    Some(match decline {
+        Decline::Request => texts::skipped_step_succeeds(&container.name, kind, name),
+        _ if behavior.overrides().exit().is_some() => return None,
+        _ if behavior.is_assumed() => {
+            texts::unknown_program_succeeds(&container.name, kind, name, &container.image)
+        }
+        _ => texts::program_succeeds(&container.name, kind, name),
     })
 }

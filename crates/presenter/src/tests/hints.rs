@@ -108,11 +108,11 @@ fn only_hint(page: &mut Page, line: &str) -> String {
 #[test]
 fn an_ignored_field_is_named_when_it_is_written_or_described() {
     let mut page = Page::new();
-    let fields = r#"--overrides='{"spec":{"hostUsers":false,"hostIPC":true}}'"#;
+    let fields = r#"--overrides='{"spec":{"hostPID":true,"hostIPC":true}}'"#;
     let run = format!("kubectl run web --image=nginx {fields}");
     assert_eq!(hints(&mut page, &format!("{run} --dry-run=server")), []);
     for line in [&run, "kubectl describe pod web"] {
-        assert!(only_hint(&mut page, line).contains("spec.hostIPC, spec.hostUsers of Pod web"));
+        assert!(only_hint(&mut page, line).contains("spec.hostIPC, spec.hostPID of Pod web"));
     }
     assert_eq!(hints(&mut page, "kubectl get pods"), []);
 }

@@ -187,7 +187,7 @@ fn a_failed_check_names_reset_after_a_loss_and_slips_get_their_hints() {
             "\n$ kubectl expose deployment web --port=80\naction\n",
             1,
         );
-        let mut page = Page::opened(script);
+        let mut page = Page::opened(script.replace("cluster bare", "cluster teaching"));
         page.act(PlayerAction::ShowSolution);
         page.act(PlayerAction::Next);
         page.enter("kubctl get pods");
