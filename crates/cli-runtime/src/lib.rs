@@ -9,6 +9,7 @@ pub mod printers;
 mod process;
 pub mod record;
 mod released;
+pub mod results;
 pub mod screen;
 pub mod text;
 
