@@ -25,10 +25,10 @@
 //! # Ok::<(), orrery::stress::Error>(())
 //! ```
 
-pub use orrery_stress::output::{Watch, json, markdown, sarif, text};
+pub use orrery_load::{render_chart, render_kustomization};
+pub use orrery_output::{Watch, json, markdown, sarif, text};
 pub use orrery_stress::{
     Acceptance, ChangeSummary, Combined, DiffLine, Disruption, Error, Excerpt, Executor, Finding,
     Lang, Mark, Options, Progress, Proposal, ProposalStep, Range, Replacement, Report, Row,
-    RowState, Run, RunId, Severity, Sigterm, Source, StepFile, StressTest, render_chart,
-    render_kustomization, with_acceptance,
+    RowState, Run, RunId, Severity, Sigterm, Source, StepFile, StressTest, with_acceptance,
 };

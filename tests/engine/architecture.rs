@@ -95,6 +95,8 @@ fn no_crate_uses_what_it_must_not_know() {
         ("player", "ui-model"),
         ("cluster", "view"),
         ("page", "cluster"),
+        ("wasm", "repository"),
+        ("repository", "stress"),
     ] {
         assert!(!reaches(&graph, from, to), "{from} depends on {to}");
     }

@@ -214,9 +214,9 @@ crates/apiserver/src/audit.rs LINES_MAX requests
     Audit log of the running API server | The oldest are dropped";
 
 const STRESS: &str = "\
-crates/stress/src/limits.rs OBJECTS_MAX count
+crates/load/src/input/mod.rs OBJECTS_MAX count
     Applied objects of a [unit](../check/repositories.md#units) | The unit is not tested
-crates/stress/src/limits.rs WORKLOADS_MAX count
+crates/load/src/unit.rs WORKLOADS_MAX count
     Tested workloads of a unit | The unit is not tested; choose some with `--workload`
 crates/protocol/src/stress/pool.rs WORKERS_MAX count
     Web Workers of a test in the page | Further cores stay idle
@@ -238,19 +238,19 @@ crates/stress/src/transition/ways.rs WAYS_MAX count
     Routes, callers and ports of a workload that get requests during a change | The report lists the rest
 crates/stress/src/release.rs JOBS_MAX count
     Jobs that run during an update | The rest do not run
-crates/stress/src/output/markdown.rs BYTES_MAX bytes
+crates/output/src/markdown.rs BYTES_MAX bytes
     Report as Markdown | It is cut, and says so
-crates/stress/src/output/markdown.rs LINK_MAX bytes
+crates/output/src/markdown.rs LINK_MAX bytes
     Link in that report | The `--link` flag takes its place
 crates/stress/src/fix.rs ROUNDS_MAX count
     Rounds of `--fix` | The remaining findings are listed
-src/bin/orrery/check/files.rs BYTES_MAX bytes
+crates/repository/src/files.rs BYTES_MAX bytes
     File, chart or kustomization that `orrery check` reads | It is not tested
 crates/userland/src/files.rs FILES_MAX count
     Files of a chart or a kustomization | It is not tested
-src/bin/orrery/check/repository.rs TOTAL_BYTES_MAX bytes
+crates/repository/src/reader.rs TOTAL_BYTES_MAX bytes
     All units together | The rest are not tested
-src/bin/orrery/check/walk.rs ENTRIES_MAX count
+crates/repository/src/walk.rs ENTRIES_MAX count
     Files and folders that `orrery check` looks at | The rest are not tested";
 
 const PODS: &str = "\

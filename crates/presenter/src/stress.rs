@@ -5,7 +5,7 @@ use orrery_protocol::remote::{decode, encode};
 use orrery_protocol::stress::{Input, Request, Response, Results, Status, Trial};
 use orrery_scenario::user_file;
 use orrery_stress::pool::{OpenTrial, SharedTest};
-use orrery_stress::{Error, Options, Source, StressTest, output, with_acceptance};
+use orrery_stress::{Error, Options, Source, StressTest, with_acceptance};
 
 /// Handles a request about the engine's one test.
 pub(crate) fn handle(shared: &mut Option<SharedTest>, request: Request) -> Response {
@@ -59,6 +59,6 @@ fn status(test: &StressTest, open: Option<OpenTrial>) -> Status {
 
 fn results(test: &StressTest) -> Response {
     let reports = in_each(|lang| test.report(lang));
-    let texts = in_each(|lang| output::text(&reports[lang], lang, &|_| None));
+    let texts = in_each(|lang| orrery_output::text(&reports[lang], lang, &|_| None));
     Response::Results(test.progress(), Box::new(Results { reports, texts }))
 }

@@ -2,11 +2,11 @@
 
 use super::StressTest;
 use super::cause::Cause;
-use super::input::{Input, Item};
 use super::names::Name;
-use super::words::{Error, push_new};
 use orrery_api::{Path, Value};
 use orrery_i18n::{Lang, Message, stress as texts};
+use orrery_load::input::{Input, Item};
+use orrery_load::words::{Error, push_new};
 use orrery_manifest::read;
 use orrery_scenario::user_file::ACCEPT_PREFIX;
 use orrery_userland::glob::matches_text;

@@ -1,10 +1,10 @@
 //! Offers the whole input to an API server once, so that what it refuses ends the test at once.
 
-use super::driver::Driver;
-use super::input::{Input, Item, Notes, make_room};
-use super::words::{Error, Words, in_each};
 use orrery_api::{Object, Value};
 use orrery_i18n::stress as texts;
+use orrery_load::driver::Driver;
+use orrery_load::input::{Input, Item, Notes, make_room};
+use orrery_load::words::{Error, Words, in_each};
 
 /// The most lines of kubectl's output that an error repeats.
 const LINES_MAX: usize = 12;
@@ -51,7 +51,7 @@ fn refusal(input: &Input, item: &Item, output: &str) -> Error {
         return Error(in_each(|lang| format!("{} {output}", error.message(lang))));
     };
     let source = &input.sources[place.source];
-    if let Some(error) = crate::input::paste_error(source) {
+    if let Some(error) = orrery_load::input::paste_error(source) {
         return error;
     }
     let output = output.replace("manifest.yaml", &source.name);

@@ -9,7 +9,6 @@ mod difference;
 use std::sync::Arc;
 
 use super::cause::Cause;
-use super::input::{Input, Notes};
 use super::limits::{self, PODS_MAX};
 use super::names::Name;
 use super::subject::Subject;
@@ -17,10 +16,11 @@ use super::testbed::Testbed;
 use super::transition::diff::Diff;
 use super::transition::{Pair, Versions};
 use super::trial::{Executor, Trial};
-use super::words::Error;
 use super::{StressTest, admission};
 use difference::Difference;
 use orrery_i18n::stress::since as texts;
+use orrery_load::input::{Input, Notes};
+use orrery_load::words::Error;
 use orrery_view::stress::{Disruption, Mark, Options};
 
 /// How a finding of the new version relates to the old version.

@@ -8,19 +8,19 @@ macro_rules! causes {
     ($($variant:ident = $name:literal, $($title:ident)::+;)*) => {
         /// Why a run failed.
         #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
-        pub(crate) enum Cause {
+        pub enum Cause {
             $($variant),*
         }
 
         impl Cause {
-            pub(crate) const ALL: &[Self] = &[$(Self::$variant),*];
+            pub const ALL: &[Self] = &[$(Self::$variant),*];
 
             /// Returns its name in reports, and in the list of accepted findings.
-            pub(crate) const fn name(self) -> &'static str {
+            pub const fn name(self) -> &'static str {
                 [$($name),*][self as usize]
             }
 
-            pub(crate) fn title(self) -> Texts {
+            pub fn title(self) -> Texts {
                 [$(texts::$($title)::+),*][self as usize]
             }
         }
@@ -79,7 +79,7 @@ impl Cause {
     }
 
     /// Explains the cause. `lag` is the longest time that the nodes take to learn of a change.
-    pub(crate) fn explanation(self, workload: &str, lag: &str) -> Message {
+    pub fn explanation(self, workload: &str, lag: &str) -> Message {
         match self {
             Self::ApplyRefused => texts::transition::apply_refused(workload),
             Self::WorkloadReplaced => texts::transition::workload_replaced(workload),

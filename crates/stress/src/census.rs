@@ -1,10 +1,10 @@
 //! The pods of a workload at one moment.
 
-use super::driver::Driver;
-use super::input::{Input, Item};
 use orrery_api::labels::Selector;
 use orrery_api::types::Pod;
 use orrery_api::{Object, Resource};
+use orrery_load::driver::Driver;
+use orrery_load::input::{Input, Item};
 
 /// The annotation with which an update marks its pods, and its value for a broken release.
 pub(crate) const RELEASE: &str = "stress-test/release";

@@ -16,11 +16,11 @@ mod text;
 
 use std::sync::Arc;
 
-use super::input::{Input, Item, Place, Placeholders};
 use orrery_api::{Path, Step, Value};
 use orrery_edit::value_at;
 use orrery_i18n::stress::advice::{self as texts, ProposalText};
 use orrery_i18n::{Message, Texts};
+use orrery_load::input::{Input, Item, Place, Placeholders};
 use orrery_manifest::read;
 use orrery_rules::references::has_field;
 use orrery_view::stress::{Source, Tool};

@@ -8,13 +8,13 @@ mod shutdown;
 
 use std::time::Duration;
 
-use super::input::{Input, Item, Notes};
 use super::majority;
 use super::subject::Subject;
 use orrery_api::{Resource, Value, parse_duration};
 use orrery_i18n::stress as texts;
 use orrery_images::behavior::{Behavior, Fact, Origin};
 use orrery_images::overrides::{self, PREFIX};
+use orrery_load::input::{Input, Item, Notes};
 use orrery_proxy::DELAY_ANNOTATION;
 use orrery_view::stress::{Options, Range, Sigterm};
 
@@ -161,8 +161,10 @@ impl Draw {
             service.map(|it| it.value.at_path(&["metadata", "annotations", DELAY_ANNOTATION]));
         let delay = fixed.and_then(|it| parse_duration(it.text()).ok()).unwrap_or(self.delay);
         Times {
-            startup: longest("startup").max(known.unwrap_or_default()).min(super::driver::PATIENCE),
-            request: longest("request-time").min(super::driver::PATIENCE),
+            startup: longest("startup")
+                .max(known.unwrap_or_default())
+                .min(orrery_load::driver::PATIENCE),
+            request: longest("request-time").min(orrery_load::driver::PATIENCE),
             lag: delay.min(orrery_proxy::DELAY_MAX) + SYNC_PERIOD,
         }
     }

@@ -7,11 +7,11 @@
 mod unit;
 
 use crate::change::apply_together;
-use crate::words::{Error, say};
 use crate::{StressTest, Suite};
 use orrery_api::Value;
 use orrery_i18n::stress::fix as texts;
 use orrery_i18n::{Lang, Texts};
+use orrery_load::words::{Error, say};
 use orrery_view::stress::{Report, Source};
 use unit::{Candidate, TestedUnit};
 

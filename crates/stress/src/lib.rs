@@ -26,20 +26,16 @@ mod cause;
 mod census;
 mod change;
 mod draw;
-mod driver;
 pub mod fix;
 mod group;
-mod input;
 mod limits;
 mod majority;
 mod names;
 mod observer;
-pub mod output;
 pub mod patch;
 pub mod pool;
 mod protocol;
 mod release;
-mod render;
 mod report;
 mod run;
 mod score;
@@ -50,18 +46,17 @@ mod testbed;
 mod transition;
 mod trial;
 mod verdict;
-mod words;
 mod workers;
 
 use std::cmp::Reverse;
 use std::sync::Arc;
 
 use baseline::Baseline;
-use cause::Cause;
-use input::{Input, Item, Notes};
 use limits::PODS_MAX;
 use names::Name;
 use orrery_i18n::stress as texts;
+use orrery_load::WORKLOADS_MAX;
+use orrery_load::input::{Input, Item, Notes};
 use orrery_sim::SharedSort;
 use search::Search;
 use subject::Subject;
@@ -69,19 +64,19 @@ use testbed::Testbed;
 use trial::Trial;
 
 pub use accept::with_acceptance;
-pub use limits::{WORKLOADS_MAX, check as check_options};
+pub use cause::Cause;
+pub use limits::check as check_options;
 pub use orrery_i18n::Lang;
+pub use orrery_load::words::Error;
 pub use orrery_view::stress::{
     Acceptance, ChangeSummary, Combined, DiffLine, Disruption, Excerpt, Finding, Mark, Options,
     Progress, Proposal, ProposalStep, Range, Recipe, Replacement, Report, Row, RowState, Run,
     RunId, Severity, Sigterm, Source, StepFile, Tool,
 };
-pub use render::{
-    KUSTOMIZATIONS, default_values, render, render_chart, render_kustomization, split_large,
-};
-pub use suite::{Repository, Suite, Unit};
+pub use report::assumptions;
+pub use search::weight;
+pub use suite::Suite;
 pub use trial::Executor;
-pub use words::Error;
 
 /// A stress test in progress. Its results do not depend on how its runs are scheduled.
 pub struct StressTest {

@@ -2,15 +2,12 @@
 
 use std::time::Duration;
 
-use super::words::{Error, in_each, say};
 use orrery_api::Quantity;
 use orrery_i18n::stress as texts;
 use orrery_i18n::{Message, Texts};
+use orrery_load::words::{Error, in_each, say};
 use orrery_view::stress::{Options, Range};
 
-pub(crate) const OBJECTS_MAX: usize = 2_000;
-/// The most workloads that one test takes.
-pub const WORKLOADS_MAX: usize = 50;
 /// The most pods of one run.
 pub(crate) const PODS_MAX: i64 = 200;
 pub(crate) const WORKERS_MAX: u32 = 50;

@@ -1,8 +1,8 @@
 //! The workloads that work only while a majority of their pods do.
 
-use super::input::{Input, Item};
 use orrery_api::{Resource, Value};
 use orrery_images::Reference;
+use orrery_load::input::{Input, Item};
 use orrery_rules::references::has_text;
 
 /// The last part of the name of each image whose replicas vote, and what its arguments or variables

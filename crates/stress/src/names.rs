@@ -3,10 +3,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::accept;
-use super::input::{Input, Item};
 use super::transition::{Pair, Versions};
-use super::words::Error;
 use orrery_i18n::{Message, stress as texts};
+use orrery_load::input::{Input, Item};
+use orrery_load::words::Error;
 use orrery_userland::glob;
 use orrery_view::stress::{Acceptance, Options};
 

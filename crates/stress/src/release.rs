@@ -7,14 +7,14 @@ use std::time::Duration;
 
 use super::census::{BROKEN, RELEASE};
 use super::draw::Draw;
-use super::driver::Driver;
-use super::input::{Input, Item, Job, Notes};
 use super::subject::Subject;
 use super::verdict::Pace;
-use super::words::{Words, both};
 use orrery_api::{Codec, IntOrString, Resource, Value};
 use orrery_cluster::Command;
 use orrery_i18n::stress as texts;
+use orrery_load::driver::Driver;
+use orrery_load::input::{Input, Item, Job, Notes};
+use orrery_load::words::{Words, both};
 use orrery_manifest::to_yaml;
 use orrery_sim::SharedSort;
 use orrery_view::stress::Disruption;

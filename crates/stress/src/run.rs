@@ -8,16 +8,16 @@ use std::time::Duration;
 use super::cause::Cause;
 use super::census::{self, Census, RELEASE};
 use super::draw::Draw;
-use super::driver::{Driver, PATIENCE, TICK};
 use super::observer::{Observer, Outcome};
 use super::release::{self, Version};
 use super::subject::{Start, Subject, last_line};
-use super::words::{Words, both, in_each};
 use orrery_api::types::Pod;
 use orrery_api::{Object, Resource, Timestamp};
 use orrery_cluster::{Command, Time};
 use orrery_diagnosis::shell::word;
 use orrery_i18n::stress as texts;
+use orrery_load::driver::{Driver, PATIENCE, TICK};
+use orrery_load::words::{Words, both, in_each};
 use orrery_view::stress::Disruption;
 
 pub(crate) use jobs::{Jobs, StuckJob};

@@ -7,7 +7,6 @@ use std::sync::Arc;
 
 use super::cause::Cause;
 use super::change::{Aim, Change, Rewrite};
-use super::input::{Input, Notes};
 use super::limits::PODS_MAX;
 use super::score::Score;
 use super::subject::Subject;
@@ -15,6 +14,7 @@ use super::testbed::Testbed;
 use super::transition::advice::Steps;
 use super::trial::{Executor, Trial};
 use orrery_i18n::{Texts, stress::advice as texts};
+use orrery_load::input::{Input, Notes};
 use orrery_view::stress::{Mark, Source};
 
 /// A change, as the user makes it, with its runs.
@@ -49,7 +49,8 @@ pub(crate) struct Search {
     pub steps: Steps,
 }
 
-pub(crate) fn weight(mark: Mark) -> u32 {
+/// Returns how much a run with a mark counts against a proposal.
+pub fn weight(mark: Mark) -> u32 {
     match mark {
         Mark::NoFailure | Mark::Unavoidable => 0,
         Mark::Dropped => 1,

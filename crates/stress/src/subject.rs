@@ -19,14 +19,14 @@ use std::time::Duration;
 
 use super::draw::{Draw, Times};
 use super::group::{self, Group};
-use super::input::{Input, Item};
 use super::protocol::Protocol;
 use super::testbed::Testbed;
-use super::words::Words;
 use entry::Entry;
 use orrery_api::Value;
 use orrery_i18n::{Texts, stress as texts};
 use orrery_images::behavior::Behavior;
+use orrery_load::input::{Input, Item};
+use orrery_load::words::Words;
 use orrery_view::stress::{Disruption, Options};
 use ports::Port;
 use traffic::Target;

@@ -9,57 +9,20 @@ mod refused;
 use std::collections::BTreeMap;
 
 use super::accept::Usage;
-use super::input::Input;
 use super::names::{self, Name};
 use super::report::{Joined, Tally};
-use super::words::{Error, Words, both, in_each};
 use super::{StressTest, baseline, checked};
 use change::Changed;
-use orrery_i18n::{Lang, Message, stress as texts};
+use orrery_i18n::{Lang, stress as texts};
+use orrery_load::input::Input;
+use orrery_load::words::{Error, Words, both, in_each};
+use orrery_load::{Repository, Unit};
 use orrery_view::stress::{Options, Report, Source};
 
-/// What is deployed together: a chart, an overlay, or the manifests of an environment.
-#[derive(Clone, Default)]
-pub struct Unit {
-    /// Its path.
-    pub name: String,
-    pub sources: Vec<Source>,
-    /// The names of the sources whose workloads another unit tests.
-    pub companions: Vec<String>,
-    /// The files that may belong to it, but have an error.
-    pub refused: Vec<Source>,
-}
-
-impl Unit {
-    /// Returns whether another unit tests a workload.
-    fn is_companion(&self, name: &Name, input: &Input) -> bool {
-        let place = name.find(input).and_then(|at| input.items[at].place.as_ref());
-        place.is_some_and(|it| self.companions.contains(&input.sources[it.source].name))
-    }
-}
-
-/// What was found below the paths of a test.
-#[derive(Default)]
-pub struct Repository {
-    /// The path, if the test has only one.
-    pub root: String,
-    pub units: Vec<Unit>,
-    /// The parts that could not be read, each with the reason.
-    pub unread: Vec<Message>,
-    /// The charts, kustomizations and files among them.
-    pub unread_paths: Vec<String>,
-    /// What was passed over, which is only listed.
-    pub skipped: Vec<Message>,
-    /// Those of [`Options::excluded`] that are paths, and so need not name a workload.
-    pub excluded_paths: Vec<String>,
-    /// The old version, if a change is tested.
-    pub old: Option<Box<Self>>,
-    /// The number of units that were not read, because both versions have the same files.
-    pub unchanged: u32,
-    /// The manifests that belong to no unit, and that the other version does not have as they are.
-    pub changed_strays: Vec<String>,
-    /// Whether it has further units, which need no test.
-    pub is_partial: bool,
+/// Returns whether another unit tests a workload of this one.
+fn is_companion(unit: &Unit, name: &Name, input: &Input) -> bool {
+    let place = name.find(input).and_then(|at| input.items[at].place.as_ref());
+    place.is_some_and(|it| unit.companions.contains(&input.sources[it.source].name))
 }
 
 /// The tests of all units.
@@ -194,7 +157,7 @@ impl Suite {
             let word = |lang: Lang| texts::without_workload(&unit.name, lang.pick(&notes).as_str());
             self.skipped.push(in_each(|lang| word(lang).text(lang).trim_end().to_owned()));
         }
-        names.retain(|name| !unit.is_companion(name, &input));
+        names.retain(|name| !is_companion(&unit, name, &input));
         self.names.extend(names);
         self.units.push(unit);
         true
@@ -226,7 +189,7 @@ impl Suite {
             is_whole = unit.sources.len() == count;
             let is_placed = !is_whole || unit.name == "." || message.starts_with(&unit.name);
             let error = if is_placed { error } else { error.at(&unit.name) };
-            super::words::push_new(&mut self.not_tested, error.0);
+            orrery_load::words::push_new(&mut self.not_tested, error.0);
             if is_whole {
                 return None;
             }

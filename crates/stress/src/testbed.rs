@@ -3,15 +3,15 @@
 use std::sync::OnceLock;
 use std::time::Duration;
 
-use super::driver::Driver;
-use super::input::{Input, Item, Notes};
 use super::limits::WORKERS_MAX;
-use super::words::Error;
 use super::workers::{self, CONTROL_PLANE};
 use orrery_api::types::Pod;
 use orrery_api::{Resource, Value};
 use orrery_cluster::{Config, Machine, Style};
 use orrery_i18n::stress as texts;
+use orrery_load::driver::Driver;
+use orrery_load::input::{Input, Item, Notes};
+use orrery_load::words::Error;
 use orrery_view::stress::Options;
 
 /// The time until the control plane answers and the nodes have registered.

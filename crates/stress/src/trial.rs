@@ -6,7 +6,6 @@
 use std::sync::OnceLock;
 
 use super::cause::Cause;
-use super::driver::Driver;
 use super::observer::Outcome;
 use super::subject::{Start, Subject};
 use super::transition::Transition;
@@ -14,6 +13,7 @@ use super::verdict::{self, Impact};
 use super::{release, run};
 use orrery_api::Resource;
 use orrery_i18n::{Texts, stress as texts};
+use orrery_load::driver::Driver;
 use orrery_view::stress::{Disruption, Severity};
 
 /// Calls a job once with each number below the count, on any threads, and returns when all have.
@@ -153,7 +153,7 @@ impl Trial {
     pub(crate) fn causes(&self) -> Vec<Cause> {
         let mut causes = self.subject.faults_at_rest().iter().map(|it| it.cause).collect();
         for incident in self.outcomes().flat_map(|(.., outcome)| &outcome.incidents) {
-            super::words::push_new(&mut causes, incident.cause);
+            orrery_load::words::push_new(&mut causes, incident.cause);
         }
         causes
     }

@@ -2,12 +2,12 @@
 
 mod size;
 
-use super::input::{Input, Item, Notes};
-use super::words::push_new;
 use orrery_api::Value;
 use orrery_cluster::{Machine, ZONE_LABEL};
 use orrery_diagnosis::shell::word;
 use orrery_i18n::stress as texts;
+use orrery_load::input::{Input, Item, Notes};
+use orrery_load::words::push_new;
 use orrery_sim::VecMap;
 use orrery_view::stress::Options;
 

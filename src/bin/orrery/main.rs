@@ -10,10 +10,10 @@
 mod print;
 mod args;
 mod check;
+mod environment;
 mod grade_command;
 mod lesson_command;
 mod network;
-mod platform;
 mod script_file;
 mod serve_command;
 mod threads;
@@ -34,6 +34,7 @@ use orrery::etcd::raft::conform::{self, Suite};
 use orrery::manifest;
 use orrery::scenario::{self, ManifestVerdict, Manifests, ScriptRunner, Transcript};
 use orrery::sim::SharedSort;
+use orrery_repository::files::is_manifest;
 use orrery_scenario::user_file::profile_error;
 
 use args::{Command, Lesson, Tutorial};
@@ -301,11 +302,6 @@ fn page_bytes(dir: &Path) -> Option<u64> {
     let compressed = files_below(dir, "br").ok().filter(|compressed| !compressed.is_empty())?;
     let eager = compressed.iter().filter(|file| !file.starts_with(dir.join("lazy")));
     Some(eager.filter_map(|file| Some(fs::metadata(file).ok()?.len())).sum())
-}
-
-fn is_manifest(file: &Path) -> bool {
-    let extension = file.extension().unwrap_or_default();
-    ["yaml", "yml", "json"].iter().any(|known| extension.eq_ignore_ascii_case(known))
 }
 
 /// Reads a file in any encoding that kubectl accepts.

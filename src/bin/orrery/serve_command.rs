@@ -9,7 +9,8 @@ use clap::{Args, value_parser};
 use orrery::serve::{ControlHandle, Options, Server, Setup};
 use orrery::sim::Time;
 
-use crate::platform::{Platform, cache_dir};
+use crate::environment::{cache_dir, set_kubeconfig};
+use orrery_repository::platform::Platform;
 
 const NOTES: &str = "\
 Simulated time follows the wall clock. Lines typed on stdin are executed as script directives, such
@@ -163,7 +164,7 @@ fn print_banner(options: &Options, server: &Server) {
         println!("Both are open to any client that can reach {}.", options.address);
     }
     println!();
-    for command in Platform::HOST.set_kubeconfig(&options.kubeconfig.to_string_lossy()) {
+    for command in set_kubeconfig(Platform::HOST, &options.kubeconfig.to_string_lossy()) {
         println!("  {command}");
     }
     println!("  kubectl get nodes");

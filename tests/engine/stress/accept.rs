@@ -2,8 +2,9 @@
 
 use super::*;
 use orrery::stress::{Acceptance, with_acceptance};
+use orrery_load::{Repository, Unit};
 use orrery_scenario::user_file::diagnose_annotations;
-use orrery_stress::{Repository, Suite, Unit};
+use orrery_stress::Suite;
 
 /// Returns a Deployment with one replica, and with these fields in its metadata.
 fn single(metadata: &str) -> String {

@@ -5,9 +5,9 @@ use std::collections::BTreeSet;
 use super::{PRE_STOP, STURDY, causes, options, report, spoiled};
 use orrery::stress::Disruption::{Crash, RollingUpdate};
 use orrery::stress::{Lang, Source, StressTest};
+use orrery_output::{TextStyle, styled_text};
 use orrery_repair::{Checker, Offline};
 use orrery_rules::RULES;
-use orrery_stress::output::{TextStyle, styled_text};
 
 /// Returns each rule's example, and each recorded case that is one file.
 fn manifests() -> Vec<String> {

@@ -2,7 +2,6 @@
 
 use super::{Aim, Change, Edit, POD};
 use crate::cause::Cause;
-use crate::input::Item;
 use crate::protocol::Protocol;
 use crate::subject::Subject;
 use orrery_api::{Key, Resource, Value};
@@ -10,6 +9,7 @@ use orrery_cluster::ZONE_LABEL;
 use orrery_diagnosis::advice::{self, Obstacle};
 use orrery_i18n::Texts;
 use orrery_i18n::stress::advice as texts;
+use orrery_load::input::Item;
 
 impl Subject {
     /// Returns the changes to try for a cause, the most likely first.

@@ -6,12 +6,12 @@ mod knobs;
 
 use super::overlay::with_file;
 use super::{Applied, Edit, Goal, Rewrite, counterpart, has_labels, id, objects};
-use crate::input::{Input, Place};
-use crate::render::render;
 use knobs::Knobs;
 use orrery_api::{Path, Step, Value};
 use orrery_edit::value_at;
 use orrery_i18n::stress::advice as texts;
+use orrery_load::input::{Input, Place};
+use orrery_load::render;
 use orrery_view::stress::{Recipe, Source};
 
 /// The most sets of values that are rendered for one edit.
@@ -110,7 +110,7 @@ fn guesses(goal: &Goal<'_>, edit: &Edit, knobs: &Knobs, lines: &str) -> Vec<Vec<
         let values = values_at(goal, &edit.path[..=depth], &knob, knobs);
         for guess in [switch.clone(), [switch, values].concat()] {
             if !guess.is_empty() {
-                crate::words::push_new(&mut guesses, guess);
+                orrery_load::words::push_new(&mut guesses, guess);
             }
         }
     }

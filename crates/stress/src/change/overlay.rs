@@ -3,10 +3,10 @@
 //! Invariant: a patch is returned only if the kustomization renders the change with it.
 
 use super::{Applied, Edit, Goal, Rewrite, counterpart, id, objects, parse};
-use crate::render::render;
 use orrery_api::{Path, Step, Value};
 use orrery_edit::value_at;
 use orrery_i18n::stress::advice as texts;
+use orrery_load::render;
 use orrery_manifest::to_yaml;
 use orrery_view::stress::{Recipe, Source};
 

@@ -2,12 +2,12 @@
 
 use super::POD;
 use crate::cause::Cause;
-use crate::input::Item;
 use crate::release;
 use crate::subject::Subject;
 use orrery_api::{Path, Resource, Value};
 use orrery_cluster::ZONE_LABEL;
 use orrery_edit::value_at;
+use orrery_load::input::Item;
 
 impl Subject {
     pub(super) fn first(&self, resource: Resource) -> Option<&Item> {

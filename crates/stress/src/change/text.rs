@@ -1,8 +1,8 @@
 //! Makes changes in the text of manifests, alone or together.
 
 use super::{Change, Edit, id};
-use crate::input::Place;
 use orrery_edit::value_at;
+use orrery_load::input::Place;
 use orrery_manifest::read;
 use orrery_view::stress::Source;
 

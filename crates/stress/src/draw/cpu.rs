@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
-use crate::input::Item;
 use orrery_api::{Codec, Quantity};
+use orrery_load::input::Item;
 use orrery_view::stress::Options;
 
 /// Returns whether the user has left the load to the test.

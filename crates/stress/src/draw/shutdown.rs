@@ -2,10 +2,10 @@
 
 use std::time::Duration;
 
-use crate::input::{Input, Item};
 use orrery_api::{Resource, Value};
 use orrery_images::behavior::Behavior;
 use orrery_images::overrides;
+use orrery_load::input::{Input, Item};
 
 /// A part of an image's name, and the setting that such an image has.
 const SETTINGS: [(&str, &str); 9] = [
@@ -83,7 +83,7 @@ fn value_of(name: &str, text: &str) -> Option<Duration> {
             after.split([' ', '\t', '=', ':', '"', '\'', ',', '}']).find(|it| !it.is_empty())?;
         value.parse().ok().map(Duration::from_secs).or_else(|| overrides::duration(value))
     });
-    values.max().filter(|it| !it.is_zero()).map(|it| it.min(crate::driver::PATIENCE))
+    values.max().filter(|it| !it.is_zero()).map(|it| it.min(orrery_load::driver::PATIENCE))
 }
 
 #[cfg(test)]

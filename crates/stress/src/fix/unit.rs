@@ -4,7 +4,6 @@ use super::{Edited, FileId, FindBudget, Play};
 use crate::StressTest;
 use crate::cause::Cause;
 use crate::change::Change;
-use crate::input::Input;
 use crate::names::Name;
 use crate::score::Score;
 use crate::search::Search;
@@ -12,6 +11,7 @@ use orrery_api::Value;
 use orrery_i18n::stress::advice::NO_CHANGE;
 use orrery_i18n::stress::fix as texts;
 use orrery_i18n::{Message, Texts};
+use orrery_load::input::Input;
 use orrery_view::stress::{Options, Source};
 
 /// A finding that is not accepted.

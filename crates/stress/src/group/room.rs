@@ -1,10 +1,10 @@
 //! The room that the workloads outside a group take, on the nodes and in the quotas.
 
 use super::{Group, is_lasting, pod_count};
-use crate::input::{Input, Item};
 use orrery_api::types::PodSpec;
 use orrery_api::{Codec, Key, Quantity, Resource, Value, resources};
 use orrery_cluster::Machine;
+use orrery_load::input::{Input, Item};
 
 const RESOURCES: [&str; 2] = ["cpu", "memory"];
 /// The share of the nodes that is left to the system's pods, as a divisor.

@@ -2,12 +2,12 @@
 
 use crate::census::Census;
 use crate::draw::Times;
-use crate::driver::Driver;
 use crate::subject::Subject;
 use crate::verdict::Facts;
 use crate::{majority, release};
 use orrery_api::Resource;
 use orrery_api::types::Event;
+use orrery_load::driver::Driver;
 use orrery_view::stress::Disruption;
 
 /// Returns what is known before the disruption.

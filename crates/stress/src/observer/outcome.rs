@@ -7,8 +7,8 @@ use serde::{Deserialize, Serialize};
 use crate::cause::Cause;
 use crate::run::StuckJob;
 use crate::subject::Trouble;
-use crate::words::Words;
 use orrery_cluster::Moment;
+use orrery_load::words::Words;
 use orrery_view::stress::{Mark, Run};
 
 /// The failures of one run that have one cause.

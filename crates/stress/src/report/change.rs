@@ -3,9 +3,9 @@
 use crate::StressTest;
 use crate::baseline::Standing;
 use crate::cause::Cause;
-use crate::words::{push_new, say};
 use orrery_i18n::stress::{count, since as texts, some_of, workloads};
 use orrery_i18n::{Lang, Message};
+use orrery_load::words::{push_new, say};
 use orrery_view::stress::ChangeSummary;
 
 /// The most findings, units or objects that a sentence names.

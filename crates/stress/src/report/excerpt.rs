@@ -3,9 +3,9 @@
 //! A template or a patch is no object that `input::secrets` could read. So this goes by keys and
 //! indentation, and hides all free text, whether it looks like a password or not.
 
-use crate::input::Input;
-use crate::input::scan::{Scanner, names_credential};
 use orrery_i18n::shorten;
+use orrery_load::input::Input;
+use orrery_load::input::scan::{Scanner, names_credential};
 use orrery_view::stress::Excerpt;
 
 /// The most lines before the finding's own.

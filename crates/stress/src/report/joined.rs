@@ -2,8 +2,8 @@
 
 use super::{ClusterSize, setup, sort_findings, summary};
 use crate::StressTest;
-use crate::words::{Words, push_new, say};
 use orrery_i18n::{Lang, stress as texts};
+use orrery_load::words::{Words, push_new, say};
 use orrery_sim::SharedSort;
 use orrery_view::stress::{Options, Progress, Report, RowState};
 

@@ -5,11 +5,11 @@
 use std::ops::Range;
 
 use crate::change::Rewrite;
-use crate::input::Input;
 use crate::patch;
 use orrery_diff::Block;
 use orrery_i18n::shorten;
 use orrery_i18n::stress::advice::ALSO_IN_FLAGS;
+use orrery_load::input::Input;
 use orrery_view::stress::{DiffLine, Replacement};
 
 /// The most characters that a line of a change shows. JSON can have a whole file on one line.

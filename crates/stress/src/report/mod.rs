@@ -13,8 +13,8 @@ use super::StressTest;
 use super::accept::Usage;
 use super::baseline::Standing;
 use super::cause::Cause;
-use super::words::{push_new, say};
 use orrery_i18n::{Lang, Message, stress as texts};
+use orrery_load::words::{push_new, say};
 use orrery_sim::SharedSort;
 use orrery_view::stress::{Finding, Mark, Options, Range, Report, Row, RowState, RunId};
 
@@ -124,10 +124,7 @@ fn setup(options: &Options, workloads: usize, sizes: &[ClusterSize], lang: Lang)
 }
 
 /// Returns the name of each assumption, its value and its flag.
-pub(crate) fn assumptions(
-    options: &Options,
-    lang: Lang,
-) -> [(&'static str, String, &'static str); 5] {
+pub fn assumptions(options: &Options, lang: Lang) -> [(&'static str, String, &'static str); 5] {
     let range = |it: Range| {
         say(lang, texts::range(&texts::duration(lang, it.min), &texts::duration(lang, it.max)))
     };

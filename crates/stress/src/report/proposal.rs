@@ -6,8 +6,8 @@ use crate::StressTest;
 use crate::change::apply_together;
 use crate::search::{Attempt, Search, weight};
 use crate::trial::Trial;
-use crate::words::say;
 use orrery_i18n::{Lang, stress as texts};
+use orrery_load::words::say;
 use orrery_view::stress::{Combined, Mark, Proposal, Row, RunId};
 
 /// Returns the files with all proposals of a finished test. Of two that conflict, the one for the

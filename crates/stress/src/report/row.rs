@@ -6,9 +6,9 @@ use crate::cause::Cause;
 use crate::observer::Outcome;
 use crate::transition::wording;
 use crate::trial::Trial;
-use crate::words::say;
 use orrery_api::Resource;
 use orrery_i18n::{Lang, stress as texts};
+use orrery_load::words::say;
 use orrery_sim::SharedSort;
 use orrery_view::stress::{Disruption, Mark, Row, RowState};
 

@@ -4,13 +4,13 @@ use super::lines::ChangedLines;
 use super::row;
 use crate::cause::Cause;
 use crate::change::Rewrite;
-use crate::input::Input;
 use crate::transition::advice::{Rehearsal, Release};
 use crate::trial::Trial;
-use crate::words::say;
 use orrery_diagnosis::shell::{namespace_flag, word};
 use orrery_i18n::stress::{self as report, steps as texts};
 use orrery_i18n::{Lang, Message};
+use orrery_load::input::Input;
+use orrery_load::words::say;
 use orrery_view::stress::{DiffLine, Proposal, ProposalStep, StepFile};
 
 pub(super) fn build(

@@ -5,17 +5,17 @@
 use std::collections::VecDeque;
 use std::time::Duration;
 
-use crate::driver::Driver;
-use crate::input::{Item, Job, add_placeholders};
 use crate::release;
 use crate::subject::Subject;
-use crate::words::{Words, both};
 use orrery_api::types::{Event, Pod};
 use orrery_api::{Key, Object, Resource, Value};
 use orrery_cluster::{Command, Moment, Time};
 use orrery_diagnosis::shell::{namespace_flag, word};
 use orrery_i18n::Message;
 use orrery_i18n::stress::release as texts;
+use orrery_load::driver::Driver;
+use orrery_load::input::{Item, Job, add_placeholders};
+use orrery_load::words::{Words, both};
 use orrery_manifest::to_yaml;
 use orrery_rules::references::has_text;
 use orrery_scenario::user_file::template_path;

@@ -5,12 +5,12 @@ use std::time::Duration;
 use super::MARGIN;
 use crate::census::{self, Census, RELEASE};
 use crate::draw::Draw;
-use crate::driver::{Driver, PATIENCE};
-use crate::input::Item;
 use crate::release::{self, Version};
 use crate::subject::{Start, Subject};
 use orrery_api::{Key, Object, Quantity, Resource, Value};
 use orrery_cluster::Machine;
+use orrery_load::driver::{Driver, PATIENCE};
+use orrery_load::input::Item;
 use orrery_view::stress::Disruption;
 
 /// The pods that the earlier rollouts of a run replace. Few pods end up together most easily, and

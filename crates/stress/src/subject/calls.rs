@@ -4,7 +4,6 @@
 
 use super::{Fault, MILD_SEED, Start, Subject, ports};
 use crate::cause::Cause;
-use crate::input::{Input, Item};
 use crate::limits::PODS_MAX;
 use orrery_api::{Key, Resource, Str, Value};
 use orrery_app::{Call, Callee, SourceKind, Workload};
@@ -12,6 +11,7 @@ use orrery_cluster::CallError;
 use orrery_cluster::steady::{Cause as RequestCause, Failure, Symptom};
 use orrery_i18n::stress::at_rest as texts;
 use orrery_images::overrides::PREFIX;
+use orrery_load::input::{Input, Item};
 use orrery_network_policy::{Refusal, Way};
 use orrery_rules::references::has_word;
 use orrery_view::stress::Severity;

@@ -12,14 +12,14 @@ use std::time::Duration;
 use super::ports::{Demand, Port};
 use super::start::MARGIN;
 use super::{MILD_SEED, Start, Subject, last_line};
-use crate::driver::Driver;
-use crate::input::Notes;
 use callers::Caller;
 use orrery_api::{Resource, Str};
 use orrery_cluster::CallError;
 use orrery_cluster::steady::{Cause as RequestCause, Failure, Symptom};
 use orrery_diagnosis::shell::{namespace_flag, word};
 use orrery_i18n::stress::entry as texts;
+use orrery_load::driver::Driver;
+use orrery_load::input::Notes;
 
 pub(crate) use callers::STAND_IN;
 pub(crate) use controller::{Controller, Rules};

@@ -7,13 +7,13 @@ use std::sync::Arc;
 use super::{Fault, MILD_SEED, Start, Subject, Trouble};
 use crate::cause::Cause;
 use crate::draw;
-use crate::driver::Driver;
-use crate::input::{Item, Notes};
 use crate::limits::PODS_MAX;
-use crate::words::{Words, both, in_each, say};
 use orrery_api::types::Pod;
 use orrery_api::{Object, Resource};
 use orrery_i18n::stress::{self as report, at_rest as texts};
+use orrery_load::driver::Driver;
+use orrery_load::input::{Item, Notes};
+use orrery_load::words::{Words, both, in_each, say};
 
 /// Returns whether any container of a pod has run.
 fn has_run(pod: &Object) -> bool {

@@ -2,11 +2,11 @@
 
 use super::Subject;
 use crate::cause::Cause;
-use crate::input::{Place, RuleFinding};
-use crate::words::{Words, both, push_new};
 use orrery_api::{Path, Value};
 use orrery_app::Breakage;
 use orrery_i18n::Message;
+use orrery_load::input::{Place, RuleFinding};
+use orrery_load::words::{Words, both, push_new};
 use orrery_view::stress::Severity;
 
 /// The length from which the evidence of a fault takes no further sentence.

@@ -2,10 +2,10 @@
 //! over from a developer's machine does.
 
 use super::{Subject, ports};
-use crate::input::{Input, Item};
 use orrery_api::{Object, Resource, Value};
 use orrery_app::{Call, Graph, Manifests, SourceKind, Sources};
 use orrery_i18n::stress::entry as texts;
+use orrery_load::input::{Input, Item};
 
 /// The graph ignores a loopback address that no container serves, but lists a call to this host.
 const MARKER: &str = "pod-loopback";

@@ -5,11 +5,11 @@
 use super::ports::{self, Demand, Port};
 use super::{Fault, Subject};
 use crate::cause::Cause;
-use crate::input::{Item, Route};
 use orrery_api::labels::Selector;
 use orrery_api::types::LabelSelector;
 use orrery_api::{Codec, Key, Resource, Value};
 use orrery_i18n::stress::at_rest as texts;
+use orrery_load::input::{Item, Route};
 
 const MONITORS: [&str; 3] = ["monitoring", "prometheus", "observability"];
 const CONTROLLERS: [&str; 7] =

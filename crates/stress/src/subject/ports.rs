@@ -1,7 +1,6 @@
 //! The ports of a workload's Services, and who would call each of them.
 
 use super::Subject;
-use crate::input::{Input, Item, Notes, Route};
 use orrery_api::labels::Selector;
 use orrery_api::types::LabelSelector;
 use orrery_api::{Codec, Key, Resource, StrMap, Value};
@@ -10,6 +9,7 @@ use orrery_app::references::containers;
 use orrery_diagnosis::advice::has_word;
 use orrery_i18n::stress::at_rest as texts;
 use orrery_images::Protocol;
+use orrery_load::input::{Input, Item, Notes, Route};
 use orrery_sim::SharedSort;
 
 const DNS_PORT: u16 = 53;

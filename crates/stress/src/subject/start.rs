@@ -7,14 +7,14 @@ use super::Subject;
 use crate::cause::Cause;
 use crate::census::Census;
 use crate::draw::{Draw, Times};
-use crate::driver::{Driver, PATIENCE};
-use crate::input::Item;
 use crate::limits::PODS_MAX;
-use crate::words::{Words, in_each};
 use orrery_api::types::{Event, EventBody, Pod};
 use orrery_api::{Resource, Value};
 use orrery_cluster::steady::{self, Failure};
 use orrery_diagnosis::{Diagnosis, diagnose};
+use orrery_load::driver::{Driver, PATIENCE};
+use orrery_load::input::Item;
+use orrery_load::words::{Words, in_each};
 
 /// The longest wait for the other workloads, once this one is up.
 const OTHERS_MAX: Duration = Duration::from_secs(90);

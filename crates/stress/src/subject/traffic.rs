@@ -8,14 +8,14 @@ use super::start::MARGIN;
 use super::{Fault, Start, Subject, Trouble, last_line};
 use crate::cause::Cause;
 use crate::draw::Times;
-use crate::driver::Driver;
-use crate::input::{Item, Notes};
 use orrery_api::{Key, Resource, Str, Value};
 use orrery_app::Callee;
 use orrery_cluster::CallError;
 use orrery_cluster::steady::{Cause as RequestCause, Failure, Symptom};
 use orrery_diagnosis::shell::{namespace_flag, word};
 use orrery_i18n::stress::{self as report, at_rest as texts};
+use orrery_load::driver::Driver;
+use orrery_load::input::{Item, Notes};
 use orrery_view::stress::Severity;
 
 /// The most ports of one workload that are tested.

@@ -6,12 +6,12 @@ use std::path::Path;
 
 use super::{Repository, Suite, Unit, pairs};
 use crate::StressTest;
-use crate::input::Input;
 use crate::names::Name;
 use crate::report::Tally;
 use crate::transition::{Versions, is_chart};
-use crate::words::{Error, Words, both, in_each, push_new, say};
 use orrery_i18n::stress::{self, since as texts};
+use orrery_load::input::Input;
+use orrery_load::words::{Error, Words, both, in_each, push_new, say};
 use orrery_view::stress::Source;
 
 /// A unit that both versions have, and whose files differ.

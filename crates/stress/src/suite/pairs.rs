@@ -32,7 +32,7 @@ impl<'a> Outline<'a> {
                 if WORKLOADS.contains(&kind) {
                     outline.files.insert(version.below_root(&source.name));
                     outline.texts.insert(&source.text);
-                    outline.is_dump |= crate::input::is_dumped(object);
+                    outline.is_dump |= orrery_load::input::is_dumped(object);
                 } else if !matches!(kind, "Service" | "PersistentVolumeClaim") {
                     continue;
                 }
@@ -66,16 +66,6 @@ impl<'a> Outline<'a> {
 
 fn words(path: &str) -> BTreeSet<&str> {
     path.split(|c: char| !c.is_alphanumeric()).collect()
-}
-
-impl Repository {
-    pub(super) fn below_root<'a>(&self, path: &'a str) -> &'a str {
-        let path = path.trim_start_matches("./");
-        match path.strip_prefix(&self.root) {
-            Some("") => "",
-            rest => rest.and_then(|it| it.strip_prefix('/')).unwrap_or(path),
-        }
-    }
 }
 
 /// Returns the indexes of the old units of each new one.

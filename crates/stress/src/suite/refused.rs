@@ -2,10 +2,10 @@
 //!
 //! Such a file may not even be YAML, so only its words count.
 
-use crate::input::{Input, Item};
 use crate::names::Name;
 use orrery_api::Resource;
 use orrery_i18n::{Message, stress as texts};
+use orrery_load::input::{Input, Item};
 use orrery_view::stress::Source;
 
 /// The kinds that act on a workload, and for which the test supplies no placeholder.

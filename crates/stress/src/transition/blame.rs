@@ -9,11 +9,11 @@ mod rendered;
 use super::diff::{self, Diff, FieldDiff, Object, ObjectDiff, id};
 use super::{Transition, references};
 use crate::cause::Cause;
-use crate::input::{Input, Place};
 use orrery_api::{Path, Value};
 use orrery_edit::value_at;
 use orrery_i18n::stress::steps as texts;
 use orrery_i18n::{Message, shorten};
+use orrery_load::input::{Input, Place};
 use rank::Clues;
 
 /// The most characters of a value that a sentence quotes.

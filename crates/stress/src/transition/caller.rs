@@ -5,10 +5,10 @@
 use std::time::Duration;
 
 use super::stage::Stage;
-use crate::input::Item;
 use crate::subject::STAND_IN;
 use orrery_api::{Key, Resource, Value};
 use orrery_app::Call;
+use orrery_load::input::Item;
 use orrery_rules::references::has_field;
 
 const LABEL: &str = "stress-test/caller";

@@ -4,9 +4,9 @@
 
 use super::stage::Stage;
 use super::versions::{is_volatile, written};
-use crate::input::{Input, Item, Notes, is_dumped};
 use orrery_api::{Key, Quantity, Resource, Value, volumes};
 use orrery_i18n::stress::transition as texts;
+use orrery_load::input::{Input, Item, Notes, is_dumped};
 
 const LAST_APPLIED: &str = "kubectl.kubernetes.io/last-applied-configuration";
 /// The fields that others set in a cluster, and that an apply without them leaves alone.

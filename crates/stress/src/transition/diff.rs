@@ -4,8 +4,8 @@
 
 use std::collections::BTreeMap;
 
-use crate::input::{Input, Place};
 use orrery_api::{Path, Step, Value};
+use orrery_load::input::{Input, Place};
 
 /// An object of one version. Only a custom resource still has its passwords.
 #[derive(Clone, Copy)]

@@ -3,13 +3,13 @@
 use super::stage::Stage;
 use super::ways::{Client, port_of};
 use crate::cause::Cause;
-use crate::input::Item;
 use crate::subject::{is_shared, may_be_allowed, ports};
-use crate::words::{Words, both, in_each};
 use orrery_api::Value;
 use orrery_cluster::CallError;
 use orrery_cluster::steady::{Cause as RequestCause, Failure, Symptom};
 use orrery_i18n::stress::transition as texts;
+use orrery_load::input::Item;
+use orrery_load::words::{Words, both, in_each};
 
 /// The step from one version to another, or to the same one.
 #[derive(Clone, Copy)]

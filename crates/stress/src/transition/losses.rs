@@ -3,11 +3,11 @@
 use super::carried::{grows, last_applied};
 use super::judge::Step;
 use super::versions::written;
-use crate::driver::Driver;
-use crate::input::{Item, is_dumped};
 use orrery_api::{Key, Object, Resource};
 use orrery_i18n::Message;
 use orrery_i18n::stress::transition as texts;
+use orrery_load::driver::Driver;
+use orrery_load::input::{Item, is_dumped};
 
 const CLAIMS: Resource = Resource::PERSISTENTVOLUMECLAIMS;
 

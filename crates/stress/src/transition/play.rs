@@ -12,16 +12,16 @@ use super::ways::{Client, Way};
 use crate::cause::Cause;
 use crate::census::Census;
 use crate::draw::{Draw, Times};
-use crate::driver::Driver;
-use crate::input::Item;
 use crate::observer::Outcome;
 use crate::release::{self, Version};
 use crate::run::Jobs;
 use crate::subject::{LATE_LISTENER, MILD_SEED};
-use crate::words::{Words, both, in_each, say};
 use orrery_api::{Key, Resource};
 use orrery_diagnosis::shell::{namespace_flag, word};
 use orrery_i18n::stress::{self as report, transition as texts};
+use orrery_load::driver::Driver;
+use orrery_load::input::Item;
+use orrery_load::words::{Words, both, in_each, say};
 use orrery_view::stress::Disruption;
 
 /// The time for which an old version that does not work runs before the change.

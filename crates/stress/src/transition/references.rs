@@ -2,8 +2,8 @@
 
 use super::diff::{self, id, item_of};
 use super::versions::written;
-use crate::input::{Input, Item, Place};
 use orrery_api::{Path, Step, Value};
+use orrery_load::input::{Input, Item, Place};
 
 /// Each kind, with the last keys of the fields that name one.
 const FIELDS: [(&str, &[&str]); 5] = [

@@ -7,13 +7,13 @@ use std::sync::Arc;
 
 use super::touched::{callers_of, services_of};
 use crate::group::{Group, is_used_by};
-use crate::input::{Input, Item};
 use crate::release;
 use crate::subject::Subject;
 use crate::testbed::Testbed;
-use crate::words::push_new;
 use orrery_api::{Key, Resource};
 use orrery_app::ObjectRef;
+use orrery_load::input::{Input, Item};
+use orrery_load::words::push_new;
 
 pub(super) struct Stage {
     pub input: Arc<Input>,

@@ -6,12 +6,12 @@ use super::Versions;
 use super::diff::{self, Diff};
 use super::versions::written;
 use crate::group::is_used_by;
-use crate::input::{Input, Item};
 use orrery_api::labels::Selector;
 use orrery_api::types::LabelSelector;
 use orrery_api::{Codec, Key, Resource, Value};
 use orrery_app::ObjectRef;
 use orrery_diff::{EditCosts, edit_distance};
+use orrery_load::input::{Input, Item};
 use orrery_rules::references::has_field;
 
 const CLAIM_FIELDS: [&str; 3] =

@@ -9,12 +9,12 @@ use super::stage::Stage;
 use super::versions::{is_chart, is_kept, written};
 use super::{Transition, diff};
 use crate::draw::Draw;
-use crate::driver::Driver;
-use crate::input::{self, Item};
 use crate::release;
 use crate::subject::last_line;
 use orrery_api::{Resource, Value};
 use orrery_cluster::Command;
+use orrery_load::driver::Driver;
+use orrery_load::input::{self, Item};
 use orrery_manifest::to_yaml;
 
 const FILE: &str = "stress-change.yaml";

@@ -6,10 +6,10 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use super::diff;
-use crate::input::{Input, Item, Notes, Place, Placeholders, ingress_class, is_dumped};
-use crate::words::Error;
 use orrery_api::{Resource, Value};
 use orrery_i18n::stress::transition as texts;
+use orrery_load::input::{Input, Item, Notes, Place, Placeholders, ingress_class, is_dumped};
+use orrery_load::words::Error;
 use orrery_manifest::{read, to_yaml};
 use orrery_view::stress::{Options, Source, Tool};
 

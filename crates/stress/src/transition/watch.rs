@@ -7,14 +7,14 @@ use super::ways::Client;
 use crate::cause::Cause;
 use crate::census::Census;
 use crate::draw::Times;
-use crate::driver::{Driver, PATIENCE, TICK};
-use crate::input::{Input, Item};
 use crate::observer::{Incident, Outcome, longest_streak};
-use crate::words::Words;
 use orrery_api::types::Uid;
 use orrery_api::{Object, Resource};
 use orrery_cluster::steady::{Cause as RequestCause, Failure};
 use orrery_cluster::{CallError, Moment, Time};
+use orrery_load::driver::{Driver, PATIENCE, TICK};
+use orrery_load::input::{Input, Item};
+use orrery_load::words::Words;
 use orrery_view::stress::{Mark, Run};
 
 /// The time after a rollout, beyond the start-up time, from which failures count as persistent.

@@ -11,14 +11,14 @@ use super::stage::{self, Stage};
 use super::touched::callers_of;
 use crate::cause::Cause;
 use crate::draw::Draw;
-use crate::driver::{Driver, PATIENCE};
-use crate::input::{Item, Notes, Route};
 use crate::subject::ports::{self, Demand, Port};
 use crate::subject::{Controller, Rules, Subject, last_line, master};
 use orrery_api::{Key, Resource, Value};
 use orrery_cluster::steady::{Failure, Symptom};
 use orrery_diagnosis::shell::{namespace_flag, word};
 use orrery_i18n::stress::{self as report, transition as texts};
+use orrery_load::driver::{Driver, PATIENCE};
+use orrery_load::input::{Item, Notes, Route};
 
 /// The most ways of one workload that get requests.
 const WAYS_MAX: usize = 10;

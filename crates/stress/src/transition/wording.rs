@@ -3,9 +3,9 @@
 use crate::cause::Cause;
 use crate::observer::Outcome;
 use crate::trial::Trial;
-use crate::words::say;
 use orrery_i18n::Lang;
 use orrery_i18n::stress::{self as report, transition as texts};
+use orrery_load::words::say;
 use orrery_view::stress::{Disruption, Mark};
 
 /// Returns the verdict of a row; `None` if the usual one is true.

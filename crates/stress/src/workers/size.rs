@@ -1,11 +1,11 @@
 //! The number and the size of the workers, unless the user sets them: enough for the pods.
 
-use crate::input::{Input, Item, Notes};
 use crate::limits::WORKERS_MAX;
 use orrery_api::labels::Selector;
 use orrery_api::types::{LabelSelector, PodSpec};
 use orrery_api::{Codec, Quantity, Resource, Value, resources};
 use orrery_i18n::stress::supply as texts;
+use orrery_load::input::{Input, Item, Notes};
 use orrery_view::stress::Options;
 
 /// The largest request that is taken at its word, in thousandths. `cpu: 100` and `memory: 256Gi`

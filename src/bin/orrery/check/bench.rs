@@ -2,10 +2,10 @@
 
 use std::fs;
 
-use super::scratch::Scratch;
 use crate::args::{self, Command};
 use orrery::bench::Figure;
 use orrery::stress::{Lang, Options, Source, StressTest};
+use orrery_repository::scratch::Scratch;
 use orrery_stress::Suite;
 
 pub(crate) const NAMES: [&str; 6] = [

@@ -3,22 +3,21 @@
 //! A key that has a flag becomes that flag, before those of the command line, which therefore win.
 
 mod settings;
-mod values;
 
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 
-use super::files::{self, absolute, name};
 use super::flags::Flags;
 use crate::args::{self, Command};
 use clap::{ArgMatches, Args};
 use orrery::manifest::{Document, read};
 use orrery_images::profile::Profiles;
+use orrery_repository::Values;
+use orrery_repository::files::{self, name};
+use orrery_repository::settings::{FILE, Settings, is_settings};
 use orrery_scenario::user_file;
-use orrery_stress::{Acceptance, Source, Unit};
-pub(super) use values::Values;
+use orrery_stress::{Acceptance, Source};
 
-const FILE: &str = "orrery.yaml";
 const NO_PATH: &str = "error: the following required arguments were not provided:\n  <PATH>...\n\n\
     Name what to test, as in `orrery check .`, or list it under `paths` in orrery.yaml.";
 
@@ -111,32 +110,20 @@ fn load(path: &Path) -> Result<Config, String> {
     Ok(config)
 }
 
-/// Returns whether a document is neither a profile nor a manifest.
-fn is_settings(document: &Document) -> bool {
-    !document.is_profile() && ["metadata", "items"].iter().all(|it| document.value.at(it).is_null())
-}
-
-/// Returns the text of a file that is found among the manifests, without any settings.
-pub(super) fn without_settings(flags: &Flags, path: &Path, text: String) -> String {
-    let is_named = flags.config_flags.config.iter().any(|it| absolute(it) == absolute(path));
-    if !is_named && !path.ends_with(FILE) {
-        return text;
-    }
-    let (documents, error) = read(&text);
-    if error.is_some() || documents.iter().any(|it| !it.is_profile() && !is_settings(it)) {
-        return text;
-    }
-    user_file::split(&text).map(|it| it.profile).unwrap_or_default()
-}
-
 impl Config {
-    /// Gives the file's profiles to a unit that lacks them. The unit's own profiles win.
-    pub(super) fn add_profile(&self, unit: &mut Unit) {
-        let Some(profile) = &self.profile else { return };
-        let path = |source: &Source| absolute(Path::new(&source.name));
-        if unit.sources.iter().all(|it| path(it) != path(profile)) {
-            let first = unit.sources.iter().position(|it| user_file::split(&it.text).is_some());
-            unit.sources.insert(first.unwrap_or(unit.sources.len()), profile.clone());
+    /// Returns the settings that decide what is read.
+    pub(super) fn settings(&self, flags: &ConfigFlags) -> Settings {
+        Settings {
+            file: self.file.clone(),
+            named_file: flags.config.clone(),
+            excluded: self.excluded.clone(),
+            values: self.values.clone(),
+            profile: self.profile.clone(),
         }
     }
+}
+
+/// Returns the values of a file of settings; `None` if it is invalid.
+pub(super) fn read_values(path: &Path) -> Option<Values> {
+    Some(load(path).ok()?.values)
 }

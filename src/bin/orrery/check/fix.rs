@@ -6,11 +6,12 @@ mod file;
 use std::path::Path;
 
 use super::flags::Flags;
-use super::{NOT_ALL_TESTED, files, play, printable, versions};
+use super::{NOT_ALL_TESTED, play, printable, versions};
 use budgets::Budgets;
 use clap::Args;
 use file::{Original, Update};
 use orrery_i18n::stress::fix as texts;
+use orrery_repository::files;
 use orrery_stress::fix::{self, FileId, Fixes, Note};
 use orrery_stress::{Lang, Options, Recipe, Source, Suite};
 

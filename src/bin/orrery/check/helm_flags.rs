@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
-use super::files;
 use super::flags::{positions, text};
 use clap::{ArgMatches, Args};
+use orrery_repository::files;
 use orrery_stress::{Recipe, Source};
 
 #[derive(Args, Default, PartialEq)]

@@ -1,28 +1,15 @@
 //! `orrery check`: runs a stress test on all cores, and prints its report.
 //!
-//! A `walk` finds each `chart`, `kustomization` and file. `repository` reads each as a `part`, and
-//! `units` groups the parts that are deployed together. `versions` adds the old version, which may
-//! be a `snapshot` from `git`, and `context` finds the units of a changed file.
+//! The `flags` and the `config` say which `versions` to read. `output` prints the report, and `fix`
+//! writes the proposals into the files.
 
 pub(crate) mod bench;
-mod chart;
 mod config;
-mod context;
-mod files;
 mod fix;
 mod flags;
-mod git;
-mod gitignore;
 mod helm_flags;
-mod kustomization;
 mod output;
-mod part;
-mod repository;
-mod scratch;
-mod snapshot;
-mod units;
 mod versions;
-mod walk;
 
 use std::collections::BTreeMap;
 use std::io::{IsTerminal, Write, stderr};
@@ -30,8 +17,8 @@ use std::io::{IsTerminal, Write, stderr};
 use clap::ArgMatches;
 use orrery::scenario::link;
 use orrery::stress::{Lang, Progress, RunId, StressTest};
+use orrery_output::run_name;
 use orrery_stress::Suite;
-use orrery_stress::output::run_name;
 
 use crate::threads::{cores, in_parallel};
 pub(crate) use config::configured;

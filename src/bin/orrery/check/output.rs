@@ -7,11 +7,11 @@ use std::path::{Path, PathBuf};
 use annotate_snippets::{AnnotationKind, Group, Level, Renderer, Snippet};
 use clap::Args;
 use orrery::stress::{self, Excerpt, Lang, Report};
-use orrery_stress::output::{TextStyle, run_name, styled_text};
+use orrery_output::{TextStyle, run_name, styled_text};
 
-use super::files;
 use super::flags::{Flags, Format};
-use crate::platform::{Platform, shell_word};
+use orrery_repository::files;
+use orrery_repository::platform::{Platform, shell_word};
 
 #[derive(Args)]
 pub(super) struct OutputFlags {

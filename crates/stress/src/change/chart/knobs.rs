@@ -1,10 +1,10 @@
 //! The values that a chart has, ranked by how likely each is to set a field.
 
 use crate::change::{Edit, parse};
-use crate::render::default_values;
 use orrery_api::patch::apply_merge;
 use orrery_api::{Path, Step, Value};
 use orrery_edit::value_at;
+use orrery_load::default_values;
 use orrery_sim::SharedSort;
 use orrery_view::stress::{Recipe, Source};
 

@@ -5,14 +5,14 @@
 
 use super::{master, wait_for_pods};
 use crate::census::node_of;
-use crate::driver::Driver;
-use crate::input::{Input, Item};
 use crate::subject::Subject;
 use crate::subject::ports::{self, Demand, Port};
 use crate::subject::start::MARGIN;
 use orrery_api::{Key, Resource, Value};
 use orrery_app::Call;
 use orrery_diagnosis::shell::word;
+use orrery_load::driver::Driver;
+use orrery_load::input::{Input, Item};
 
 /// The most workloads that a request passes before the tested one.
 const CALLERS_MAX: usize = 3;

@@ -1,15 +1,15 @@
 //! The controller that the test supplies for an Ingress or an HTTPRoute, and the rules it gets.
 
 use super::wait_for_pods;
-use crate::driver::Driver;
-use crate::input::ingress_class;
-use crate::input::{Input, Item, Route};
 use crate::subject::Subject;
 use crate::subject::ports::Port;
 use crate::testbed::addon;
 use orrery_api::{Key, Resource, Value};
 use orrery_i18n::Message;
 use orrery_i18n::stress::entry as texts;
+use orrery_load::driver::Driver;
+use orrery_load::input::ingress_class;
+use orrery_load::input::{Input, Item, Route};
 
 const NGINX_PREFIX: &str = "nginx.ingress.kubernetes.io/";
 /// The annotations that decide how a request is forwarded. Others, such as a login or a rate limit,
@@ -164,7 +164,7 @@ fn route_to(
     for rule in rules {
         let mut keep = |name: &str, kept: &[&str]| {
             if !kept.contains(&name) {
-                crate::words::push_new(omitted, name.to_owned());
+                orrery_load::words::push_new(omitted, name.to_owned());
             }
             kept.contains(&name)
         };

@@ -2,10 +2,10 @@
 
 use std::sync::Arc;
 
-use crate::input::{Input, Item, Place, is_dumped};
 use orrery_api::{Path, Value};
 use orrery_cluster::portable::stripped;
 use orrery_edit::value_at;
+use orrery_load::input::{Input, Item, Place, is_dumped};
 use orrery_manifest::read;
 
 #[derive(Clone)]

@@ -2,9 +2,9 @@
 
 use super::draft::Edit;
 use super::plan::{Bridge, Measure, Situation};
-use crate::input::Item;
 use orrery_api::{Str, Value};
 use orrery_i18n::stress::steps as texts;
+use orrery_load::input::Item;
 
 const LABELS: &str = "spec.template.metadata.labels";
 

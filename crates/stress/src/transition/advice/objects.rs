@@ -2,10 +2,10 @@
 
 use super::draft::Edit;
 use super::plan::{Bridge, Measure, Situation, written};
-use crate::input::Item;
 use crate::transition::references::{self, Reference};
 use orrery_api::{Path, Resource};
 use orrery_i18n::stress::steps as texts;
+use orrery_load::input::Item;
 use orrery_view::stress::Tool;
 
 /// The most objects that a sentence names.

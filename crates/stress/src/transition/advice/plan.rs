@@ -4,11 +4,11 @@ use std::sync::Arc;
 
 use super::draft::{Edit, edited};
 use crate::cause::Cause;
-use crate::input::{Input, Item};
 use crate::subject::Fault;
 use orrery_api::{Path, Resource};
 use orrery_i18n::stress::steps as texts;
 use orrery_i18n::{Message, Texts};
+use orrery_load::input::{Input, Item};
 
 /// One workload in both versions.
 #[derive(Clone, Copy)]
@@ -188,7 +188,7 @@ impl Builder<'_> {
 impl Plan {
     fn release(&mut self, opening: Texts, measures: &[Measure], [base, version]: [&Arc<Input>; 2]) {
         for cost in measures.iter().filter_map(|it| it.cost) {
-            crate::words::push_new(&mut self.costs, cost);
+            orrery_load::words::push_new(&mut self.costs, cost);
         }
         let sentences = measures.iter().map(|it| it.text.clone());
         self.releases.push(Release {

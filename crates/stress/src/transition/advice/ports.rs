@@ -3,10 +3,10 @@
 use super::draft::Edit;
 use super::labels::selects;
 use super::plan::{Bridge, Measure, Situation, written};
-use crate::input::Item;
 use crate::subject::ports::{container_at, target_of};
 use orrery_api::{Resource, Value};
 use orrery_i18n::stress::steps as texts;
+use orrery_load::input::Item;
 
 #[derive(Default)]
 pub(super) struct NamedPorts {

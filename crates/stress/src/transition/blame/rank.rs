@@ -1,13 +1,13 @@
 //! Ranks the differences of two versions by how well each explains a finding.
 
 use crate::cause::Cause;
-use crate::input::{Input, Item};
 use crate::subject::Subject;
 use crate::transition::carried::last_applied;
 use crate::transition::diff::{Diff, FieldDiff, ObjectDiff, id};
 use crate::transition::references::{self, keys};
 use orrery_api::{Path, Value};
 use orrery_edit::value_at;
+use orrery_load::input::{Input, Item};
 
 /// What is known of a finding.
 pub(super) struct Clues<'a> {

@@ -2,11 +2,11 @@
 
 use std::path::{Path, PathBuf};
 
-use super::values::{Entry, Values};
 use super::{Config, parse};
-use crate::check::{chart, files::name};
 use orrery::manifest::{Document, nearest};
 use orrery_api::{Step, Value};
+use orrery_repository::{Entry, Values};
+use orrery_repository::{chart, files::name};
 use orrery_stress::{Acceptance, Options, check_options};
 
 /// The keys, in the order in which they apply.

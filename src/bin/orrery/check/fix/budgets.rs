@@ -5,13 +5,14 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
-use crate::check::files::{self, identity};
-use crate::check::walk::{Kind, Walk};
 use orrery::manifest;
 use orrery_api::labels::Selector;
 use orrery_api::types::LabelSelector;
 use orrery_api::{Codec, StrMap, Value};
-use orrery_stress::{Repository, Source};
+use orrery_load::Repository;
+use orrery_repository::files::{self, identity};
+use orrery_repository::walk::{Kind, Walk};
+use orrery_stress::Source;
 
 const KIND: &str = "PodDisruptionBudget";
 

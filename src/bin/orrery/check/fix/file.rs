@@ -4,10 +4,10 @@ use std::fs::{self, File};
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 
-use crate::check::files;
 use orrery::manifest::BYTES_MAX;
 use orrery_i18n::Texts;
 use orrery_i18n::stress::fix as texts;
+use orrery_repository::files;
 use orrery_stress::{Source, patch};
 
 const BOM: &str = "\u{feff}";

@@ -1,0 +1,135 @@
+//! The Jobs and CronJobs that run in a release, and the containers that keep them from ending.
+//!
+//! Invariant: each Job belongs to one workload, so the cost of a test stays linear.
+
+use std::cmp::Reverse;
+
+use super::{Input, Item};
+use orrery_api::{Resource, Value};
+use orrery_i18n::stress::supply as texts;
+use orrery_images::Reference;
+use orrery_rules::references::{has_field, has_word};
+
+/// The images whose own program runs until it is stopped.
+const DAEMONS: &str = "alloydb-auth-proxy cloud-sql-proxy cloudsql-proxy gce-proxy haproxy \
+    jaeger-agent memcached nginx oauth2-proxy opentelemetry-collector \
+    opentelemetry-collector-contrib pgbouncer proxysql redis statsd-exporter";
+/// The commands that do nothing, forever.
+const IDLE: [&str; 3] = ["sleep infinity", "sleep inf", "tail -f /dev/null"];
+/// Words in a container's command or variables that show a way to stop a sidecar.
+const STOPPERS: [&str; 7] =
+    ["--quitquitquit", "quitquitquit", "shutdown", "kill", "killall", "pkill", "kubexit"];
+
+#[derive(Clone, Debug)]
+pub struct Job {
+    /// Its index among the items.
+    pub item: usize,
+    /// The index of the workload whose releases run it, and which reports its faults.
+    pub owner: usize,
+    /// The name of a container that never exits.
+    pub endless: Option<String>,
+}
+
+/// Returns the name that the test gives to a Job with `generateName`.
+pub(super) fn generated_name(meta: &Value) -> String {
+    format!("{:.58}job", meta.at("generateName").text())
+}
+
+fn runs_in_release(item: &Item) -> bool {
+    matches!(item.resource, Resource::JOBS | Resource::CRONJOBS)
+        && item.spec().at("suspend").as_bool() != Some(true)
+        && item.hook().is_none_or(|it| it.before_release || it.after_release)
+}
+
+fn words(container: &Value) -> Vec<&str> {
+    let all = container.at("command").items().iter().chain(container.at("args").items());
+    all.map(Value::text).collect()
+}
+
+fn is_idle(container: &Value) -> bool {
+    let line = words(container).join(" ");
+    let script = line.split_once("sh -c ").map_or(&*line, |(_, script)| script).trim();
+    let can_leave = ["break", "exit", "set -", "&"].iter().any(|it| script.contains(it));
+    IDLE.contains(&script) || script.starts_with("while true") && !can_leave
+}
+
+fn is_daemon(container: &Value) -> bool {
+    let Ok(image) = Reference::parse(container.at("image").text()) else { return false };
+    let runs_own_program = match words(container).first() {
+        None => true,
+        Some(program) if !container.at("command").is_empty() => program.ends_with("proxy"),
+        Some(_) => image.path.ends_with("-proxy"),
+    };
+    runs_own_program && DAEMONS.split(' ').any(|it| image.path.rsplit('/').next() == Some(it))
+}
+
+/// Returns whether a Job shows a way to stop its sidecars.
+fn may_stop_sidecars(job: &Item) -> bool {
+    let mut settings =
+        job.containers().iter().flat_map(|it| ["command", "args", "env"].map(|field| it.at(field)));
+    // Some controllers stop the sidecars that an annotation names.
+    let annotations = job.template().at("metadata").at("annotations");
+    job.pod_spec().at("shareProcessNamespace").as_bool() == Some(true)
+        || has_field(annotations, &|key, _| key.ends_with("sidecars"))
+        || settings.any(|it| has_word(it, &STOPPERS))
+}
+
+impl Input {
+    pub(super) fn find_jobs(&mut self) {
+        let mut counts = vec![0; self.items.len()];
+        let mut jobs = Vec::new();
+        for (item, job) in self.items.iter().enumerate().filter(|(_, it)| runs_in_release(it)) {
+            let workloads = self.items.iter().enumerate().filter(|(_, it)| it.is_workload());
+            let owner = workloads.min_by_key(|(at, it)| (Reverse(kinship(job, it)), counts[*at]));
+            let Some((owner, _)) = owner else { break };
+            counts[owner] += 1;
+            let mut endless = self.endless_container(job).map(str::to_owned);
+            if let Some(container) = endless.take_if(|_| may_stop_sidecars(job)) {
+                self.notes.guess(texts::sidecar_is_stopped(&job.label(), &container));
+            }
+            jobs.push(Job { item, owner, endless });
+        }
+        self.jobs = jobs;
+    }
+
+    /// Returns a container that plainly never exits, unless the Job is cut off in time.
+    fn endless_container<'a>(&self, job: &'a Item) -> Option<&'a str> {
+        let has_sidecar = job.containers().len() > 1;
+        let is_cut_off = job.spec().at("concurrencyPolicy").text() == "Replace"
+            || has_field(job.spec(), &|key, _| key == "activeDeadlineSeconds");
+        if job.hook().is_none() && (is_cut_off || !has_sidecar) {
+            return None;
+        }
+        let mut containers = job.containers().iter().zip(&job.behaviors);
+        let (endless, _) = containers.find(|(it, behavior)| {
+            ["exit-after", "exit-code"].iter().all(|key| behavior.stated(key).is_none())
+                && it.at("livenessProbe").at("exec").is_null()
+                && (is_idle(it) || has_sidecar && (is_daemon(it) || self.is_sidecar_elsewhere(it)))
+        })?;
+        endless.at("name").as_str()
+    }
+
+    /// Returns whether a workload runs the same program beside its app, where it must not exit.
+    fn is_sidecar_elsewhere(&self, container: &Value) -> bool {
+        let workloads = self.items.iter().filter(|it| it.is_workload());
+        let mut sidecars = workloads.flat_map(|it| it.containers().iter().skip(1));
+        let fields = ["name", "image", "command", "args", "env", "envFrom"];
+        // A script may wait for a file that only the Job writes.
+        words(container).iter().all(|it| !it.ends_with("sh"))
+            && sidecars.any(|other| fields.iter().all(|it| other.at(it) == container.at(it)))
+    }
+}
+
+/// Returns how well a workload's release suits a Job, the weightiest reason first.
+fn kinship(job: &Item, workload: &Item) -> [usize; 4] {
+    let is_released = workload.stands_for.is_none()
+        && workload.spec().at("updateStrategy").at("type").text() != "OnDelete";
+    let shares_claim = job.claims().any(|claim| workload.claims().any(|it| it == claim));
+    let names = job.name().split('-').zip(workload.name().split('-'));
+    [
+        is_released.into(),
+        (job.namespace() == workload.namespace()).into(),
+        shares_claim.into(),
+        names.take_while(|(one, other)| one == other).count(),
+    ]
+}

@@ -1,0 +1,61 @@
+//! Sentences in both languages, and the error that is made of one.
+
+use std::fmt;
+
+use orrery_i18n::{Lang, Message};
+
+pub use orrery_i18n::{Bilingual as Words, in_both as both, in_each};
+
+/// Returns a message in one language, in full.
+pub fn say(lang: Lang, message: impl Into<Message>) -> String {
+    message.into().text(lang)
+}
+
+/// Adds an item to a list that does not have it yet.
+pub fn push_new<T: PartialEq>(list: &mut Vec<T>, item: T) {
+    if !list.contains(&item) {
+        list.push(item);
+    }
+}
+
+/// The reason why a stress test cannot run. It displays in English.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Error(#[doc(hidden)] pub Words);
+
+impl Error {
+    #[doc(hidden)]
+    pub fn new(message: impl Into<Message>) -> Self {
+        Self(both(message))
+    }
+
+    /// Creates an error from a program's own message, which is never translated.
+    #[doc(hidden)]
+    pub fn verbatim(message: &str) -> Self {
+        Self(in_each(|_| message.trim_end().to_owned()))
+    }
+
+    /// Creates an error with a line for each sentence.
+    #[doc(hidden)]
+    pub fn lines<'a>(all: impl Iterator<Item = &'a Words> + Clone) -> Self {
+        Self(in_each(|lang| all.clone().map(|it| it[lang].as_str()).collect::<Vec<_>>().join("\n")))
+    }
+
+    /// Puts the place of the error, such as `shop.yaml:12`, before its message.
+    #[doc(hidden)]
+    pub fn at(self, place: &str) -> Self {
+        Self(self.0.map(|message| format!("{place}: {message}")))
+    }
+
+    /// Returns the message in a language.
+    pub fn message(&self, lang: Lang) -> &str {
+        &self.0[lang]
+    }
+}
+
+impl fmt::Display for Error {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(self.message(Lang::En))
+    }
+}
+
+impl std::error::Error for Error {}
