@@ -228,13 +228,13 @@ crates/stress/src/limits.rs SEEDS_MAX count
     Seeds | Error
 crates/stress/src/limits.rs RATE_MAX count
     Requests a second | Error
-crates/stress/src/subject/traffic.rs PORTS_MAX count
+crates/stress/src/tested/traffic.rs PORTS_MAX count
     Ports of a workload that are tested at rest | The rest get no requests
-crates/stress/src/subject/entry.rs ROUTES_MAX count
+crates/stress/src/tested/entry.rs ROUTES_MAX count
     Ingresses and routes that lead to one port | The rest get no requests
-crates/stress/src/subject/entry/callers.rs CALLERS_MAX count
+crates/stress/src/tested/entry/callers.rs CALLERS_MAX count
     Callers that a request passes before the tested workload | Requests enter at the farthest of those
-crates/stress/src/transition/ways.rs WAYS_MAX count
+crates/stress/src/change/request_paths.rs REQUEST_PATHS_MAX count
     Routes, callers and ports of a workload that get requests during a change | The report lists the rest
 crates/stress/src/release.rs JOBS_MAX count
     Jobs that run during an update | The rest do not run

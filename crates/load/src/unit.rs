@@ -37,7 +37,7 @@ pub struct Repository {
     /// The number of units that were not read, because both versions have the same files.
     pub unchanged: u32,
     /// The manifests that belong to no unit, and that the other version does not have as they are.
-    pub changed_strays: Vec<String>,
+    pub changed_unrelated: Vec<String>,
     /// Whether it has further units, which need no test.
     pub is_partial: bool,
 }

@@ -4,7 +4,7 @@ use orrery_i18n::in_each;
 use orrery_protocol::remote::{decode, encode};
 use orrery_protocol::stress::{Input, Request, Response, Results, Status, Trial};
 use orrery_scenario::user_file;
-use orrery_stress::pool::{OpenTrial, SharedTest};
+use orrery_stress::pool::{OpenTable, SharedTest};
 use orrery_stress::{Error, Options, Source, StressTest, with_acceptance};
 
 /// Handles a request about the engine's one test.
@@ -19,7 +19,7 @@ pub(crate) fn handle(shared: &mut Option<SharedTest>, request: Request) -> Respo
         },
         (Request::Work(outcomes, task), Some(shared)) => {
             outcomes.iter().for_each(|it| shared.receive(decode(it)));
-            let played = task.and_then(|it| shared.play(it.trial, it.run));
+            let played = task.and_then(|it| shared.simulate(it.trial, it.run));
             // The other engines may be waiting for this outcome, and the next step can be long.
             let open = shared.catch_up(played.is_none());
             Response::Worked(status(&shared.test, open), played.as_ref().map(encode))
@@ -45,7 +45,7 @@ fn create(input: Input, options: Options) -> Result<StressTest, Error> {
     }
 }
 
-fn status(test: &StressTest, open: Option<OpenTrial>) -> Status {
+fn status(test: &StressTest, open: Option<OpenTable>) -> Status {
     let progress = test.progress();
     let phases = usize::from(progress.has_rows) + usize::from(progress.is_finished);
     let trial = open.map(|it| Trial {

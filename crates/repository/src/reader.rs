@@ -172,7 +172,7 @@ impl<'a> Reader<'a> {
     /// Reads and renders what was found, and groups it.
     pub(super) fn finish(mut self) -> Result<Repository, String> {
         let mut unread_paths = Vec::new();
-        let mut changed_strays = Vec::new();
+        let mut changed_unrelated = Vec::new();
         for found in std::mem::take(&mut self.found) {
             let key = self.key(&found);
             if self.others.contains(&key) {
@@ -187,7 +187,7 @@ impl<'a> Reader<'a> {
             } else if self.unread.len() > before {
                 unread_paths.push(name(&found.path));
             } else {
-                changed_strays.push(name(&found.path));
+                changed_unrelated.push(name(&found.path));
             }
         }
         if let Some(error) = self.request.error_with_nodes
@@ -196,7 +196,7 @@ impl<'a> Reader<'a> {
             return Err(error.to_owned());
         }
         let (units, unrelated) = units::group(self.parts);
-        changed_strays.retain(|it| unrelated.contains(it));
+        changed_unrelated.retain(|it| unrelated.contains(it));
         self.skipped.insert(Skip::Unrelated, unrelated);
         self.skipped.retain(|_, paths| !paths.is_empty());
         self.notes.extend(self.skipped.iter().map(|(why, paths)| why.note(paths)));
@@ -205,7 +205,7 @@ impl<'a> Reader<'a> {
             units,
             unread: self.unread,
             unread_paths,
-            changed_strays,
+            changed_unrelated,
             skipped: self.notes,
             excluded_paths: self.excluded_paths,
             unchanged: self.unchanged,

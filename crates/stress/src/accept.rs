@@ -130,8 +130,8 @@ impl Usage {
 
     /// Returns the usage in a test that stands alone.
     pub(crate) fn of(test: &StressTest) -> Self {
-        let first = test.trials.first().zip(test.names.first());
-        let workloads = first.map(|(trial, name)| Name::all(&trial.subject.input, &name.unit));
+        let first = test.tables.first().zip(test.names.first());
+        let workloads = first.map(|(table, name)| Name::all(&table.tested.input, &name.unit));
         let mut usage = Self::new(workloads.unwrap_or_default());
         usage.add(test);
         usage
@@ -141,11 +141,11 @@ impl Usage {
     /// that an acceptance is unused.
     pub(crate) fn add(&mut self, test: &StressTest) {
         let is_of_change = test.options.disruptions.iter().any(|it| it.is_of_change());
-        let Some(first) = test.trials.first() else { return };
+        let Some(first) = test.tables.first() else { return };
         if is_of_change || !test.progress().has_rows {
             return;
         }
-        let input = &first.subject.input;
+        let input = &first.tested.input;
         self.tested.extend(test.names.iter().cloned());
         let annotations = test.names.iter().flat_map(|it| it.acceptances.clone());
         of_options(&test.options).chain(annotations).for_each(|it| push_new(&mut self.written, it));

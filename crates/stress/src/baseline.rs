@@ -1,21 +1,21 @@
 //! The usual disruptions on both versions of a change. A finding counts only if a `difference`
 //! shows that it is new or worse.
 //!
-//! Invariant: the trials of a change are those of its transition, and then those of the new
-//! version. A workload can therefore have two. The old version's trials are kept here.
+//! Invariant: the tables of a change are those of its change, and then those of the new
+//! version. A workload can therefore have two. The old version's tables are kept here.
 
 mod difference;
 
 use std::sync::Arc;
 
 use super::cause::Cause;
+use super::change::diff::Diff;
+use super::change::{Pair, Versions};
 use super::limits::{self, PODS_MAX};
 use super::names::Name;
-use super::subject::Subject;
+use super::table::{Executor, RunTable};
 use super::testbed::Testbed;
-use super::transition::diff::Diff;
-use super::transition::{Pair, Versions};
-use super::trial::{Executor, Trial};
+use super::tested::TestedWorkload;
 use super::{StressTest, admission};
 use difference::Difference;
 use orrery_i18n::stress::since as texts;
@@ -48,11 +48,11 @@ pub(crate) struct Baseline {
 
 /// Both versions of one workload.
 struct Comparison {
-    /// The index of the new version's trial.
+    /// The index of the new version's table.
     new: usize,
-    old: Trial,
+    old: RunTable,
     is_explored: bool,
-    /// Where the new version does worse, once both trials have ended.
+    /// Where the new version does worse, once both tables have ended.
     worse: Vec<Difference>,
     /// The findings that only the old version has had.
     fixed: Vec<Difference>,
@@ -63,7 +63,7 @@ impl Comparison {
         self.old.is_finished() && !self.worse.iter().chain(&self.fixed).any(Difference::is_open)
     }
 
-    fn find_differences(&mut self, new: &Trial) {
+    fn find_differences(&mut self, new: &RunTable) {
         let causes = new.causes();
         self.worse = causes.iter().flat_map(|it| Difference::all(*it, new, &self.old)).collect();
         let has_run = |row: Disruption| {
@@ -73,7 +73,7 @@ impl Comparison {
             let mut failed = self.old.outcomes().filter(|(.., it)| it.incident(cause).is_some());
             let is_retested =
                 failed.all(|(row, _, it)| it.run.mark == Mark::NeverUp || has_run(row));
-            if is_retested && new.subject.can_work() {
+            if is_retested && new.tested.can_work() {
                 self.fixed.extend(Difference::all(cause, &self.old, new));
             }
         }
@@ -85,8 +85,8 @@ impl Baseline {
         self.comparisons.iter().all(Comparison::is_finished)
     }
 
-    /// Returns the old version's trials.
-    pub(crate) fn trials(&self) -> impl Iterator<Item = &Trial> {
+    /// Returns the old version's tables.
+    pub(crate) fn tables(&self) -> impl Iterator<Item = &RunTable> {
         self.comparisons.iter().map(|it| &it.old)
     }
 
@@ -95,25 +95,25 @@ impl Baseline {
         self.comparisons.iter().filter(|it| it.is_finished()).count()
     }
 
-    pub(crate) fn trial_in_turn(&mut self) -> Option<&mut Trial> {
+    pub(crate) fn table_in_turn(&mut self) -> Option<&mut RunTable> {
         let next = self.comparisons.iter_mut().find(|it| !it.is_finished())?;
         (next.is_explored && !next.old.is_finished()).then_some(&mut next.old)
     }
 
-    /// Does the next piece of work, once the new version's `trials` have ended.
+    /// Does the next piece of work, once the new version's `tables` have ended.
     pub(crate) fn advance(
         &mut self,
-        trials: &[Trial],
+        tables: &[RunTable],
         notes: &mut Notes,
         runs_max: usize,
         execute: Executor<'_>,
     ) {
         let Some(next) = self.comparisons.iter_mut().find(|it| !it.is_finished()) else { return };
-        let new = &trials[next.new];
+        let new = &tables[next.new];
         if !std::mem::replace(&mut next.is_explored, true) {
-            next.old.subject.explore();
-            if next.old.subject.untested() && !new.subject.untested() {
-                notes.leave_out(texts::not_compared(new.subject.workload().name()));
+            next.old.tested.explore();
+            if next.old.tested.untested() && !new.tested.untested() {
+                notes.leave_out(texts::not_compared(new.tested.workload().name()));
             }
         } else if !next.old.is_finished() {
             next.old.advance(runs_max, execute);
@@ -127,7 +127,7 @@ impl Baseline {
         }
     }
 
-    /// Returns the new version's trial and the cause of each fixed finding.
+    /// Returns the new version's table and the cause of each fixed finding.
     pub(crate) fn fixed(&self) -> impl Iterator<Item = (usize, Cause)> {
         self.comparisons.iter().filter(|it| it.is_finished()).flat_map(|comparison| {
             comparison.fixed.iter().filter(|it| !it.is_chance).map(|it| (comparison.new, it.cause))
@@ -180,8 +180,8 @@ impl StressTest {
         if let Some(options) = usual(&options).filter(|_| !touched.is_empty()) {
             match Self::of(Input::clone(&new), options, &touched) {
                 Ok(mut usual) => {
-                    baseline.comparisons = usual.comparisons(&old, &pairs, test.trials.len())?;
-                    test.trials.extend(usual.trials);
+                    baseline.comparisons = usual.comparisons(&old, &pairs, test.tables.len())?;
+                    test.tables.extend(usual.tables);
                     test.names.extend(usual.names);
                     test.notes.extend(usual.notes);
                 }
@@ -193,35 +193,36 @@ impl StressTest {
         }
         baseline.refusal.iter().for_each(|it| test.notes.not_tested_words(it.0.clone()));
         test.options = Arc::new(options);
-        test.searches = test.trials.is_empty().then(Vec::new);
+        test.searches = test.tables.is_empty().then(Vec::new);
         test.baseline = Some(baseline);
         Ok(test)
     }
 
-    /// Pairs each trial with its old version. The trials will start at index `first`.
+    /// Pairs each table with its old version. The tables will start at index `first`.
     fn comparisons(
         &mut self,
         old: &Arc<Input>,
         pairs: &[Pair],
         first: usize,
     ) -> Result<Vec<Comparison>, Error> {
-        let own = &self.trials[0].subject.testbed;
+        let own = &self.tables[0].tested.testbed;
         let testbed = Testbed::new(old, &self.options, &mut Notes::default())?;
         let testbed = if testbed == **own { own.clone() } else { Arc::new(testbed) };
-        let old_of = |trial: &Trial| {
-            pairs.iter().filter(|it| it.new == Some(trial.subject.index)).find_map(|it| it.old)
+        let old_of = |table: &RunTable| {
+            pairs.iter().filter(|it| it.new == Some(table.tested.index)).find_map(|it| it.old)
         };
         let mut all = Vec::new();
-        for (at, trial) in self.trials.iter().enumerate() {
-            let Some(index) = old_of(trial) else { continue };
-            let subject = Subject::new(old.clone(), self.options.clone(), testbed.clone(), index);
-            if subject.pod_count() > PODS_MAX {
+        for (at, table) in self.tables.iter().enumerate() {
+            let Some(index) = old_of(table) else { continue };
+            let tested =
+                TestedWorkload::new(old.clone(), self.options.clone(), testbed.clone(), index);
+            if tested.pod_count() > PODS_MAX {
                 self.notes.leave_out(texts::not_compared(&self.names[at].shown));
                 continue;
             }
             all.push(Comparison {
                 new: first + at,
-                old: Trial::new(subject),
+                old: RunTable::new(tested),
                 is_explored: false,
                 worse: Vec::new(),
                 fixed: Vec::new(),
@@ -230,9 +231,9 @@ impl StressTest {
         Ok(all)
     }
 
-    pub(crate) fn standing(&self, trial: usize, cause: Cause) -> Standing {
+    pub(crate) fn standing(&self, table: usize, cause: Cause) -> Standing {
         let mut all = self.baseline.iter().flat_map(|it| &it.comparisons);
-        match all.find(|it| it.new == trial) {
+        match all.find(|it| it.new == table) {
             None => Standing::New,
             Some(it) if !it.is_finished() => Standing::Pending,
             Some(it) if it.worse.iter().all(|it| it.cause != cause || it.is_chance) => {
@@ -243,23 +244,23 @@ impl StressTest {
         }
     }
 
-    /// Returns whether a finding is new or worse, and not already one of the transition.
-    pub(crate) fn counts(&self, trial: usize, cause: Cause) -> bool {
-        matches!(self.standing(trial, cause), Standing::New | Standing::Worse)
-            && self.in_transition(trial, cause).is_none()
+    /// Returns whether a finding is new or worse, and not already one of the change.
+    pub(crate) fn counts(&self, table: usize, cause: Cause) -> bool {
+        matches!(self.standing(table, cause), Standing::New | Standing::Worse)
+            && self.in_change(table, cause).is_none()
     }
 
-    /// Returns the cause under which the transition reports a finding of the new version.
-    pub(crate) fn in_transition(&self, trial: usize, cause: Cause) -> Option<Cause> {
-        let first = Some(self.first_trial(trial)).filter(|it| *it != trial)?;
-        let found = self.trials[first].causes();
+    /// Returns the cause under which the change reports a finding of the new version.
+    pub(crate) fn in_change(&self, table: usize, cause: Cause) -> Option<Cause> {
+        let first = Some(self.first_table(table)).filter(|it| *it != table)?;
+        let found = self.tables[first].causes();
         if found.contains(&cause) {
             return Some(cause);
         }
-        let own = &self.trials[trial];
-        let is_down = !own.subject.can_work();
+        let own = &self.tables[table];
+        let is_down = !own.tested.can_work();
         let effects: &[Cause] = match cause {
-            _ if own.subject.fault_at_rest(cause).is_some_and(|it| it.count > 1) => &[],
+            _ if own.tested.fault_at_rest(cause).is_some_and(|it| it.count > 1) => &[],
             Cause::NeverUp | Cause::NearMiss if is_down => {
                 &[Cause::BreaksLater, Cause::RolloutStuck]
             }
@@ -269,17 +270,17 @@ impl StressTest {
             _ => &[],
         };
         found.into_iter().filter(|it| effects.contains(it)).find(|it| {
-            self.trials[first].severity(*it) >= own.severity(cause) && !self.is_accepted(first, *it)
+            self.tables[first].severity(*it) >= own.severity(cause) && !self.is_accepted(first, *it)
         })
     }
 
-    /// Returns the first trial of the same workload.
-    pub(crate) fn first_trial(&self, trial: usize) -> usize {
-        self.names.iter().position(|it| it.is_same(&self.names[trial])).unwrap_or(trial)
+    /// Returns the first table of the same workload.
+    pub(crate) fn first_table(&self, table: usize) -> usize {
+        self.names.iter().position(|it| it.is_same(&self.names[table])).unwrap_or(table)
     }
 
-    /// Returns the index that a report gives to the workload of a trial.
-    pub(crate) fn workload_of(&self, trial: usize) -> usize {
-        (0..self.first_trial(trial)).filter(|at| self.first_trial(*at) == *at).count()
+    /// Returns the index that a report gives to the workload of a table.
+    pub(crate) fn workload_of(&self, table: usize) -> usize {
+        (0..self.first_table(table)).filter(|at| self.first_table(*at) == *at).count()
     }
 }

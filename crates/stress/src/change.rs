@@ -1,234 +1,269 @@
-//! A change to one object, and how it gets into the user's files.
+//! The runs of a workload from one version of the input to the next.
 //!
-//! `place` finds the field that a cause points to, and `candidates` the changes that may remove the
-//! cause; `stopping` has those of a pod's end, and `copies` says whether a further pod is safe.
-//! `text` makes a change in a manifest, `chart` turns it into values, and `overlay` into a patch.
+//! `versions` reads both, `diff` compares them, and `touched` pairs the affected workloads. Each
+//! version is a `revision`, with `carried` fields. Requests come by several `request paths`, such as a
+//! `caller`. A `simulate` makes each `upgrade` under a `watch`, whose failures `judge` gives a cause.
+//! `losses` finds the pods and the data that are lost, and `wording` has the verdicts.
+//! `blame` finds the changed line of a finding and `advice` safe steps; both follow `references`.
 //!
-//! A change is only a candidate here. Its runs decide whether it is proposed.
+//! Invariant: a failed request counts only if a difference between the versions explains it, or if
+//! it persists. Any rollout has the others, and the usual disruptions report them.
 
-mod candidates;
-mod chart;
-mod copies;
-mod overlay;
-mod place;
-mod stopping;
-mod text;
+pub(crate) mod advice;
+mod blame;
+mod caller;
+pub(crate) mod diff;
+mod judge;
+mod live_fields;
+mod losses;
+mod references;
+mod request_paths;
+mod revision;
+mod runs;
+mod touched;
+mod upgrade;
+mod versions;
+mod watch;
+pub(crate) mod wording;
 
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
-use orrery_api::{Path, Step, Value};
-use orrery_edit::value_at;
-use orrery_i18n::stress::advice::{self as texts, ProposalText};
-use orrery_i18n::{Message, Texts};
-use orrery_load::input::{Input, Item, Place, Placeholders};
-use orrery_manifest::read;
-use orrery_rules::references::has_field;
-use orrery_view::stress::{Source, Tool};
+use super::assumptions::Assumptions;
+use super::cause::Cause;
+use super::limits::PODS_MAX;
+use super::names::Name;
+use super::observer::Outcome;
+use super::table::RunTable;
+use super::testbed::Testbed;
+use super::tested::{MILD_SEED, TestedWorkload, last_line};
+use super::{StressTest, group};
+use orrery_i18n::Texts;
+use orrery_i18n::stress::{self as report, transition as texts};
+use orrery_load::WORKLOADS_MAX;
+use orrery_load::driver::Driver;
+use orrery_load::input::{Input, Notes};
+use orrery_load::words::Error;
+use orrery_view::stress::{Disruption, Mark, Options, Severity, Source};
+use request_paths::RequestPath;
+use revision::Revision;
+use runs::{Changed, Control};
 
-pub(crate) use text::apply_together;
-
-const POD: &str = "spec.template.spec";
-
-/// A new value for a field. Null removes the field.
-#[derive(Clone, PartialEq)]
-struct Edit {
-    path: Vec<Step>,
-    value: Value,
-}
-
-impl Edit {
-    fn set(field: &str, value: impl Into<Value>) -> Self {
-        Self { path: Path::parse(field).0, value: value.into() }
-    }
-
-    fn remove(field: &str) -> Self {
-        Self::set(field, Value::Null)
-    }
-
-    /// Splits the replacement of one of an object's maps into edits of the keys that differ.
-    fn by_key(self, object: &Value) -> Vec<Self> {
-        let old = value_at(object, &self.path).as_map();
-        let Some((old, new)) = old.zip(self.value.as_map()) else { return vec![self] };
-        let removed = old.iter().filter(|(key, _)| !new.contains_key(key));
-        let changed = new.iter().filter(|(key, value)| old.at(key) != *value).chain(removed);
-        let path = Path(self.path.clone());
-        changed
-            .map(|(key, _)| Self { path: path.key(key.clone()).0, value: new.at(key).clone() })
-            .collect()
-    }
-
-    /// Returns the edit that makes it in a text.
-    fn of_text(&self) -> orrery_edit::Edit {
-        let path = Path(self.path.clone());
-        match &self.value {
-            Value::Null => orrery_edit::Edit::Remove(vec![path]),
-            value => orrery_edit::Edit::Set(path, value.clone()),
-        }
-    }
-
-    fn is_made_in(&self, object: &Value) -> bool {
-        covers(value_at(object, &self.path), &self.value)
-    }
-}
-
-/// Returns whether `value` has every field of `wanted`.
-fn covers(value: &Value, wanted: &Value) -> bool {
-    match wanted.as_map() {
-        Some(fields) => fields.iter().all(|(key, it)| covers(value.at(key), it)),
-        None => value == wanted,
-    }
-}
-
-/// What a change is for, which decides how it is judged.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Aim {
-    /// No result may be worse on the whole.
-    Improve,
-    /// As `Improve`, by a second pod, for which a chart must have a value.
-    SecondPod,
-    /// It lets something work that never did, which can then show faults of its own.
-    Unblock,
-}
+pub(crate) use touched::Pair;
+pub(crate) use versions::{Versions, is_chart};
 
 pub(crate) struct Change {
-    pub text: ProposalText,
-    pub aim: Aim,
-    /// Whether it needs no knowledge of the program, so that `--fix` applies it.
-    pub is_automatic: bool,
-    place: Option<Place>,
-    edits: Vec<Edit>,
-    /// A PodDisruptionBudget to add beside the object.
-    budget: Option<Value>,
+    pub versions: Versions,
+    pub pair: Pair,
+    /// The workload in the old version, once it has been explored.
+    old: TestedWorkload,
+    /// The old version, any in between, and the new one.
+    revisions: Vec<Revision>,
+    /// The request paths of the requests, which the seeds take in turn.
+    request_paths: Vec<RequestPath>,
+    /// Why the change cannot be tested.
+    obstacle: Option<Texts>,
+    control: OnceLock<Control>,
+    /// The cluster of each seed after the change, until the last run has ended.
+    changed: Vec<OnceLock<Option<Changed>>>,
 }
 
-/// A change as the user makes it.
-pub(crate) struct Rewrite {
-    /// The file as it was. A new one is empty.
-    pub file: Source,
-    pub edited: String,
-    /// Where the change goes, unless that is the manifest itself.
-    pub directions: Vec<Message>,
+impl StressTest {
+    /// Reads two versions of the manifests, to test the change from the old one to the new one on
+    /// each workload that it touches. Both versions also meet the disruptions of the options, and
+    /// only a new or worse finding is reported. No run is simulated yet.
+    ///
+    /// # Errors
+    ///
+    /// Fails if an option is invalid, or a version is unreadable or beyond a limit.
+    pub fn of_change(old: Vec<Source>, new: Vec<Source>, options: Options) -> Result<Self, Error> {
+        let options = super::baseline::checked(options)?;
+        let versions = Versions::load(old, new, &options)?;
+        let mut names = Name::of_versions(&versions, "");
+        for wanted in &options.workloads {
+            super::names::check(&names, wanted)?;
+        }
+        names.retain(|it| it.is_chosen(&options));
+        Self::compare(versions, options, &names)
+    }
+
+    pub(crate) fn between(
+        versions: Versions,
+        mut options: Options,
+        chosen: &[Name],
+    ) -> Result<Self, Error> {
+        options.disruptions = Disruption::OF_CHANGE.to_vec();
+        let options = Arc::new(options);
+        let mut notes = versions.new.notes.clone();
+        versions.write_notes(&mut notes);
+        let testbed = Arc::new(Testbed::new(&versions.merged(), &options, &mut notes)?);
+        let mut names = Vec::new();
+        let mut tables = Vec::new();
+        for pair in versions.touched() {
+            let Some(old) = pair.old else { continue };
+            let (input, index) = pair.new.map_or((&versions.old, old), |it| (&versions.new, it));
+            let Some(name) = chosen.iter().find(|it| it.find(input) == Some(index)) else {
+                continue;
+            };
+            let tested =
+                TestedWorkload::new(versions.old.clone(), options.clone(), testbed.clone(), old);
+            let change = Change::new(&tested, std::slice::from_ref(&versions.new));
+            if change.pod_count() > PODS_MAX {
+                let count = change.pod_count();
+                notes.not_tested(report::too_many_pods(&name.shown, count, PODS_MAX));
+                continue;
+            }
+            tables.push(RunTable::of_change(tested, change));
+            names.push(name.clone());
+        }
+        if tables.len() > WORKLOADS_MAX {
+            return Err(Error::new(report::too_many_workloads(tables.len(), WORKLOADS_MAX)));
+        }
+        let searches = tables.is_empty().then(Vec::new);
+        Ok(Self { options, names, tables, explored: 0, baseline: None, searches, notes })
+    }
 }
 
-/// A rewrite, and the sources that it results in.
-type Applied = (Rewrite, Vec<Source>);
+impl RunTable {
+    /// Returns the table of the same old version, to which other versions are released in turn.
+    fn by_steps(&self, releases: &[advice::Release]) -> Option<Self> {
+        let mut inputs: Vec<Arc<Input>> = Vec::new();
+        for release in releases {
+            let sources = release.version.sources.clone();
+            let before = inputs.last().unwrap_or(&self.tested.input);
+            inputs.push(Arc::new(versions::next(before, sources, &self.tested.options).ok()?));
+        }
+        let mut change = Change::new(&self.tested, &inputs);
+        for (revision, release) in change.revisions[1..].iter_mut().zip(releases) {
+            revision.sets_last_applied = release.sets_last_applied;
+        }
+        if change.pod_count() > PODS_MAX {
+            return None;
+        }
+        change.explore("", &mut Notes::default());
+        // Nobody would roll several releases back at once.
+        let mut tested = self.tested.clone();
+        Arc::make_mut(&mut tested.options).disruptions.retain(|it| *it != Disruption::Rollback);
+        change.obstacle.is_none().then(|| Self::of_change(tested, change))
+    }
+}
 
 impl Change {
-    fn new(text: ProposalText, item: &Item, edits: Vec<Edit>) -> Self {
-        let place = item.place_of(edits.first().map_or(&[], |it| &it.path)).cloned();
-        Self { text, aim: Aim::Improve, is_automatic: false, place, edits, budget: None }
-    }
-
-    fn aim(self, aim: Aim) -> Self {
-        Self { aim, ..self }
-    }
-
-    fn automatic(self) -> Self {
-        Self { is_automatic: true, ..self }
-    }
-
-    /// Makes the change in the user's files, or returns what to say in its place.
-    pub(crate) fn apply(&self, input: &Input) -> Result<Applied, Texts> {
-        let place = self.place.as_ref().ok_or(texts::NO_CHANGE)?;
-        let source = &input.sources[place.source];
-        let mut values = self.edits.iter().map(|it| &it.value).chain(&self.budget);
-        if values.any(|it| Placeholders::is_any_in(&it.to_json(), &source.text)) {
-            return Err(texts::CANNOT_EDIT);
+    fn new(old: &TestedWorkload, later: &[Arc<Input>]) -> Self {
+        let mut revisions = vec![Revision::new(old, &old.input, Some(old.index))];
+        let mut before = &old.input;
+        let mut index = Some(old.index);
+        for input in later {
+            let pairs = touched::pairs(before, input);
+            let heir = pairs.iter().find(|it| it.old == index).and_then(|it| it.new);
+            // The successor may have been added by an earlier step.
+            let direct = || touched::pairs(&old.input, input).into_iter();
+            index = index.and(heir).or_else(|| direct().find(|it| it.old == Some(old.index))?.new);
+            revisions.push(Revision::new(old, input, index));
+            before = input;
         }
-        let in_text = || self.edit_text(&input.sources, place).ok_or(texts::CANNOT_EDIT);
-        let Some(recipe) = &source.recipe else { return in_text() };
-        let is_own = |it: &Source| it.recipe.as_ref().is_some_and(|it| Arc::ptr_eq(it, recipe));
-        let (own, mut sources): (Vec<_>, Vec<_>) = input.sources.iter().cloned().partition(is_own);
-        let goal = Goal::new(self, input.written(place), &own);
-        let (rewrite, rendered) = if recipe.tool == Tool::Kustomize {
-            overlay::patch(&goal, recipe, &source.name).ok_or(texts::CANNOT_EDIT)?
-        } else if let Some(applied) = chart::set_values(&goal, recipe, input, place) {
-            applied
-        } else if self.aim == Aim::SecondPod {
-            return Err(texts::CHART_RUNS_ONCE);
-        } else {
-            let (mut rewrite, sources) = in_text()?;
-            rewrite.directions.push(texts::edit_template(&source.name));
-            let has_labels = self.budget.is_some() || has_labels(&self.edits);
-            rewrite.directions.extend(has_labels.then(|| texts::OWN_LABELS.into()));
-            return Ok((rewrite, sources));
-        };
-        let first = input.sources.iter().position(is_own).unwrap_or_default();
-        sources.splice(first..first, rendered);
-        Ok((rewrite, sources))
-    }
-
-    fn edit_text(&self, sources: &[Source], place: &Place) -> Option<Applied> {
-        let file = &sources[place.source];
-        let text = self.made_in(&file.text, place)?;
-        let mut sources = sources.to_vec();
-        sources[place.source].text.clone_from(&text);
-        Some((Rewrite { file: file.clone(), edited: text, directions: Vec::new() }, sources))
-    }
-}
-
-fn has_labels(edits: &[Edit]) -> bool {
-    edits.iter().any(|it| has_field(&it.value, &|key, _| key == "matchLabels"))
-}
-
-/// What a chart or an overlay must render for a change.
-struct Goal<'a> {
-    change: &'a Change,
-    object: &'a Value,
-    /// The object with the change.
-    wanted: Value,
-    /// All that is rendered without the change.
-    before: Vec<Value>,
-}
-
-impl<'a> Goal<'a> {
-    fn new(change: &'a Change, object: &'a Value, rendered: &[Source]) -> Self {
-        let mut wanted = object.clone();
-        for edit in &change.edits {
-            // The removal of a field that is not there changes nothing.
-            _ = edit.of_text().apply_to(&mut wanted);
+        let versions = Versions { old: old.input.clone(), new: before.clone() };
+        let pair = Pair { old: Some(old.index), new: index };
+        revision::align(&mut revisions, versions.unused_objects_of(pair), &old.testbed);
+        Self {
+            versions,
+            pair,
+            old: old.clone(),
+            revisions,
+            request_paths: Vec::new(),
+            obstacle: None,
+            control: OnceLock::new(),
+            changed: vec![OnceLock::new(); old.options.seeds as usize],
         }
-        Self { change, object, wanted, before: objects(rendered) }
     }
 
-    /// Returns whether every object is still there, and no other one has got the change too.
-    fn spares_others(&self, after: &[Value]) -> bool {
-        self.before.iter().all(|old| {
-            let new = counterpart(after, old);
-            let is_kept = |it: &Edit| value_at(old, &it.path) == value_at(new, &it.path);
-            let has_name_of_content = matches!(old.at("kind").text(), "Job" | "ConfigMap" | "Pod");
-            has_name_of_content
-                || !new.is_null()
-                    && (id(old) == id(self.object) || self.change.edits.iter().all(is_kept))
+    fn last(&self) -> &Revision {
+        &self.revisions[self.revisions.len() - 1]
+    }
+
+    fn pod_count(&self) -> i64 {
+        let workers = &self.old.testbed.workers;
+        let count = |it: &Revision| group::pod_total(&it.input, it.objects.iter(), workers);
+        self.revisions.iter().map(count).max().unwrap_or(0)
+    }
+
+    /// Finds out what each version needs and how requests reach the old one, and notes it.
+    pub(crate) fn explore(&mut self, name: &str, notes: &mut Notes) {
+        self.revisions.iter_mut().for_each(Revision::explore);
+        revision::align(&mut self.revisions, Vec::new(), &self.old.testbed);
+        live_fields::keep(&mut self.revisions, notes);
+        if let Some(explored) = &self.revisions[0].tested {
+            self.old = explored.clone();
+        }
+        let all_tested = || self.revisions.iter().filter_map(|it| it.tested.as_ref());
+        all_tested().for_each(|it| it.input.note_assumptions(notes));
+        if all_tested().any(|it| it.workload().stands_for.is_some()) {
+            self.obstacle = Some(report::supply::ARGO_RELEASES);
+            return notes.leave_out(texts::of_argo(name));
+        }
+        if all_tested().any(TestedWorkload::untested) {
+            self.obstacle = Some(report::at_rest::NOT_STARTED);
+            return notes.not_tested(texts::not_started(name));
+        }
+        let assumptions = Assumptions::new(&self.old.options, MILD_SEED);
+        match self.deploy(MILD_SEED, &assumptions) {
+            Ok(_) if !self.old.can_work() => notes.leave_out(texts::old_is_down(name)),
+            Ok(idle) => {
+                self.request_paths = self.find_request_paths(&idle, &assumptions, name, notes)
+            }
+            Err(output) => {
+                self.obstacle = Some(texts::OLD_NOT_STARTED);
+                notes.not_tested(texts::old_fails(name, &last_line(&output)));
+            }
+        }
+    }
+
+    /// Returns the outcome of a run; `None` if its disruption does not apply.
+    pub(crate) fn simulate(&self, disruption: Disruption, seed: u32) -> Option<Outcome> {
+        let changed = self.changed.get(seed as usize - 1)?.get_or_init(|| self.change(seed));
+        Some(self.go_on(changed.as_ref()?, disruption)?.0)
+    }
+
+    /// Simulates a run from its start, and returns its cluster too.
+    pub(crate) fn replay(&self, disruption: Disruption, seed: u32) -> Option<(Outcome, Driver)> {
+        self.go_on(&self.change(seed)?, disruption)
+    }
+
+    pub(crate) fn drop_clusters(&mut self) {
+        self.changed = Vec::new();
+    }
+
+    /// Returns why a row has no runs.
+    pub(crate) fn exemption(&self, disruption: Disruption) -> Texts {
+        self.obstacle.unwrap_or(match disruption {
+            Disruption::Restart if self.pair.new.is_none() => texts::NO_PODS_LEFT,
+            Disruption::Restart => texts::CHANGE_INCOMPLETE,
+            _ => texts::OLD_NOT_STARTED,
         })
     }
 
-    /// Returns the spec of the only new budget, if that selects the object's pods.
-    fn new_budget<'b>(&self, after: &'b [Value]) -> Option<&'b Value> {
-        let budgets = after.iter().filter(|it| it.at("kind").text() == "PodDisruptionBudget");
-        let mut new = budgets.filter(|it| counterpart(&self.before, it).is_null());
-        let spec = new.next().filter(|_| new.next().is_none())?.at("spec");
-        let labels = self.object.at_path(&["spec", "template", "metadata", "labels"]);
-        let selected = spec.at("selector").at("matchLabels");
-        (selected.is_null() || covers(labels, selected)).then_some(spec)
+    /// Returns how much a cause matters, given the mark of its worst run.
+    pub(crate) fn severity(&self, cause: Cause, mark: Mark) -> Severity {
+        match cause {
+            Cause::DataLost if self.pair.new.is_none() => Severity::Warning,
+            Cause::ApplyRefused
+            | Cause::DataLost
+            | Cause::BreaksLater
+            | Cause::RolloutStuck
+            | Cause::JobStuck => Severity::Error,
+            Cause::PodsLost => Severity::Warning,
+            _ if !self.old.serves_users() => Severity::Info,
+            // Only the test says that anybody uses the address.
+            Cause::AddressRemoved if !request_paths::has_known_users(&self.old) => {
+                Severity::Warning
+            }
+            _ if mark == Mark::Down => Severity::Error,
+            _ => Severity::Warning,
+        }
     }
-}
 
-fn objects(sources: &[Source]) -> Vec<Value> {
-    sources.iter().flat_map(|it| read(&it.text).0).map(|it| it.value).collect()
-}
-
-/// Returns the first document of a text; null if it has none.
-fn parse(text: &str) -> Value {
-    read(text).0.into_iter().next().map(|it| it.value).unwrap_or_default()
-}
-
-fn id(object: &Value) -> [&str; 3] {
-    let meta = object.at("metadata");
-    [object.at("kind"), meta.at("namespace"), meta.at("name")].map(Value::text)
-}
-
-/// Returns the same object in another rendering; null if that lacks it.
-fn counterpart<'a>(objects: &'a [Value], object: &Value) -> &'a Value {
-    objects.iter().find(|it| id(it) == id(object)).unwrap_or(Value::null())
+    /// Returns the file and the line of the workload, and whether that is rendered output.
+    pub(crate) fn place(&self) -> Option<(String, u32, bool)> {
+        let tested = self.last().tested.as_ref().unwrap_or(&self.old);
+        Some(tested.input.written_at(tested.workload().place.as_ref()?, "metadata.name"))
+    }
 }

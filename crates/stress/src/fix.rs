@@ -6,14 +6,14 @@
 
 mod unit;
 
-use crate::change::apply_together;
+use crate::proposal::apply_together;
 use crate::{StressTest, Suite};
 use orrery_api::Value;
 use orrery_i18n::stress::fix as texts;
 use orrery_i18n::{Lang, Texts};
 use orrery_load::words::{Error, say};
 use orrery_view::stress::{Report, Source};
-use unit::{Candidate, TestedUnit};
+use unit::{AutomaticFix, TestedUnit};
 
 /// The most rounds of one unit.
 const ROUNDS_MAX: usize = 10;
@@ -24,8 +24,8 @@ pub type FileId = Result<usize, Texts>;
 /// Returns the name of a file outside the test that has a budget for a workload of a source.
 type FindBudget<'a> = &'a mut dyn FnMut(&Source, &Value) -> Option<String>;
 
-/// Plays a test to its end.
-type Play<'a> = &'a dyn Fn(&mut StressTest);
+/// Simulates a test to its end.
+type Simulate<'a> = &'a dyn Fn(&mut StressTest);
 
 /// What was done about a finding, or why nothing was.
 pub struct Note {
@@ -60,16 +60,16 @@ pub fn run(
     lang: Lang,
     identify: &mut dyn FnMut(&Source) -> FileId,
     find_budget: FindBudget<'_>,
-    play: Play<'_>,
+    simulate: Simulate<'_>,
 ) -> Result<Fixes, Error> {
     let mut units = Vec::new();
     let report = suite.run(lang, &mut |test| {
-        play(test);
-        let sources = test.trials.iter().take(1).flat_map(|it| &it.subject.input.sources);
+        simulate(test);
+        let sources = test.tables.iter().take(1).flat_map(|it| &it.tested.input.sources);
         let file =
             |it: &Source| if it.is_rendered { Err(texts::IS_RENDERED) } else { identify(it) };
         let files = sources.map(file).collect();
-        units.push(TestedUnit::new(test, files, play));
+        units.push(TestedUnit::new(test, files, simulate));
     })?;
     let mut fixes = Fixes { report, edited: Vec::new(), applied: Vec::new(), left: Vec::new() };
     let mut reason = texts::NO_ROUND_LEFT;
@@ -77,10 +77,10 @@ pub fn run(
         let count = fixes.applied.len();
         for at in 0..units.len() {
             units[at].drop_second_budgets(find_budget);
-            if let Some(round) = Round::largest(&units, at, play) {
+            if let Some(round) = Round::largest(&units, at, simulate) {
                 let applied = round.applied.iter().map(|it| &units[at].candidates[*it]);
                 fixes.applied.extend(applied.map(|it| note_of(it, &units[at], lang)));
-                round.keep(&mut units, &mut fixes.edited, play);
+                round.keep(&mut units, &mut fixes.edited, simulate);
             }
         }
         if fixes.applied.len() == count {
@@ -95,8 +95,8 @@ pub fn run(
     Ok(fixes)
 }
 
-fn note_of(candidate: &Candidate, unit: &TestedUnit, lang: Lang) -> Note {
-    let text = &candidate.change.text;
+fn note_of(candidate: &AutomaticFix, unit: &TestedUnit, lang: Lang) -> Note {
+    let text = &candidate.proposal.text;
     Note {
         file: unit.sources[candidate.source].name.clone(),
         finding: unit.findings[candidate.finding].name.clone(),
@@ -115,15 +115,15 @@ struct Round {
 
 impl Round {
     /// Tries all candidates of a unit. If they fail, adds them one at a time.
-    fn largest(units: &[TestedUnit], at: usize, play: Play<'_>) -> Option<Self> {
+    fn largest(units: &[TestedUnit], at: usize, simulate: Simulate<'_>) -> Option<Self> {
         let all: Vec<usize> = (0..units[at].candidates.len()).collect();
-        let mut best = Self::attempt(units, at, &all, play);
+        let mut best = Self::attempt(units, at, &all, simulate);
         if best.is_none() {
             for next in &all {
                 let mut chosen = best.as_ref().map(|it| it.applied.clone()).unwrap_or_default();
                 chosen.push(*next);
                 if chosen != all {
-                    best = Self::attempt(units, at, &chosen, play).or(best);
+                    best = Self::attempt(units, at, &chosen, simulate).or(best);
                 }
             }
         }
@@ -131,11 +131,16 @@ impl Round {
     }
 
     /// Runs some candidates. They pass if each still helps, and no workload gets worse.
-    fn attempt(units: &[TestedUnit], at: usize, chosen: &[usize], play: Play<'_>) -> Option<Self> {
+    fn attempt(
+        units: &[TestedUnit],
+        at: usize,
+        chosen: &[usize],
+        simulate: Simulate<'_>,
+    ) -> Option<Self> {
         let own = &units[at];
-        let changes: Vec<_> = chosen.iter().map(|it| &own.candidates[*it].change).collect();
+        let proposal: Vec<_> = chosen.iter().map(|it| &own.candidates[*it].proposal).collect();
         let mut sources = own.sources.clone();
-        let applied = apply_together(&mut sources, &changes);
+        let applied = apply_together(&mut sources, &proposal);
         let applied: Vec<usize> = applied.into_iter().map(|it| chosen[it]).collect();
         let mut edited = Vec::new();
         for (index, source) in sources.into_iter().enumerate() {
@@ -145,7 +150,7 @@ impl Round {
         }
         let mut tests = Vec::new();
         for (index, unit) in units.iter().enumerate().filter(|(_, it)| it.has_any(&edited)) {
-            let test = unit.retest(&edited, play)?;
+            let test = unit.retest(&edited, simulate)?;
             if index == at && !applied.iter().all(|it| own.is_helped(*it, &test)) {
                 return None;
             }
@@ -154,11 +159,11 @@ impl Round {
         (!edited.is_empty()).then_some(Self { applied, edited, tests })
     }
 
-    fn keep(self, units: &mut [TestedUnit], edited: &mut Vec<Edited>, play: Play<'_>) {
+    fn keep(self, units: &mut [TestedUnit], edited: &mut Vec<Edited>, simulate: Simulate<'_>) {
         edited.retain(|old| self.edited.iter().all(|it| it.file != old.file));
         edited.extend(self.edited);
         for (at, mut test) in self.tests {
-            units[at] = TestedUnit::new(&mut test, units[at].files.clone(), play);
+            units[at] = TestedUnit::new(&mut test, units[at].files.clone(), simulate);
         }
     }
 }

@@ -1,10 +1,10 @@
 //! The stress test: runs manifests through disruptions under traffic, over many seeds.
 //!
-//! The `input` is read and passes `admission`. Each workload becomes a `subject`, which starts with
-//! its `group` on the `testbed`, once for each seed's `draw`. Its `trial` has a `run` for each
+//! The `input` is read and passes `admission`. Each workload becomes a `tested` workload, which starts with
+//! its `group` on the `testbed`, once for each seed's `draw`. Its `table` has a `run` for each
 //! disruption and seed, whose `observer` gives each failure a `cause`. For each cause, a `search`
 //! tests the candidates of `change`. `report` words the results, and `output` formats them. A
-//! `suite` has one test for each unit of a repository. A `transition` has the runs from one version
+//! `suite` has one test for each unit of a repository. A `change` has the runs from one version
 //! of a workload to the next, and the `baseline` tells which findings the old version has too.
 //!
 //! Invariant: a finding comes from a rule or from a run that failed, and that run's script fails in
@@ -21,11 +21,11 @@ macro_rules! filled {
 
 mod accept;
 mod admission;
+mod assumptions;
 mod baseline;
 mod cause;
 mod census;
 mod change;
-mod draw;
 pub mod fix;
 mod group;
 mod limits;
@@ -34,17 +34,17 @@ mod names;
 mod observer;
 pub mod patch;
 pub mod pool;
+mod proposal;
 mod protocol;
 mod release;
 mod report;
 mod run;
 mod score;
 mod search;
-mod subject;
 mod suite;
+mod table;
 mod testbed;
-mod transition;
-mod trial;
+mod tested;
 mod verdict;
 mod workers;
 
@@ -59,9 +59,9 @@ use orrery_load::WORKLOADS_MAX;
 use orrery_load::input::{Input, Item, Notes};
 use orrery_sim::SharedSort;
 use search::Search;
-use subject::Subject;
+use table::RunTable;
 use testbed::Testbed;
-use trial::Trial;
+use tested::TestedWorkload;
 
 pub use accept::with_acceptance;
 pub use cause::Cause;
@@ -76,25 +76,25 @@ pub use orrery_view::stress::{
 pub use report::assumptions;
 pub use search::weight;
 pub use suite::Suite;
-pub use trial::Executor;
+pub use table::Executor;
 
 /// A stress test in progress. Its results do not depend on how its runs are scheduled.
 pub struct StressTest {
     options: Arc<Options>,
-    /// The name of each trial's workload.
+    /// The name of each table's workload.
     names: Vec<Name>,
-    trials: Vec<Trial>,
-    /// The number of trials whose subjects have been explored.
+    tables: Vec<RunTable>,
+    /// The number of tables whose workloads have been explored.
     explored: usize,
     /// The old version, if a change is tested.
     baseline: Option<Baseline>,
-    /// One for each finding that is not accepted, once every trial has ended.
+    /// One for each finding that is not accepted, once every table has ended.
     searches: Option<Vec<Search>>,
     notes: Notes,
 }
 
 impl StressTest {
-    /// Reads the manifests and offers them to an API server. No run is played yet.
+    /// Reads the manifests and offers them to an API server. No run is simulated yet.
     ///
     /// # Errors
     ///
@@ -129,7 +129,7 @@ impl StressTest {
             recipe.warnings.iter().for_each(|it| notes.leave_out(texts::helm_warns(it)));
         }
         let testbed = Arc::new(Testbed::new(&input, &options, &mut notes)?);
-        let mut trials = Vec::new();
+        let mut tables = Vec::new();
         let mut names = Vec::new();
         let mut refusal = Error::new(texts::NO_WORKLOAD);
         for name in chosen {
@@ -138,49 +138,50 @@ impl StressTest {
                 notes.not_tested(reason.clone());
             }
             let Some(index) = name.find(&input) else { continue };
-            let subject = Subject::new(input.clone(), options.clone(), testbed.clone(), index);
-            if subject.pod_count() > PODS_MAX {
-                let reason = texts::too_many_pods(&name.shown, subject.pod_count(), PODS_MAX);
+            let tested =
+                TestedWorkload::new(input.clone(), options.clone(), testbed.clone(), index);
+            if tested.pod_count() > PODS_MAX {
+                let reason = texts::too_many_pods(&name.shown, tested.pod_count(), PODS_MAX);
                 refusal = Error::new(reason.clone());
                 notes.not_tested(reason);
                 continue;
             }
-            trials.push(Trial::new(subject));
+            tables.push(RunTable::new(tested));
             names.push(name.clone());
         }
-        if trials.is_empty() {
+        if tables.is_empty() {
             return Err(refusal);
         }
         admission::check(&input, &testbed.boot(1), &mut notes)?;
         let is_tested =
-            |workload: &Item| trials.iter().any(|it| it.subject.workload().id() == workload.id());
+            |workload: &Item| tables.iter().any(|it| it.tested.workload().id() == workload.id());
         for finding in input.findings.iter().filter(|it| !input.reporter(it).is_some_and(is_tested))
         {
             notes.leave_out_words(finding.evidence.clone());
         }
-        Ok(Self { options, names, trials, explored: 0, baseline: None, searches: None, notes })
+        Ok(Self { options, names, tables, explored: 0, baseline: None, searches: None, notes })
     }
 
-    /// Plays every run that is left, on this thread.
+    /// Simulates every run that is left, on this thread.
     pub fn finish(&mut self) {
         while !self.advance(usize::MAX, &|count, job| (0..count).for_each(job)).is_finished {}
     }
 
     /// Does the next piece of work, which has at most `runs_max` runs.
     pub fn advance(&mut self, runs_max: usize, execute: Executor<'_>) -> Progress {
-        if let Some(at) = self.trials.iter().position(|it| !it.is_finished()) {
+        if let Some(at) = self.tables.iter().position(|it| !it.is_finished()) {
             match at == self.explored {
                 true => self.explore(at),
-                false => self.trials[at].advance(runs_max.max(1), execute),
+                false => self.tables[at].advance(runs_max.max(1), execute),
             }
         } else if let Some(baseline) = self.baseline.as_mut().filter(|it| !it.is_finished()) {
-            baseline.advance(&self.trials, &mut self.notes, runs_max.max(1), execute);
+            baseline.advance(&self.tables, &mut self.notes, runs_max.max(1), execute);
         } else if let Some(search) = self.searches.iter_mut().flatten().find(|it| !it.is_finished())
         {
-            search.advance(&self.trials[search.workload], runs_max.max(1), execute);
+            search.advance(&self.tables[search.workload], runs_max.max(1), execute);
         }
         if self.searches.is_none()
-            && self.trials.iter().all(Trial::is_finished)
+            && self.tables.iter().all(RunTable::is_finished)
             && self.baseline.iter().all(Baseline::is_finished)
         {
             self.note_diversions();
@@ -191,8 +192,8 @@ impl StressTest {
 
     /// Notes the seeds whose requests could not take the users' way.
     fn note_diversions(&mut self) {
-        for (trial, name) in self.trials.iter().zip(&self.names) {
-            for (_, seed, _) in trial.outcomes().filter(|(.., it)| it.is_diverted) {
+        for (table, name) in self.tables.iter().zip(&self.names) {
+            for (_, seed, _) in table.outcomes().filter(|(.., it)| it.is_diverted) {
                 self.notes.leave_out(texts::entry::diverted(&name.shown, seed));
             }
         }
@@ -202,16 +203,16 @@ impl StressTest {
     fn plan_searches(&self) -> Vec<Search> {
         let mut open = self.findings();
         open.retain(|(at, cause)| self.options.proposes && !self.is_accepted(*at, *cause));
-        open.shared_sort_by_key(|(at, cause)| Reverse(self.trials[*at].severity(*cause)));
-        open.into_iter().map(|(at, cause)| Search::of(at, &self.trials[at], cause)).collect()
+        open.shared_sort_by_key(|(at, cause)| Reverse(self.tables[*at].severity(*cause)));
+        open.into_iter().map(|(at, cause)| Search::of(at, &self.tables[at], cause)).collect()
     }
 
     /// Returns how far the test has come.
     pub fn progress(&self) -> Progress {
         let searches = || self.searches.iter().flatten();
-        let trials = self.trials.iter().chain(self.baseline.iter().flat_map(Baseline::trials));
-        let of_search = |it: &Search| it.progress(self.trials[it.workload].progress().1);
-        let parts = trials.map(Trial::progress).chain(searches().map(of_search));
+        let tables = self.tables.iter().chain(self.baseline.iter().flat_map(Baseline::tables));
+        let of_search = |it: &Search| it.progress(self.tables[it.workload].progress().1);
+        let parts = tables.map(RunTable::progress).chain(searches().map(of_search));
         let (done, total) =
             parts.fold((0, 0), |sum, part| (sum.0 + part.0 as u32, sum.1 + part.1 as u32));
         let has_rows = self.searches.is_some();
@@ -221,7 +222,7 @@ impl StressTest {
 
     /// Returns a number that grows whenever the report gets a row, a note or a proposal.
     pub fn milestones(&self) -> usize {
-        let rows = self.trials.iter().map(|it| it.done / self.options.seeds as usize);
+        let rows = self.tables.iter().map(|it| it.done / self.options.seeds as usize);
         self.explored
             + self.baseline.as_ref().map_or(0, Baseline::settled)
             + rows.sum::<usize>()
@@ -235,36 +236,36 @@ impl StressTest {
 
     /// Returns the script of a run, which opens at its first failure; `None` for no such run.
     pub fn script(&self, run: RunId) -> Option<String> {
-        let own = (0..self.trials.len()).filter(|at| self.workload_of(*at) == run.workload);
-        let trial = own.map(|at| &self.trials[at]).find(|it| it.has(run.disruption))?;
-        trial.row(run.disruption)?.ok()?.get((run.seed as usize).checked_sub(1)?)?;
-        let (outcome, driver) = trial.replay(run.disruption, run.seed)?;
+        let own = (0..self.tables.len()).filter(|at| self.workload_of(*at) == run.workload);
+        let table = own.map(|at| &self.tables[at]).find(|it| it.has(run.disruption))?;
+        table.row(run.disruption)?.ok()?.get((run.seed as usize).checked_sub(1)?)?;
+        let (outcome, driver) = table.replay(run.disruption, run.seed)?;
         Some(driver.script(outcome.opening.0, outcome.opening.1))
     }
 
     /// Finds out what a workload needs, and notes it.
     fn explore(&mut self, at: usize) {
-        let Trial { subject, transition, .. } = &mut self.trials[at];
+        let RunTable { tested, change, .. } = &mut self.tables[at];
         let name = &self.names[at].shown;
-        if let Some(transition) = transition {
-            transition.explore(name, &mut self.notes);
+        if let Some(change) = change {
+            change.explore(name, &mut self.notes);
         } else {
-            let start = subject.explore();
-            subject.write_notes(&start, name, &mut self.notes);
+            let start = tested.explore();
+            tested.write_notes(&start, name, &mut self.notes);
         }
         self.explored += 1;
     }
 
-    /// Returns the trial and the cause of each finding so far.
+    /// Returns the table and the cause of each finding so far.
     fn findings(&self) -> Vec<(usize, Cause)> {
         self.all_findings().into_iter().filter(|(at, cause)| self.counts(*at, *cause)).collect()
     }
 
     /// Returns the findings, with those that the old version has too.
     fn all_findings(&self) -> Vec<(usize, Cause)> {
-        let trials = self.trials.iter().enumerate();
-        trials
-            .flat_map(|(at, trial)| trial.causes().into_iter().map(move |cause| (at, cause)))
+        let tables = self.tables.iter().enumerate();
+        tables
+            .flat_map(|(at, table)| table.causes().into_iter().map(move |cause| (at, cause)))
             .filter(|(at, cause)| *cause != Cause::OtherWorkload || !self.is_explained(*at))
             .collect()
     }
@@ -272,11 +273,11 @@ impl StressTest {
     /// Returns whether, in each row in which another workload fails this one, a workload that runs
     /// with it has a finding of its own that counts and is no less severe.
     fn is_explained(&self, workload: usize) -> bool {
-        let trial = &self.trials[workload];
-        let severity = trial.severity(Cause::OtherWorkload);
+        let table = &self.tables[workload];
+        let severity = table.severity(Cause::OtherWorkload);
         let mut rows = Vec::new();
-        for (at, other) in self.trials.iter().enumerate().filter(|(at, _)| *at != workload) {
-            if !trial.subject.members().any(|it| it.id() == other.subject.workload().id()) {
+        for (at, other) in self.tables.iter().enumerate().filter(|(at, _)| *at != workload) {
+            if !table.tested.members().any(|it| it.id() == other.tested.workload().id()) {
                 continue;
             }
             for cause in other.causes().into_iter().filter(|it| *it != Cause::OtherWorkload) {
@@ -286,7 +287,7 @@ impl StressTest {
                 }
             }
         }
-        trial.outcomes().all(|(disruption, _, outcome)| {
+        table.outcomes().all(|(disruption, _, outcome)| {
             outcome.incident(Cause::OtherWorkload).is_none() || rows.contains(&disruption)
         })
     }

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::accept;
-use super::transition::{Pair, Versions};
+use super::change::{Pair, Versions};
 use orrery_i18n::{Message, stress as texts};
 use orrery_load::input::{Input, Item};
 use orrery_load::words::Error;

@@ -9,11 +9,11 @@ mod outcome;
 use std::net::Ipv4Addr;
 use std::time::Duration;
 
+use super::assumptions::Times;
 use super::cause::Cause;
 use super::census::{self, Census};
-use super::draw::Times;
 use super::release;
-use super::subject::Subject;
+use super::tested::TestedWorkload;
 use super::verdict::{self, Ending, Facts, Request, Target};
 use orrery_api::labels::Selector;
 use orrery_api::types::Pod;
@@ -39,7 +39,7 @@ struct Outage {
 }
 
 pub(crate) struct Observer<'a> {
-    subject: &'a Subject,
+    tested: &'a TestedWorkload,
     pub facts: Facts,
     times: Times,
     selector: Option<Selector>,
@@ -74,16 +74,16 @@ pub(crate) struct Observer<'a> {
 
 impl<'a> Observer<'a> {
     pub(crate) fn new(
-        subject: &'a Subject,
+        tested: &'a TestedWorkload,
         driver: &Driver,
         disruption: Disruption,
         times: Times,
     ) -> Self {
-        let selector = subject.service().map(|it| it.selector());
-        let census = Census::take(driver, &subject.input, subject.workload(), selector.as_ref());
+        let selector = tested.service().map(|it| it.selector());
+        let census = Census::take(driver, &tested.input, tested.workload(), selector.as_ref());
         Self {
-            subject,
-            facts: facts::at_start(subject, driver, disruption, &census),
+            tested,
+            facts: facts::at_start(tested, driver, disruption, &census),
             fewest: (census.working, driver.cluster.moment()),
             times,
             selector,
@@ -125,7 +125,7 @@ impl<'a> Observer<'a> {
             if history.failed > self.read {
                 has_changed |= self.refresh(driver);
                 for number in self.read + 1..=history.failed {
-                    let own = history.failure(number).and_then(|it| self.subject.behind_entry(it));
+                    let own = history.failure(number).and_then(|it| self.tested.behind_entry(it));
                     if let Some(failure) = own.filter(|it| !self.is_of_callee(it)) {
                         self.add_failure(driver, &failure, number);
                     }
@@ -153,9 +153,9 @@ impl<'a> Observer<'a> {
     }
 
     fn take_census(&mut self, driver: &Driver) {
-        let (subject, now) = (self.subject, driver.cluster.now());
+        let (tested, now) = (self.tested, driver.cluster.now());
         self.census =
-            Census::take(driver, &subject.input, subject.workload(), self.selector.as_ref());
+            Census::take(driver, &tested.input, tested.workload(), self.selector.as_ref());
         self.facts.has_restarts = self.has_restarts();
         self.facts.has_passed_broken |= self.census.ready.iter().any(census::is_broken);
         let is_seen_down = |victim: &Object| {
@@ -220,8 +220,8 @@ impl<'a> Observer<'a> {
     /// Returns whether a request failed at another Service, whose workload has runs of its own.
     fn is_of_callee(&self, failure: &Failure) -> bool {
         let called = failed_call(failure).and_then(|it| it.service.as_ref());
-        called.is_some_and(|key| self.subject.service().is_none_or(|it| it.key() != *key))
-            || self.subject.fails_at_upstream(failure)
+        called.is_some_and(|key| self.tested.service().is_none_or(|it| it.key() != *key))
+            || self.tested.fails_at_upstream(failure)
     }
 
     /// Collects the facts of a failed request.
@@ -238,11 +238,11 @@ impl<'a> Observer<'a> {
         let backend = failure.backend.as_ref();
         let ip = caller.map_or(backend.map(|it| it.ip), address);
         let name = caller.map(Object::name).or(backend.and_then(|it| it.name.as_deref()));
-        let namespace = self.subject.workload().namespace();
+        let namespace = self.tested.workload().namespace();
         let server = name.and_then(|it| pod(driver, &Key::new(namespace, it)));
         let was_deleted = server.is_none_or(|it| it.meta().is_deleting());
         let stopped = ip.and_then(|it| self.stopping.get(&it).copied());
-        let is_bad_gateway = self.subject.fails_at_local_upstream(failure);
+        let is_bad_gateway = self.tested.fails_at_local_upstream(failure);
         let is_within_pod = caller.is_some() || is_bad_gateway;
         let cause = if is_bad_gateway { RequestCause::PortClosed } else { failure.cause };
         let is_deleted = match cause {
@@ -373,11 +373,11 @@ impl<'a> Observer<'a> {
                 outcome.explain(*cause, both(texts::ready_pods_fell(self.before.working, 0)));
             }
         }
-        if let Some(item) = release::recreated(self.subject) {
-            outcome.explain(Cause::RecreatedByTool, release::evidence(self.subject, item));
+        if let Some(item) = release::recreated(self.tested) {
+            outcome.explain(Cause::RecreatedByTool, release::evidence(self.tested, item));
         }
         if outcome.incident(Cause::StopsEarly).is_some()
-            && facts::has_failed_hook(self.subject, driver, &self.before, self.times)
+            && facts::has_failed_hook(self.tested, driver, &self.before, self.times)
         {
             outcome.merge(Cause::PreStopFails, |minor| minor == Cause::StopsEarly);
         }

@@ -3,7 +3,7 @@
 //! The runs cannot tell: an unknown image answers their requests on every port, so they may confirm
 //! an HTTP probe with which the real pod is never ready.
 
-use super::subject::Subject;
+use super::tested::TestedWorkload;
 use orrery_api::Value;
 use orrery_images::Protocol as PortProtocol;
 
@@ -41,7 +41,7 @@ impl Protocol {
     }
 }
 
-impl Subject {
+impl TestedWorkload {
     /// Returns the container's declaration of the port that gets the requests; null if it has none.
     fn container_port(&self) -> &Value {
         let is_target = |port: &&Value| {

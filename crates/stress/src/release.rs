@@ -5,9 +5,9 @@
 
 use std::time::Duration;
 
+use super::assumptions::Assumptions;
 use super::census::{BROKEN, RELEASE};
-use super::draw::Draw;
-use super::subject::Subject;
+use super::tested::TestedWorkload;
 use super::verdict::Pace;
 use orrery_api::{Codec, IntOrString, Resource, Value};
 use orrery_cluster::Command;
@@ -78,9 +78,9 @@ fn method(input: &Input, item: &Item) -> Method {
 }
 
 /// Returns the workload or its Service, if a release deletes it and creates it again.
-pub(crate) fn recreated(subject: &Subject) -> Option<&Item> {
-    let mut items = [subject.workload()].into_iter().chain(subject.service());
-    items.find(|it| is_recreated(&subject.input, it))
+pub(crate) fn recreated(tested: &TestedWorkload) -> Option<&Item> {
+    let mut items = [tested.workload()].into_iter().chain(tested.service());
+    items.find(|it| is_recreated(&tested.input, it))
 }
 
 pub(crate) fn is_recreated(input: &Input, item: &Item) -> bool {
@@ -88,34 +88,34 @@ pub(crate) fn is_recreated(input: &Input, item: &Item) -> bool {
 }
 
 /// Returns the hooks that the pods may need, and that are gone after a release.
-pub(crate) fn deleted(subject: &Subject) -> impl Iterator<Item = &Item> {
+pub(crate) fn deleted(tested: &TestedWorkload) -> impl Iterator<Item = &Item> {
     let is_config = |it: &&Item| matches!(it.kind(), "ConfigMap" | "Secret" | "ServiceAccount");
-    subject
+    tested
         .members()
         .filter(is_config)
-        .filter(|it| matches!(method(&subject.input, it), Method::Delete(_)))
+        .filter(|it| matches!(method(&tested.input, it), Method::Delete(_)))
 }
 
 /// Names the annotation for which a release deletes an object.
-pub(crate) fn evidence(subject: &Subject, item: &Item) -> Words {
-    let (Method::Recreate(key) | Method::Delete(key)) = method(&subject.input, item) else {
+pub(crate) fn evidence(tested: &TestedWorkload, item: &Item) -> Words {
+    let (Method::Recreate(key) | Method::Delete(key)) = method(&tested.input, item) else {
         return Words::default();
     };
     both(texts::has_annotation(&item.label(), &format!("{key}: {}", annotation(item, key))))
 }
 
 /// Returns whether a release sets fewer replicas than the workload's autoscaler keeps.
-pub(crate) fn resets_replicas(subject: &Subject) -> bool {
-    let workload = subject.workload();
-    let default = (method(&subject.input, workload) == Method::Replace).then_some(1);
+pub(crate) fn resets_replicas(tested: &TestedWorkload) -> bool {
+    let workload = tested.workload();
+    let default = (method(&tested.input, workload) == Method::Replace).then_some(1);
     let written = workload.spec().at("replicas").as_int().or(default);
-    written.is_some_and(|it| it < subject.input.replicas(workload)) && !keeps_replicas(subject)
+    written.is_some_and(|it| it < tested.input.replicas(workload)) && !keeps_replicas(tested)
 }
 
 /// Returns the pace of a Deployment's rolling update, if every probe passes at once.
-pub(crate) fn pace(subject: &Subject) -> Option<Pace> {
-    let workload = Some(subject.workload()).filter(|it| it.resource == Resource::DEPLOYMENTS)?;
-    let pods = i32::try_from(subject.input.replicas(workload)).ok()?;
+pub(crate) fn pace(tested: &TestedWorkload) -> Option<Pace> {
+    let workload = Some(tested.workload()).filter(|it| it.resource == Resource::DEPLOYMENTS)?;
+    let pods = i32::try_from(tested.input.replicas(workload)).ok()?;
     let default = Value::from("25%");
     let amount = |field: &str, rounds_up: bool| {
         let written = workload.spec().at("strategy").at("rollingUpdate").at(field);
@@ -123,29 +123,29 @@ pub(crate) fn pace(subject: &Subject) -> Option<Pace> {
             .scaled(pods, rounds_up)
     };
     let at_once = amount("maxSurge", true)?.saturating_add(amount("maxUnavailable", false)?).max(1);
-    let delay = subject.server().1.at("readinessProbe").at("initialDelaySeconds").as_int();
+    let delay = tested.server().1.at("readinessProbe").at("initialDelaySeconds").as_int();
     Some(Pace {
         steps: pods.unsigned_abs().div_ceil(at_once.unsigned_abs()),
-        pause: subject.min_ready() + Duration::from_secs(delay.unwrap_or(0).unsigned_abs()),
-        startup: subject.longest_times().startup,
+        pause: tested.min_ready() + Duration::from_secs(delay.unwrap_or(0).unsigned_abs()),
+        startup: tested.longest_times().startup,
     })
 }
 
-fn keeps_replicas(subject: &Subject) -> bool {
-    let workload = subject.workload();
-    subject.input.argo_app(workload).is_some_and(|it| it.keeps_replicas(workload))
+fn keeps_replicas(tested: &TestedWorkload) -> bool {
+    let workload = tested.workload();
+    tested.input.argo_app(workload).is_some_and(|it| it.keeps_replicas(workload))
 }
 
-fn is_behind_service(subject: &Subject, job: &Item) -> bool {
-    subject.service().is_some_and(|it| {
+fn is_behind_service(tested: &TestedWorkload, job: &Item) -> bool {
+    tested.service().is_some_and(|it| {
         it.namespace() == job.namespace() && it.selector().matches(&job.pod_labels())
     })
 }
 
 /// Returns the first Job or CronJob whose pods the workload's Service selects.
-pub(crate) fn job_behind_service(subject: &Subject) -> Option<&Item> {
-    let mut all = subject.input.jobs.iter().map(|it| &subject.input.items[it.item]);
-    all.find(|it| is_behind_service(subject, it))
+pub(crate) fn job_behind_service(tested: &TestedWorkload) -> Option<&Item> {
+    let mut all = tested.input.jobs.iter().map(|it| &tested.input.items[it.item]);
+    all.find(|it| is_behind_service(tested, it))
 }
 
 /// Returns whether a Job is a hook that runs once the workload has been updated.
@@ -154,46 +154,46 @@ pub(crate) fn runs_afterwards(job: &Item) -> bool {
 }
 
 /// Returns the Jobs that concern a workload, those that can do the most harm first.
-fn all_jobs(subject: &Subject) -> Vec<&Job> {
-    let item = |job: &Job| &subject.input.items[job.item];
-    let mut all: Vec<&Job> = subject.input.jobs.iter().collect();
-    all.retain(|it| it.owner == subject.index || is_behind_service(subject, item(it)));
+fn all_jobs(tested: &TestedWorkload) -> Vec<&Job> {
+    let item = |job: &Job| &tested.input.items[job.item];
+    let mut all: Vec<&Job> = tested.input.jobs.iter().collect();
+    all.retain(|it| it.owner == tested.index || is_behind_service(tested, item(it)));
     all.shared_sort_by_key(|it| {
-        (it.endless.is_none(), !is_behind_service(subject, item(it)), item(it).hook().is_none())
+        (it.endless.is_none(), !is_behind_service(tested, item(it)), item(it).hook().is_none())
     });
     all
 }
 
 /// Returns the Jobs that a release runs, in their order: the plain ones, and then the hooks.
-pub(crate) fn jobs(subject: &Subject) -> Vec<&Job> {
-    let mut jobs = all_jobs(subject);
+pub(crate) fn jobs(tested: &TestedWorkload) -> Vec<&Job> {
+    let mut jobs = all_jobs(tested);
     jobs.truncate(JOBS_MAX);
     jobs.shared_sort_by_key(|job| {
-        let item = &subject.input.items[job.item];
+        let item = &tested.input.items[job.item];
         (runs_afterwards(item), item.hook().map(|it| it.weight), item.name())
     });
     jobs
 }
 
 /// Notes how a workload is released, and which Jobs run with it.
-pub(crate) fn write_notes(subject: &Subject, name: &str, notes: &mut Notes) {
-    let app = subject.input.argo_app(subject.workload());
-    if let Some(app) = app.filter(|it| it.replaces() || keeps_replicas(subject)) {
+pub(crate) fn write_notes(tested: &TestedWorkload, name: &str, notes: &mut Notes) {
+    let app = tested.input.argo_app(tested.workload());
+    if let Some(app) = app.filter(|it| it.replaces() || keeps_replicas(tested)) {
         notes.add(texts::release::synced_by(name, app.name));
     }
-    if !subject.options.disruptions.contains(&Disruption::RollingUpdate)
-        || subject.exemption(Disruption::RollingUpdate).is_some()
-        || !subject.can_work()
+    if !tested.options.disruptions.contains(&Disruption::RollingUpdate)
+        || tested.exemption(Disruption::RollingUpdate).is_some()
+        || !tested.can_work()
     {
         return;
     }
-    let item = |job: &Job| &subject.input.items[job.item];
-    for job in jobs(subject).into_iter().filter(|it| it.owner == subject.index).map(item) {
+    let item = |job: &Job| &tested.input.items[job.item];
+    for job in jobs(tested).into_iter().filter(|it| it.owner == tested.index).map(item) {
         notes.withdraw(texts::not_a_workload, job.kind(), job.name());
         notes.name(texts::release::runs_once, job.kind(), job.name());
     }
     let left: Vec<&str> =
-        all_jobs(subject).iter().skip(JOBS_MAX).map(|it| item(it).name()).collect();
+        all_jobs(tested).iter().skip(JOBS_MAX).map(|it| item(it).name()).collect();
     if !left.is_empty() {
         let left = texts::some_of(&left, NAMES_MAX);
         notes.leave_out(texts::release::too_many_jobs(name, JOBS_MAX, &left));
@@ -201,27 +201,32 @@ pub(crate) fn write_notes(subject: &Subject, name: &str, notes: &mut Notes) {
 }
 
 /// Enters the commands of a release, without waiting for them.
-pub(crate) fn begin(subject: &Subject, driver: &mut Driver, draw: &Draw, version: Version) {
+pub(crate) fn begin(
+    tested: &TestedWorkload,
+    driver: &mut Driver,
+    assumptions: &Assumptions,
+    version: Version,
+) {
     let mut steps: Vec<(Method, Value)> = Vec::new();
     if version != Version::Broken {
-        steps.extend(deleted(subject).map(|it| (method(&subject.input, it), it.value.clone())));
+        steps.extend(deleted(tested).map(|it| (method(&tested.input, it), it.value.clone())));
     }
-    for item in subject.members() {
-        if item.id() == subject.workload().id() {
-            let mut value = draw.annotate(&subject.input, item);
-            renew(value.entry_path(&["spec", "template"]), subject.server().0, version);
+    for item in tested.members() {
+        if item.id() == tested.workload().id() {
+            let mut value = assumptions.annotate(&tested.input, item);
+            renew(value.entry_path(&["spec", "template"]), tested.server().0, version);
             let live = driver.cluster.collection(item.resource).and_then(|it| it.get(&item.key()));
-            if let Some(live) = live.filter(|_| keeps_replicas(subject))
+            if let Some(live) = live.filter(|_| keeps_replicas(tested))
                 && let Some(replicas) = live.to_value().at("spec").at("replicas").as_int()
             {
                 *value.entry_path(&["spec", "replicas"]) = replicas.into();
             }
-            steps.push((method(&subject.input, item), value));
-        } else if recreated(subject).is_some_and(|it| it.id() == item.id()) {
-            steps.push((method(&subject.input, item), draw.annotate(&subject.input, item)));
+            steps.push((method(&tested.input, item), value));
+        } else if recreated(tested).is_some_and(|it| it.id() == item.id()) {
+            steps.push((method(&tested.input, item), assumptions.annotate(&tested.input, item)));
         }
     }
-    let flags = subject.input.apply_flags();
+    let flags = tested.input.apply_flags();
     let mut commands = Vec::new();
     for (number, (method, value)) in (1..).zip(steps) {
         let name = format!("stress-release-{number}.yaml");

@@ -5,12 +5,12 @@ mod placement;
 
 use std::time::Duration;
 
+use super::assumptions::Assumptions;
 use super::cause::Cause;
 use super::census::{self, Census, RELEASE};
-use super::draw::Draw;
 use super::observer::{Observer, Outcome};
 use super::release::{self, Version};
-use super::subject::{Start, Subject, last_line};
+use super::tested::{Start, TestedWorkload, last_line};
 use orrery_api::types::Pod;
 use orrery_api::{Object, Resource, Timestamp};
 use orrery_cluster::{Command, Time};
@@ -36,9 +36,9 @@ const HARSH_PERIOD: u32 = 4;
 const FIRST_HARSH_SEED: u32 = 3;
 const MARGIN: Duration = Duration::from_secs(2);
 
-/// Plays a run. Returns its outcome and its cluster; `None` if the disruption finds no target.
-pub(crate) fn play(
-    subject: &Subject,
+/// Simulates a run. Returns its outcome and its cluster; `None` if the disruption finds no target.
+pub(crate) fn simulate(
+    tested: &TestedWorkload,
     start: &Start,
     disruption: Disruption,
     seed: u32,
@@ -47,33 +47,33 @@ pub(crate) fn play(
     if let Some(trouble) = &start.trouble {
         return Some((Outcome::of_trouble(trouble, driver.cluster.moment()), driver));
     }
-    let draw = Draw::new(&subject.options, seed);
+    let assumptions = Assumptions::new(&tested.options, seed);
     let is_harsh = seed % HARSH_PERIOD == FIRST_HARSH_SEED;
     let mut drifted = None;
     if is_harsh
         && matches!(disruption, Disruption::NodeLoss | Disruption::ZoneLoss)
-        && let Some((later, unit)) = placement::drift(subject, start, disruption, &draw)
+        && let Some((later, unit)) = placement::drift(tested, start, disruption, &assumptions)
     {
         driver = later;
         drifted = Some(both(texts::spread_drifted(unit.trim_start_matches("zone/"))));
     }
     let jobs = match disruption {
-        Disruption::RollingUpdate => Jobs::prepare(subject, &mut driver),
+        Disruption::RollingUpdate => Jobs::prepare(tested, &mut driver),
         _ => Jobs::default(),
     };
-    let observer = Observer::new(subject, &driver, disruption, start.times);
+    let observer = Observer::new(tested, &driver, disruption, start.times);
     let now = driver.cluster.now();
     let release_patience =
-        start.times.startup + subject.probe_time() + subject.min_ready() + STALLED_RELEASE_MARGIN;
+        start.times.startup + tested.probe_time() + tested.min_ready() + STALLED_RELEASE_MARGIN;
     let mut run = Run {
         release_patience,
         drains_overlap: is_harsh && !observer.facts.has_budget,
-        subject,
+        tested,
         start,
         disruption,
         driver,
         observer,
-        draw,
+        assumptions,
         jobs,
         is_released: false,
         began: now,
@@ -83,7 +83,7 @@ pub(crate) fn play(
         is_refused: false,
     };
     run.begin(seed as usize)?;
-    let is_recovered = run.play();
+    let is_recovered = run.simulate();
     let stuck = if is_recovered { None } else { run.stuck() };
     let Run { observer, driver, jobs, .. } = run;
     let mut outcome = observer.finish(&driver, is_recovered, stuck);
@@ -95,12 +95,12 @@ pub(crate) fn play(
 }
 
 struct Run<'a> {
-    subject: &'a Subject,
+    tested: &'a TestedWorkload,
     start: &'a Start,
     disruption: Disruption,
     driver: Driver,
     observer: Observer<'a>,
-    draw: Draw,
+    assumptions: Assumptions,
     jobs: Jobs<'a>,
     /// Whether a rolling update has applied the workload.
     is_released: bool,
@@ -126,18 +126,18 @@ impl Run<'_> {
     }
 
     fn begin(&mut self, seed: usize) -> Option<()> {
-        let unit = |pod: &Object| placement::unit_of(self.subject, self.disruption, pod);
+        let unit = |pod: &Object| placement::unit_of(self.tested, self.disruption, pod);
         let ready = &self.census().ready;
         let in_turn = || ready.iter().cycle().skip(seed).take(ready.len());
         let (command, victims): (Command, Vec<Object>) = match self.disruption {
             Disruption::RollingUpdate => return Some(()),
             Disruption::BrokenRelease => {
-                release::begin(self.subject, &mut self.driver, &self.draw, Version::Broken);
+                release::begin(self.tested, &mut self.driver, &self.assumptions, Version::Broken);
                 return Some(());
             }
             Disruption::NodeLoss | Disruption::ZoneLoss => {
                 let host = in_turn().find_map(unit)?;
-                let pods = self.driver.list(Resource::PODS, self.subject.workload().namespace());
+                let pods = self.driver.list(Resource::PODS, self.tested.workload().namespace());
                 let victims =
                     pods.filter(|pod| unit(pod).as_ref() == Some(&host)).cloned().collect();
                 (Command::PowerOff { host }, victims)
@@ -151,8 +151,8 @@ impl Run<'_> {
                 (Command::Finish { prefix: pod.name().to_owned(), code: 1 }, vec![pod.clone()])
             }
             Disruption::Spike => {
-                let rate = self.subject.options.rate * SPIKE_FACTOR;
-                (Command::Type { line: self.subject.traffic(rate, self.start)? }, Vec::new())
+                let rate = self.tested.options.rate * SPIKE_FACTOR;
+                (Command::Type { line: self.tested.traffic(rate, self.start)? }, Vec::new())
             }
             _ => return in_turn().find_map(unit).map(drop),
         };
@@ -161,8 +161,8 @@ impl Run<'_> {
         Some(())
     }
 
-    /// Plays to the end. Returns whether the workload has recovered.
-    fn play(&mut self) -> bool {
+    /// Simulates to the end. Returns whether the workload has recovered.
+    fn simulate(&mut self) -> bool {
         // A request that a late rule sends astray has failed by then.
         let quiet = self.start.times.lag + self.start.times.timeout() + MARGIN;
         let mut recovered: Option<Time> = None;
@@ -170,7 +170,7 @@ impl Run<'_> {
             let is_over = self.go_on();
             if self.observer.advance(&mut self.driver, TICK) {
                 self.progressed = self.driver.cluster.now();
-                if self.subject.is_flooded(&self.driver) {
+                if self.tested.is_flooded(&self.driver) {
                     return false;
                 }
             }
@@ -194,7 +194,7 @@ impl Run<'_> {
             Disruption::Drain => self.drain(),
             Disruption::Spike => {
                 if self.driver.cluster.now() >= self.began + SPIKE_LENGTH {
-                    let line = self.subject.traffic(self.subject.options.rate, self.start);
+                    let line = self.tested.traffic(self.tested.options.rate, self.start);
                     line.into_iter().for_each(|line| self.driver.type_line(line));
                     self.is_over = true;
                 }
@@ -213,11 +213,11 @@ impl Run<'_> {
             return false;
         }
         if is_job_due {
-            self.jobs.go_on(self.subject, &mut self.driver);
+            self.jobs.go_on(self.tested, &mut self.driver);
             self.began = self.driver.cluster.now();
             self.progressed = self.began;
         } else if !self.is_released {
-            release::begin(self.subject, &mut self.driver, &self.draw, Version::Working(2));
+            release::begin(self.tested, &mut self.driver, &self.assumptions, Version::Working(2));
             self.is_released = true;
         }
         self.is_released && self.jobs.is_done()
@@ -258,18 +258,18 @@ impl Run<'_> {
         if self.drains_overlap && 2 * met > first.len() {
             return None;
         }
-        let names = self.subject.testbed.workers.iter().map(|it| it.name.to_string());
+        let names = self.tested.testbed.workers.iter().map(|it| it.name.to_string());
         let left =
             names.filter(|it| !self.drained.contains(it) && count(&self.census().pods, it) > 0);
         left.rev().max_by_key(|it| count(&self.census().ready, it))
     }
 
     fn is_recovered(&self) -> bool {
-        let (census, workload) = (self.census(), self.subject.workload());
+        let (census, workload) = (self.census(), self.tested.workload());
         match self.disruption {
             Disruption::RollingUpdate => {
                 let old = census.pods.iter().filter(|it| it.meta().annotation(RELEASE).is_none());
-                census.is_complete() && old.count() as i64 <= self.subject.partition()
+                census.is_complete() && old.count() as i64 <= self.tested.partition()
             }
             // Nothing rolls it back.
             Disruption::BrokenRelease => false,
@@ -304,13 +304,13 @@ impl Run<'_> {
 
     /// Returns why an update or a drain that has not ended never will; `None` if it is only slow.
     fn stuck(&self) -> Option<(Cause, Words)> {
-        let patience = STALL + self.subject.min_ready();
+        let patience = STALL + self.tested.min_ready();
         let is_stalled = self.driver.cluster.now() >= self.progressed + patience
             && self.census().terminating == 0;
-        let diagnosis = || self.subject.diagnosis(&self.driver);
+        let diagnosis = || self.tested.diagnosis(&self.driver);
         let is_draining = self.is_refused || self.driver.cluster.terminal().busy();
         match self.disruption {
-            _ if !is_stalled && !self.is_refused && !self.subject.is_flooded(&self.driver) => None,
+            _ if !is_stalled && !self.is_refused && !self.tested.is_flooded(&self.driver) => None,
             Disruption::RollingUpdate if self.observer.facts.has_restarts => {
                 Some((Cause::Restarts, diagnosis()))
             }
@@ -319,11 +319,11 @@ impl Run<'_> {
                     Some(Err(output)) => in_each(|_| last_line(&output)),
                     _ => diagnosis(),
                 };
-                let mut deleted = release::deleted(self.subject);
+                let mut deleted = release::deleted(self.tested);
                 Some(
                     match deleted.find(|it| diagnosis[0].contains(&format!("\"{}\"", it.name()))) {
                         Some(hook) => {
-                            (Cause::RecreatedByTool, release::evidence(self.subject, hook))
+                            (Cause::RecreatedByTool, release::evidence(self.tested, hook))
                         }
                         None => (Cause::RolloutStuck, diagnosis),
                     },

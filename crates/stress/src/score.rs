@@ -1,8 +1,8 @@
-//! The results of a trial in brief, to compare it with another of the same runs.
+//! The results of a table in brief, to compare it with another of the same runs.
 
 use super::cause::Cause;
 use super::search::weight;
-use super::trial::Trial;
+use super::table::RunTable;
 
 pub(crate) struct Score {
     /// The weights of all marks.
@@ -14,12 +14,12 @@ pub(crate) struct Score {
 }
 
 impl Score {
-    pub(crate) fn of(trial: &Trial) -> Self {
+    pub(crate) fn of(table: &RunTable) -> Self {
         Self {
-            severity: trial.outcomes().map(|(.., outcome)| weight(outcome.run.mark)).sum(),
-            runs: Cause::ALL.iter().map(|it| trial.runs_with(*it)).collect(),
-            at_rest: trial.subject.faults_at_rest().iter().map(|it| it.cause).collect(),
-            is_untested: trial.subject.untested(),
+            severity: table.outcomes().map(|(.., outcome)| weight(outcome.run.mark)).sum(),
+            runs: Cause::ALL.iter().map(|it| table.runs_with(*it)).collect(),
+            at_rest: table.tested.faults_at_rest().iter().map(|it| it.cause).collect(),
+            is_untested: table.tested.untested(),
         }
     }
 

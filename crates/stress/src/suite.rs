@@ -91,7 +91,7 @@ impl Suite {
         self.names.iter().map(|it| it.shown.as_str()).collect()
     }
 
-    /// Has `play` finish the test of each unit, and joins their reports.
+    /// Has `simulate` finish the test of each unit, and joins their reports.
     ///
     /// # Errors
     ///
@@ -99,7 +99,7 @@ impl Suite {
     pub fn run(
         mut self,
         lang: Lang,
-        play: &mut dyn FnMut(&mut StressTest),
+        simulate: &mut dyn FnMut(&mut StressTest),
     ) -> Result<Report, Error> {
         let mut joined = Joined::new(lang);
         for mut unit in std::mem::take(&mut self.changed) {
@@ -108,9 +108,9 @@ impl Suite {
                 continue;
             }
             if let Some(mut test) = self.start_change(&mut unit) {
-                play(&mut test);
+                simulate(&mut test);
                 self.tally.iter_mut().for_each(|it| it.add(&test));
-                if test.baseline.iter().any(|it| !it.changed.is_empty()) || !test.trials.is_empty()
+                if test.baseline.iter().any(|it| !it.changed.is_empty()) || !test.tables.is_empty()
                 {
                     joined.add(unit.name, &test);
                 }
@@ -127,7 +127,7 @@ impl Suite {
             };
             let start = |input, unit: &Unit| start(input, unit, &options, names.clone());
             if let Some(mut test) = self.load(&mut unit, &start) {
-                play(&mut test);
+                simulate(&mut test);
                 self.usage.add(&test);
                 joined.add(unit.name, &test);
             }

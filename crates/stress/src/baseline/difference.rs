@@ -11,7 +11,7 @@ use crate::cause::Cause;
 use crate::observer::Outcome;
 use crate::run;
 use crate::search::weight;
-use crate::trial::{Executor, Trial};
+use crate::table::{Executor, RunTable};
 use orrery_sim::VecSet;
 use orrery_view::stress::{Disruption, Mark};
 
@@ -47,12 +47,12 @@ impl Difference {
     }
 
     /// Returns each way in which a finding of `own` is worse than in the `other` version.
-    pub(super) fn all(cause: Cause, own: &Trial, other: &Trial) -> Vec<Self> {
+    pub(super) fn all(cause: Cause, own: &RunTable, other: &RunTable) -> Vec<Self> {
         let is_shared = other.causes().contains(&cause);
         let is_graver = !is_shared || own.severity(cause) > other.severity(cause);
         let certain = |is_worse: bool| Vec::from_iter(is_worse.then(|| Self::new(cause, vec![])));
-        if let Some(fault) = own.subject.fault_at_rest(cause) {
-            let before = other.subject.fault_at_rest(cause);
+        if let Some(fault) = own.tested.fault_at_rest(cause) {
+            let before = other.tested.fault_at_rest(cause);
             return certain(is_graver || before.is_none_or(|it| fault.count > it.count));
         }
         let mut failures = worse_runs(cause, own, other);
@@ -63,7 +63,7 @@ impl Difference {
             return vec![Self::new(cause, failures)];
         }
         let better = worse_runs(cause, other, own);
-        let options = &own.subject.options;
+        let options = &own.tested.options;
         let mut all = Vec::new();
         for row in &options.disruptions {
             let mut worse: Vec<_> = failures.extract_if(.., |it| it.disruption == *row).collect();
@@ -83,7 +83,7 @@ impl Difference {
     }
 
     /// Replays at most `runs_max` of the runs on the `other` version.
-    pub(super) fn advance(&mut self, other: &Trial, runs_max: usize, execute: Executor<'_>) {
+    pub(super) fn advance(&mut self, other: &RunTable, runs_max: usize, execute: Executor<'_>) {
         let count = self.replays_left.min(runs_max).min(BATCH);
         let repeated = OnceLock::new();
         execute(count, &|job| {
@@ -95,20 +95,20 @@ impl Difference {
         self.is_chance = repeated.get().is_some();
     }
 
-    fn is_repeated(&self, other: &Trial, number: usize) -> bool {
+    fn is_repeated(&self, other: &RunTable, number: usize) -> bool {
         let failure = &self.failures[number % self.failures.len()];
-        if other.subject.exemption(failure.disruption).is_some() {
+        if other.tested.exemption(failure.disruption).is_some() {
             return false;
         }
-        let subject = other.subject.with_other_pods(number);
-        let mut start = subject.start(failure.seed);
+        let tested = other.tested.with_other_pods(number);
+        let mut start = tested.start(failure.seed);
         start.driver.wait(SHIFT * number as u32);
-        let played = run::play(&subject, &start, failure.disruption, failure.seed);
-        played.is_some_and(|(outcome, _)| is_as_bad(&outcome, &failure.outcome, self.cause))
+        let finished = run::simulate(&tested, &start, failure.disruption, failure.seed);
+        finished.is_some_and(|(outcome, _)| is_as_bad(&outcome, &failure.outcome, self.cause))
     }
 }
 
-fn worse_runs(cause: Cause, own: &Trial, other: &Trial) -> Vec<Failure> {
+fn worse_runs(cause: Cause, own: &RunTable, other: &RunTable) -> Vec<Failure> {
     let mut failures = Vec::new();
     for (disruption, seed, outcome) in own.outcomes().filter(|it| it.2.incident(cause).is_some()) {
         let row = other.row(disruption).and_then(Result::ok).unwrap_or_default();

@@ -1,10 +1,10 @@
-//! What fixing keeps of a unit's test: its results, and the changes that it may apply.
+//! What fixing keeps of a unit's test: its results, and the candidates that it may apply.
 
-use super::{Edited, FileId, FindBudget, Play};
+use super::{Edited, FileId, FindBudget, Simulate};
 use crate::StressTest;
 use crate::cause::Cause;
-use crate::change::Change;
 use crate::names::Name;
+use crate::proposal::Candidate;
 use crate::score::Score;
 use crate::search::Search;
 use orrery_api::Value;
@@ -25,12 +25,12 @@ pub(super) struct OpenFinding {
 }
 
 /// An automatic change that has helped when it ran alone.
-pub(super) struct Candidate {
+pub(super) struct AutomaticFix {
     /// The index of its finding.
     pub finding: usize,
     /// The index of the source that it edits.
     pub source: usize,
-    pub change: Change,
+    pub proposal: Candidate,
     workload: Value,
 }
 
@@ -43,19 +43,19 @@ pub(super) struct TestedUnit {
     /// One for each name.
     scores: Vec<Score>,
     pub findings: Vec<OpenFinding>,
-    pub candidates: Vec<Candidate>,
+    pub candidates: Vec<AutomaticFix>,
 }
 
 impl TestedUnit {
     /// Searches for the automatic changes of a test that has ended.
-    pub(super) fn new(test: &mut StressTest, files: Vec<FileId>, play: Play<'_>) -> Self {
-        let sources = test.trials.first().map(|it| it.subject.input.sources.clone());
+    pub(super) fn new(test: &mut StressTest, files: Vec<FileId>, simulate: Simulate<'_>) -> Self {
+        let sources = test.tables.first().map(|it| it.tested.input.sources.clone());
         let mut unit = Self {
             sources: sources.unwrap_or_default(),
             files,
             options: (*test.options).clone(),
             names: test.names.clone(),
-            scores: test.trials.iter().map(Score::of).collect(),
+            scores: test.tables.iter().map(Score::of).collect(),
             findings: Vec::new(),
             candidates: Vec::new(),
         };
@@ -63,8 +63,8 @@ impl TestedUnit {
             if test.is_accepted(workload, cause) {
                 continue;
             }
-            let candidate = unit.search(test, workload, cause, play);
-            let place = test.trials[workload].place_of(cause);
+            let candidate = unit.search(test, workload, cause, simulate);
+            let place = test.tables[workload].place_of(cause);
             unit.findings.push(OpenFinding {
                 workload,
                 cause,
@@ -77,27 +77,27 @@ impl TestedUnit {
         unit
     }
 
-    /// Returns the change that a report proposes for the next finding, or why it is not applied.
+    /// Returns the candidate that a report proposes for the next finding, or why it is not applied.
     fn search(
         &self,
         test: &mut StressTest,
         workload: usize,
         cause: Cause,
-        play: Play<'_>,
-    ) -> Result<Candidate, Texts> {
-        let subject = &test.trials[workload].subject;
-        let changes = subject.changes_for(cause);
-        let first = changes.iter().find(|it| it.is_automatic).or(changes.first());
-        self.source_of(first.ok_or_else(|| subject.advice_for(cause).unwrap_or(NO_CHANGE))?)?;
-        test.searches = Some(vec![Search::new(workload, subject, cause)]);
-        play(test);
+        simulate: Simulate<'_>,
+    ) -> Result<AutomaticFix, Texts> {
+        let tested = &test.tables[workload].tested;
+        let proposal = tested.candidates_for(cause);
+        let first = proposal.iter().find(|it| it.is_automatic).or(proposal.first());
+        self.source_of(first.ok_or_else(|| tested.advice_for(cause).unwrap_or(NO_CHANGE))?)?;
+        test.searches = Some(vec![Search::new(workload, tested, cause)]);
+        simulate(test);
         let search = test.searches.as_mut().and_then(Vec::pop).ok_or(texts::NEEDS_KNOWLEDGE)?;
-        let change = search.best.ok_or(search.advice)?.change;
-        let workload = test.trials[workload].subject.workload().value.clone();
-        Ok(Candidate {
+        let proposal = search.best.ok_or(search.advice)?.proposal;
+        let workload = test.tables[workload].tested.workload().value.clone();
+        Ok(AutomaticFix {
             finding: self.findings.len(),
-            source: self.source_of(&change)?,
-            change,
+            source: self.source_of(&proposal)?,
+            proposal,
             workload,
         })
     }
@@ -105,7 +105,7 @@ impl TestedUnit {
     /// Drops each new budget for a workload that may have one outside the test.
     pub(super) fn drop_second_budgets(&mut self, find_budget: FindBudget<'_>) {
         self.candidates.retain(|it| {
-            if it.change.adds_budget()
+            if it.proposal.adds_budget()
                 && let Some(file) = find_budget(&self.sources[it.source], &it.workload)
             {
                 self.findings[it.finding].obstacle = Some(texts::has_budget(&file));
@@ -115,10 +115,10 @@ impl TestedUnit {
         });
     }
 
-    /// Returns the index of the source that a change edits, if it may be applied.
-    fn source_of(&self, change: &Change) -> Result<usize, Texts> {
+    /// Returns the index of the source that a candidate edits, if it may be applied.
+    fn source_of(&self, proposal: &Candidate) -> Result<usize, Texts> {
         let source =
-            change.source().filter(|_| change.is_automatic).ok_or(texts::NEEDS_KNOWLEDGE)?;
+            proposal.source().filter(|_| proposal.is_automatic).ok_or(texts::NEEDS_KNOWLEDGE)?;
         self.files[source].map(|_| source)
     }
 
@@ -127,7 +127,7 @@ impl TestedUnit {
     }
 
     /// Tests the unit with edited files. Returns `None` if they are refused or harm a workload.
-    pub(super) fn retest(&self, edited: &[Edited], play: Play<'_>) -> Option<StressTest> {
+    pub(super) fn retest(&self, edited: &[Edited], simulate: Simulate<'_>) -> Option<StressTest> {
         let mut sources = self.sources.clone();
         for (source, file) in sources.iter_mut().zip(&self.files) {
             if let Some(new) = edited.iter().find(|it| Ok(it.file) == *file) {
@@ -136,15 +136,15 @@ impl TestedUnit {
         }
         let input = Input::load(sources, &self.options.namespace).ok()?;
         let mut test = StressTest::of(input, self.options.clone(), &self.names).ok()?;
-        play(&mut test);
-        let mut scores = test.trials.iter().map(Score::of).zip(&self.scores);
+        simulate(&mut test);
+        let mut scores = test.tables.iter().map(Score::of).zip(&self.scores);
         let is_harmed = scores.any(|(new, old)| new.breaks(old) || new.is_worse_than(old));
-        (test.trials.len() == self.scores.len() && !is_harmed).then_some(test)
+        (test.tables.len() == self.scores.len() && !is_harmed).then_some(test)
     }
 
     /// Returns whether fewer runs of a new test have the finding of a candidate.
     pub(super) fn is_helped(&self, candidate: usize, test: &StressTest) -> bool {
         let OpenFinding { workload, cause, .. } = self.findings[self.candidates[candidate].finding];
-        test.trials[workload].runs_with(cause) < self.scores[workload].runs_with(cause)
+        test.tables[workload].runs_with(cause) < self.scores[workload].runs_with(cause)
     }
 }

@@ -1,8 +1,8 @@
 //! Reads the facts of a verdict from the manifests and the cluster.
 
+use crate::assumptions::Times;
 use crate::census::Census;
-use crate::draw::Times;
-use crate::subject::Subject;
+use crate::tested::TestedWorkload;
 use crate::verdict::Facts;
 use crate::{majority, release};
 use orrery_api::Resource;
@@ -12,20 +12,20 @@ use orrery_view::stress::Disruption;
 
 /// Returns what is known before the disruption.
 pub(super) fn at_start(
-    subject: &Subject,
+    tested: &TestedWorkload,
     driver: &Driver,
     disruption: Disruption,
     census: &Census,
 ) -> Facts {
-    let workload = subject.workload();
+    let workload = tested.workload();
     let is_release = matches!(disruption, Disruption::RollingUpdate | Disruption::BrokenRelease);
-    let needs_majority = majority::is_needed(&subject.input, workload);
+    let needs_majority = majority::is_needed(&tested.input, workload);
     // An autoscaler may remove the pods above its minimum at any time.
     let spare = match workload.resource {
         Resource::DAEMONSETS => 0,
-        _ => census.ready.len().saturating_sub(subject.input.replicas(workload).max(1) as usize),
+        _ => census.ready.len().saturating_sub(tested.input.replicas(workload).max(1) as usize),
     };
-    let budgets = subject.input.targeting(Resource::PODDISRUPTIONBUDGETS, workload);
+    let budgets = tested.input.targeting(Resource::PODDISRUPTIONBUDGETS, workload);
     let mut budgets =
         budgets.filter_map(|it| driver.cluster.collection(it.resource)?.get(&it.key()));
     let has_budget = budgets.any(|it| {
@@ -36,26 +36,26 @@ pub(super) fn at_start(
         disruption,
         pods: census.working.saturating_sub(spare),
         needs_majority,
-        may_surge: workload.resource == Resource::DEPLOYMENTS && !subject.must_run_once(),
+        may_surge: workload.resource == Resource::DEPLOYMENTS && !tested.must_run_once(),
         has_budget,
-        has_probe: !subject.server().1.at("readinessProbe").is_null(),
-        publishes_unready: subject.service().is_some_and(|it| it.publishes_unready()),
-        is_recreated: is_release && release::recreated(subject).is_some(),
-        is_reset: is_release && release::resets_replicas(subject),
+        has_probe: !tested.server().1.at("readinessProbe").is_null(),
+        publishes_unready: tested.service().is_some_and(|it| it.publishes_unready()),
+        is_recreated: is_release && release::recreated(tested).is_some(),
+        is_reset: is_release && release::resets_replicas(tested),
         ..Facts::default()
     }
 }
 
 /// Returns whether the server's `preStop` hook has failed, although the grace period was enough.
 pub(super) fn has_failed_hook(
-    subject: &Subject,
+    tested: &TestedWorkload,
     driver: &Driver,
     before: &Census,
     times: Times,
 ) -> bool {
-    let workload = subject.workload();
+    let workload = tested.workload();
     let grace = workload.pod_spec().at("terminationGracePeriodSeconds").as_int().unwrap_or(30);
-    let field = format!("spec.containers{{{}}}", subject.server().1.at("name").text());
+    let field = format!("spec.containers{{{}}}", tested.server().1.at("name").text());
     let events = driver.list(Resource::EVENTS, workload.namespace());
     let events = events.filter_map(|it| Some(&*it.get::<Event>()?.body));
     let mut failed =

@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::cause::Cause;
 use crate::run::StuckJob;
-use crate::subject::Trouble;
+use crate::tested::Trouble;
 use orrery_cluster::Moment;
 use orrery_load::words::Words;
 use orrery_view::stress::{Mark, Run};
@@ -36,7 +36,7 @@ pub(crate) struct Outcome {
     /// The time from the first unavoidable failure to the last.
     pub unavoidable: Duration,
     /// The moment of the first failure that decides the mark, and the number of that request.
-    /// Only a script needs it, for which the run is played again.
+    /// Only a script needs it, for which the run is simulated again.
     #[serde(skip)]
     pub opening: (Moment, Option<u64>),
     /// What the row of a change says of a run that has no incident; it may be empty.

@@ -27,14 +27,14 @@ pub(crate) struct Tally {
 
 impl Tally {
     pub(crate) fn add(&mut self, test: &StressTest) {
-        self.has_changes |= !test.trials.is_empty();
+        self.has_changes |= !test.tables.is_empty();
         let Some(baseline) = &test.baseline else { return };
         baseline.removed.iter().for_each(|it| push_new(&mut self.removed, it.clone()));
-        if baseline.changed.is_empty() && test.trials.is_empty() {
+        if baseline.changed.is_empty() && test.tables.is_empty() {
             self.unchanged_units += 1;
             return;
         }
-        if test.trials.is_empty() {
+        if test.tables.is_empty() {
             return baseline
                 .changed
                 .iter()

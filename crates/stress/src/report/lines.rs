@@ -4,8 +4,8 @@
 
 use std::ops::Range;
 
-use crate::change::Rewrite;
 use crate::patch;
+use crate::proposal::Rewrite;
 use orrery_diff::Block;
 use orrery_i18n::shorten;
 use orrery_i18n::stress::advice::ALSO_IN_FLAGS;

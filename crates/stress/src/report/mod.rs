@@ -25,13 +25,13 @@ pub(crate) fn build(test: &StressTest, lang: Lang) -> Report {
     let causes = test.findings();
     let mut rows = Vec::new();
     for disruption in &test.options.disruptions {
-        for (at, trial) in test.trials.iter().enumerate().filter(|it| it.1.has(*disruption)) {
+        for (at, table) in test.tables.iter().enumerate().filter(|it| it.1.has(*disruption)) {
             let workload = test.workload_of(at);
-            let (mut row, own) = row::build(trial, workload, *disruption, lang);
-            let trials = [at, test.first_trial(at)];
+            let (mut row, own) = row::build(table, workload, *disruption, lang);
+            let tables = [at, test.first_table(at)];
             let number = |own: &Cause| {
-                let own = test.in_transition(at, *own).unwrap_or(*own);
-                causes.iter().position(|(of, cause)| *cause == own && trials.contains(of))
+                let own = test.in_change(at, *own).unwrap_or(*own);
+                causes.iter().position(|(of, cause)| *cause == own && tables.contains(of))
             };
             row.findings = own.iter().filter_map(number).collect();
             if own.iter().all(|cause| test.is_accepted(at, *cause)) && !own.is_empty() {
@@ -42,7 +42,7 @@ pub(crate) fn build(test: &StressTest, lang: Lang) -> Report {
             rows.push(row);
         }
     }
-    let firsts = (0..test.trials.len()).filter(|at| test.first_trial(*at) == *at);
+    let firsts = (0..test.tables.len()).filter(|at| test.first_table(*at) == *at);
     let workloads: Vec<String> = firsts.map(|at| test.names[at].shown.clone()).collect();
     let mut report = filled!(Report {
         options: (*test.options).clone(),
@@ -96,7 +96,7 @@ struct ClusterSize {
 
 impl ClusterSize {
     fn of(test: &StressTest) -> Option<Self> {
-        let testbed = &test.trials.last()?.subject.testbed;
+        let testbed = &test.tables.last()?.tested.testbed;
         Some(Self { workers: testbed.workers.len(), zones: testbed.zones() })
     }
 }
@@ -164,9 +164,9 @@ fn summary(rows: &[Row], lang: Lang) -> String {
 }
 
 fn finding(test: &StressTest, workload: usize, cause: Cause, lang: Lang) -> Option<Finding> {
-    let (trial, name) = (&test.trials[workload], &test.names[workload].shown);
+    let (table, name) = (&test.tables[workload], &test.names[workload].shown);
     let runs = || {
-        trial.outcomes().filter_map(|(disruption, seed, outcome)| {
+        table.outcomes().filter_map(|(disruption, seed, outcome)| {
             Some((disruption, seed, outcome, outcome.incident(cause)?))
         })
     };
@@ -184,43 +184,43 @@ fn finding(test: &StressTest, workload: usize, cause: Cause, lang: Lang) -> Opti
         ))
     });
     // A fault at rest need not fail any run. It is there in each, so the first one stands for all.
-    let fault = trial.subject.fault_at_rest(cause);
+    let fault = table.tested.fault_at_rest(cause);
     let evidence = fault.map(|it| &it.evidence).or(shown.map(|it| &it.3.evidence))?;
-    let first = trial.outcomes().next().map(|it| it.0).or(trial
-        .subject
+    let first = table.outcomes().next().map(|it| it.0).or(table
+        .tested
         .options
         .disruptions
         .first()
         .copied())?;
     let (disruption, seed) = shown.map_or((first, 1), |it| (it.0, it.1));
     let worst = RunId::new(test.workload_of(workload), disruption, seed);
-    let place = place::build(test, trial, cause, &evidence[Lang::En], lang)?;
-    let lag = texts::duration(lang, trial.subject.longest_times().lag);
-    let times = trial.subject.times(seed);
-    let delay = times.lag.saturating_sub(crate::draw::SYNC_PERIOD);
+    let place = place::build(test, table, cause, &evidence[Lang::En], lang)?;
+    let lag = texts::duration(lang, table.tested.longest_times().lag);
+    let times = table.tested.times(seed);
+    let delay = times.lag.saturating_sub(crate::assumptions::SYNC_PERIOD);
     let times = [times.startup, times.request, delay].map(|it| texts::duration(lang, it));
     let search =
         test.searches.iter().flatten().find(|it| (it.workload, it.cause) == (workload, cause));
     let search = search.filter(|it| it.is_finished());
     let proposal = search.and_then(|it| match &it.steps.safe {
-        Some(rehearsal) => steps::build(trial, rehearsal, cause, worst.workload, lang),
-        None => proposal::build(trial, it, (worst, name), lang),
+        Some(rehearsal) => steps::build(table, rehearsal, cause, worst.workload, lang),
+        None => proposal::build(table, it, (worst, name), lang),
     });
     let advice = search.map(|it| it.advice).filter(|_| proposal.is_none());
     let mut explanation = vec![say(lang, cause.explanation(name, &lag))];
     let is_worse = test.standing(workload, cause) == Standing::Worse;
     explanation.extend(is_worse.then(|| say(lang, texts::since::IS_WORSE)));
-    if cause == Cause::NeverUp && trial.subject.can_work() {
+    if cause == Cause::NeverUp && table.tested.can_work() {
         explanation.push(say(lang, texts::at_rest::UP_IF_FAST));
     }
     if cause == Cause::Overload {
         explanation.push(say(lang, texts::advice::LOAD_IS_ASSUMED));
     }
-    explanation.extend(crate::transition::wording::rollback(trial, lang));
+    explanation.extend(crate::change::wording::rollback(table, lang));
     Some(filled!(Finding {
         name: format!("{}:{}", cause.name(), test.names[workload].stable),
         cause: cause.name().to_owned(),
-        severity: trial.severity(cause),
+        severity: table.severity(cause),
         disruptions: disruptions,
         runs: runs().count() as u32,
         worst: worst,

@@ -3,7 +3,7 @@
 use super::excerpt;
 use crate::StressTest;
 use crate::cause::Cause;
-use crate::trial::Trial;
+use crate::table::RunTable;
 use orrery_i18n::Lang;
 use orrery_view::stress::Excerpt;
 
@@ -18,23 +18,22 @@ pub(super) struct Place {
 
 pub(super) fn build(
     test: &StressTest,
-    trial: &Trial,
+    table: &RunTable,
     cause: Cause,
     evidence: &str,
     lang: Lang,
 ) -> Option<Place> {
-    let mut transitions = test.trials.iter().filter_map(|it| it.transition.as_ref());
-    let own = trial.transition.as_ref();
-    let transition =
-        own.or_else(|| transitions.find(|it| it.pair.new == Some(trial.subject.index)));
-    let blame = transition.and_then(|it| it.blame(cause, evidence));
+    let mut changes = test.tables.iter().filter_map(|it| it.change.as_ref());
+    let own = table.change.as_ref();
+    let change = own.or_else(|| changes.find(|it| it.pair.new == Some(table.tested.index)));
+    let blame = change.and_then(|it| it.blame(cause, evidence));
     let (file, line, is_rendered) = match &blame {
         Some(blame) => blame.line.clone(),
-        None => trial.place_of(cause)?,
+        None => table.place_of(cause)?,
     };
     // A workload that is gone has its line in the old version.
     let new = own.filter(|it| it.pair.new.is_some() || blame.is_some()).map(|it| &it.versions.new);
-    let mut inputs = new.into_iter().chain([&trial.subject.input]);
+    let mut inputs = new.into_iter().chain([&table.tested.input]);
     let excerpt = inputs.find_map(|it| excerpt::build(it, &file, line, is_rendered));
     let excerpt = excerpt.filter(|_| blame.as_ref().is_none_or(|it| !it.is_private));
     let changed = blame.map(|it| it.sentence.text(lang)).unwrap_or_default();

@@ -3,9 +3,9 @@
 use super::lines::ChangedLines;
 use super::row;
 use crate::StressTest;
-use crate::change::apply_together;
+use crate::proposal::apply_together;
 use crate::search::{Attempt, Search, weight};
-use crate::trial::Trial;
+use crate::table::RunTable;
 use orrery_i18n::{Lang, stress as texts};
 use orrery_load::words::say;
 use orrery_view::stress::{Combined, Mark, Proposal, Row, RunId};
@@ -16,49 +16,49 @@ pub(super) fn combined(test: &StressTest) -> Option<Combined> {
     let searches = test.searches.as_ref().filter(|_| test.progress().is_finished)?;
     let open =
         searches.iter().filter(|it| it.best.is_some() && !test.is_accepted(it.workload, it.cause));
-    let original = &test.trials[open.clone().next()?.workload].subject.input.sources;
-    let changes: Vec<_> = open.flat_map(|it| &it.best).map(|it| &it.change).collect();
+    let original = &test.tables[open.clone().next()?.workload].tested.input.sources;
+    let candidates: Vec<_> = open.flat_map(|it| &it.best).map(|it| &it.candidate).collect();
     let mut sources = original.clone();
-    let applied = apply_together(&mut sources, &changes).len();
+    let applied = apply_together(&mut sources, &candidates).len();
     let changed = sources.into_iter().zip(original).filter(|(new, old)| new.text != old.text);
     (applied > 0).then(|| {
         filled!(Combined {
             files: changed.map(|(new, _)| new).collect(),
             applied: applied as u32,
-            left: (changes.len() - applied) as u32,
+            left: (candidates.len() - applied) as u32,
         })
     })
 }
 
 /// Returns the best change of a search. `name` is that of the workload of the `worst` run.
 pub(super) fn build(
-    original: &Trial,
+    original: &RunTable,
     search: &Search,
     (worst, name): (RunId, &str),
     lang: Lang,
 ) -> Option<Proposal> {
-    let Attempt { change, rewrite, trial } = search.best.as_ref()?;
-    let rows = |trial: &Trial| -> Vec<Row> {
-        let disruptions = trial.subject.options.disruptions.iter();
-        disruptions.map(|it| row::build(trial, worst.workload, *it, lang).0).collect()
+    let Attempt { candidate, rewrite, table } = search.best.as_ref()?;
+    let rows = |table: &RunTable| -> Vec<Row> {
+        let disruptions = table.tested.options.disruptions.iter();
+        disruptions.map(|it| row::build(table, worst.workload, *it, lang).0).collect()
     };
-    let (before, after) = (rows(original), rows(trial));
+    let (before, after) = (rows(original), rows(table));
     let shown = before.iter().position(|it| it.disruption == worst.disruption)?;
     let [old_result, new_result] = results([&before[shown], &after[shown]], lang);
-    let input = &original.subject.input;
-    let lines = ChangedLines::new(rewrite, input, &trial.subject.input);
-    let is_plain = change.source().is_some_and(|it| !input.sources[it].is_rendered);
-    let summary = [&change.text.summary].into_iter().chain(&rewrite.directions);
-    let still = trial.causes().into_iter().map(|cause| {
-        if trial.subject.fault_at_rest(cause).is_some() {
+    let input = &original.tested.input;
+    let lines = ChangedLines::new(rewrite, input, &table.tested.input);
+    let is_plain = candidate.source().is_some_and(|it| !input.sources[it].is_rendered);
+    let summary = [&candidate.text.summary].into_iter().chain(&rewrite.directions);
+    let still = table.causes().into_iter().map(|cause| {
+        if table.tested.fault_at_rest(cause).is_some() {
             return say(lang, texts::advice::still_at_rest(cause.title()[lang]));
         }
-        let runs = texts::count(lang, trial.runs_with(cause), texts::runs);
+        let runs = texts::count(lang, table.runs_with(cause), texts::runs);
         say(lang, texts::still(cause.title()[lang], &runs))
     });
     let remains = Some(still.collect::<Vec<_>>().join(" ")).filter(|it| !it.is_empty());
-    let effect = match trial.runs_with(search.cause) {
-        0 if original.subject.fault_at_rest(search.cause).is_some() => {
+    let effect = match table.runs_with(search.cause) {
+        0 if original.tested.fault_at_rest(search.cause).is_some() => {
             texts::advice::GONE_AT_REST.into()
         }
         left => texts::fewer_runs(original.runs_with(search.cause), left),
@@ -70,15 +70,15 @@ pub(super) fn build(
         diff: lines.diff(),
         patch: lines.patch(),
         replacements: lines.replacements(),
-        is_automatic: change.is_automatic && is_plain,
+        is_automatic: candidate.is_automatic && is_plain,
         before: old_result,
         after: new_result,
         edited: rewrite.edited.clone(),
-        runs: trial.runs_with(search.cause) as u32,
+        runs: table.runs_with(search.cause) as u32,
         effect: say(lang, effect),
         also: also(&before, &after, (worst, name), lang),
         rows: after,
-        cost: change.text.cost.text(lang),
+        cost: candidate.text.cost.text(lang),
         remains: remains.unwrap_or_else(|| say(lang, texts::nothing_remains(name))),
     }))
 }

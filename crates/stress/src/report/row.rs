@@ -3,9 +3,9 @@
 use std::time::Duration;
 
 use crate::cause::Cause;
+use crate::change::wording;
 use crate::observer::Outcome;
-use crate::transition::wording;
-use crate::trial::Trial;
+use crate::table::RunTable;
 use orrery_api::Resource;
 use orrery_i18n::{Lang, stress as texts};
 use orrery_load::words::say;
@@ -14,14 +14,14 @@ use orrery_view::stress::{Disruption, Mark, Row, RowState};
 
 /// Returns a row without its findings, and the causes of its failures, the main one first.
 pub(super) fn build(
-    trial: &Trial,
+    table: &RunTable,
     workload: usize,
     disruption: Disruption,
     lang: Lang,
 ) -> (Row, Vec<Cause>) {
     let mut row = filled!(Row { disruption: disruption, workload: workload });
     let mut causes = Vec::new();
-    match trial.row(disruption) {
+    match table.row(disruption) {
         None => {}
         Some(Err(reason)) => {
             row.state = RowState::NotTested;
@@ -36,7 +36,7 @@ pub(super) fn build(
             row.remark = match causes.first() {
                 Some(cause) => say(lang, cause.title()),
                 None if disruption.is_of_change() => wording::remark(&outcomes, lang),
-                None => remark_of(trial, &outcomes, disruption, lang),
+                None => remark_of(table, &outcomes, disruption, lang),
             };
         }
     }
@@ -86,9 +86,14 @@ fn verdict_of(outcomes: &[&Outcome], disruption: Disruption, lang: Lang) -> Stri
 }
 
 /// Returns what qualifies the verdict of a row without findings.
-fn remark_of(trial: &Trial, outcomes: &[&Outcome], disruption: Disruption, lang: Lang) -> String {
+fn remark_of(
+    table: &RunTable,
+    outcomes: &[&Outcome],
+    disruption: Disruption,
+    lang: Lang,
+) -> String {
     let unrecovered = outcomes.iter().filter(|it| !it.is_recovered).count();
-    let is_daemon_set = trial.subject.workload().resource == Resource::DAEMONSETS;
+    let is_daemon_set = table.tested.workload().resource == Resource::DAEMONSETS;
     let runs = texts::count(lang, unrecovered, texts::runs);
     let mut remarks = Vec::new();
     if outcomes.iter().any(|it| it.run.mark == Mark::Unavoidable) {
@@ -105,6 +110,6 @@ fn remark_of(trial: &Trial, outcomes: &[&Outcome], disruption: Disruption, lang:
         Disruption::RollingUpdate => remarks.push(texts::unfinished(&runs)),
         _ => remarks.push(texts::unrecovered(&runs)),
     }
-    remarks.extend(trial.subject.service().is_none().then(|| texts::BY_READY_PODS.into()));
+    remarks.extend(table.tested.service().is_none().then(|| texts::BY_READY_PODS.into()));
     remarks.into_iter().map(|it| say(lang, it)).collect::<Vec<_>>().join(". ")
 }

@@ -3,9 +3,9 @@
 use super::lines::ChangedLines;
 use super::row;
 use crate::cause::Cause;
-use crate::change::Rewrite;
-use crate::transition::advice::{Rehearsal, Release};
-use crate::trial::Trial;
+use crate::change::advice::{Rehearsal, Release};
+use crate::proposal::Rewrite;
+use crate::table::RunTable;
 use orrery_diagnosis::shell::{namespace_flag, word};
 use orrery_i18n::stress::{self as report, steps as texts};
 use orrery_i18n::{Lang, Message};
@@ -14,13 +14,13 @@ use orrery_load::words::say;
 use orrery_view::stress::{DiffLine, Proposal, ProposalStep, StepFile};
 
 pub(super) fn build(
-    original: &Trial,
-    Rehearsal { plan, trial }: &Rehearsal,
+    original: &RunTable,
+    Rehearsal { plan, table }: &Rehearsal,
     cause: Cause,
     workload: usize,
     lang: Lang,
 ) -> Option<Proposal> {
-    let new = &*original.transition.as_ref()?.versions.new;
+    let new = &*original.change.as_ref()?.versions.new;
     let join = |all: &[Message]| all.iter().map(|it| it.text(lang)).collect::<Vec<_>>().join(" ");
     let mut steps = Vec::new();
     let mut before = new;
@@ -41,8 +41,8 @@ pub(super) fn build(
     summary.extend(is_rendered.then(|| texts::RENDERED.into()));
     let costs: Vec<Message> = [cost].iter().chain(&plan.costs).map(|it| (*it).into()).collect();
     let mut remains = Vec::new();
-    for cause in trial.causes() {
-        let runs = report::count(lang, trial.runs_with(cause), report::runs);
+    for cause in table.causes() {
+        let runs = report::count(lang, table.runs_with(cause), report::runs);
         remains.push(report::still(cause.title()[lang], &runs));
     }
     if remains.is_empty() {
@@ -50,13 +50,13 @@ pub(super) fn build(
     }
     let first = &plan.releases[0];
     let rewrite = rewrites(first).find(|it| it.file.text != it.edited)?;
-    let disruptions = trial.subject.options.disruptions.iter();
+    let disruptions = table.tested.options.disruptions.iter();
     Some(filled!(Proposal {
         summary: join(&summary),
         file: rewrite.file.name.clone(),
         line: ChangedLines::new(&rewrite, &first.base, &first.version).first(),
-        rows: disruptions.map(|it| row::build(trial, workload, *it, lang).0).collect(),
-        effect: say(lang, report::fewer_runs(original.runs_with(cause), trial.runs_with(cause))),
+        rows: disruptions.map(|it| row::build(table, workload, *it, lang).0).collect(),
+        effect: say(lang, report::fewer_runs(original.runs_with(cause), table.runs_with(cause))),
         also: say(lang, texts::ONLY_THIS_WORKLOAD),
         cost: join(&costs),
         remains: join(&remains),

@@ -6,7 +6,7 @@ use std::collections::VecDeque;
 use std::time::Duration;
 
 use crate::release;
-use crate::subject::Subject;
+use crate::tested::TestedWorkload;
 use orrery_api::types::{Event, Pod};
 use orrery_api::{Key, Object, Resource, Value};
 use orrery_cluster::{Command, Moment, Time};
@@ -54,14 +54,14 @@ pub(crate) struct Jobs<'a> {
 
 impl<'a> Jobs<'a> {
     /// Creates what the Jobs need.
-    pub(super) fn prepare(subject: &'a Subject, driver: &mut Driver) -> Self {
+    pub(super) fn prepare(tested: &'a TestedWorkload, driver: &mut Driver) -> Self {
         let mut left = VecDeque::new();
-        for (number, job) in release::jobs(subject).into_iter().enumerate() {
-            let written = &subject.input.items[job.item];
+        for (number, job) in release::jobs(tested).into_iter().enumerate() {
+            let written = &tested.input.items[job.item];
             let once = single_run(job, written, number);
-            let is_judged = supply(subject, driver, &once).is_ok()
-                && job.owner == subject.index
-                && !subject.input.has_near_miss(written);
+            let is_judged = supply(tested, driver, &once).is_ok()
+                && job.owner == tested.index
+                && !tested.input.has_near_miss(written);
             left.push_back(Task { job, written, once, is_judged });
         }
         Self { left, ..Self::default() }
@@ -69,14 +69,14 @@ impl<'a> Jobs<'a> {
 
     /// Returns the Jobs that are due in a change. They get only what the cluster has by then.
     pub(crate) fn of_change(
-        subject: &'a Subject,
+        tested: &'a TestedWorkload,
         is_due: &dyn Fn(&Item) -> bool,
         is_affected: &dyn Fn(&Item) -> bool,
     ) -> Self {
         let mut left = VecDeque::new();
-        for (number, job) in release::jobs(subject).into_iter().enumerate() {
-            let written = &subject.input.items[job.item];
-            if is_due(written) && job.owner == subject.index && job.endless.is_none() {
+        for (number, job) in release::jobs(tested).into_iter().enumerate() {
+            let written = &tested.input.items[job.item];
+            if is_due(written) && job.owner == tested.index && job.endless.is_none() {
                 let once = single_run(job, written, number);
                 left.push_back(Task { job, written, once, is_judged: is_affected(written) });
             }
@@ -98,15 +98,15 @@ impl<'a> Jobs<'a> {
     }
 
     /// Starts the next Job, or looks at the one that runs.
-    pub(crate) fn go_on(&mut self, subject: &Subject, driver: &mut Driver) {
+    pub(crate) fn go_on(&mut self, tested: &TestedWorkload, driver: &mut Driver) {
         let Some(task) = self.left.front() else { return };
         let now = driver.cluster.now();
         let Some(since) = self.since else {
             // The tool creates its other hooks again for the Job.
-            let objects = release::deleted(subject).chain([&task.once]);
+            let objects = release::deleted(tested).chain([&task.once]);
             let text = objects.map(|it| to_yaml(&it.value)).collect::<Vec<_>>().join("---\n");
             driver.execute(Command::Write { name: FILE.to_owned(), text });
-            driver.type_line(format!("kubectl apply -f {FILE}{}", subject.input.apply_flags()));
+            driver.type_line(format!("kubectl apply -f {FILE}{}", tested.input.apply_flags()));
             self.since = Some(now);
             return;
         };
@@ -145,7 +145,7 @@ fn single_run(job: &Job, written: &Item, number: usize) -> Item {
 }
 
 /// Creates the objects that a Job needs and the cluster lacks.
-fn supply(subject: &Subject, driver: &mut Driver, job: &Item) -> Result<(), String> {
+fn supply(tested: &TestedWorkload, driver: &mut Driver, job: &Item) -> Result<(), String> {
     let is_needed = |item: &&Item| match item.kind() {
         "Namespace" => item.name() == job.namespace(),
         "ConfigMap" | "Secret" | "ServiceAccount" | "PersistentVolumeClaim" => {
@@ -154,11 +154,11 @@ fn supply(subject: &Subject, driver: &mut Driver, job: &Item) -> Result<(), Stri
         }
         _ => false,
     };
-    let is_missing = |item: &&Item| subject.members().all(|it| it.id() != item.id());
-    let missing = subject.input.items.iter().filter(is_needed).filter(is_missing);
+    let is_missing = |item: &&Item| tested.members().all(|it| it.id() != item.id());
+    let missing = tested.input.items.iter().filter(is_needed).filter(is_missing);
     let missing: Vec<Value> = missing.map(|it| it.value.clone()).collect();
-    driver.apply("stress-job-setup.yaml", &missing, subject.input.apply_flags())?;
-    add_placeholders(driver, std::slice::from_ref(&job.value), &subject.input.misnamed()).map(drop)
+    driver.apply("stress-job-setup.yaml", &missing, tested.input.apply_flags())?;
+    add_placeholders(driver, std::slice::from_ref(&job.value), &tested.input.misnamed()).map(drop)
 }
 
 impl Task<'_> {

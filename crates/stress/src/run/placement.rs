@@ -3,10 +3,10 @@
 use std::time::Duration;
 
 use super::MARGIN;
+use crate::assumptions::Assumptions;
 use crate::census::{self, Census, RELEASE};
-use crate::draw::Draw;
 use crate::release::{self, Version};
-use crate::subject::{Start, Subject};
+use crate::tested::{Start, TestedWorkload};
 use orrery_api::{Key, Object, Quantity, Resource, Value};
 use orrery_cluster::Machine;
 use orrery_load::driver::{Driver, PATIENCE};
@@ -23,8 +23,12 @@ const LOAD_FILE: &str = "stress-other-pods.yaml";
 const POLL: Duration = Duration::from_secs(2);
 
 /// Returns the worker or the zone of a pod, as the command that cuts the power names it.
-pub(super) fn unit_of(subject: &Subject, disruption: Disruption, pod: &Object) -> Option<String> {
-    let worker = subject.testbed.workers.iter().find(|it| it.name == census::node_of(pod))?;
+pub(super) fn unit_of(
+    tested: &TestedWorkload,
+    disruption: Disruption,
+    pod: &Object,
+) -> Option<String> {
+    let worker = tested.testbed.workers.iter().find(|it| it.name == census::node_of(pod))?;
     match disruption {
         Disruption::ZoneLoss => Some(format!("zone/{}", worker.zone()?)),
         _ => Some(worker.name.to_string()),
@@ -55,46 +59,46 @@ fn load_on(worker: &Machine) -> Value {
 /// Rolls the workload out a few times. If that leaves all its pods in one node or zone, returns
 /// the cluster at that point, under traffic again, and the name of the place.
 pub(super) fn drift(
-    subject: &Subject,
+    tested: &TestedWorkload,
     start: &Start,
     disruption: Disruption,
-    draw: &Draw,
+    assumptions: &Assumptions,
 ) -> Option<(Driver, String)> {
     let times = start.times;
-    let workload = subject.workload();
-    let take = |driver: &Driver| Census::take(driver, &subject.input, workload, None);
+    let workload = tested.workload();
+    let take = |driver: &Driver| Census::take(driver, &tested.input, workload, None);
     let only_unit = |census: Census, disruption: Disruption| {
-        let mut units = census.ready.iter().map(|it| unit_of(subject, disruption, it));
+        let mut units = census.ready.iter().map(|it| unit_of(tested, disruption, it));
         let first = units.next()?;
         if units.all(|it| it == first) { first } else { None }
     };
     // Only a Deployment places new pods while the old ones still count.
     if workload.resource != Resource::DEPLOYMENTS
-        || subject.exemption(Disruption::RollingUpdate).is_some()
+        || tested.exemption(Disruption::RollingUpdate).is_some()
         || start.stays_spread.get() == Some(&true)
         || only_unit(take(&start.driver), disruption).is_some()
     {
         return None;
     }
     let mut driver = start.driver.clone();
-    let traffic = subject.traffic(subject.options.rate, start);
+    let traffic = tested.traffic(tested.options.rate, start);
     if traffic.is_some() {
         driver.run("traffic stop".to_owned()).ok()?;
         driver.wait(times.timeout());
     }
     let favored = take(&start.driver).ready.pop()?;
-    let busy = subject.testbed.workers.iter().filter(|it| it.name != census::node_of(&favored));
+    let busy = tested.testbed.workers.iter().filter(|it| it.name != census::node_of(&favored));
     driver.apply(LOAD_FILE, &busy.map(load_on).collect::<Vec<_>>(), "").ok()?;
-    let rollouts = (REPLACEMENTS / subject.input.replicas(workload).max(1)).max(1);
+    let rollouts = (REPLACEMENTS / tested.input.replicas(workload).max(1)).max(1);
     let mut stays_spread = true;
     for number in (2..).take(rollouts as usize) {
-        release::begin(subject, &mut driver, draw, Version::Working(number));
+        release::begin(tested, &mut driver, assumptions, Version::Working(number));
         let label = number.to_string();
         let is_new = |pod: &Object| pod.meta().annotation(RELEASE) == Some(&label);
         let is_done = |census: Census| census.is_complete() && census.pods.iter().all(is_new);
         let end = driver.cluster.now() + PATIENCE;
         while !is_done(take(&driver)) {
-            if driver.cluster.now() >= end || subject.is_flooded(&driver) {
+            if driver.cluster.now() >= end || tested.is_flooded(&driver) {
                 return None;
             }
             driver.wait(POLL);
@@ -110,7 +114,7 @@ pub(super) fn drift(
             return take(&driver).is_complete().then_some((driver, unit));
         }
     }
-    // The other loss of this seed would play the same rollouts.
+    // The other loss of this seed would simulate the same rollouts.
     _ = start.stays_spread.set(stays_spread);
     None
 }

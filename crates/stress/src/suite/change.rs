@@ -6,9 +6,9 @@ use std::path::Path;
 
 use super::{Repository, Suite, Unit, pairs};
 use crate::StressTest;
+use crate::change::{Versions, is_chart};
 use crate::names::Name;
 use crate::report::Tally;
-use crate::transition::{Versions, is_chart};
 use orrery_i18n::stress::{self, since as texts};
 use orrery_load::input::Input;
 use orrery_load::words::{Error, Words, both, in_each, push_new, say};
@@ -65,7 +65,7 @@ impl Suite {
         let mut tally = Tally::default();
         tally.unchanged_units = new.unchanged;
         for version in [new, old] {
-            for file in &version.changed_strays {
+            for file in &version.changed_unrelated {
                 push_new(&mut tally.idle_objects, version.below_root(file).to_owned());
             }
         }

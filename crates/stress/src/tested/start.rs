@@ -1,0 +1,206 @@
+//! The start of a seed's runs: the workload is deployed, comes up and gets its traffic.
+
+use std::sync::{Arc, OnceLock};
+use std::time::Duration;
+
+use super::TestedWorkload;
+use crate::assumptions::{Assumptions, Times};
+use crate::cause::Cause;
+use crate::census::Census;
+use crate::limits::PODS_MAX;
+use orrery_api::types::{Event, EventBody, Pod};
+use orrery_api::{Resource, Value};
+use orrery_cluster::steady::{self, Failure};
+use orrery_diagnosis::{Diagnosis, diagnose};
+use orrery_load::driver::{Driver, PATIENCE};
+use orrery_load::input::Item;
+use orrery_load::words::{Words, in_each};
+
+/// The longest wait for the other workloads, once this one is up.
+const OTHERS_MAX: Duration = Duration::from_secs(90);
+pub(super) const MARGIN: Duration = Duration::from_secs(1);
+
+/// Why a seed gets no disruption.
+#[derive(Clone)]
+pub(crate) struct Trouble {
+    pub(super) cause: Cause,
+    pub(super) evidence: Words,
+    /// Whether a request has failed.
+    pub(super) has_request: bool,
+}
+
+/// The checkpoint that the runs of one seed share: the workload is up and gets its traffic.
+#[derive(Clone)]
+pub(crate) struct Start {
+    pub driver: Driver,
+    pub times: Times,
+    pub trouble: Option<Trouble>,
+    /// Whether rollouts leave its pods in several nodes and zones, once a run has found out.
+    pub stays_spread: OnceLock<bool>,
+    /// Whether its requests call the Service because the users' way has failed at rest.
+    pub is_diverted: bool,
+    /// The kinds and names of the placeholders.
+    pub placeholders: Vec<String>,
+    /// The arguments of `traffic start` that say where the requests go.
+    pub(super) target: Option<String>,
+}
+
+impl Trouble {
+    fn never_up(evidence: Words) -> Self {
+        Self { cause: Cause::NeverUp, evidence, has_request: false }
+    }
+
+    pub(super) fn of_request(failure: &Arc<Failure>) -> Self {
+        let cause = match failure.cause {
+            steady::Cause::CpuStarved | steady::Cause::SlowResponse => Cause::Overload,
+            _ => Cause::NeverServes,
+        };
+        Self { cause, evidence: in_each(|_| failure.to_string()), has_request: true }
+    }
+
+    /// Returns its cause, its evidence, and the number of the request that shows it.
+    pub(crate) fn verdict(&self) -> (Cause, Words, Option<u64>) {
+        (self.cause, self.evidence.clone(), self.has_request.then_some(1))
+    }
+}
+
+impl TestedWorkload {
+    /// Returns the seed of the cluster that a seed starts on. A boot costs more than most runs, so
+    /// seeds share one: their pods get other names, and with them other ties in the scheduler.
+    /// Only the pods of a StatefulSet have the same names with every seed.
+    pub(crate) fn cluster_seed(&self, seed: u32) -> u32 {
+        if self.members().any(|it| it.resource == Resource::STATEFULSETS) { seed } else { 1 }
+    }
+
+    /// Applies the objects on the cluster of a seed, waits for them, and starts the traffic.
+    pub(crate) fn start(&self, seed: u32) -> Start {
+        if let Some(start) = &self.failed_start {
+            return start.clone();
+        }
+        let mut start = self.deploy(seed);
+        if let Some(target) = self.target.as_ref().filter(|_| start.trouble.is_none()) {
+            if let Some(entered) = self.enter(&mut start, seed) {
+                return entered;
+            }
+            start.trouble = match self.send(&mut start, target) {
+                Ok(failures) => failures.first().map(Trouble::of_request),
+                Err(output) => Some(Trouble::never_up(in_each(|_| last_line(&output)))),
+            };
+        }
+        start
+    }
+
+    /// Applies the objects on the cluster of a seed, and waits for them.
+    pub(super) fn deploy(&self, seed: u32) -> Start {
+        let assumptions = Assumptions::new(&self.options, seed);
+        let times = assumptions.times(self.workload(), self.service());
+        let mut driver = self.testbed.boot(self.cluster_seed(seed));
+        let annotated = |has_pods: bool| -> Vec<Value> {
+            let members = self.members().filter(|it| it.has_pods() == has_pods);
+            members.map(|it| assumptions.annotate(&self.input, it)).collect()
+        };
+        let installed = self.input.install(&mut driver, &annotated(false), &annotated(true));
+        let evidence = match &installed {
+            Err(output) => Some(in_each(|_| last_line(output))),
+            Ok(_) if self.wait_until_steady(&mut driver, times) => None,
+            Ok(_) => self.rejection(&driver).or_else(|| Some(self.diagnosis(&driver))),
+        };
+        let trouble = evidence.map(Trouble::never_up);
+        Start {
+            driver,
+            times,
+            trouble,
+            stays_spread: OnceLock::new(),
+            placeholders: installed.unwrap_or_default(),
+            is_diverted: false,
+            target: None,
+        }
+    }
+
+    pub(super) fn census_of(&self, driver: &Driver, workload: &Item) -> Census {
+        Census::take(driver, &self.input, workload, None)
+    }
+
+    /// Returns whether pods that a kubelet has rejected pile up.
+    pub(crate) fn is_flooded(&self, driver: &Driver) -> bool {
+        let limit = PODS_MAX as usize;
+        driver.cluster.collection(Resource::PODS).is_some_and(|all| {
+            let ended = all.iter().filter(|it| it.get().is_some_and(Pod::is_terminal));
+            all.len() > limit && ended.count() > limit / 2
+        })
+    }
+
+    /// Returns why a kubelet keeps rejecting pods, if one does.
+    fn rejection(&self, driver: &Driver) -> Option<Words> {
+        let pods = driver.list(Resource::PODS, self.workload().namespace());
+        let ended = pods.filter_map(|it| it.get::<Pod>()).find(|it| it.is_terminal())?;
+        let status = &ended.status;
+        self.is_flooded(driver)
+            .then(|| in_each(|_| format!("{}: {}", status.reason, status.message)))
+    }
+
+    /// Waits until the pods are ready, have had the time to listen, and have not restarted in it.
+    pub(crate) fn wait_until_steady(&self, driver: &mut Driver, times: Times) -> bool {
+        let end = driver.cluster.now() + PATIENCE;
+        let is_settled = |driver: &Driver, item: &Item| {
+            self.census_of(driver, item).is_complete() || self.is_flooded(driver)
+        };
+        while driver.cluster.now() < end {
+            let left = end.since(driver.cluster.now());
+            if !driver.wait_until(left, |it| is_settled(it, self.workload())) {
+                break;
+            }
+            let others = || self.members().filter(|it| it.is_workload() && it.place.is_some());
+            driver.wait_until(OTHERS_MAX, |driver| others().all(|it| is_settled(driver, it)));
+            if self.is_flooded(driver) {
+                break;
+            }
+            let before = self.census_of(driver, self.workload());
+            driver.wait(times.startup + times.lag + MARGIN);
+            // A container that a probe has condemned can be ready for its whole grace period.
+            if self.events(driver).any(|it| it.reason == "Killing" && it.message.contains("probe"))
+            {
+                let grace = self.workload().pod_spec().at("terminationGracePeriodSeconds").as_int();
+                driver.wait(Duration::from_secs(grace.unwrap_or(0).clamp(60, 600).unsigned_abs()));
+            }
+            let after = self.census_of(driver, self.workload());
+            if after.is_complete() && after.restarts == before.restarts {
+                return true;
+            }
+        }
+        false
+    }
+
+    /// Returns the present fault of the workload; empty if it has none.
+    pub(crate) fn diagnosis(&self, driver: &Driver) -> Words {
+        let workload = self.workload();
+        in_each(|lang| {
+            let ctx = driver.context(lang);
+            let object = ctx.get(workload.resource, workload.namespace(), workload.name());
+            let found = object.and_then(|it| diagnose(ctx, it)).filter(Diagnosis::is_fault);
+            found.map_or_else(String::new, |it| match it.evidence.is_empty() {
+                true => it.cause,
+                false => format!("{}: {}", it.cause, it.evidence),
+            })
+        })
+    }
+
+    /// Returns the Events of the workload and its pods.
+    fn events<'a>(&'a self, driver: &'a Driver) -> impl Iterator<Item = &'a EventBody> {
+        let events = driver.list(Resource::EVENTS, self.workload().namespace());
+        let events = events.filter_map(|it| Some(&*it.get::<Event>()?.body));
+        events.filter(|it| it.involved_object.name.starts_with(self.workload().name()))
+    }
+
+    /// Returns what the kubelets have reported as not simulated.
+    pub(crate) fn warnings(&self, driver: &Driver) -> Vec<String> {
+        self.events(driver)
+            .filter(|it| it.reason == "NotSimulated")
+            .map(|it| it.message.to_string())
+            .collect()
+    }
+}
+
+pub(crate) fn last_line(output: &str) -> String {
+    output.lines().rfind(|line| !line.starts_with("hint:")).unwrap_or_default().to_owned()
+}
