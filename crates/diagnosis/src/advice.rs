@@ -111,11 +111,6 @@ fn settings(container: &Value) -> impl Iterator<Item = String> {
     words.map(|it| it.text().to_owned()).chain(variables).map(|it| it.to_ascii_lowercase())
 }
 
-/// Returns whether a name or a path has one of `words`, which spaces separate.
-pub fn has_word(text: &str, words: &str) -> bool {
-    text.split(['-', '_', '.', '/']).any(|word| words.split(' ').any(|it| it == word))
-}
-
 /// Returns whether a pod template has a program that is known to keep data, or looks like one.
 fn may_keep_data(template: &Value, profiles: &Profiles) -> bool {
     let pod = template.at("spec");

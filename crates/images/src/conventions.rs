@@ -52,6 +52,28 @@ conventions! {
     EMBEDDED_DATABASES = "embedded-databases";
     DATA_FOLDERS = "data-folders";
     SCRATCH_FOLDERS = "scratch-folders";
+    MONITORING_PORTS = "monitoring-ports";
+    INTERNAL_PORTS = "internal-ports";
+    CLIENT_PORTS = "client-ports";
+    MONITORING_SERVICES = "monitoring-services";
+    WEBHOOK_NAMES = "webhook-names";
+    API_NAMES = "api-names";
+    PROXY_NAMES = "proxy-names";
+    CONTROLLER_NAMES = "controller-names";
+    WORKER_NAMES = "worker-names";
+    MONITORING_PEERS = "monitoring-peers";
+    INGRESS_PEERS = "ingress-peers";
+    DNS_PEERS = "dns-peers";
+    UPSTREAM_KEYS = "upstream-keys";
+    BROWSER_KEYS = "browser-keys";
+    VAGUE_WORDS = "vague-words";
+    INJECTION_KEYS = "injection-keys";
+    STOP_COMMANDS = "stop-commands";
+    DELAY_SETTINGS = "delay-settings";
+    COMMON_TOOLS = "common-tools";
+    PACKAGE_MANAGERS = "package-managers";
+    CONNECTING_PROGRAMS = "connecting-programs";
+    DATABASE_CLIENTS = "database-clients";
 }
 
 /// Splits a name into its words, at anything but letters and digits.

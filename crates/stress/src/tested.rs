@@ -25,6 +25,7 @@ use entry::Entry;
 use orrery_api::Value;
 use orrery_i18n::{Texts, stress as texts};
 use orrery_images::behavior::Behavior;
+use orrery_images::facts::Property;
 use orrery_load::input::{Input, Item};
 use orrery_load::words::Words;
 use orrery_view::stress::{Disruption, Options};
@@ -63,6 +64,8 @@ pub(crate) struct TestedWorkload {
     obstacle: Option<Words>,
     /// What its result does not cover.
     gaps: Vec<Words>,
+    /// The guesses that have left out a check of it.
+    guesses: Vec<Words>,
 }
 
 impl TestedWorkload {
@@ -88,6 +91,7 @@ impl TestedWorkload {
             failed_start: None,
             obstacle: None,
             gaps: Vec::new(),
+            guesses: Vec::new(),
         };
         tested.update_members();
         tested
@@ -173,6 +177,12 @@ impl TestedWorkload {
     /// Returns the behavior of the container that answers the requests.
     pub(crate) fn behavior(&self) -> Option<&Behavior> {
         self.workload().behaviors.get(self.server().0)
+    }
+
+    /// Returns what a profile says of that container's program; `None` if none says anything.
+    pub(crate) fn stated(&self, property: Property) -> Option<bool> {
+        let behavior = self.behavior()?;
+        behavior.stated(property.key()).map(|_| behavior.has(property).is_some())
     }
 
     /// Returns whether that container's image is a server that Orrery knows.

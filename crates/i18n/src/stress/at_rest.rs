@@ -69,8 +69,14 @@ crate::texts! {
         "The ports of `{workload}` look like ports for monitoring, so only its ready pods were counted. If users call one, add its route, or declare the call with `orrery.sim/calls`.",
         "`{workload}`: 모니터링용으로 보이는 포트만 있어 준비된 파드 수로만 판정했습니다. 사용자가 호출하는 포트라면 라우트를 추가하거나 `orrery.sim/calls`로 호출을 선언하세요.";
     no_users(workload: &str) =
-        "`{workload}` is named or set up like a background program, so its outages are only info. If users depend on it, add its route, or declare its caller's call with `orrery.sim/calls`.",
-        "`{workload}`: 이름이나 구성이 백그라운드 프로그램처럼 보여 중단을 정보 수준으로만 보고합니다. 사용자가 의존한다면 라우트를 추가하거나, 호출하는 쪽에 `orrery.sim/calls`로 호출을 선언하세요.";
+        "`{workload}` is named or set up like a background program, so its outages are only info. If users depend on it, add its route, or set `serves-users: true` in its image profile.",
+        "`{workload}`: 이름이나 구성이 백그라운드 프로그램처럼 보여 중단을 정보 수준으로만 보고합니다. 사용자가 의존한다면 라우트를 추가하거나 이미지 프로필에 `serves-users: true`를 지정하세요.";
+    port_only_scraped(port: &str) =
+        "`{port}` looks like a port for monitoring, so it got no requests, although no container declares its target. If users call it, add its route, or declare the call with `orrery.sim/calls`.",
+        "`{port}`: 대상 포트를 선언한 컨테이너가 없지만 모니터링용 포트로 보여 요청을 보내지 않았습니다. 사용자가 호출하는 포트라면 라우트를 추가하거나 `orrery.sim/calls`로 호출을 선언하세요.";
+    seems_to_keep_data(workload: &str) =
+        "`{workload}` seems to keep its own data, so its single replica is only info. If several copies can share its work, set `keeps-data: false` in its image profile.",
+        "`{workload}`: 자체 데이터를 보관하는 것으로 보여 레플리카가 하나인 점은 정보 수준으로만 보고합니다. 여러 개를 함께 실행해도 된다면 이미지 프로필에 `keeps-data: false`를 지정하세요.";
     no_requests(workload: &str) =
         "`{workload}` got no requests during the disruptions, so only its ready pods were counted.",
         "`{workload}`: 장애 중에는 요청을 보내지 않고 준비된 파드 수로만 판정했습니다.";

@@ -38,6 +38,6 @@ crate::texts! {
         "`{workload}` calls `localhost:{port}` ({source}), which is its own pod. The server for that address seems to be behind Service `{service}`.",
         "`{workload}`에서 호출하는 `localhost:{port}`({source}) 주소는 자기 파드를 가리킵니다. 의도한 대상은 `{service}` 서비스로 보입니다.";
     maybe_localhost(workload: &str, port: u16, service: &str) =
-        "`{workload}` calls `localhost:{port}`, which no container declares. Unless a proxy listens there, the address should name Service `{service}`.",
-        "`{workload}`에서 호출하는 `localhost:{port}` 포트를 선언한 컨테이너가 없습니다. 이 포트에서 수신하는 프록시가 없다면 `{service}` 서비스를 지정해야 합니다.";
+        "`{workload}` calls `localhost:{port}`, which no container declares. The test assumes that a proxy listens there. If one does, declare its port, and otherwise name Service `{service}` in the address.",
+        "`{workload}`에서 호출하는 `localhost:{port}` 포트를 선언한 컨테이너가 없습니다. 프록시가 이 포트에서 수신한다고 가정했습니다. 맞다면 그 포트를 선언하고, 아니라면 주소에 `{service}` 서비스를 지정하세요.";
 }

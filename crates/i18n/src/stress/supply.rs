@@ -56,6 +56,12 @@ crate::texts! {
     assumed_hook(object: &str, container: &str, hook: &str) =
         "{object}: Orrery cannot simulate the `{hook}` hook of `{container}`, and assumes that it succeeds and takes as long as its sleeps.",
         "{object}: `{container}`의 `{hook}` 훅은 시뮬레이션할 수 없어, 훅에 적힌 sleep 시간만큼 걸린 뒤 성공한다고 가정했습니다.";
+    IF_PROGRAM_FAILS =
+        "If the real one fails, say so with `orrery.sim/exit-code`.",
+        "실제로도 실패한다면 `orrery.sim/exit-code`로 지정하세요.";
+    IF_HOOK_FAILS =
+        "If the image may lack a program of the hook, list its `tools` in an image profile.",
+        "훅이 실행하는 프로그램이 이미지에 없을 수 있다면 이미지 프로필에 `tools`를 나열하세요.";
     too_large(object: &str) =
         "A pod of {object} requests more than a worker has. If your nodes are larger, set `--cpu` and `--memory`.",
         "{object}의 파드가 워커 한 대보다 많은 리소스를 요청합니다. 실제 노드가 더 크다면 `--cpu`와 `--memory`를 지정하세요.";

@@ -36,8 +36,12 @@ impl<'a> ArgoApp<'a> {
         self.folders().any(|it| file.contains(&format!("/{it}/")))
     }
 
+    fn options(self) -> &'a [Value] {
+        self.spec.at("syncPolicy").at("syncOptions").items()
+    }
+
     fn has_option(self, option: &str) -> bool {
-        self.spec.at("syncPolicy").at("syncOptions").items().iter().any(|it| it.text() == option)
+        self.options().iter().any(|it| it.text() == option)
     }
 
     pub fn replaces(self) -> bool {
@@ -80,13 +84,11 @@ impl Unit {
     /// Adds a file that holds only Argo CD's objects to the units that its Applications deploy,
     /// if they have sync options. Returns whether any unit got it.
     pub fn share_argo_apps(units: &mut [Self], file: &Source) -> bool {
-        if !file.text.contains("syncOptions") {
-            return false;
-        }
         let (documents, None) = read(&file.text) else { return false };
         let projects = documents.iter().filter(|it| it.value.at("kind").text() == "AppProject");
         let apps: Vec<_> = documents.iter().filter_map(|it| ArgoApp::of(&it.value)).collect();
-        if apps.len() + projects.count() < documents.len() {
+        let has_options = apps.iter().any(|it| !it.options().is_empty());
+        if !has_options || apps.len() + projects.count() < documents.len() {
             return false;
         }
         let mut is_shared = false;

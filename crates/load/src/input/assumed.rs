@@ -1,8 +1,8 @@
 //! Assumes that a command succeeds if it fails only for what Orrery or the input does not have.
 //!
-//! Every command first runs as it is written. `symptoms` finds those that failed in a start, and
-//! `blame` tells from the `script` and its output whether the manifest is plainly at fault. Any
-//! other is replaced by an unknown program, and the start is repeated.
+//! Every command first runs as it is written. `symptoms` finds those that failed in a start or
+//! after it, and `blame` tells from the `script` and its output whether the manifest is plainly at
+//! fault. Any other is replaced by an unknown program, and the start is repeated.
 //!
 //! Invariant: each part of a container is replaced at most once, so the repetition ends.
 
@@ -10,12 +10,15 @@ mod blame;
 mod script;
 mod symptoms;
 
+use std::time::Duration;
+
 use super::item::containers_mut;
 use super::{Input, Item, Notes, images};
-use crate::driver::Driver;
+use crate::driver::{Driver, PATIENCE};
+use crate::words::{in_each, say};
 use orrery_api::{Resource, Value};
 use orrery_app::references::containers;
-use orrery_i18n::{Message, stress::supply as texts};
+use orrery_i18n::{Message, Texts, stress::supply as texts};
 use orrery_images::assumed::is_addon;
 use orrery_images::{Image, ResolvedImage};
 use orrery_scenario::user_file::template_path;
@@ -24,6 +27,8 @@ use script::Script;
 /// The name of the unknown program.
 const PROGRAM: &str = "assumed-to-work";
 const PROBES: [&str; 3] = ["startupProbe", "readinessProbe", "livenessProbe"];
+/// The interval at which a script that is still running is looked at.
+const LOOK_INTERVAL: Duration = Duration::from_secs(10);
 /// The longest name of a container that fits into the key of an annotation.
 const NAME_MAX: usize = 52;
 
@@ -111,6 +116,30 @@ impl Input {
         next
     }
 
+    /// Like [`Self::assuming`], for the scripts that fail only after their pods are ready.
+    pub fn assuming_later(&self, driver: &Driver) -> Option<Self> {
+        let has_open_script = |item: &&Item| {
+            symptoms::worst_pod(driver, item).is_some_and(|pod| {
+                let mut all =
+                    containers(item.pod_spec()).map(|spec| Container { input: self, item, spec });
+                all.any(|container| symptoms::may_fail_later(container, driver, pod))
+            })
+        };
+        let workloads = self.items.iter().filter(|it| it.is_workload());
+        let watched: Vec<&Item> = workloads.filter(has_open_script).collect();
+        watched.first()?;
+        let mut later = driver.clone();
+        let end = later.cluster.now() + PATIENCE;
+        while later.cluster.now() < end {
+            later.wait(LOOK_INTERVAL);
+            let mut pods = watched.iter().filter_map(|it| symptoms::worst_pod(&later, it));
+            if pods.any(symptoms::has_restarted) {
+                return self.assuming(&later);
+            }
+        }
+        None
+    }
+
     /// Assumes that the Jobs succeed, since no start shows whether their commands can be simulated.
     pub(super) fn assume_jobs(&mut self) {
         for at in 0..self.items.len() {
@@ -136,7 +165,17 @@ impl Input {
 
     pub fn note_assumptions(&self, notes: &mut Notes) {
         for item in &self.items {
-            item.assumptions.iter().for_each(|it| notes.leave_out(it.note(&item.label())));
+            for assumption in &item.assumptions {
+                let note = assumption.note(&item.label());
+                // A workload's command has failed here, and a Job's has not been tried.
+                if item.is_workload() {
+                    let advice = assumption.advice();
+                    let join = |lang| format!("{} {}", note.text(lang), say(lang, advice));
+                    notes.guess_words(in_each(join));
+                } else {
+                    notes.leave_out(note);
+                }
+            }
         }
     }
 }
@@ -162,6 +201,14 @@ impl Assumption {
             (Part::Hook(hook), _) => texts::assumed_hook(object, &self.container, hook),
             (_, Some(host)) => texts::assumed_host(object, &self.container, host),
             (_, None) => texts::assumed_program(object, &self.container),
+        }
+    }
+
+    /// Returns how to override it.
+    fn advice(&self) -> Texts {
+        match self.part {
+            Part::Program => texts::IF_PROGRAM_FAILS,
+            Part::Hook(_) => texts::IF_HOOK_FAILS,
         }
     }
 

@@ -4,21 +4,16 @@
 
 use std::cmp::Reverse;
 
-use super::{Input, Item};
+use super::{Input, Item, is_certain};
 use orrery_api::{Resource, Value};
 use orrery_i18n::stress::supply as texts;
-use orrery_images::Reference;
-use orrery_rules::references::{has_field, has_word};
+use orrery_images::behavior::Behavior;
+use orrery_images::conventions::STOP_COMMANDS;
+use orrery_images::facts::Property;
+use orrery_rules::references::{has_field, has_text};
 
-/// The images whose own program runs until it is stopped.
-const DAEMONS: &str = "alloydb-auth-proxy cloud-sql-proxy cloudsql-proxy gce-proxy haproxy \
-    jaeger-agent memcached nginx oauth2-proxy opentelemetry-collector \
-    opentelemetry-collector-contrib pgbouncer proxysql redis statsd-exporter";
 /// The commands that do nothing, forever.
 const IDLE: [&str; 3] = ["sleep infinity", "sleep inf", "tail -f /dev/null"];
-/// Words in a container's command or variables that show a way to stop a sidecar.
-const STOPPERS: [&str; 7] =
-    ["--quitquitquit", "quitquitquit", "shutdown", "kill", "killall", "pkill", "kubexit"];
 
 #[derive(Clone, Debug)]
 pub struct Job {
@@ -53,14 +48,15 @@ fn is_idle(container: &Value) -> bool {
     IDLE.contains(&script) || script.starts_with("while true") && !can_leave
 }
 
-fn is_daemon(container: &Value) -> bool {
-    let Ok(image) = Reference::parse(container.at("image").text()) else { return false };
-    let runs_own_program = match words(container).first() {
-        None => true,
-        Some(program) if !container.at("command").is_empty() => program.ends_with("proxy"),
-        Some(_) => image.path.ends_with("-proxy"),
+/// Returns whether a container runs a program that is known to run until it is stopped.
+fn is_daemon(container: &Value, behavior: &Behavior) -> bool {
+    // Arguments can make a server do something else, as in `nginx -t`. A proxy needs them.
+    let runs_as_server = match container.at("command").items().first() {
+        _ if behavior.stated(Property::NeverExits.key()).is_some() => true,
+        Some(program) => program.text().ends_with("proxy"),
+        None => words(container).is_empty() || behavior.has(Property::Forwards).is_some(),
     };
-    runs_own_program && DAEMONS.split(' ').any(|it| image.path.rsplit('/').next() == Some(it))
+    runs_as_server && is_certain(behavior, Property::NeverExits)
 }
 
 /// Returns whether a Job shows a way to stop its sidecars.
@@ -71,7 +67,7 @@ fn may_stop_sidecars(job: &Item) -> bool {
     let annotations = job.template().at("metadata").at("annotations");
     job.pod_spec().at("shareProcessNamespace").as_bool() == Some(true)
         || has_field(annotations, &|key, _| key.ends_with("sidecars"))
-        || settings.any(|it| has_word(it, &STOPPERS))
+        || settings.any(|it| has_text(it, &|text| STOP_COMMANDS.is_in(text)))
 }
 
 impl Input {
@@ -103,8 +99,10 @@ impl Input {
         let mut containers = job.containers().iter().zip(&job.behaviors);
         let (endless, _) = containers.find(|(it, behavior)| {
             ["exit-after", "exit-code"].iter().all(|key| behavior.stated(key).is_none())
+                && !behavior.denies(Property::NeverExits)
                 && it.at("livenessProbe").at("exec").is_null()
-                && (is_idle(it) || has_sidecar && (is_daemon(it) || self.is_sidecar_elsewhere(it)))
+                && (is_idle(it)
+                    || has_sidecar && (is_daemon(it, behavior) || self.is_sidecar_elsewhere(it)))
         })?;
         endless.at("name").as_str()
     }

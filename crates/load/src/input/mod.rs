@@ -49,6 +49,7 @@ pub use install::{add_placeholders, make_room};
 pub use item::{Item, Place, ingress_class};
 pub use jobs::Job;
 pub use notes::Notes;
+pub use profiles::is_certain;
 pub use references::Host;
 pub use relations::Route;
 pub use secrets::{Placeholders, scan};

@@ -10,6 +10,7 @@ use orrery_api::{Codec, Value};
 use orrery_app::references::containers;
 use orrery_i18n::stress as texts;
 use orrery_images::behavior::{Behavior, Origin};
+use orrery_images::facts::Property;
 use orrery_images::profile::Profiles;
 use orrery_manifest::{read_with_strict_booleans, to_yaml};
 use orrery_scenario::user_file;
@@ -18,6 +19,12 @@ use orrery_view::stress::Source;
 /// The keys of a profile that make a program depend on other pods.
 const DEPENDENCIES: [&str; 4] =
     ["calls", "probes-need-calls", "startup-needs-calls", "needs-majority"];
+
+/// Returns whether a profile or the catalog gives a program a property. The name of a private image
+/// only suggests it.
+pub fn is_certain(behavior: &Behavior, property: Property) -> bool {
+    behavior.has(property).is_some_and(|origin| origin != Origin::Assumption)
+}
 
 fn add(profiles: &mut Profiles, name: &str, text: &str) -> Result<(), Error> {
     let error = user_file::load(profiles, name, text);

@@ -5,6 +5,7 @@ use super::item::containers_mut;
 use super::{Custom, Input, Item, Place};
 use orrery_api::{Key, Object, Resource, Value};
 use orrery_app::{Call, Graph, Manifests, ObjectRef, Rule, Sources, Workload};
+use orrery_images::conventions::PROXY_NAMES;
 use orrery_images::profile::Profiles;
 
 const GATEWAY_GROUP: &str = "gateway.networking.k8s.io";
@@ -74,7 +75,7 @@ fn declare_proxy_ports(workload: &mut Item) {
     let main = workload.containers().first().map(|it| it.at("name").clone());
     for container in workload.pod_spec_mut().into_iter().flat_map(containers_mut) {
         if Some(container.at("name")) != main.as_ref()
-            && container.at("image").text().contains("proxy")
+            && PROXY_NAMES.is_in(container.at("image").text())
             && container.at("ports").is_null()
             && let Some(port) = port_argument(container)
         {

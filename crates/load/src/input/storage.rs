@@ -5,6 +5,7 @@ use super::stand_ins::has;
 use super::{Input, Item, Notes};
 use orrery_api::{Key, Resource, Value, volumes};
 use orrery_i18n::stress as texts;
+use orrery_images::Reference;
 
 /// The driver of the add-on `csi-disk`.
 const DISK_DRIVER: &str = "disk.csi.example.com";
@@ -154,7 +155,9 @@ fn add_storage_classes(items: &mut Vec<Item>, notes: &mut Notes) {
         return;
     }
     let images = || items.iter().flat_map(Item::containers).map(|it| it.at("image").text());
-    let has_local_path = images().any(|image| image.contains("local-path-provisioner"));
+    let has_local_path = images().any(|image| {
+        Reference::parse(image).is_ok_and(|it| it.path.ends_with("/local-path-provisioner"))
+    });
     for class in items.iter_mut().filter(|it| it.resource == Resource::STORAGECLASSES) {
         match class.value.at("provisioner").text() {
             "" | "kubernetes.io/no-provisioner" => {}

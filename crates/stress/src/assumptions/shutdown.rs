@@ -3,22 +3,11 @@
 use std::time::Duration;
 
 use orrery_api::{Resource, Value};
-use orrery_images::behavior::Behavior;
-use orrery_images::overrides;
+use orrery_images::behavior::{Behavior, Origin};
+use orrery_images::conventions::{DELAY_SETTINGS, words};
+use orrery_images::facts::KnownProgram;
+use orrery_images::{Reference, overrides};
 use orrery_load::input::{Input, Item};
-
-/// A part of an image's name, and the setting that such an image has.
-const SETTINGS: [(&str, &str); 9] = [
-    ("traefik", "requestAcceptGraceTimeout"),
-    ("ingress", "shutdown-grace-period"),
-    ("coredns", "lameduck"),
-    ("haproxy", "grace"),
-    ("proxy", "min-sigterm-delay"),
-    ("proxy", "max-sigterm-delay"),
-    ("proxy", "term_timeout"),
-    ("", "shutdown-delay-duration"),
-    ("", "shutdown-delay"),
-];
 
 pub(super) const HOOK_COMMAND: [&str; 4] = ["lifecycle", "preStop", "exec", "command"];
 
@@ -26,13 +15,20 @@ pub(super) const HOOK_COMMAND: [&str; 4] = ["lifecycle", "preStop", "exec", "com
 pub(super) fn missing_program<'a>(container: &'a Value, behavior: &Behavior) -> Option<&'a str> {
     let program = container.at_path(&HOOK_COMMAND).items().first()?.text();
     let name = program.trim_start_matches("/usr").trim_start_matches("/bin/");
-    let image = container.at("image").text();
-    // The tags of this image that have a shell end in the name of a distribution.
-    let proxy_tag = image.strip_prefix("gcr.io/cloud-sql-connectors/cloud-sql-proxy:");
-    let is_distroless = image.contains("distroless") && !image.contains("debug")
-        || proxy_tag.is_some_and(|it| it.contains('.') && !it.contains('-'));
     let is_stated = behavior.stated("shell").or(behavior.stated("tools")).is_some();
-    (is_distroless && !is_stated && matches!(name, "sh" | "bash" | "sleep")).then_some(program)
+    (is_distroless(container.at("image").text())
+        && !is_stated
+        && matches!(name, "sh" | "bash" | "sleep"))
+    .then_some(program)
+}
+
+fn is_distroless(image: &str) -> bool {
+    let has_word = |wanted: &str| words(image).any(|it| it == wanted);
+    let tag = Reference::parse(image).ok().and_then(|it| it.tag);
+    let is_version = tag.is_some_and(|it| it.contains('.') && !it.contains('-'));
+    let program = KnownProgram::of(image).filter(|it| it.origin() == Origin::Catalog);
+    has_word("distroless") && !has_word("debug")
+        || is_version && program.is_some_and(|it| it.list("distroless").contains(&"versions"))
 }
 
 /// Returns the setting that delays a container's shutdown, and by how long. It can be a flag, a
@@ -47,15 +43,15 @@ pub(super) fn delay(
     for variable in container.at("env").items() {
         texts.extend([variable.at("name").text(), variable.at("value").text()]);
     }
-    let image = container.at("image").text();
-    let settings = || SETTINGS.into_iter().filter(|(part, _)| image.contains(part));
-    if settings().any(|(part, _)| !part.is_empty()) {
+    let program = KnownProgram::of(container.at("image").text());
+    let own = program.map_or(&[][..], |it| it.list("delay-setting"));
+    if !own.is_empty() {
         texts.extend(mounted_files(input, workload, container));
     }
     let lines = texts.iter().flat_map(|it| it.lines());
     let lines: Vec<&str> = lines.filter(|it| !it.trim_start().starts_with('#')).collect();
     let text = normalized(&lines.join(" "));
-    settings().find_map(|(_, name)| Some((name, value_of(name, &text)?)))
+    own.iter().chain(DELAY_SETTINGS.list()).find_map(|name| Some((*name, value_of(name, &text)?)))
 }
 
 fn mounted_files<'a>(input: &'a Input, workload: &Item, container: &Value) -> Vec<&'a str> {

@@ -3,17 +3,18 @@
 use crate::tested::TestedWorkload;
 use orrery_api::{Key, Resource};
 use orrery_diagnosis::advice::{self, Obstacle};
-
-const DNS_PORT: u16 = 53;
-const DATABASE_PORTS: [i64; 7] = [1433, 1521, 3306, 5432, 6379, 9042, 27017];
-/// Words in the name of a program whose copies take their work from one queue.
-const WORKERS: &str = "worker workers consumer consumers";
+use orrery_i18n::stress::at_rest as texts;
+use orrery_images::conventions::{Server, WORKER_NAMES};
+use orrery_images::facts::Property;
+use orrery_load::input::{Notes, is_certain};
 
 impl TestedWorkload {
-    /// Returns whether it is a well-known server that keeps data, which a DNS server does not.
+    /// Returns whether a profile says that it keeps data, or it is a well-known server that does.
     fn is_known_store(&self) -> bool {
-        let mut ports = self.behavior().into_iter().flat_map(|it| it.ports());
-        self.is_database() && ports.all(|(port, _)| port != DNS_PORT)
+        self.stated(Property::KeepsData).unwrap_or_else(|| {
+            self.has_own_protocol()
+                && self.behavior().is_some_and(|it| is_certain(it, Property::KeepsData))
+        })
     }
 
     /// Returns why the workload should get no further pod.
@@ -29,11 +30,16 @@ impl TestedWorkload {
         let most = autoscaler.and_then(|it| self.input.max_replicas(it));
         let most = most.unwrap_or_else(|| self.input.replicas(workload));
         let elects = advice::elects_leader(workload.pod_spec()) == Some(true);
-        let shares_work = elects || advice::has_word(workload.name(), WORKERS);
+        let shares_work = elects || WORKER_NAMES.is_in(workload.name());
         match Obstacle::of(self.template_owner(), most, &self.input.profiles, &is_shared) {
             None if most > 1 => None,
             None if self.must_run_once() => Some(Obstacle::RunsOnce),
-            None if self.is_known_store() || has_unknown_disk => Some(Obstacle::MayKeepData),
+            None if self
+                .stated(Property::KeepsData)
+                .unwrap_or(self.is_known_store() || has_unknown_disk) =>
+            {
+                Some(Obstacle::MayKeepData)
+            }
             None if !self.serves_users() && !shares_work => Some(Obstacle::MayRunOnce),
             found => found,
         }
@@ -58,11 +64,23 @@ impl TestedWorkload {
             && !advice::runs_once(&self.workload().value)
     }
 
+    /// Notes that a single replica is only info because it looks like a store.
+    pub(crate) fn note_own_data(&self, name: &str, notes: &mut Notes) {
+        if self.obstacle() == Some(Obstacle::MayKeepData)
+            && self.keeps_own_data()
+            && !self.is_known_store()
+            && self.serves_users()
+        {
+            notes.guess(texts::seems_to_keep_data(name));
+        }
+    }
+
     /// Returns whether further replicas would be copies that do not share their data.
     pub(crate) fn keeps_own_data(&self) -> bool {
         let port = self.service_port().and_then(|it| it.at("port").as_int());
+        let server = port.and_then(|it| Server::on_port(it.try_into().ok()?));
         let has_second_sign = self.workload().resource == Resource::STATEFULSETS
-            || port.is_some_and(|it| DATABASE_PORTS.contains(&it));
+            || server.is_some_and(Server::keeps_data);
         match self.obstacle() {
             Some(Obstacle::OwnDisk) => true,
             Some(Obstacle::MayKeepData) if has_second_sign => true,

@@ -10,16 +10,15 @@ use orrery_app::{Call, Callee, SourceKind, Workload};
 use orrery_cluster::CallError;
 use orrery_cluster::steady::{Cause as RequestCause, Failure, Symptom};
 use orrery_i18n::stress::at_rest as texts;
+use orrery_images::conventions::{DNS_PEERS, UPSTREAM_KEYS};
 use orrery_images::overrides::PREFIX;
 use orrery_load::input::{Input, Item};
 use orrery_network_policy::{Refusal, Way};
-use orrery_rules::references::has_word;
+use orrery_rules::references::has_text;
 use orrery_view::stress::Severity;
 
 /// The longest name of an annotation after its prefix.
 const NAME_MAX: usize = 63;
-/// The parts of a variable's name that tell where a proxy forwards to.
-const UPSTREAM_WORDS: [&str; 4] = ["UPSTREAM", "BACKEND", "TARGET", "PROXY"];
 
 /// Returns whether a call's address is in an object that other workloads get as a whole too, so
 /// that it may be meant only for them.
@@ -48,7 +47,7 @@ fn may_allow_dns(rule: &Value) -> bool {
     let is_elsewhere =
         |peer: &Value| !peer.at("namespaceSelector").is_null() || !peer.at("ipBlock").is_null();
     match rule.at("ports").items() {
-        [] => has_word(rule, &["kube-system", "kube-dns", "coredns", "dns", "node-local-dns"]),
+        [] => has_text(rule, &|text| DNS_PEERS.is_in(text)),
         ports => ports.iter().any(is_dns) && rule.at("to").items().iter().any(is_elsewhere),
     }
 }
@@ -101,7 +100,7 @@ impl TestedWorkload {
         self.input.calls_of(workload).iter().filter(move |call| {
             let port = Value::from(i64::from(call.port));
             let is_upstream = match &call.source.kind {
-                SourceKind::Env(name) => UPSTREAM_WORDS.iter().any(|it| name.contains(it)),
+                SourceKind::Env(name) => UPSTREAM_KEYS.is_in(name),
                 _ => false,
             };
             let is_to_main = call.is_assumed() && ports::container_at(workload, &port) == Some(0);

@@ -49,7 +49,9 @@ impl TestedWorkload {
         loop {
             self.update_members();
             let start = self.deploy(MILD_SEED);
-            if let Some(input) = self.input.assuming(&start.driver) {
+            let later =
+                || start.trouble.is_none().then(|| self.input.assuming_later(&start.driver))?;
+            if let Some(input) = self.input.assuming(&start.driver).or_else(later) {
                 self.input = Arc::new(input);
                 continue;
             }
@@ -130,7 +132,9 @@ impl TestedWorkload {
             self.note_traffic(name, notes);
             self.note_entry(name, notes);
             self.note_users(name, notes);
+            self.note_own_data(name, notes);
         }
+        self.guesses.iter().for_each(|it| notes.guess_words(it.clone()));
         self.gaps.iter().for_each(|it| notes.leave_out_words(it.clone()));
         self.group.write_notes(&self.input, &self.testbed.workers, notes);
         for service in self.input.targeting(Resource::SERVICES, self.workload()) {

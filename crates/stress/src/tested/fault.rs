@@ -113,6 +113,10 @@ impl TestedWorkload {
         }
     }
 
+    pub(super) fn add_guess(&mut self, message: Message) {
+        push_new(&mut self.guesses, both(message));
+    }
+
     /// Notes something that the workload's result does not cover.
     pub(super) fn add_gap(&mut self, message: Message) {
         push_new(&mut self.gaps, both(message));

@@ -5,26 +5,17 @@ use super::{TestedWorkload, ports};
 use orrery_api::{Object, Resource, Value};
 use orrery_app::{Call, Graph, Manifests, SourceKind, Sources};
 use orrery_i18n::stress::entry as texts;
+use orrery_images::conventions::{API_NAMES, BROWSER_KEYS, INJECTION_KEYS, VAGUE_WORDS};
 use orrery_load::input::{Input, Item};
+use orrery_rules::references::has_field;
 
 /// The graph ignores a loopback address that no container serves, but lists a call to this host.
 const MARKER: &str = "pod-loopback";
-/// The words of a variable whose address is for browsers, or is the program's own.
-const NOT_CALLED: &str =
-    "browser frontend client ui web site app root issuer authority login dev local test";
-/// The words that do not tell one Service from another.
-const VAGUE: &str = "service svc server http grpc url uri host addr address endpoint base";
-/// The parts of the annotations with which a pod gets a proxy that its manifest does not show.
-const INJECTORS: [&str; 4] = ["inject", "dapr.io", "sidecar", "cloudsql"];
 
 fn words(name: &str) -> Vec<String> {
     let name = name.to_ascii_lowercase();
     let all = name.split(|it: char| !it.is_alphanumeric()).map(|it| it.trim_end_matches("service"));
-    all.filter(|it| !it.is_empty() && !has(VAGUE, it)).map(str::to_owned).collect()
-}
-
-fn has(list: &str, word: &str) -> bool {
-    list.split(' ').any(|it| it == word)
+    all.filter(|it| !it.is_empty() && !VAGUE_WORDS.contains(it)).map(str::to_owned).collect()
 }
 
 fn mark(value: &mut Value) {
@@ -61,11 +52,11 @@ fn loopback_calls(input: &Input, workload: &Item) -> Vec<Call> {
 /// Returns whether something that the manifest does not describe may listen on the pod's loopback.
 fn may_have_listener(workload: &Item) -> bool {
     let pod = workload.pod_spec();
-    let meta = workload.template().at("metadata").to_json();
+    let meta = workload.template().at("metadata");
     let native = pod.at("initContainers").items().iter();
     let native = native.filter(|it| it.at("restartPolicy").text() == "Always");
     pod.at("hostNetwork").as_bool() == Some(true)
-        || INJECTORS.iter().any(|it| meta.contains(it))
+        || has_field(meta, &|key, _| INJECTION_KEYS.is_in(key))
         || workload.containers().len() + native.count() > 1
 }
 
@@ -74,13 +65,13 @@ fn may_have_listener(workload: &Item) -> bool {
 fn meant_service<'a>(input: &'a Input, workload: &Item, call: &Call) -> Option<&'a Item> {
     let SourceKind::Env(variable) = &call.source.kind else { return None };
     let mut named = words(variable);
-    if !call.is_required && named.iter().any(|it| has(NOT_CALLED, it)) {
+    if !call.is_required && named.iter().any(|it| BROWSER_KEYS.contains(it)) {
         return None;
     }
     let port = Value::from(i64::from(call.port));
     let is_own_port = ports::has_port(workload, &port);
     let own = words(workload.name());
-    named.retain(|it| !(own.contains(it) || is_own_port && has("api backend", it)));
+    named.retain(|it| !(own.contains(it) || is_own_port && API_NAMES.contains(it)));
     // In a ConfigMap that the server reads too, the address can be its own.
     let shares_source = |server: &Item| {
         config_maps(input, server).iter().any(|it| it.reference() == call.source.location.object)
@@ -110,7 +101,7 @@ impl TestedWorkload {
                 let evidence = texts::localhost(workload.name(), call.port, &source, meant.name());
                 self.add_call_fault(&call, self.wrong_address(&call, evidence));
             } else if !ports::has_port(workload, &i64::from(call.port).into()) {
-                self.add_gap(texts::maybe_localhost(workload.name(), call.port, meant.name()));
+                self.add_guess(texts::maybe_localhost(workload.name(), call.port, meant.name()));
             }
         }
     }

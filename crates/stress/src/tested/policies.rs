@@ -9,11 +9,14 @@ use orrery_api::labels::Selector;
 use orrery_api::types::LabelSelector;
 use orrery_api::{Codec, Key, Resource, Value};
 use orrery_i18n::stress::at_rest as texts;
+use orrery_images::conventions::{Convention, INGRESS_PEERS, MONITORING_PEERS};
 use orrery_load::input::{Item, Route};
+use orrery_rules::references::{has_field, has_text};
 
-const MONITORS: [&str; 3] = ["monitoring", "prometheus", "observability"];
-const CONTROLLERS: [&str; 7] =
-    ["ingress", "gateway", "traefik", "envoy", "kong", "haproxy", "contour"];
+/// Returns whether a label that a peer selects has one of the words, in its key or its value.
+fn names(peer: &Value, words: Convention) -> bool {
+    has_field(peer, &|key, _| words.is_in(key)) || has_text(peer, &|text| words.is_in(text))
+}
 
 fn rules(policy: &Item) -> &[Value] {
     policy.spec().at("ingress").items()
@@ -111,13 +114,11 @@ impl TestedWorkload {
 
     fn may_be_controller(&self, peer: &Value, route: &Route) -> bool {
         let own = self.workload().namespace();
-        let names_controller = |text: &str| CONTROLLERS.iter().any(|it| text.contains(it));
-        let written = peer.to_json();
         let namespaces = peer.at("namespaceSelector");
         if !namespaces.is_null()
             && namespaces.at("matchLabels").at("kubernetes.io/metadata.name").text() != own
         {
-            return names_controller(&written) || !MONITORS.iter().any(|it| written.contains(it));
+            return names(peer, INGRESS_PEERS) || !names(peer, MONITORING_PEERS);
         }
         // The peer is in the workload's namespace, as the proxies of a Gateway there can be.
         let is_beside =
@@ -126,10 +127,10 @@ impl TestedWorkload {
         let is_controller = |it: &Item| {
             it.namespace() == own
                 && pods.matches(&it.pod_labels())
-                && it.containers().iter().any(|it| names_controller(it.at("image").text()))
+                && it.containers().iter().any(|it| INGRESS_PEERS.is_in(it.at("image").text()))
         };
         own == "kube-system"
-            || names_controller(own)
+            || INGRESS_PEERS.is_in(own)
             || route.parents().iter().any(is_beside)
             || self.input.items.iter().any(is_controller)
     }

@@ -6,22 +6,17 @@ use orrery_api::types::LabelSelector;
 use orrery_api::{Codec, Key, Resource, StrMap, Value};
 use orrery_app::Call;
 use orrery_app::references::containers;
-use orrery_diagnosis::advice::has_word;
 use orrery_i18n::stress::at_rest as texts;
 use orrery_images::Protocol;
+use orrery_images::conventions::{
+    API_NAMES, CLIENT_PORTS, CONTROLLER_NAMES, Convention, INTERNAL_PORTS, MONITORING_PORTS,
+    MONITORING_SERVICES, PROXY_NAMES, WEBHOOK_NAMES, WORKER_NAMES,
+};
+use orrery_images::facts::Property;
 use orrery_load::input::{Input, Item, Notes, Route};
 use orrery_sim::SharedSort;
 
 const DNS_PORT: u16 = 53;
-const SCRAPED_WORDS: &str = "metric metrics exporter prom prometheus telemetry monitoring stats \
-    health healthz healthcheck probe probes pprof debug jmx";
-const INTERNAL_WORDS: &str = "admin management mgmt status peer peers gossip memberlist raft \
-    cluster election follower";
-const USER_WORDS: &str = "http https web www api grpc ui client";
-const API_WORDS: &str = "api backend rest service svc";
-const PROXY_WORDS: &str = "envoy gateway haproxy ingress kong proxy traefik varnish";
-/// Last words of the names of workloads that serve no requests.
-const BACKGROUND_ROLES: &str = "operator controller exporter worker workers consumer consumers";
 
 /// Who calls a port, from the most important caller to the least.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -64,15 +59,19 @@ fn number_of(value: &Value) -> Option<u16> {
     value.as_int()?.try_into().ok()
 }
 
+/// Returns whether the name of a port says that only monitoring calls it.
+fn is_for_monitoring(port: &Value) -> bool {
+    MONITORING_PORTS.is_in(port.at("name").text())
+}
+
 /// Returns whether a workload takes its work from the API server, a queue or its node.
 fn works_in_background(input: &Input, workload: &Item) -> bool {
     let name = workload.name().trim_end_matches("-deployment").trim_end_matches("-manager");
-    let role = name.rsplit('-').next().unwrap_or_default();
     let mut services = input.targeting(Resource::SERVICES, workload).peekable();
     let extends_api = services.peek().is_some()
         && services.all(|service| {
             let ports = service.spec().at("ports").items().iter();
-            let mut called = ports.filter(|it| !has_word(it.at("name").text(), SCRAPED_WORDS));
+            let mut called = ports.filter(|it| !is_for_monitoring(it));
             called.all(|it| {
                 input.webhooks.contains(&(service.key(), it.at("port").as_int().unwrap_or(0)))
             })
@@ -80,8 +79,8 @@ fn works_in_background(input: &Input, workload: &Item) -> bool {
     let mut volumes = workload.pod_spec().at("volumes").items().iter();
     let is_node_agent =
         workload.resource == Resource::DAEMONSETS && volumes.any(|it| !it.at("hostPath").is_null());
-    let has_role = is_node_agent || has_word(role, BACKGROUND_ROLES);
-    extends_api || has_role && !has_word(name, PROXY_WORDS)
+    let has_role = is_node_agent || CONTROLLER_NAMES.ends(name) || WORKER_NAMES.ends(name);
+    extends_api || has_role && !PROXY_NAMES.is_in(name)
 }
 
 pub(crate) fn is_tcp(port: &Value) -> bool {
@@ -193,6 +192,10 @@ impl Port {
         call.service() == Some(&self.written) && Some(call.port) == dialed
     }
 
+    fn is_registered_webhook(&self, input: &Input) -> bool {
+        input.webhooks.contains(&(self.written.clone(), self.number().into()))
+    }
+
     /// Returns whether a workload that serves requests calls it.
     fn has_serving_caller(&self, input: &Input) -> bool {
         let workloads = input.items.iter().filter(|it| it.is_workload());
@@ -204,25 +207,24 @@ impl Port {
         let service = &input.items[self.service];
         let declared = declaration(workload, target_of(&self.value)).unwrap_or(Value::null());
         let name = self.value.at("name").as_str().or(declared.at("name").as_str()).unwrap_or("");
-        let is_for_users = has_word(name, USER_WORDS) || [80, 443, 8080].contains(&self.number());
+        let is_for_users = CLIENT_PORTS.is_in(name) || [80, 443, 8080].contains(&self.number());
         let is_exposed = is_exposed(service);
         let service_name = self.written.name().trim_end_matches("-service");
-        let ending = service_name.rsplit('-').next().unwrap_or_default();
         // An application's only port often has its metrics too.
-        let is_controller = has_word(workload.name(), "operator controller exporter");
+        let is_controller = CONTROLLER_NAMES.is_in(workload.name());
         let is_usual = self.target.is_some_and(|it| matches!(it, 9090..=9199 | 9201..=10259));
         let is_named_so =
-            has_word(name, SCRAPED_WORDS) || !is_exposed && has_word(ending, "metrics exporter");
+            MONITORING_PORTS.is_in(name) || !is_exposed && MONITORING_SERVICES.ends(service_name);
         let is_scraped = is_named_so && !self.misses_server(input, workload)
             || !is_exposed
                 && (is_controller || is_usual && !is_for_users)
                 && self.has_scraper(input, workload);
         let is_called = self.calls(input).any(|it| it.is_required || is_for_users || !is_scraped);
-        let is_registered = input.webhooks.contains(&(self.written.clone(), self.number().into()));
-        let is_webhook = [name, service_name].iter().any(|it| has_word(it, "webhook admission"))
+        let is_registered = self.is_registered_webhook(input);
+        let is_webhook = [name, service_name].iter().any(|it| WEBHOOK_NAMES.is_in(it))
             && [443, 8443, 9443].contains(&self.number())
             || is_registered;
-        let is_internal = has_word(name, INTERNAL_WORDS);
+        let is_internal = INTERNAL_PORTS.is_in(name);
         let is_placeholder = self.is_headless
             && workload.resource == Resource::DEPLOYMENTS
             && declared_ports(workload).next().is_none()
@@ -251,8 +253,7 @@ impl Port {
         let services = || input.targeting(Resource::SERVICES, workload);
         let is_unused = |declared: &Value| {
             let mut ports = services().flat_map(|it| it.spec().at("ports").items());
-            !has_word(declared.at("name").text(), SCRAPED_WORDS)
-                && !ports.any(|it| is_named_by(declared, target_of(it)))
+            !is_for_monitoring(declared) && !ports.any(|it| is_named_by(declared, target_of(it)))
         };
         !has_port(workload, target_of(&self.value))
             && declared_ports(workload).any(is_unused)
@@ -282,6 +283,10 @@ impl Port {
 impl TestedWorkload {
     /// Returns whether a user's request may depend on the workload.
     pub(crate) fn serves_users(&self) -> bool {
+        self.stated(Property::ServesUsers).unwrap_or_else(|| self.seems_to_serve_users())
+    }
+
+    fn seems_to_serve_users(&self) -> bool {
         let is_background = works_in_background(&self.input, self.workload());
         let is_needed = |port: &Port| match port.demand {
             Demand::Routed | Demand::Exposed => true,
@@ -290,7 +295,7 @@ impl TestedWorkload {
             Demand::Called => port.calls(&self.input).any(|it| it.is_required || it.is_assumed()),
             demand => demand < Demand::Webhook,
         };
-        let is_for_users = |port: &Value| !has_word(port.at("name").text(), SCRAPED_WORDS);
+        let is_for_users = |port: &Value| !is_for_monitoring(port);
         // The runs send no requests to these ports.
         let has_other_port = |service: &Item| {
             let ports = service.spec().at("ports").items();
@@ -307,10 +312,27 @@ impl TestedWorkload {
 
     /// Notes that a workload's findings are only info because of what it is taken to do.
     pub(super) fn note_users(&self, name: &str, notes: &mut Notes) {
-        let could_serve = self.ports.iter().any(|it| it.demand < Demand::Webhook);
-        if could_serve && works_in_background(&self.input, self.workload()) && !self.serves_users()
+        let is_guessed = |port: &Port| match port.demand {
+            // The report names these by themselves.
+            Demand::Scraped => false,
+            Demand::Webhook => !port.is_registered_webhook(&self.input),
+            Demand::Called => works_in_background(&self.input, self.workload()),
+            _ => true,
+        };
+        if self.ports.iter().any(is_guessed)
+            && self.stated(Property::ServesUsers).is_none()
+            && !self.serves_users()
         {
             notes.guess(texts::no_users(name));
+        }
+    }
+
+    /// Notes each port that gets no request because of its name, although it may lead nowhere.
+    pub(super) fn note_untested_ports(&self, notes: &mut Notes) {
+        for port in self.ports.iter().filter(|it| it.is_scraped()) {
+            if !has_port(self.workload(), target_of(&port.value)) {
+                notes.guess(texts::port_only_scraped(&port.label()));
+            }
         }
     }
 
@@ -318,14 +340,15 @@ impl TestedWorkload {
     pub(crate) fn may_lack_root_page(&self) -> bool {
         let image = self.server().1.at("image").text().rsplit('/').next().unwrap_or_default();
         let program = image.split([':', '@']).next().unwrap_or_default();
-        let is_named = |words| has_word(self.workload().name(), words) || has_word(program, words);
+        let is_named =
+            |words: Convention| words.is_in(self.workload().name()) || words.is_in(program);
         let is_only_called = self.ports.first().is_some_and(|it| it.demand == Demand::Called);
-        let is_api = is_named(API_WORDS) || is_only_called || !self.serves_users();
-        is_named(PROXY_WORDS) || self.keeps_own_data() || is_api && !self.is_well_known()
+        let is_api = is_named(API_NAMES) || is_only_called || !self.serves_users();
+        is_named(PROXY_NAMES) || self.keeps_own_data() || is_api && !self.is_well_known()
     }
 
     /// Returns whether it is a well-known server with a protocol of its own, as a database is.
-    pub(crate) fn is_database(&self) -> bool {
+    pub(crate) fn has_own_protocol(&self) -> bool {
         let first = self.behavior().and_then(|it| it.ports().first().copied());
         self.is_well_known()
             && first.is_some_and(|(port, protocol)| protocol == Protocol::Tcp && port != DNS_PORT)
@@ -335,8 +358,7 @@ impl TestedWorkload {
     pub(super) fn unused_ports(&self, service: &Item) -> Vec<&Value> {
         let is_unused = |declared: &&Value| {
             let mut ports = service.spec().at("ports").items().iter();
-            !has_word(declared.at("name").text(), SCRAPED_WORDS)
-                && !ports.any(|it| is_named_by(declared, target_of(it)))
+            !is_for_monitoring(declared) && !ports.any(|it| is_named_by(declared, target_of(it)))
         };
         declared_ports(self.workload()).filter(is_unused).collect()
     }

@@ -178,7 +178,7 @@ impl TestedWorkload {
             Demand::Routed | Demand::Exposed | Demand::Called => true,
             Demand::Unused => false,
             Demand::Internal if port.is_headless => false,
-            _ => !self.is_database(),
+            _ => !self.has_own_protocol(),
         }
     }
 
@@ -298,7 +298,7 @@ impl TestedWorkload {
         let has_other = !self.unused_ports(&self.input.items[port.service]).is_empty();
         match () {
             // Orrery knows only the usual ports of a well-known server.
-            () if is_declared && (!is_first || self.is_database()) => None,
+            () if is_declared && (!is_first || self.has_own_protocol()) => None,
             // The callers of a headless Service dial the pods, whatever ports it lists.
             () if port.is_headless && port.demand != Demand::Routed => None,
             () if is_used || is_first => Some(Severity::Error),
@@ -315,6 +315,7 @@ impl TestedWorkload {
                 Some(_) => notes.leave_out(texts::no_requests(name)),
             };
         };
+        self.note_untested_ports(notes);
         if target.needs_policy {
             notes.add(report::open_policy(name));
         }

@@ -1,30 +1,35 @@
 //! Decides whether a command has plainly failed through its manifest. In doubt, it has not.
 
-use super::script::{Script, host_of, is_among};
+use super::script::{Script, host_of};
 use super::symptoms::{Failure, Symptom};
 use super::{Container, Part};
 use crate::input::Host;
 use orrery_api::{Resource, Str, Value};
+use orrery_images::Reference;
 use orrery_images::assumed::is_addon;
 use orrery_images::behavior::{Behavior, Origin};
+use orrery_images::conventions::{COMMON_TOOLS, PACKAGE_MANAGERS};
+use orrery_images::facts::KnownProgram;
 
-/// The tools of which the catalog knows for certain whether an image has them.
-const CATALOGUED: &str = "bash curl nc sh sleep wget";
 /// The ways in which a simulated program says that it has met its limits.
 const NOT_SIMULATED: [&str; 2] = ["not simulated", "not part of the simulation"];
 const DENIED: [&str; 3] = ["read-only file system", "permission denied", "operation not permitted"];
-/// For each series of the `postgres` image, the first release that needs a password.
-const POSTGRES_PASSWORD_SINCE: [(&str, u32); 6] =
-    [("9.4.", 26), ("9.5.", 21), ("9.6.", 17), ("10.", 12), ("11.", 7), ("12.", 2)];
 
 /// Returns whether an image is older than the refusal that the simulated, current one has printed.
 fn predates_refusal(image: &str, output: &str) -> bool {
-    let Some((_, tag)) = image.split_once("postgres:") else { return false };
-    let version = tag.split(['-', '@']).next().unwrap_or_default();
-    let is_before = |(series, first): &(&str, u32)| {
-        version.strip_prefix(series).is_some_and(|it| it.parse().is_ok_and(|it: u32| it < *first))
+    let Some(program) = KnownProgram::of(image) else { return false };
+    let tag = Reference::parse(image).ok().and_then(|it| it.tag).unwrap_or_default();
+    let Some((series, own)) = release_of(tag.split('-').next().unwrap_or_default()) else {
+        return false;
     };
-    output.contains("POSTGRES_PASSWORD") && POSTGRES_PASSWORD_SINCE.iter().any(is_before)
+    let mut firsts = program.list("password-since").iter().filter_map(|it| release_of(it));
+    output.contains("PASSWORD") && firsts.any(|(of, first)| of == series && own < first)
+}
+
+/// Splits a version into its series and the number of its release.
+fn release_of(version: &str) -> Option<(&str, u32)> {
+    let (series, number) = version.rsplit_once('.')?;
+    Some((series, number.parse().ok()?))
 }
 
 impl Container<'_> {
@@ -108,7 +113,7 @@ impl Container<'_> {
     }
 
     /// Returns whether a well-known image runs its own program, whose refusals are the real ones.
-    fn runs_default_program(&self, script: &Script) -> bool {
+    pub(super) fn runs_default_program(&self, script: &Script) -> bool {
         let first =
             self.spec.at("command").items().iter().chain(self.spec.at("args").items()).next();
         self.image().known().is_some_and(|image| match first.map(Value::text) {
@@ -125,15 +130,15 @@ impl Container<'_> {
         let image = self.image();
         let first = failure.script.text.split(' ').next().and_then(|it| it.rsplit('/').next());
         let is_described = self.behavior().is_some_and(|it| it.stated("tools").is_some());
-        let installs =
-            self.program().commands().any(|it| is_among(it[0], "apk apt apt-get dnf yum"));
+        let installs = self.program().commands().any(|it| PACKAGE_MANAGERS.contains(it[0]));
         let is_missed = |tool: &str| {
             let messages = [": not found", ": command not found"];
             first == Some(tool)
                 || messages.iter().any(|it| failure.output.contains(&format!(" {tool}{it}")))
         };
         is_described && ["not found", "no such file"].iter().any(|it| failure.output.contains(it))
-            || !installs && CATALOGUED.split(' ').any(|it| !image.has(it, false) && is_missed(it))
+            || !installs
+                && COMMON_TOOLS.list().iter().any(|it| !image.has(it, false) && is_missed(it))
     }
 
     /// Returns its mounts, each with its volume.

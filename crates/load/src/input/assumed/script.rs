@@ -3,6 +3,7 @@
 use super::Container;
 use orrery_api::{Resource, Value};
 use orrery_images::assumed::is_addon;
+use orrery_images::conventions::{CONNECTING_PROGRAMS, DATABASE_CLIENTS};
 use orrery_images::overrides::duration;
 
 const SHELLS: &str = "sh bash ash dash";
@@ -11,13 +12,11 @@ const KEYWORDS: &str = "! { } do done elif else exec fi if then timeout until wh
 const BUILT_IN: &str = ". : case cd esac exit export for set source trap ulimit umask unset";
 /// The programs that do the same in every image, whatever its files.
 const TRIVIAL: &str = ": break date echo exit false printf set sleep true";
-/// The programs that only test whether a host can be reached.
-const CONNECTING: &str = "curl dig getent host nc nslookup wget";
 /// The longest text of a script, with its files and its variables filled in.
 const BYTES_MAX: usize = 1 << 16;
 const SLEEP_MAX: u32 = 3600;
 
-pub(super) fn is_among(word: &str, list: &str) -> bool {
+fn is_among(word: &str, list: &str) -> bool {
     list.split(' ').any(|it| it == word)
 }
 
@@ -79,7 +78,7 @@ impl Script {
 
     /// Returns whether it does nothing but connect to hosts.
     pub(super) fn only_connects(&self) -> bool {
-        self.runs_only(CONNECTING)
+        self.commands().all(|it| is_among(it[0], TRIVIAL) || CONNECTING_PROGRAMS.contains(it[0]))
     }
 
     pub(super) fn has_loop(&self) -> bool {
@@ -101,8 +100,8 @@ impl Script {
         let mut hosts = Vec::new();
         for words in self.commands() {
             let has_url = words.iter().any(|it| it.contains("://"));
-            let is_client = is_among(words[0], CONNECTING);
-            let is_database = is_among(words[0], "mysql mysqladmin pg_isready psql redis-cli");
+            let is_client = CONNECTING_PROGRAMS.contains(words[0]);
+            let is_database = DATABASE_CLIENTS.contains(words[0]);
             let addresses = words.windows(2).filter(|pair| match pair[0] {
                 "-h" | "--host" => is_database,
                 "getent" | "-o" | "-O" => false,

@@ -14,7 +14,7 @@ use orrery_images::assumed::is_addon;
 /// The age in seconds from which a pod that is not ready counts as stuck.
 const STUCK_AFTER: i64 = 60;
 /// The longest wait for a hook or a probe that is tried out.
-const TRIAL_MAX: Duration = Duration::from_secs(20);
+const EXEC_MAX: Duration = Duration::from_secs(20);
 /// What the log of an unknown program says.
 const ASSUMED: &str = "its behavior is assumed";
 
@@ -53,26 +53,51 @@ struct Seen<'a> {
     container: Container<'a>,
     driver: &'a Driver,
     pod: &'a Object,
-    status: &'a Value,
+    status: Value,
 }
 
 pub(super) fn failures(container: Container<'_>, driver: &Driver, pod: &Object) -> Vec<Failure> {
-    let value = pod.to_value();
-    let all = value.at("status");
-    let mut statuses = ["initContainerStatuses", "containerStatuses"]
-        .into_iter()
-        .flat_map(|it| all.at(it).items());
-    let Some(status) = statuses.find(|it| it.at("name").text() == container.name()) else {
-        return Vec::new();
-    };
-    let seen = Seen { container, driver, pod, status };
+    let Some(seen) = Seen::new(container, driver, pod) else { return Vec::new() };
     match seen.post_start() {
         Some(failure) => vec![failure],
         None => seen.program().into_iter().chain(seen.later_failures()).collect(),
     }
 }
 
-impl Seen<'_> {
+/// Returns whether a container still runs commands that Orrery interprets, which can yet fail.
+pub(super) fn may_fail_later(container: Container<'_>, driver: &Driver, pod: &Object) -> bool {
+    let script = container.program();
+    let is_interpreted = script.commands().next().is_some()
+        && !script.is_trivial()
+        && container.is_simulated()
+        && !container.runs_default_program(&script)
+        && !container.is_assumed(Part::Program)
+        && !is_addon(&container.image());
+    is_interpreted
+        && Seen::new(container, driver, pod).is_some_and(|seen| {
+            !seen.status.at("state").at("running").is_null()
+                && seen.log().is_some_and(|log| !log.contains(ASSUMED))
+        })
+}
+
+/// Returns whether any container of a pod has restarted.
+pub(super) fn has_restarted(pod: &Object) -> bool {
+    pod.get::<Pod>().is_some_and(|pod| {
+        let status = &pod.status;
+        let mut all = status.init_container_statuses.iter().chain(status.container_statuses.iter());
+        all.any(|it| it.restart_count > 0)
+    })
+}
+
+impl<'a> Seen<'a> {
+    fn new(container: Container<'a>, driver: &'a Driver, pod: &'a Object) -> Option<Self> {
+        let value = pod.to_value();
+        let lists = ["initContainerStatuses", "containerStatuses"];
+        let mut statuses = lists.into_iter().flat_map(|it| value.at("status").at(it).items());
+        let status = statuses.find(|it| it.at("name").text() == container.name())?.clone();
+        Some(Self { container, driver, pod, status })
+    }
+
     fn events(&self, reason: &str) -> impl Iterator<Item = &EventBody> {
         let field = format!("{{{}}}", self.container.name());
         let all = self.driver.list(Resource::EVENTS, self.pod.namespace());
@@ -215,7 +240,7 @@ impl Seen<'_> {
                 word(self.container.name()),
                 argv.join(" ")
             ));
-            driver.wait_until(TRIAL_MAX, |it| !it.cluster.terminal().busy());
+            driver.wait_until(EXEC_MAX, |it| !it.cluster.terminal().busy());
             let output = driver.result()?.err()?;
             // A hook that stops its server is killed with the container.
             (!output.contains("exit code 137")).then_some(Failure { output, ..failure })

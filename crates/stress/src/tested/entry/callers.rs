@@ -11,6 +11,7 @@ use crate::tested::start::MARGIN;
 use orrery_api::{Key, Resource, Value};
 use orrery_app::Call;
 use orrery_diagnosis::shell::word;
+use orrery_images::conventions::DNS_PEERS;
 use orrery_load::driver::Driver;
 use orrery_load::input::{Input, Item};
 
@@ -69,7 +70,7 @@ fn would_disturb(tested: &TestedWorkload, caller: &Item) -> bool {
     tested.members().any(|it| {
         it.id() == caller.id()
             || it.resource == Resource::RESOURCEQUOTAS && it.namespace() == caller.namespace()
-            || it.namespace() == "kube-system" && it.name().contains("dns")
+            || it.namespace() == "kube-system" && DNS_PEERS.is_in(it.name())
     })
 }
 

@@ -89,6 +89,10 @@ fn annotations(route: &Route) -> impl Iterator<Item = (&str, &Value)> {
     all.flat_map(|it| it.iter()).map(|(key, value)| (key.as_str(), value))
 }
 
+fn names_nginx(class: &str) -> bool {
+    orrery_images::conventions::words(class).any(|it| it == "nginx")
+}
+
 /// Returns what shows that an Ingress is meant for another controller than ingress-nginx.
 fn other_ingress_class<'a>(input: &'a Input, route: &'a Route) -> Option<&'a str> {
     let Some(class) = ingress_class(&route.value) else {
@@ -97,7 +101,7 @@ fn other_ingress_class<'a>(input: &'a Input, route: &'a Route) -> Option<&'a str
     };
     let is_nginx = match input.item(Resource::INGRESSCLASSES, &Key::new("", class)) {
         Some(defined) => defined.spec().at("controller").text().contains("ingress-nginx"),
-        None => class.contains("nginx"),
+        None => names_nginx(class),
     };
     (!is_nginx).then_some(class)
 }
@@ -110,7 +114,7 @@ fn other_gateway_class<'a>(input: &'a Input, route: &'a Route) -> Option<&'a str
         }
         let gateway =
             input.gateway_objects("Gateway").find(|it| it.name() == parent.at("name").text())?;
-        gateway.value.at("spec").at("gatewayClassName").as_str().filter(|it| !it.contains("nginx"))
+        gateway.value.at("spec").at("gatewayClassName").as_str().filter(|it| !names_nginx(it))
     })
 }
 
