@@ -1,7 +1,7 @@
 //! What a seed assumes of an application, written into its manifests as `orrery.sim/` annotations.
 //!
-//! Invariant: a seed's draw does not depend on the number of seeds. Seed 1 takes the upper end of
-//! every range and seed 2 the lower, so that no test misses the extremes.
+//! Invariant: a seed's assumptions do not depend on the number of seeds. Seed 1 takes the upper end
+//! of every range and seed 2 the lower, so that no test misses the extremes.
 
 mod cpu;
 mod shutdown;
@@ -23,7 +23,7 @@ use orrery_view::stress::{Options, Range, Sigterm};
 const KEYS: [&str; 4] = ["request-time", "request-cpu", "startup", ON_SIGTERM];
 const ON_SIGTERM: &str = "on-sigterm";
 const CONTAINERS: [&str; 4] = ["spec", "template", "spec", "containers"];
-/// The annotation that gives the pods of each seed other names, even if all its draws are fixed.
+/// The annotation that gives the pods of each seed other names, even if all its times are fixed.
 const SEED: &str = "stress-test/seed";
 /// The longest name of an annotation after its prefix.
 const NAME_MAX: usize = 63;
@@ -84,7 +84,7 @@ impl Assumptions {
         }
     }
 
-    /// Returns an object with the annotations of this draw, except those that it has already.
+    /// Returns an object with this seed's annotations, except those that it has already.
     pub(crate) fn annotate(&self, input: &Input, item: &Item) -> Value {
         let mut value = self.with_drawn(item);
         for (at, (container, behavior)) in item.containers().iter().zip(&item.behaviors).enumerate()
@@ -96,7 +96,7 @@ impl Assumptions {
                 *own.entry_path(&shutdown::HOOK_COMMAND) = vec![Value::from("false")].into();
             }
         }
-        for (container, _, delay) in shutdown_delays(input, item) {
+        for ShutdownDelay { container, delay, .. } in shutdown_delays(input, item) {
             let annotations = value.entry_path(&["spec", "template", "metadata", "annotations"]);
             *annotations.entry(&format!("{PREFIX}{ON_SIGTERM}.{container}")) = millis(delay).into();
         }
@@ -174,14 +174,24 @@ fn millis(length: Duration) -> String {
     format!("{}ms", length.as_millis())
 }
 
-/// Returns the name of each container that delays its own shutdown, the setting and the time.
-fn shutdown_delays<'a>(input: &Input, item: &'a Item) -> Vec<(&'a str, &'static str, Duration)> {
+/// A setting with which a container delays its own shutdown.
+struct ShutdownDelay<'a> {
+    container: &'a str,
+    setting: &'static str,
+    delay: Duration,
+}
+
+fn shutdown_delays<'a>(input: &Input, item: &'a Item) -> Vec<ShutdownDelay<'a>> {
     let containers = item.containers().iter().zip(&item.behaviors).filter(|_| item.is_workload());
     let delays = containers.filter_map(|(container, behavior)| {
         let name = container.at("name").text();
         let is_open = behavior.stated(ON_SIGTERM).is_none_or(|it| it.origin == Origin::Catalog);
         let (setting, delay) = shutdown::delay(input, item, container)?;
-        (is_open && ON_SIGTERM.len() + name.len() < NAME_MAX).then_some((name, setting, delay))
+        (is_open && ON_SIGTERM.len() + name.len() < NAME_MAX).then_some(ShutdownDelay {
+            container: name,
+            setting,
+            delay,
+        })
     });
     delays.collect()
 }
@@ -191,7 +201,7 @@ pub(crate) fn note_exceptions(tested: &TestedWorkload, name: &str, notes: &mut N
     let workload = tested.workload();
     let service = tested.service();
     let delays = shutdown_delays(&tested.input, workload);
-    for (container, setting, _) in &delays {
+    for ShutdownDelay { container, setting, .. } in &delays {
         notes.add(texts::serves_after_sigterm(name, container, setting));
     }
     let has_assumed_load = service.is_some() && cpu::is_assumed(&tested.options);

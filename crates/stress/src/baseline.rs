@@ -1,7 +1,7 @@
 //! The usual disruptions on both versions of a change. A finding counts only if a `difference`
 //! shows that it is new or worse.
 //!
-//! Invariant: the tables of a change are those of its change, and then those of the new
+//! Invariant: a test has the tables of the change itself, and then those of the new
 //! version. A workload can therefore have two. The old version's tables are kept here.
 
 mod difference;

@@ -1,10 +1,17 @@
 //! The runs of a workload from one version of the input to the next.
 //!
-//! `versions` reads both, `diff` compares them, and `touched` pairs the affected workloads. Each
-//! version is a `revision`, with `carried` fields. Requests come by several `request paths`, such as a
-//! `caller`. A `simulate` makes each `upgrade` under a `watch`, whose failures `judge` gives a cause.
-//! `losses` finds the pods and the data that are lost, and `wording` has the verdicts.
-//! `blame` finds the changed line of a finding and `advice` safe steps; both follow `references`.
+//! Reading the change:
+//! - `versions` loads both versions, and `diff` compares their objects.
+//! - `pairs` finds each workload's successor, and `touched` the pairs that the change can affect.
+//! - A `revision` is one version of such a workload, with the `live_fields` of the one before.
+//!
+//! Running it:
+//! - `runs` makes each `upgrade` under a `watch`. Its `request_paths` may pass a `caller`.
+//! - `judge` gives a failed request its cause, and `losses` finds the pods and data that are lost.
+//!
+//! Reporting it:
+//! - `wording` has the verdicts, and `blame` finds the changed line of a finding.
+//! - `advice` looks for safe steps. It and `blame` follow `references`.
 //!
 //! Invariant: a failed request counts only if a difference between the versions explains it, or if
 //! it persists. Any rollout has the others, and the usual disruptions report them.
@@ -16,6 +23,7 @@ pub(crate) mod diff;
 mod judge;
 mod live_fields;
 mod losses;
+mod pairs;
 mod references;
 mod request_paths;
 mod revision;
@@ -29,7 +37,6 @@ pub(crate) mod wording;
 use std::sync::{Arc, OnceLock};
 
 use super::assumptions::Assumptions;
-use super::cause::Cause;
 use super::limits::PODS_MAX;
 use super::names::Name;
 use super::observer::Outcome;
@@ -41,16 +48,17 @@ use orrery_i18n::Texts;
 use orrery_i18n::stress::{self as report, transition as texts};
 use orrery_load::WORKLOADS_MAX;
 use orrery_load::driver::Driver;
-use orrery_load::input::{Input, Notes};
+use orrery_load::input::{Input, Line, Notes};
 use orrery_load::words::Error;
 use orrery_view::stress::{Disruption, Mark, Options, Severity, Source};
 use request_paths::RequestPath;
 use revision::Revision;
 use runs::{Changed, Control};
 
-pub(crate) use touched::Pair;
+pub(crate) use pairs::Pair;
 pub(crate) use versions::{Versions, is_chart};
 
+/// The change of one workload.
 pub(crate) struct Change {
     pub versions: Versions,
     pub pair: Pair,
@@ -58,10 +66,11 @@ pub(crate) struct Change {
     old: TestedWorkload,
     /// The old version, any in between, and the new one.
     revisions: Vec<Revision>,
-    /// The request paths of the requests, which the seeds take in turn.
+    /// The paths of the requests, which the seeds take in turn.
     request_paths: Vec<RequestPath>,
     /// Why the change cannot be tested.
     obstacle: Option<Texts>,
+    /// What a rollout of the old version to itself does.
     control: OnceLock<Control>,
     /// The cluster of each seed after the change, until the last run has ended.
     changed: Vec<OnceLock<Option<Changed>>>,
@@ -86,6 +95,7 @@ impl StressTest {
         Self::compare(versions, options, &names)
     }
 
+    /// Creates the test of only the change itself, for the `chosen` workloads that it touches.
     pub(crate) fn between(
         versions: Versions,
         mut options: Options,
@@ -99,20 +109,20 @@ impl StressTest {
         let mut names = Vec::new();
         let mut tables = Vec::new();
         for pair in versions.touched() {
+            // A workload that the change adds has no old version to start from.
             let Some(old) = pair.old else { continue };
-            let (input, index) = pair.new.map_or((&versions.old, old), |it| (&versions.new, it));
-            let Some(name) = chosen.iter().find(|it| it.find(input) == Some(index)) else {
+            let Some(name) = chosen.iter().find(|it| versions.is_name_of(pair, it)) else {
                 continue;
             };
-            let tested =
+            let old =
                 TestedWorkload::new(versions.old.clone(), options.clone(), testbed.clone(), old);
-            let change = Change::new(&tested, std::slice::from_ref(&versions.new));
-            if change.pod_count() > PODS_MAX {
-                let count = change.pod_count();
-                notes.not_tested(report::too_many_pods(&name.shown, count, PODS_MAX));
+            let change = Change::new(&old, std::slice::from_ref(&versions.new));
+            let pods = change.pod_count();
+            if pods > PODS_MAX {
+                notes.not_tested(report::too_many_pods(&name.shown, pods, PODS_MAX));
                 continue;
             }
-            tables.push(RunTable::of_change(tested, change));
+            tables.push(RunTable::of_change(old, change));
             names.push(name.clone());
         }
         if tables.len() > WORKLOADS_MAX {
@@ -148,16 +158,15 @@ impl RunTable {
 }
 
 impl Change {
+    /// Creates the change from a workload through each of the `later` versions of its input.
     fn new(old: &TestedWorkload, later: &[Arc<Input>]) -> Self {
         let mut revisions = vec![Revision::new(old, &old.input, Some(old.index))];
         let mut before = &old.input;
         let mut index = Some(old.index);
         for input in later {
-            let pairs = touched::pairs(before, input);
-            let heir = pairs.iter().find(|it| it.old == index).and_then(|it| it.new);
+            let of_previous = index.and_then(|at| pairs::successor(before, input, at));
             // The successor may have been added by an earlier step.
-            let direct = || touched::pairs(&old.input, input).into_iter();
-            index = index.and(heir).or_else(|| direct().find(|it| it.old == Some(old.index))?.new);
+            index = of_previous.or_else(|| pairs::successor(&old.input, input, old.index));
             revisions.push(Revision::new(old, input, index));
             before = input;
         }
@@ -180,6 +189,7 @@ impl Change {
         &self.revisions[self.revisions.len() - 1]
     }
 
+    /// Returns the most pods that any revision has.
     fn pod_count(&self) -> i64 {
         let workers = &self.old.testbed.workers;
         let count = |it: &Revision| group::pod_total(&it.input, it.objects.iter(), workers);
@@ -194,13 +204,13 @@ impl Change {
         if let Some(explored) = &self.revisions[0].tested {
             self.old = explored.clone();
         }
-        let all_tested = || self.revisions.iter().filter_map(|it| it.tested.as_ref());
-        all_tested().for_each(|it| it.input.note_assumptions(notes));
-        if all_tested().any(|it| it.workload().stands_for.is_some()) {
+        let workloads = || self.revisions.iter().filter_map(|it| it.tested.as_ref());
+        workloads().for_each(|it| it.input.note_assumptions(notes));
+        if workloads().any(|it| it.workload().stands_for.is_some()) {
             self.obstacle = Some(report::supply::ARGO_RELEASES);
             return notes.leave_out(texts::of_argo(name));
         }
-        if all_tested().any(TestedWorkload::untested) {
+        if workloads().any(TestedWorkload::untested) {
             self.obstacle = Some(report::at_rest::NOT_STARTED);
             return notes.not_tested(texts::not_started(name));
         }
@@ -219,13 +229,14 @@ impl Change {
 
     /// Returns the outcome of a run; `None` if its disruption does not apply.
     pub(crate) fn simulate(&self, disruption: Disruption, seed: u32) -> Option<Outcome> {
-        let changed = self.changed.get(seed as usize - 1)?.get_or_init(|| self.change(seed));
-        Some(self.go_on(changed.as_ref()?, disruption)?.0)
+        let changed = self.changed.get(seed as usize - 1)?.get_or_init(|| self.make(seed));
+        let (outcome, _) = self.continue_run(changed.as_ref()?, disruption)?;
+        Some(outcome)
     }
 
     /// Simulates a run from its start, and returns its cluster too.
     pub(crate) fn replay(&self, disruption: Disruption, seed: u32) -> Option<(Outcome, Driver)> {
-        self.go_on(&self.change(seed)?, disruption)
+        self.continue_run(&self.make(seed)?, disruption)
     }
 
     pub(crate) fn drop_clusters(&mut self) {
@@ -241,28 +252,22 @@ impl Change {
         })
     }
 
-    /// Returns how much a cause matters, given the mark of its worst run.
-    pub(crate) fn severity(&self, cause: Cause, mark: Mark) -> Severity {
-        match cause {
-            Cause::DataLost if self.pair.new.is_none() => Severity::Warning,
-            Cause::ApplyRefused
-            | Cause::DataLost
-            | Cause::BreaksLater
-            | Cause::RolloutStuck
-            | Cause::JobStuck => Severity::Error,
-            Cause::PodsLost => Severity::Warning,
+    /// Returns how much the failed requests of a run with a mark matter.
+    pub(crate) fn severity_of(&self, mark: Mark) -> Severity {
+        match mark {
             _ if !self.old.serves_users() => Severity::Info,
-            // Only the test says that anybody uses the address.
-            Cause::AddressRemoved if !request_paths::has_known_users(&self.old) => {
-                Severity::Warning
-            }
-            _ if mark == Mark::Down => Severity::Error,
+            Mark::Down => Severity::Error,
             _ => Severity::Warning,
         }
     }
 
-    /// Returns the file and the line of the workload, and whether that is rendered output.
-    pub(crate) fn place(&self) -> Option<(String, u32, bool)> {
+    /// Returns whether the old version shows who sends requests to the workload.
+    pub(crate) fn has_known_users(&self) -> bool {
+        request_paths::has_known_users(&self.old)
+    }
+
+    /// Returns the line of the workload.
+    pub(crate) fn line(&self) -> Option<Line> {
         let tested = self.last().tested.as_ref().unwrap_or(&self.old);
         Some(tested.input.written_at(tested.workload().place.as_ref()?, "metadata.name"))
     }

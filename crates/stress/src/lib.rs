@@ -1,11 +1,11 @@
 //! The stress test: runs manifests through disruptions under traffic, over many seeds.
 //!
-//! The `input` is read and passes `admission`. Each workload becomes a `tested` workload, which starts with
-//! its `group` on the `testbed`, once for each seed's `draw`. Its `table` has a `run` for each
-//! disruption and seed, whose `observer` gives each failure a `cause`. For each cause, a `search`
-//! tests the candidates of `change`. `report` words the results, and `output` formats them. A
-//! `suite` has one test for each unit of a repository. A `change` has the runs from one version
-//! of a workload to the next, and the `baseline` tells which findings the old version has too.
+//! The loaded input passes `admission`. Each `tested` workload starts with its `group` on the
+//! `testbed`, once with each seed's `assumptions`. Its `table` has a `run` for each disruption and
+//! seed, whose `observer` gives each failure a `cause`. For each cause, a `search` tests the
+//! candidates for a `proposal`, and `report` words the results. A `suite` has one test for each
+//! unit of a repository. A `change` has the runs from one version of a workload to the next, and
+//! the `baseline` tells which findings the old version has too.
 //!
 //! Invariant: a finding comes from a rule or from a run that failed, and that run's script fails in
 //! the same way.

@@ -1,10 +1,10 @@
-//! A candidate to one object, and how it gets into the user's files.
+//! A proposal: an edit of one object, and how it gets into the user's files.
 //!
-//! `place` finds the field that a cause points to, and `candidates` the candidates that may remove the
+//! `place` finds the field that a cause points to, and `candidates` the edits that may remove the
 //! cause; `stopping` has those of a pod's end, and `copies` says whether a further pod is safe.
-//! `text` makes a candidate in a manifest, `chart` turns it into values, and `overlay` into a patch.
+//! `text` makes an edit in a manifest, `chart` turns it into values, and `overlay` into a patch.
 //!
-//! A candidate is only a candidate here. Its runs decide whether it is proposed.
+//! It is only a candidate here. Its runs decide whether it is proposed.
 
 mod candidates;
 mod chart;
@@ -25,6 +25,7 @@ use orrery_manifest::read;
 use orrery_rules::references::has_field;
 use orrery_view::stress::{Source, Tool};
 
+pub(crate) use place::in_container;
 pub(crate) use text::apply_together;
 
 const POD: &str = "spec.template.spec";
@@ -175,7 +176,7 @@ fn has_labels(edits: &[Edit]) -> bool {
 struct Goal<'a> {
     candidate: &'a Candidate,
     object: &'a Value,
-    /// The object with the candidate.
+    /// The object with the candidate's edits.
     wanted: Value,
     /// All that is rendered without the candidate.
     before: Vec<Value>,
@@ -191,7 +192,7 @@ impl<'a> Goal<'a> {
         Self { candidate, object, wanted, before: objects(rendered) }
     }
 
-    /// Returns whether every object is still there, and no other one has got the candidate too.
+    /// Returns whether every object is still there, and no other one has got its edits too.
     fn spares_others(&self, after: &[Value]) -> bool {
         self.before.iter().all(|old| {
             let new = counterpart(after, old);

@@ -45,7 +45,7 @@ pub(crate) struct Search {
     pub advice: Texts,
     /// The runs of the candidates that have been tried, with those that were not needed.
     tried_runs: usize,
-    /// What is tried in place of changes, for a finding of a change.
+    /// What is tried in place of candidates, for a finding of a change.
     pub steps: Steps,
 }
 
@@ -91,8 +91,8 @@ impl Search {
         (tried + current, tried + if self.is_finished() { 0 } else { runs })
     }
 
-    /// Prepares the next candidate, or simulates at most `runs_max` runs of the present one. A candidate is
-    /// given up once it cannot be the best.
+    /// Prepares the next candidate, or simulates at most `runs_max` runs of the present one. A
+    /// candidate is given up once it cannot be the best.
     pub(crate) fn advance(&mut self, original: &RunTable, runs_max: usize, execute: Executor<'_>) {
         if !self.steps.is_finished() {
             self.steps.advance(original, self.cause, runs_max, execute);

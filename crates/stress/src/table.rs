@@ -1,7 +1,7 @@
 //! All runs of one version of a workload: every disruption with every seed.
 //!
-//! Invariant: a run depends only on its workload, disruption and seed, so runs can be simulated in any
-//! order and on any thread.
+//! Invariant: a run depends only on its workload, disruption and seed, so runs can be simulated in
+//! any order and on any thread.
 
 use std::sync::OnceLock;
 
@@ -11,9 +11,9 @@ use super::observer::Outcome;
 use super::tested::{Start, TestedWorkload};
 use super::verdict::{self, Impact};
 use super::{release, run};
-use orrery_api::Resource;
 use orrery_i18n::{Texts, stress as texts};
 use orrery_load::driver::Driver;
+use orrery_load::input::Line;
 use orrery_view::stress::{Disruption, Severity};
 
 /// Calls a job once with each number below the count, on any threads, and returns when all have.
@@ -21,7 +21,7 @@ pub type Executor<'a> = &'a dyn Fn(usize, &(dyn Fn(usize) + Sync));
 
 pub(crate) struct RunTable {
     pub tested: TestedWorkload,
-    /// What simulates the runs of a change, of which `tested` workload is the old version.
+    /// What simulates the runs of a change, of which `tested` is the old version.
     pub change: Option<Change>,
     /// The start of each seed, until the last run has ended.
     starts: Vec<OnceLock<Start>>,
@@ -163,26 +163,14 @@ impl RunTable {
         let tested = &self.tested;
         if let Some(change) = &self.change {
             let runs = self.outcomes().filter(|(.., it)| it.incident(cause).is_some());
-            let all = runs.map(|(.., it)| change.severity(cause, it.run.mark));
+            let all =
+                runs.map(|(.., it)| (cause.definition().severity_in_change)(change, it.run.mark));
             return all.max().unwrap_or_default();
         }
         if let Some(fault) = tested.fault_at_rest(cause) {
             return fault.severity;
         }
-        let is_chosen = match cause {
-            Cause::SingleReplica => tested.must_run_once() || tested.keeps_own_data(),
-            // These few requests matter less than the outage of the only pod.
-            Cause::StopsEarly => {
-                let workload = tested.workload();
-                workload.resource != Resource::DAEMONSETS
-                    && tested.input.replicas(workload) == 1
-                    && tested.keeps_own_data()
-            }
-            Cause::ReplacedAtOnce => {
-                tested.workload().spec().at("strategy").at("type").text() == "Recreate"
-            }
-            _ => false,
-        };
+        let is_chosen = (cause.definition().is_chosen)(tested);
         let serves_users = tested.serves_users();
         let is_early = matches!(cause, Cause::NoProbe | Cause::ReadyTooEarly);
         let pace = release::pace(tested).filter(|_| is_early);
@@ -202,13 +190,13 @@ impl RunTable {
         impacts.map(Impact::severity).max().unwrap_or_default()
     }
 
-    /// Returns the file and the line that a finding names, and whether that is rendered output.
-    pub(crate) fn place_of(&self, cause: Cause) -> Option<(String, u32, bool)> {
+    /// Returns the line that a finding names.
+    pub(crate) fn line_of(&self, cause: Cause) -> Option<Line> {
         if let Some(change) = &self.change {
-            return change.place();
+            return change.line();
         }
         if cause != Cause::JobStuck {
-            return self.tested.place_of(cause);
+            return self.tested.line_of(cause);
         }
         let input = &self.tested.input;
         let job = &input.items[self.outcomes().find_map(|(.., it)| it.stuck_job)?];

@@ -38,7 +38,7 @@ pub(crate) use fault::Fault;
 pub(crate) use start::{Start, Trouble, last_line};
 pub(crate) use traffic::LATE_LISTENER;
 
-/// The seed with the mildest draws, which shows best whether a workload can come up at all.
+/// The seed with the mildest assumptions, which shows best whether a workload can come up at all.
 pub(crate) const MILD_SEED: u32 = 2;
 
 #[derive(Clone)]
@@ -69,7 +69,7 @@ pub(crate) struct TestedWorkload {
 }
 
 impl TestedWorkload {
-    /// Creates a workload that runs with the workloads that affect it.
+    /// Groups a workload with those that affect it.
     pub(crate) fn new(
         input: Arc<Input>,
         options: Arc<Options>,
@@ -130,6 +130,11 @@ impl TestedWorkload {
 
     pub(crate) fn workload(&self) -> &Item {
         &self.input.items[self.index]
+    }
+
+    /// Returns the number of its replicas when it is idle.
+    pub(crate) fn replicas(&self) -> i64 {
+        self.input.replicas(self.workload())
     }
 
     /// Returns the objects as they are applied.
@@ -238,7 +243,7 @@ impl TestedWorkload {
         let has_traffic = self.target.is_some();
         let is_manual = spec.at("updateStrategy").at("type").text() == "OnDelete"
             || spec.at("paused").as_bool() == Some(true)
-            || self.partition() >= self.input.replicas(self.workload()).max(1);
+            || self.partition() >= self.replicas().max(1);
         let mut probes = self.workload().containers().iter().map(|it| it.at("readinessProbe"));
         let notices = probes.any(|it| !it.at("httpGet").is_null() || !it.at("grpc").is_null());
         let is_release =

@@ -231,27 +231,30 @@ impl Ending {
 
 impl Impact {
     pub(crate) fn severity(self) -> Severity {
-        let is_planned = matches!(self.disruption, Disruption::RollingUpdate | Disruption::Drain);
-        match self.cause {
-            Cause::BudgetBlocks | Cause::DrainStuck | Cause::RolloutStuck | Cause::JobStuck => {
-                Severity::Error
-            }
-            Cause::RecreatedByTool if self.mark == Mark::Stuck => Severity::Error,
-            // The load is the test's assumption.
-            Cause::Overload if self.serves_users => Severity::Warning,
-            Cause::Overload => Severity::Info,
-            _ if self.mark == Mark::NeverUp && !self.can_work => Severity::Error,
-            _ if !self.serves_users || self.is_chosen => Severity::Info,
-            // These only drop requests, even in a run that something else takes down.
-            Cause::StopsEarly
-            | Cause::PreStopFails
-            | Cause::SidecarStopsFirst
-            | Cause::JobBehindService
-            | Cause::OtherWorkload => Severity::Warning,
-            Cause::Restarts if self.mark == Mark::Stuck => Severity::Error,
-            _ if is_planned && self.mark == Mark::Down => Severity::Error,
-            _ => Severity::Warning,
+        (self.cause.definition().severity)(self)
+    }
+
+    /// Returns `severity` if users lose requests that the manifest does not plainly give up.
+    pub(crate) fn for_users(self, severity: Severity) -> Severity {
+        if self.mark == Mark::NeverUp && !self.can_work {
+            Severity::Error
+        } else if !self.serves_users || self.is_chosen {
+            Severity::Info
+        } else {
+            severity
         }
+    }
+
+    /// Returns the severity of a cause that can take the workload down.
+    pub(crate) fn of_outage(self) -> Severity {
+        let is_planned = matches!(self.disruption, Disruption::RollingUpdate | Disruption::Drain);
+        let is_error = is_planned && self.mark == Mark::Down;
+        self.for_users(if is_error { Severity::Error } else { Severity::Warning })
+    }
+
+    /// Returns that of a cause that only drops requests, even if something else takes the run down.
+    pub(crate) fn of_dropped_requests(self) -> Severity {
+        self.for_users(Severity::Warning)
     }
 }
 

@@ -49,6 +49,7 @@ pub use install::{add_placeholders, make_room};
 pub use item::{Item, Place, ingress_class};
 pub use jobs::Job;
 pub use notes::Notes;
+pub use origin::Line;
 pub use profiles::is_certain;
 pub use references::Host;
 pub use relations::Route;
@@ -91,8 +92,8 @@ pub struct Input {
     pub workers: Vec<Machine>,
     /// Whether some objects come from a real cluster.
     is_dump: bool,
-    /// The first line and the last of each Secret and password, with its source.
-    secrets: Vec<(usize, u32, u32)>,
+    /// The lines of each Secret and password.
+    secrets: Vec<secrets::HiddenLines>,
     pub placeholders: Placeholders,
     pub notes: Notes,
     /// The image profiles that the runs load.
@@ -324,17 +325,13 @@ impl Input {
 
     /// Returns `FILE:LINE` for an object's field, or `FILE` if only its output has the line.
     pub fn locate(&self, place: &Place, field: &str) -> String {
-        match self.written_at(place, field) {
-            (file, line, false) => format!("{file}:{line}"),
-            (file, ..) => file,
-        }
+        let Line { file, number, is_rendered } = self.written_at(place, field);
+        if is_rendered { file } else { format!("{file}:{number}") }
     }
 
     /// Returns whether a line of a source belongs to a Secret or has a password.
     pub fn is_secret_line(&self, source: usize, line: u32) -> bool {
-        self.secrets
-            .iter()
-            .any(|(of, first, last)| *of == source && (*first..=*last).contains(&line))
+        self.secrets.iter().any(|it| it.source == source && it.lines.contains(&line))
     }
 
     /// Returns the Services, budgets or autoscalers of a workload.

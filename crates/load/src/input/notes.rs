@@ -7,7 +7,21 @@ use orrery_i18n::{Lang, Message};
 const NAMES_MAX: usize = 3;
 
 /// Words a note, given the kind and the names of its objects.
-pub type Note = fn(&str) -> Message;
+pub(super) type Note = fn(&str) -> Message;
+
+/// A note of which there is one for all objects of a kind.
+#[derive(Clone)]
+struct KindNote {
+    note: Note,
+    kind: String,
+    names: Vec<String>,
+}
+
+impl KindNote {
+    fn is(&self, note: Note, kind: &str) -> bool {
+        self.kind == kind && (self.note)(kind) == note(kind)
+    }
+}
 
 #[derive(Clone, Default)]
 pub struct Notes {
@@ -17,8 +31,7 @@ pub struct Notes {
     not_covered: Vec<Words>,
     guesses: Vec<Words>,
     not_tested: Vec<Words>,
-    /// The notes of which there is one for all objects of a kind: its wording, kind and names.
-    by_kind: Vec<(Note, String, Vec<String>)>,
+    by_kind: Vec<KindNote>,
 }
 
 impl Notes {
@@ -41,16 +54,20 @@ impl Notes {
         self.guess_words(both(message));
     }
 
-    pub(crate) fn guess_words(&mut self, words: Words) {
+    pub fn guess_words(&mut self, words: Words) {
         push_new(&mut self.guesses, words.clone());
         self.leave_out_words(words);
     }
 
     /// Notes an object that the result does not cover.
     pub fn name(&mut self, note: Note, kind: &str, name: &str) {
-        match self.by_kind.iter_mut().find(|it| it.1 == kind && it.0(kind) == note(kind)) {
-            Some((.., names)) => push_new(names, name.to_owned()),
-            None => self.by_kind.push((note, kind.to_owned(), vec![name.to_owned()])),
+        match self.by_kind.iter_mut().find(|it| it.is(note, kind)) {
+            Some(known) => push_new(&mut known.names, name.to_owned()),
+            None => self.by_kind.push(KindNote {
+                note,
+                kind: kind.to_owned(),
+                names: vec![name.to_owned()],
+            }),
         }
     }
 
@@ -60,18 +77,18 @@ impl Notes {
         other.not_covered.into_iter().for_each(|it| self.leave_out_words(it));
         other.guesses.into_iter().for_each(|it| self.guess_words(it));
         other.not_tested.into_iter().for_each(|it| self.not_tested_words(it));
-        for (note, kind, names) in other.by_kind {
+        for KindNote { note, kind, names } in other.by_kind {
             names.iter().for_each(|name| self.name(note, &kind, name));
         }
     }
 
     /// Takes back what [`Self::name`] has noted.
     pub fn withdraw(&mut self, note: Note, kind: &str, name: &str) {
-        self.by_kind.retain_mut(|(own, of, names)| {
-            if of == kind && own(kind) == note(kind) {
-                names.retain(|it| it != name);
+        self.by_kind.retain_mut(|known| {
+            if known.is(note, kind) {
+                known.names.retain(|it| it != name);
             }
-            !names.is_empty()
+            !known.names.is_empty()
         });
     }
 
@@ -97,7 +114,7 @@ impl Notes {
     }
 
     pub fn not_covered(&self, lang: Lang) -> Vec<String> {
-        let by_kind = self.by_kind.iter().map(|(note, kind, names)| {
+        let by_kind = self.by_kind.iter().map(|KindNote { note, kind, names }| {
             let (shown, rest) = names.split_at(names.len().min(NAMES_MAX));
             let more = if rest.is_empty() { String::new() } else { format!(" (+{})", rest.len()) };
             say(lang, note(&format!("{kind} {}{more}", shown.join(", "))))

@@ -8,19 +8,33 @@ use orrery_api::{Path, Step, Value};
 use orrery_edit::value_at;
 use orrery_view::stress::Source;
 
+/// A line of one of the user's files.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Line {
+    pub file: String,
+    pub number: u32,
+    /// Whether only the file's rendered output has it.
+    pub is_rendered: bool,
+}
+
+impl Line {
+    pub fn written(file: &str, number: u32) -> Self {
+        Self { file: file.to_owned(), number, is_rendered: false }
+    }
+}
+
 impl Input {
     /// Returns an object as its source has it.
     pub fn written(&self, place: &Place) -> &Value {
         value_at(&self.documents[place.source][place.document].value, &place.prefix)
     }
 
-    /// Returns the file and the line of an object's field, and whether that line is only one of
-    /// rendered output.
-    pub fn written_at(&self, place: &Place, field: &str) -> (String, u32, bool) {
+    /// Returns the line of an object's field.
+    pub fn written_at(&self, place: &Place, field: &str) -> Line {
         self.written_at_path(place, &Path::parse(field).0)
     }
 
-    pub fn written_at_path(&self, place: &Place, path: &[Step]) -> (String, u32, bool) {
+    pub fn written_at_path(&self, place: &Place, path: &[Step]) -> Line {
         let source = &self.sources[place.source];
         let object = self.written(place);
         let found = match template_of(source) {
@@ -29,8 +43,10 @@ impl Input {
         };
         let own = [&place.prefix[..], &shown_path(object, path)].concat();
         let line = self.documents[place.source][place.document].spot.key_span(&own).from.line;
-        let (file, line) = found.unwrap_or((&source.name, line));
-        (file.to_owned(), line, source.is_rendered && found.is_none())
+        match found {
+            Some((file, line)) => Line::written(file, line),
+            None => Line { is_rendered: source.is_rendered, ..Line::written(&source.name, line) },
+        }
     }
 
     /// Returns the lines of a template that decide an object's field; empty if there are none.

@@ -7,6 +7,7 @@ mod fields;
 pub mod scan;
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::RangeInclusive;
 
 use self::fields::Masker;
 use self::scan::{Scanner, first_folder, is_opaque, names_password};
@@ -22,6 +23,12 @@ use orrery_view::stress::Source;
 const MASK: &str = "placeholder";
 /// The annotation in which kubectl repeats an object.
 const LAST_APPLIED: &str = "kubectl.kubernetes.io/last-applied-configuration";
+
+#[derive(Clone)]
+pub(super) struct HiddenLines {
+    pub source: usize,
+    pub lines: RangeInclusive<u32>,
+}
 
 /// Numbers the passwords in the order in which they are met.
 #[derive(Clone, Default)]
@@ -68,7 +75,7 @@ impl Input {
         let span = self.documents[place.source][place.document].spot.value_span(&path);
         // A block ends where the next line starts.
         let last = span.to.line - u32::from(span.to.column == 1);
-        self.secrets.push((place.source, span.from.line, last));
+        self.secrets.push(HiddenLines { source: place.source, lines: span.from.line..=last });
     }
 
     pub(super) fn mask_passwords(&mut self) {

@@ -13,14 +13,11 @@ use orrery_api::{Path, Value};
 use orrery_edit::value_at;
 use orrery_i18n::stress::steps as texts;
 use orrery_i18n::{Message, shorten};
-use orrery_load::input::{Input, Place};
+use orrery_load::input::{Input, Line, Place};
 use rank::Clues;
 
 /// The most characters of a value that a sentence quotes.
 const VALUE_MAX: usize = 80;
-
-/// A file, a line, and whether that line is one of rendered output.
-type Line = (String, u32, bool);
 
 pub(crate) struct Blame {
     pub line: Line,
@@ -115,17 +112,16 @@ fn of_field([old, new]: [&Input; 2], [from, to]: [Object<'_>; 2], field: &FieldD
     };
     let mut line = new.written_at_path(to.place, &field.new_path.0);
     let before = value_at(old.written(from.place), &field.old_path.0);
-    line.1 += offset_in_text(new, to.place, &field.new_path, before.text(), &line).unwrap_or(0);
+    line.number +=
+        offset_in_text(new, to.place, &field.new_path, before.text(), &line).unwrap_or(0);
     let recipes = old.sources[from.place.source].recipe.as_ref();
     if let Some((before, after)) = recipes.zip(new.sources[to.place.source].recipe.as_ref()) {
         let edited = rendered::edited_lines(before, after);
         let is_edited = !field.new.is_null()
-            && edited
-                .iter()
-                .any(|it| !it.is_removed && line == (it.file.to_owned(), it.line, false));
+            && edited.iter().any(|it| !it.is_removed && line == Line::written(it.file, it.line));
         let near = new.template_lines(to.place, &field.new_path.0);
         if let Some(found) = rendered::behind(&edited, field, &near).filter(|_| !is_edited) {
-            let line = (found.file.to_owned(), found.line, false);
+            let line = Line::written(found.file, found.line);
             let is_private = found.is_removed || quoted(field.new).is_none();
             return Blame { line, sentence, is_private };
         }
@@ -154,7 +150,7 @@ fn offset_in_text(new: &Input, place: &Place, path: &Path, old: &str, key: &Line
     let mut lines = value_at(new.written(place), &path.0).text().lines().zip(1..);
     let (changed, offset) = lines.find(|(line, _)| old_lines.next() != Some(line))?;
     let source = &new.sources[place.source];
-    let file = source.origins.iter().chain([source]).find(|it| it.name == key.0)?;
-    let written = file.text.lines().nth((key.1 + offset - 1) as usize)?;
-    (!key.2 && written.trim() == changed.trim()).then_some(offset)
+    let file = source.origins.iter().chain([source]).find(|it| it.name == key.file)?;
+    let written = file.text.lines().nth((key.number + offset - 1) as usize)?;
+    (!key.is_rendered && written.trim() == changed.trim()).then_some(offset)
 }

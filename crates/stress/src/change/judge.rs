@@ -32,14 +32,14 @@ impl Step<'_> {
 
     /// Returns whether a failure tells of the test's own client, or of another workload.
     pub(super) fn is_foreign(self, client: &Client, failure: &Failure) -> bool {
-        let mut all_tested = [self.from, self.to].into_iter().filter_map(|it| it.tested.as_ref());
+        let mut versions = [self.from, self.to].into_iter().filter_map(|it| it.tested.as_ref());
         let is_answered = failure.error.is_none() || failure.cause == RequestCause::SlowResponse;
         matches!(failure.symptom, Symptom::Status(400..=499 | 501))
             || failure.cause == RequestCause::Tls
             || matches!(failure.error, Some(CallError::NotHttp(..)))
             || matches!(client, Client::Caller(_))
                 && (failure.root == 0 || self.is_doubtful(failure))
-            || all_tested.any(|tested| {
+            || versions.any(|tested| {
                 let hop = failure.root_span();
                 let is_forwarded = hop.call.as_ref().is_some_and(|it| it.is_made_by_program);
                 let mut own = failure.clone();

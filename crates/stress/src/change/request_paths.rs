@@ -1,4 +1,4 @@
-//! The request paths by which requests reach a workload during a change.
+//! The paths by which requests reach a workload during a change.
 //!
 //! Invariant: a request path answers in the old version. One that does not is noted and left out.
 
@@ -104,7 +104,7 @@ impl Change {
         let labels: Vec<&str> = request_paths.iter().map(|it| it.label.as_str()).collect();
         match labels.len() {
             0 => notes.leave_out(texts::no_requests(name)),
-            _ => notes.add(texts::request_paths(name, &labels.join(", "))),
+            _ => notes.add(texts::ways(name, &labels.join(", "))),
         }
         if request_paths.iter().any(|it| it.is_admitted) {
             notes.add(report::open_policy(name));
@@ -279,7 +279,7 @@ impl Change {
         }
     }
 
-    /// Creates what is on a request path and starts the traffic. Returns the first request that fails.
+    /// Creates what is on a path and starts the traffic. Returns the first request that fails.
     pub(super) fn open(
         &self,
         driver: &mut Driver,

@@ -5,7 +5,8 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use super::touched::{callers_of, services_of};
+use super::pairs::services_of;
+use super::touched::callers_of;
 use crate::group::{Group, is_used_by};
 use crate::release;
 use crate::testbed::Testbed;

@@ -88,8 +88,8 @@ fn run_jobs(watch: &mut Watch<'_>, step: Step<'_>, is_due: &dyn Fn(&Item) -> boo
 impl Change {
     /// Returns the longest times of any version.
     pub(super) fn times(&self, assumptions: &Assumptions) -> Times {
-        let all_tested = self.revisions.iter().filter_map(|it| it.tested.as_ref());
-        let all = all_tested.map(|it| assumptions.times(it.workload(), it.service()));
+        let versions = self.revisions.iter().filter_map(|it| it.tested.as_ref());
+        let all = versions.map(|it| assumptions.times(it.workload(), it.service()));
         all.fold(assumptions.times(self.old.workload(), self.old.service()), |one, other| Times {
             startup: one.startup.max(other.startup),
             request: one.request.max(other.request),
@@ -109,7 +109,7 @@ impl Change {
         Ok(driver)
     }
 
-    /// Returns a cluster on which the old version answers the requests of a request path.
+    /// Returns a cluster on which the old version answers the requests on a path.
     fn start(
         &self,
         seed: u32,
@@ -185,13 +185,13 @@ impl Change {
     }
 
     /// Simulates the change; `None` if the old version does not start.
-    pub(super) fn change(&self, seed: u32) -> Option<Changed> {
+    pub(super) fn make(&self, seed: u32) -> Option<Changed> {
         if self.obstacle.is_some() {
             return None;
         }
         let index = (seed as usize - 1).checked_rem(self.request_paths.len());
         let request_path = index.map(|it| &self.request_paths[it]);
-        // The old version is known to run, so a draw with which it would not is wrong.
+        // The old version is known to run, so assumptions with which it would not are wrong.
         let (driver, assumptions) =
             self.start(seed, request_path).or_else(|| self.start(MILD_SEED, request_path))?;
         let claims = self.step(0, 0).claims(&driver);
@@ -290,7 +290,7 @@ impl Change {
     }
 
     /// Returns a run that starts with the change; `None` if its disruption does not apply.
-    pub(super) fn go_on(
+    pub(super) fn continue_run(
         &self,
         changed: &Changed,
         disruption: Disruption,

@@ -1,11 +1,13 @@
-//! Pairs the workloads of two versions, and finds those that the changed objects touch.
+//! Finds the workloads that the changed objects can affect.
 
 use std::collections::BTreeSet;
 
 use super::Versions;
 use super::diff::{self, Diff};
+use super::pairs::{self, Pair, services_of};
 use super::versions::written;
 use crate::group::is_used_by;
+use crate::names::Name;
 use orrery_api::labels::Selector;
 use orrery_api::types::LabelSelector;
 use orrery_api::{Codec, Key, Resource, Value};
@@ -28,19 +30,15 @@ const POINTERS: [&str; 7] = [
     "ReferenceGrant",
 ];
 
-/// A workload, as its index among the items of each version that has it.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) struct Pair {
-    pub old: Option<usize>,
-    pub new: Option<usize>,
+/// The group, kind, namespace and name of an object.
+type Id<'a> = [&'a str; 4];
+
+fn workloads(input: &Input) -> impl Iterator<Item = &Item> {
+    input.items.iter().filter(|it| it.is_workload())
 }
 
-fn workloads(input: &Input) -> impl Iterator<Item = (usize, &Item)> {
-    input.items.iter().enumerate().filter(|(_, it)| it.is_workload())
-}
-
-pub(super) fn services_of(input: &Input, workload: &Item) -> Vec<Key> {
-    input.targeting(Resource::SERVICES, workload).map(Item::key).collect()
+fn calls_any(input: &Input, caller: &Item, services: &[Key]) -> bool {
+    input.calls_of(caller).iter().filter_map(|it| it.service()).any(|it| services.contains(it))
 }
 
 /// Returns the workloads that call one of the Services.
@@ -48,181 +46,211 @@ pub(super) fn callers_of<'a>(
     input: &'a Input,
     services: &'a [Key],
 ) -> impl Iterator<Item = &'a Item> {
-    workloads(input).map(|it| it.1).filter(|caller| {
-        input.calls_of(caller).iter().filter_map(|it| it.service()).any(|it| services.contains(it))
-    })
+    workloads(input).filter(|caller| calls_any(input, caller, services))
 }
 
-/// Returns the image of the first container without its tag, and its command line.
-fn program(workload: &Item) -> Option<(&str, [&Value; 2])> {
-    let container = workload.containers().first()?;
-    let image = container.at("image").text().rsplit('/').next()?.split([':', '@']).next()?;
-    Some((image, [container.at("command"), container.at("args")]))
-}
-
-/// A test of whether the second workload succeeds the first.
-type Sign<'a> = &'a dyn Fn(&Item, &Item) -> bool;
-
-/// Pairs each workload with itself, or else with the one that is plainly its successor.
-pub(super) fn pairs(old: &Input, new: &Input) -> Vec<Pair> {
-    let signs: [Sign<'_>; 5] = [
-        &|from, to| from.id() == to.id(),
-        &|from, to| services_of(old, from).iter().any(|it| services_of(new, to).contains(it)),
-        &|from, to| from.name() == to.name(),
-        &|from, to| from.claims().any(|claim| to.claims().any(|it| it == claim)),
-        &|from, to| program(from) == program(to),
-    ];
-    let mut left: Vec<(usize, &Item)> = workloads(old).collect();
-    let mut pairs: Vec<Pair> =
-        workloads(new).map(|it| Pair { old: None, new: Some(it.0) }).collect();
-    for is_successor in signs {
-        for (pair, (_, to)) in pairs.iter_mut().zip(workloads(new)) {
-            if pair.old.is_none() {
-                let found = left.iter().position(|(_, from)| is_successor(from, to));
-                pair.old = found.map(|at| left.remove(at).0);
-            }
-        }
+/// Returns a workload with its callers and with the workloads behind the Services that it calls.
+fn peers<'a>(input: &'a Input, workload: &'a Item) -> Vec<&'a Item> {
+    let services = services_of(input, workload);
+    let mut peers = vec![workload];
+    peers.extend(workloads(input).filter(|it| calls_any(input, it, &services)));
+    for key in input.calls_of(workload).iter().filter_map(|it| it.service()) {
+        let behind = input.item(Resource::SERVICES, key).into_iter().flat_map(|it| &it.targets);
+        peers.extend(behind.filter_map(|it| input.item(it.resource, &it.key)));
     }
-    pairs.extend(left.iter().map(|it| Pair { old: Some(it.0), new: None }));
-    pairs
+    peers
+}
+
+/// Returns a workload with the Jobs that run in its releases.
+fn with_jobs<'a>(input: &'a Input, workload: &'a Item) -> Vec<&'a Item> {
+    let jobs = input.jobs.iter().filter(|it| input.items[it.owner].id() == workload.id());
+    jobs.map(|it| &input.items[it.item]).chain([workload]).collect()
+}
+
+fn applies_to(policy: &Item, workload: &Item) -> bool {
+    let selector = Selector::from(&LabelSelector::load(policy.spec().at("podSelector")));
+    policy.namespace() == workload.namespace() && selector.matches(&workload.pod_labels())
+}
+
+fn has_claims(item: &Item) -> bool {
+    has_field(item.spec(), &|key, _| CLAIM_FIELDS.contains(&key))
 }
 
 /// Returns the objects whose change can affect a workload.
 fn surroundings<'a>(input: &'a Input, workload: &'a Item) -> Vec<&'a Value> {
-    let services = services_of(input, workload);
-    let called: Vec<&Key> = input.calls_of(workload).iter().filter_map(|it| it.service()).collect();
-    let callees = called.iter().filter_map(|it| input.item(Resource::SERVICES, it));
-    let callees =
-        callees.flat_map(|it| &it.targets).filter_map(|it| input.item(it.resource, &it.key));
-    let peers: Vec<&Item> = callers_of(input, &services).chain(callees).chain([workload]).collect();
-    let jobs = input.jobs.iter().filter(|it| input.items[it.owner].id() == workload.id());
-    let owners = jobs.map(|it| &input.items[it.item]).chain([workload]);
-    let owners: Vec<&Item> = owners.collect();
-    let has_claims = |owner: &&Item| has_field(owner.spec(), &|key, _| CLAIM_FIELDS.contains(&key));
-    let shared: Vec<&Item> = input.items.iter().filter(|it| it.targets(workload)).collect();
-    let matters = |item: &&Item| match item.kind() {
-        "NetworkPolicy" => {
-            let selector = Selector::from(&LabelSelector::load(item.spec().at("podSelector")));
-            let mut beside = peers.iter().filter(|it| it.namespace() == item.namespace());
-            beside.any(|it| selector.matches(&it.pod_labels()))
-        }
-        "Namespace" => peers.iter().any(|it| it.namespace() == item.name()),
-        "Service" if called.contains(&&item.key()) => true,
-        "StorageClass" | "PersistentVolume" => owners.iter().any(has_claims),
-        _ if shared.iter().any(|it| it.targets(item)) => true,
-        _ => owners.iter().any(|it| it.id() == item.id() || is_used_by(item, it, it.spec())),
+    let peers = peers(input, workload);
+    let released = with_jobs(input, workload);
+    // Its Services, budgets and autoscalers, which can have other workloads too.
+    let attached: Vec<&Item> = input.items.iter().filter(|it| it.targets(workload)).collect();
+    let can_affect = |item: &&Item| match item.kind() {
+        "NetworkPolicy" => peers.iter().any(|peer| applies_to(item, peer)),
+        "Namespace" => peers.iter().any(|peer| peer.namespace() == item.name()),
+        "Service" if calls_any(input, workload, &[item.key()]) => true,
+        "StorageClass" | "PersistentVolume" => released.iter().any(|it| has_claims(it)),
+        _ if attached.iter().any(|it| it.targets(item)) => true,
+        _ => released.iter().any(|it| it.id() == item.id() || is_used_by(item, it, it.spec())),
     };
-    let routes = input.app.routes.iter();
-    let routes = routes.filter(|it| it.backends().any(|(key, _)| services.contains(key)));
-    let items = input.items.iter().filter(matters).map(|it| &it.value);
-    let faulty = input.findings_of(workload).map(|it| input.written(&it.place));
-    items.chain(routes.map(|it| &it.value)).chain(faulty).collect()
+    let mut all: Vec<&Value> = input.items.iter().filter(can_affect).map(|it| &it.value).collect();
+    let services = services_of(input, workload);
+    for route in &input.app.routes {
+        if route.backends().any(|(key, _)| services.contains(key)) {
+            all.push(&route.value);
+        }
+    }
+    all.extend(input.findings_of(workload).map(|it| input.written(&it.place)));
+    all
 }
 
-/// Returns each call to a workload, with the labels of its caller if a policy may read them.
-fn calls_to(input: &Input, workload: &Item) -> BTreeSet<String> {
+/// A call to a workload, as far as it decides whether the call works.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct IncomingCall {
+    address: String,
+    /// The labels of the caller, if a NetworkPolicy may read them.
+    labels: Vec<(String, String)>,
+}
+
+fn calls_to(input: &Input, workload: &Item) -> BTreeSet<IncomingCall> {
     let services = services_of(input, workload);
     let has_policies = input.all_of(Resource::NETWORKPOLICIES).next().is_some();
     let mut all = BTreeSet::new();
     for caller in callers_of(input, &services) {
-        let labels = has_policies.then(|| caller.template().at("metadata").at("labels").to_json());
-        let calls = input.calls_of(caller).iter();
-        let calls = calls.filter(|it| it.service().is_some_and(|it| services.contains(it)));
-        all.extend(calls.map(|it| it.label() + labels.as_deref().unwrap_or_default()));
+        let mut labels = Vec::new();
+        if has_policies {
+            labels.extend(caller.pod_labels().iter().map(|(k, v)| (k.to_string(), v.to_string())));
+        }
+        for call in input.calls_of(caller) {
+            if call.service().is_some_and(|it| services.contains(it)) {
+                all.insert(IncomingCall { address: call.label(), labels: labels.clone() });
+            }
+        }
     }
     all
+}
+
+/// Returns whether an object that belongs to no workload may have been meant for this one.
+fn may_be_meant_for(object: &Id<'_>, workload: &Item) -> bool {
+    let [_, kind, namespace, _] = *object;
+    POINTERS.contains(&kind) && (namespace == workload.namespace() || kind == "Gateway")
+}
+
+/// An object that no workload uses, and whose change can be refused or lose data.
+struct UnusedObject {
+    object: ObjectRef,
+    /// The index of the nearest old workload, in whose runs it changes.
+    workload: usize,
 }
 
 impl Versions {
     /// Returns the workloads that the change can affect.
     pub(crate) fn touched(&self) -> Vec<Pair> {
+        let all = || pairs::of(&self.old, &self.new);
+        if !self.old.profiles.files().eq(self.new.profiles.files()) {
+            return all();
+        }
         let diff = Diff::of(&self.old, &self.new);
-        let has_same_profiles = self.old.profiles.files().eq(self.new.profiles.files());
         let changed = diff.objects.iter().map(|it| it.value()).chain(self.changed_storage());
-        let changed: BTreeSet<_> = changed.map(diff::id).collect();
-        if changed.is_empty() && has_same_profiles {
+        let changed: BTreeSet<Id<'_>> = changed.map(diff::id).collect();
+        if changed.is_empty() {
             return Vec::new();
         }
-        let mut unclaimed = changed.clone();
-        let mut all = Vec::new();
-        for pair in pairs(&self.old, &self.new) {
-            let mut is_touched = !has_same_profiles;
-            let mut calls = Vec::new();
-            for (input, workload) in self.sides(pair) {
-                calls.push(calls_to(input, workload));
-                for id in surroundings(input, workload).into_iter().map(diff::id) {
-                    is_touched |= changed.contains(&id);
-                    unclaimed.remove(&id);
-                }
+        let pairs = all();
+        let around: Vec<_> = pairs.iter().map(|pair| self.surroundings(*pair)).collect();
+        let mut ownerless = changed.clone();
+        ownerless.retain(|id| around.iter().all(|it| !it.contains(id)));
+        let unused = self.unused_objects();
+        let mut touched = Vec::new();
+        for (pair, around) in pairs.into_iter().zip(around) {
+            let may_be_meant =
+                |id| self.sides(pair).any(|(_, workload)| may_be_meant_for(id, workload));
+            if !around.is_disjoint(&changed)
+                || self.gets_other_calls(pair)
+                || ownerless.iter().any(may_be_meant)
+                || unused.iter().any(|it| pair.old == Some(it.workload))
+            {
+                touched.push(pair);
             }
-            all.push((pair, is_touched || calls.first() != calls.last()));
         }
-        unclaimed.retain(|[_, kind, ..]| POINTERS.contains(kind));
-        let unused_objects = self.unused_objects();
-        all.retain(|(pair, is_touched)| {
-            let may_be_meant = |(_, workload): (&Input, &Item)| {
-                unclaimed.iter().any(|[_, kind, namespace, _]| {
-                    *namespace == workload.namespace() || *kind == "Gateway"
-                })
-            };
-            *is_touched
-                || self.sides(*pair).any(may_be_meant)
-                || unused_objects.iter().any(|(owner, _)| pair.old == Some(*owner))
-        });
-        all.into_iter().map(|it| it.0).collect()
+        touched
     }
 
-    /// Returns the claims and classes that differ as written, which their stand-ins can hide.
-    fn changed_storage(&self) -> impl Iterator<Item = &Value> {
-        let claims = self.old.all_of(Resource::PERSISTENTVOLUMECLAIMS);
-        let changed = claims.chain(self.old.all_of(Resource::STORAGECLASSES)).filter(|old| {
-            let new = self.new.item(old.resource, &old.key()).map(|it| written(&self.new, it));
-            let old = written(&self.old, old);
-            let mut fields = ["spec", "provisioner", "parameters"].into_iter();
-            new.is_some_and(|new| fields.any(|it| new.at(it) != old.at(it)))
-        });
-        changed.map(|it| &it.value)
+    /// Returns whether a name is that of a pair's new workload, or of its old one if that is gone.
+    pub(super) fn is_name_of(&self, pair: Pair, name: &Name) -> bool {
+        match pair.new {
+            Some(new) => name.find(&self.new) == Some(new),
+            None => name.find(&self.old) == pair.old,
+        }
     }
 
+    /// Returns each version that has a pair's workload, with that workload.
     fn sides(&self, pair: Pair) -> impl Iterator<Item = (&Input, &Item)> {
         let sides = [(&*self.old, pair.old), (&*self.new, pair.new)].into_iter();
         sides.filter_map(|(input, at)| Some((input, &input.items[at?])))
     }
 
-    /// Returns the objects that no workload uses, and whose change can be refused or lose data,
-    /// each with the nearest old workload.
-    fn unused_objects(&self) -> Vec<(usize, ObjectRef)> {
+    fn surroundings(&self, pair: Pair) -> BTreeSet<Id<'_>> {
+        let objects = self.sides(pair).flat_map(|(input, workload)| surroundings(input, workload));
+        objects.map(diff::id).collect()
+    }
+
+    fn gets_other_calls(&self, pair: Pair) -> bool {
+        let calls: Vec<_> = self.sides(pair).map(|(input, it)| calls_to(input, it)).collect();
+        calls.first() != calls.last()
+    }
+
+    /// Returns the claims and classes that differ as written, which their stand-ins can hide.
+    fn changed_storage(&self) -> impl Iterator<Item = &Value> {
+        let claims = self.old.all_of(Resource::PERSISTENTVOLUMECLAIMS);
+        let classes = self.old.all_of(Resource::STORAGECLASSES);
+        let differs = |old: &&Item| {
+            let Some(new) = self.new.item(old.resource, &old.key()) else { return false };
+            let before = written(&self.old, old);
+            let after = written(&self.new, new);
+            ["spec", "provisioner", "parameters"].iter().any(|it| before.at(it) != after.at(it))
+        };
+        claims.chain(classes).filter(differs).map(|it| &it.value)
+    }
+
+    /// Returns whether the change of an old object can be refused or lose data.
+    fn is_at_risk(&self, old: &Item) -> bool {
+        let new = self.new.item(old.resource, &old.key()).filter(|it| it.place.is_some());
+        let Some(new) = new else { return old.resource == Resource::PERSISTENTVOLUMECLAIMS };
+        let is_immutable = old.value.at("immutable").as_bool() == Some(true);
+        let fields: &[&str] = match old.kind() {
+            "PersistentVolumeClaim" | "Job" | "Service" | "Deployment" | "StatefulSet" => &["spec"],
+            _ if is_immutable => &["data", "stringData", "immutable"],
+            _ => &["roleRef", "type"],
+        };
+        fields.iter().any(|it| old.value.at(it) != new.value.at(it))
+    }
+
+    fn unused_objects(&self) -> Vec<UnusedObject> {
         let old = &self.old;
-        let is_at_risk = |item: &&Item| {
-            let new = self.new.item(item.resource, &item.key()).filter(|it| it.place.is_some());
-            let differs =
-                |field: &str| new.is_some_and(|it| it.value.at(field) != item.value.at(field));
-            match item.kind() {
-                "PersistentVolumeClaim" => new.is_none() || differs("spec"),
-                "Job" | "Service" | "Deployment" | "StatefulSet" => differs("spec"),
-                _ if item.value.at("immutable").as_bool() == Some(true) => {
-                    ["data", "stringData", "immutable"].into_iter().any(differs)
-                }
-                _ => differs("roleRef") || differs("type"),
+        let mut all = Vec::new();
+        for item in &old.items {
+            let is_plain = item.place.is_some() && !item.is_workload() && item.hook().is_none();
+            let is_used = || workloads(old).any(|it| is_used_by(item, it, it.spec()));
+            if is_plain && self.is_at_risk(item) && !is_used() {
+                let nearest = nearest_workload(old, item);
+                all.extend(
+                    nearest.map(|workload| UnusedObject { object: item.reference(), workload }),
+                );
             }
-        };
-        let items = old.items.iter().filter(|it| it.place.is_some() && !it.is_workload());
-        let items = items.filter(|it| it.hook().is_none()).filter(is_at_risk);
-        let unused =
-            items.filter(|item| !workloads(old).any(|(_, it)| is_used_by(item, it, it.spec())));
-        let with_owner = |item: &Item| {
-            let (owner, _) = workloads(old).min_by_key(|(_, it)| {
-                let distance = edit_distance(item.name(), it.name(), EditCosts::LEVENSHTEIN);
-                (it.namespace() != item.namespace(), distance)
-            })?;
-            Some((owner, item.reference()))
-        };
-        unused.filter_map(with_owner).collect()
+        }
+        all
     }
 
     /// Returns the objects that change with a workload although it does not use them.
     pub(super) fn unused_objects_of(&self, pair: Pair) -> Vec<ObjectRef> {
-        let own = self.unused_objects().into_iter().filter(|(owner, _)| pair.old == Some(*owner));
-        own.map(|it| it.1).collect()
+        let own = self.unused_objects().into_iter().filter(|it| pair.old == Some(it.workload));
+        own.map(|it| it.object).collect()
     }
+}
+
+/// Returns the index of the workload whose namespace and name are nearest to an object's.
+fn nearest_workload(input: &Input, item: &Item) -> Option<usize> {
+    pairs::workloads(input).min_by_key(|at| {
+        let workload = &input.items[*at];
+        let distance = edit_distance(item.name(), workload.name(), EditCosts::LEVENSHTEIN);
+        (workload.namespace() != item.namespace(), distance)
+    })
 }

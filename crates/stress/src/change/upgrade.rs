@@ -1,6 +1,6 @@
 //! The commands that install the old version, and that take the cluster from one to another.
 //!
-//! Models `kubectl apply --prune`, and Helm's upgrade: its hooks come first, it merges three request paths,
+//! Models `kubectl apply --prune`, and Helm's upgrade: its hooks come first, it merges three ways,
 //! and it deletes nothing after an error.
 
 use super::judge::Step;

@@ -24,7 +24,7 @@ pub(super) struct OpenFinding {
     pub obstacle: Option<Message>,
 }
 
-/// An automatic change that has helped when it ran alone.
+/// An automatic proposal that has helped when it ran alone.
 pub(super) struct AutomaticFix {
     /// The index of its finding.
     pub finding: usize,
@@ -47,7 +47,7 @@ pub(super) struct TestedUnit {
 }
 
 impl TestedUnit {
-    /// Searches for the automatic changes of a test that has ended.
+    /// Searches for the automatic proposals of a test that has ended.
     pub(super) fn new(test: &mut StressTest, files: Vec<FileId>, simulate: Simulate<'_>) -> Self {
         let sources = test.tables.first().map(|it| it.tested.input.sources.clone());
         let mut unit = Self {
@@ -64,12 +64,12 @@ impl TestedUnit {
                 continue;
             }
             let candidate = unit.search(test, workload, cause, simulate);
-            let place = test.tables[workload].place_of(cause);
+            let line = test.tables[workload].line_of(cause);
             unit.findings.push(OpenFinding {
                 workload,
                 cause,
                 name: format!("{}:{}", cause.name(), test.names[workload].stable),
-                file: place.map(|(file, ..)| file).unwrap_or_default(),
+                file: line.map(|it| it.file).unwrap_or_default(),
                 obstacle: candidate.as_ref().err().map(|it| (*it).into()),
             });
             unit.candidates.extend(candidate);
@@ -86,13 +86,13 @@ impl TestedUnit {
         simulate: Simulate<'_>,
     ) -> Result<AutomaticFix, Texts> {
         let tested = &test.tables[workload].tested;
-        let proposal = tested.candidates_for(cause);
-        let first = proposal.iter().find(|it| it.is_automatic).or(proposal.first());
+        let candidates = tested.candidates_for(cause);
+        let first = candidates.iter().find(|it| it.is_automatic).or(candidates.first());
         self.source_of(first.ok_or_else(|| tested.advice_for(cause).unwrap_or(NO_CHANGE))?)?;
         test.searches = Some(vec![Search::new(workload, tested, cause)]);
         simulate(test);
         let search = test.searches.as_mut().and_then(Vec::pop).ok_or(texts::NEEDS_KNOWLEDGE)?;
-        let proposal = search.best.ok_or(search.advice)?.proposal;
+        let proposal = search.best.ok_or(search.advice)?.candidate;
         let workload = test.tables[workload].tested.workload().value.clone();
         Ok(AutomaticFix {
             finding: self.findings.len(),

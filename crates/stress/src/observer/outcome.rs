@@ -52,17 +52,16 @@ impl Incident {
 impl Outcome {
     /// Returns the outcome of a seed whose workload fails without a disruption.
     pub(crate) fn of_trouble(trouble: &Trouble, now: Moment) -> Self {
-        let (cause, evidence, failure) = trouble.verdict();
         Self {
             run: Run::new(Mark::NeverUp, 0, Duration::ZERO),
-            incidents: vec![Incident::new(cause, evidence)],
+            incidents: vec![Incident::new(trouble.cause, trouble.evidence.clone())],
             is_recovered: false,
             is_diverted: false,
             stuck_job: None,
             remark: Words::default(),
             stays_down: true,
             unavoidable: Duration::ZERO,
-            opening: (now, failure),
+            opening: (now, trouble.has_request.then_some(1)),
         }
     }
 

@@ -1,4 +1,4 @@
-//! The candidates to try for each cause, and what to say where there is none.
+//! The candidates for a proposal, from which the definition of each cause chooses.
 
 use super::{Aim, Candidate, Edit, POD};
 use crate::cause::Cause;
@@ -14,65 +14,15 @@ use orrery_load::input::Item;
 impl TestedWorkload {
     /// Returns the candidates to try for a cause, the most likely first.
     pub(crate) fn candidates_for(&self, cause: Cause) -> Vec<Candidate> {
-        let replicas = self.input.replicas(self.workload());
-        let candidates = match cause {
-            _ if self.fault_at_rest(cause).is_some() => vec![self.correct(cause)],
-            Cause::StopsEarly | Cause::NoProbe if self.overlaps_on_disk() => Vec::new(),
-            Cause::StopsEarly => vec![self.stop_later(), self.stop_all_later()],
-            Cause::SidecarStopsFirst => vec![self.stop_all_later()],
-            Cause::PreStopFails => vec![self.sleep_natively()],
-            Cause::NoProbe | Cause::ShallowProbe | Cause::ReadyTooEarly => vec![self.probe(cause)],
-            Cause::NeverUp => vec![self.probe_startup(cause), self.extend_startup()],
-            Cause::Restarts => vec![self.probe_startup(cause)],
-            Cause::SingleReplica => vec![self.scale(2)],
-            Cause::Overload => vec![self.scale(replicas * 2), self.scale(replicas * 4)],
-            Cause::NoSpread => vec![self.unpin(), self.spread(false), self.spread(true)],
-            Cause::BudgetBlocks if replicas == 1 => vec![self.scale(2), self.allow_one_eviction()],
-            Cause::NoBudget | Cause::BudgetBlocks => vec![self.allow_one_eviction()],
-            Cause::DrainStuck => vec![self.unpin()],
-            Cause::ReplacedAtOnce => vec![self.roll(true)],
-            Cause::RolloutStuck => vec![self.recreate(), self.roll(false)],
-            Cause::ReplicasReset => vec![self.leave_replicas()],
-            Cause::UnreadyPublished => vec![self.publish_ready_only()],
-            _ => Vec::new(),
-        };
-        candidates.into_iter().flatten().collect()
+        if self.fault_at_rest(cause).is_some() {
+            return self.correct(cause).into_iter().collect();
+        }
+        (cause.definition().candidates)(self).into_iter().flatten().collect()
     }
 
-    /// Returns what to do about a cause if no candidate is proposed.
+    /// Returns what to do about a cause if nothing is proposed.
     pub(crate) fn advice_for(&self, cause: Cause) -> Option<Texts> {
-        let has_hook = !self.field(&self.in_server("lifecycle.preStop")).is_null();
-        Some(match cause {
-            Cause::SelectsNoPod => texts::CORRECT_SELECTOR,
-            Cause::SelectsOtherPods => texts::NARROW_SELECTOR,
-            Cause::NeverServes => texts::CORRECT_PORT,
-            Cause::NearMiss => texts::CORRECT_REFERENCE,
-            Cause::BrokenRoute => texts::CORRECT_BACKEND,
-            Cause::WrongAddress => texts::CORRECT_ADDRESS,
-            Cause::PolicyBlocks => texts::ALLOW_TRAFFIC,
-            Cause::IdleAutoscaler => texts::ENABLE_AUTOSCALER,
-            Cause::RecreatedByTool => texts::UPDATE_IN_PLACE,
-            Cause::ReplicasReset => texts::KEEP_REPLICAS,
-            Cause::JobStuck => orrery_i18n::stress::release::LET_JOB_END,
-            Cause::JobBehindService => texts::RELABEL_JOB,
-            Cause::NoMajority => texts::THREE_MEMBERS,
-            Cause::SidecarStopsFirst => texts::NATIVE_SIDECAR,
-            Cause::StopsEarly | Cause::NoProbe if self.overlaps_on_disk() => texts::RECREATE_FIRST,
-            Cause::StopsEarly if self.options.keep_alive => texts::KEPT_CONNECTIONS,
-            Cause::StopsEarly | Cause::PreStopFails if has_hook => texts::OWN_HOOK,
-            Cause::ShallowProbe | Cause::ReadyTooEarly if self.has_own_probe() => texts::OWN_PROBE,
-            Cause::NoProbe | Cause::ShallowProbe | Cause::ReadyTooEarly => match self.protocol() {
-                Protocol::Http => texts::CHOOSE_PATH,
-                _ => texts::CHOOSE_PROBE,
-            },
-            Cause::NoSpread | Cause::DrainStuck if self.is_pinned_to_data() => texts::PINNED_DATA,
-            Cause::Overload => texts::MORE_CPU,
-            Cause::ReplacedAtOnce if self.input.replicas(self.workload()) > 1 => {
-                texts::ONE_AT_A_TIME
-            }
-            Cause::SingleReplica | Cause::ReplacedAtOnce => self.obstacle()?.advice(),
-            _ => return None,
-        })
+        (cause.definition().advice)(self)
     }
 
     /// Returns the edit that removes a field of the workload, if it has that.
@@ -93,12 +43,13 @@ impl TestedWorkload {
     }
 
     /// Returns whether the readiness probe does more than connect, which no guess may replace.
-    fn has_own_probe(&self) -> bool {
+    pub(crate) fn has_own_probe(&self) -> bool {
         let present = self.field(&self.in_server("readinessProbe"));
         !present.is_empty() && present.at("tcpSocket").is_null()
     }
 
-    fn probe(&self, cause: Cause) -> Option<Candidate> {
+    /// Adds a readiness probe. Unless `may_only_connect`, it must make a request.
+    pub(crate) fn probe(&self, may_only_connect: bool) -> Option<Candidate> {
         let port = self.target_port().filter(|_| !self.has_own_probe())?;
         let has_root =
             self.protocol() == Protocol::Http && self.answers_root() && !self.may_lack_root_page();
@@ -108,8 +59,7 @@ impl TestedWorkload {
         let field = self.in_server("readinessProbe");
         let socket = format!("{field}.tcpSocket");
         let text = match key.as_str() {
-            // A broken app passes a TCP probe too.
-            "tcpSocket" if cause == Cause::ShallowProbe => return None,
+            "tcpSocket" if !may_only_connect => return None,
             "tcpSocket" => texts::add_tcp_probe(),
             "httpGet" if self.http_probe().is_none() => texts::add_probe(action.at("path").text()),
             _ => texts::copy_probe(),
@@ -128,7 +78,7 @@ impl TestedWorkload {
     }
 
     /// Gives more attempts to a startup probe that gives up before the app has started.
-    fn extend_startup(&self) -> Option<Candidate> {
+    pub(crate) fn extend_startup(&self) -> Option<Candidate> {
         let field = self.in_server("startupProbe");
         let probe = Some(self.field(&field)).filter(|it| !it.is_empty())?;
         let period = probe.at("periodSeconds").as_int().filter(|it| *it > 0).unwrap_or(10);
@@ -140,7 +90,7 @@ impl TestedWorkload {
     }
 
     /// Holds the liveness probe back until the app has started.
-    fn probe_startup(&self, cause: Cause) -> Option<Candidate> {
+    pub(crate) fn probe_startup(&self, aim: Aim) -> Option<Candidate> {
         const PERIOD: i64 = 5;
         let field = self.in_server("startupProbe");
         let liveness = self.field(&self.in_server("livenessProbe")).as_map();
@@ -151,11 +101,10 @@ impl TestedWorkload {
         probe.insert("periodSeconds", PERIOD.into());
         probe.insert("failureThreshold", attempts.into());
         let text = texts::add_startup_probe(attempts * PERIOD);
-        let aim = if cause == Cause::NeverUp { Aim::Unblock } else { Aim::Improve };
         Some(Candidate::new(text, self.workload(), vec![Edit::set(&field, probe)]).aim(aim))
     }
 
-    fn scale(&self, replicas: i64) -> Option<Candidate> {
+    pub(crate) fn scale(&self, replicas: i64) -> Option<Candidate> {
         let workload = self.workload();
         if workload.resource == Resource::DAEMONSETS
             || self.keeps_own_data()
@@ -168,7 +117,7 @@ impl TestedWorkload {
         if self.input.max_replicas(item).is_some_and(|max| max < replicas) {
             edits.push(Edit::set(most, replicas));
         }
-        let is_alone = least == most && self.input.replicas(workload) == 1;
+        let is_alone = least == most && self.replicas() == 1;
         let text = match replicas {
             2 if is_alone => texts::second_replica(),
             _ => texts::more_replicas(replicas),
@@ -177,17 +126,17 @@ impl TestedWorkload {
         Some(Candidate::new(text, item, edits).aim(aim))
     }
 
-    fn leave_replicas(&self) -> Option<Candidate> {
+    pub(crate) fn leave_replicas(&self) -> Option<Candidate> {
         let edits = vec![self.removal("spec.replicas")?];
         Some(Candidate::new(texts::leave_replicas(), self.workload(), edits))
     }
 
-    fn publish_ready_only(&self) -> Option<Candidate> {
+    pub(crate) fn publish_ready_only(&self) -> Option<Candidate> {
         let edits = vec![Edit::remove("spec.publishNotReadyAddresses")];
         Some(Candidate::new(texts::ready_only(), self.service()?, edits))
     }
 
-    fn is_pinned_to_data(&self) -> bool {
+    pub(crate) fn is_pinned_to_data(&self) -> bool {
         let mut volumes = self.workload().pod_spec().at("volumes").items().iter();
         let has_disk = self.obstacle() == Some(Obstacle::OwnDisk);
         let shares_disk = has_disk && self.workload().claims().next().is_some();
@@ -195,13 +144,13 @@ impl TestedWorkload {
         shares_disk || has_data && self.pin().is_some()
     }
 
-    fn unpin(&self) -> Option<Candidate> {
+    pub(crate) fn unpin(&self) -> Option<Candidate> {
         let field = self.pin().filter(|_| !self.is_pinned_to_data())?;
         let text = texts::unpin(&field[POD.len() + 1..]);
         Some(Candidate::new(text, self.workload(), vec![Edit::remove(&field)]))
     }
 
-    fn spread(&self, is_strict: bool) -> Option<Candidate> {
+    pub(crate) fn spread(&self, is_strict: bool) -> Option<Candidate> {
         // A disk that exists stays in its zone, where a strict rule may not let its pod run.
         if self.is_pinned_to_data() || is_strict && self.obstacle() == Some(Obstacle::OwnDisk) {
             return None;
@@ -229,7 +178,7 @@ impl TestedWorkload {
         (!edits.is_empty()).then(|| Candidate::new(text, self.workload(), edits).automatic())
     }
 
-    fn allow_one_eviction(&self) -> Option<Candidate> {
+    pub(crate) fn allow_one_eviction(&self) -> Option<Candidate> {
         let workload = self.workload();
         let spec = advice::budget(&workload.value);
         let Some(budget) = self.first(Resource::PODDISRUPTIONBUDGETS) else {
@@ -243,14 +192,14 @@ impl TestedWorkload {
         if !budget.spec().at("minAvailable").is_null() {
             edits.push(Edit::remove("spec.minAvailable"));
         }
-        Some(match self.input.replicas(workload) {
+        Some(match self.replicas() {
             1 => Candidate::new(texts::evict_only_pod(), budget, edits).aim(Aim::Unblock),
             _ => Candidate::new(texts::change_budget(), budget, edits).automatic(),
         })
     }
 
     /// Lets the old pods free their disk.
-    fn recreate(&self) -> Option<Candidate> {
+    pub(crate) fn recreate(&self) -> Option<Candidate> {
         let workload = self.workload();
         let mut edits = vec![Edit::set("spec.strategy.type", "Recreate")];
         edits.extend(self.removal("spec.strategy.rollingUpdate"));
@@ -259,7 +208,7 @@ impl TestedWorkload {
     }
 
     /// Makes an update start each new pod before it stops an old one, or else after.
-    fn roll(&self, surges: bool) -> Option<Candidate> {
+    pub(crate) fn roll(&self, surges: bool) -> Option<Candidate> {
         let workload = self.workload();
         // Two versions must not use one data directory.
         let is_exclusive =
@@ -276,8 +225,7 @@ impl TestedWorkload {
             edits.push(Edit::set(&field("rollingUpdate.maxUnavailable"), i64::from(!surges)));
             edits.push(Edit::set(&field("rollingUpdate.maxSurge"), i64::from(surges)));
         }
-        let is_alone =
-            workload.resource == Resource::DEPLOYMENTS && self.input.replicas(workload) == 1;
+        let is_alone = workload.resource == Resource::DEPLOYMENTS && self.replicas() == 1;
         Some(match surges {
             true => Candidate::new(texts::roll(), workload, edits),
             _ if is_alone => {

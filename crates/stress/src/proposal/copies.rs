@@ -18,7 +18,7 @@ impl TestedWorkload {
     }
 
     /// Returns why the workload should get no further pod.
-    pub(super) fn obstacle(&self) -> Option<Obstacle> {
+    pub(crate) fn obstacle(&self) -> Option<Obstacle> {
         let workload = self.workload();
         let claim = |name: &str| {
             self.input.item(Resource::PERSISTENTVOLUMECLAIMS, &Key::new(workload.namespace(), name))
@@ -28,7 +28,7 @@ impl TestedWorkload {
         let has_unknown_disk = workload.claims().filter_map(claim).any(|it| it.place.is_none());
         let autoscaler = self.first(Resource::HORIZONTALPODAUTOSCALERS);
         let most = autoscaler.and_then(|it| self.input.max_replicas(it));
-        let most = most.unwrap_or_else(|| self.input.replicas(workload));
+        let most = most.unwrap_or_else(|| self.replicas());
         let elects = advice::elects_leader(workload.pod_spec()) == Some(true);
         let shares_work = elects || WORKER_NAMES.is_in(workload.name());
         match Obstacle::of(self.template_owner(), most, &self.input.profiles, &is_shared) {
@@ -51,15 +51,15 @@ impl TestedWorkload {
         match self.first(Resource::HORIZONTALPODAUTOSCALERS) {
             _ if workload.resource == Resource::DAEMONSETS => false,
             Some(autoscaler) => self.input.max_replicas(autoscaler) == Some(1),
-            None => self.input.replicas(workload) == 1 && advice::runs_once(&workload.value),
+            None => self.replicas() == 1 && advice::runs_once(&workload.value),
         }
     }
 
     /// Returns whether an update starts a second pod on the disk of the only one. A probe or a
     /// sleep would keep the old pod there for longer.
-    pub(super) fn overlaps_on_disk(&self) -> bool {
+    pub(crate) fn overlaps_on_disk(&self) -> bool {
         self.workload().resource == Resource::DEPLOYMENTS
-            && self.input.replicas(self.workload()) == 1
+            && self.replicas() == 1
             && self.obstacle() == Some(Obstacle::OwnDisk)
             && !advice::runs_once(&self.workload().value)
     }

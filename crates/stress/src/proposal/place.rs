@@ -1,13 +1,12 @@
 //! The object and the field that a cause points to.
 
 use super::POD;
-use crate::cause::Cause;
-use crate::release;
+use crate::cause::{Cause, ObjectField};
 use crate::tested::TestedWorkload;
 use orrery_api::{Path, Resource, Value};
 use orrery_cluster::ZONE_LABEL;
 use orrery_edit::value_at;
-use orrery_load::input::Item;
+use orrery_load::input::{Item, Line};
 
 impl TestedWorkload {
     pub(super) fn first(&self, resource: Resource) -> Option<&Item> {
@@ -22,12 +21,12 @@ impl TestedWorkload {
     }
 
     /// Returns a field of the workload as it is written.
-    pub(super) fn field(&self, field: &str) -> &Value {
+    pub(crate) fn field(&self, field: &str) -> &Value {
         value_at(self.template_owner(), &Path::parse(field).0)
     }
 
     /// Returns the path of a field of the container that answers the requests.
-    pub(super) fn in_server(&self, field: &str) -> String {
+    pub(crate) fn in_server(&self, field: &str) -> String {
         in_container(self.server().0, field)
     }
 
@@ -40,7 +39,7 @@ impl TestedWorkload {
         }
     }
 
-    pub(super) fn strategy_field(&self) -> &'static str {
+    pub(crate) fn strategy_field(&self) -> &'static str {
         match self.workload().resource {
             Resource::DEPLOYMENTS => "spec.strategy",
             _ => "spec.updateStrategy",
@@ -56,74 +55,40 @@ impl TestedWorkload {
             .find(|it| !self.field(it).is_empty())
     }
 
-    /// Returns the file and the line that a finding names, and whether that is rendered output.
-    pub(crate) fn place_of(&self, cause: Cause) -> Option<(String, u32, bool)> {
+    /// Returns the line that a finding names.
+    pub(crate) fn line_of(&self, cause: Cause) -> Option<Line> {
+        let definition = cause.definition();
         let at_rest = self.fault_at_rest(cause).map(|it| (&it.place, it.field.clone()));
-        let beside = || self.place_beside(cause).map(|(item, field)| (&item.place, field));
-        Some(match at_rest.or_else(beside) {
-            Some((Some(place), field)) => self.input.written_at(place, &field),
-            _ => {
-                let field = self.own_field(cause);
-                self.input.written_at(self.workload().place_of(&Path::parse(&field).0)?, &field)
-            }
-        })
-    }
-
-    /// Returns the place of a cause that can lie in another object than the workload.
-    fn place_beside(&self, cause: Cause) -> Option<(&Item, String)> {
-        Some(match cause {
-            Cause::BudgetBlocks | Cause::NoBudget => {
-                let budget = self.first(Resource::PODDISRUPTIONBUDGETS)?;
-                let has_minimum = !budget.spec().at("minAvailable").is_null();
-                let field = if has_minimum { "spec.minAvailable" } else { "spec.maxUnavailable" };
-                (budget, field.into())
-            }
-            Cause::UnreadyPublished => (self.service()?, "spec.publishNotReadyAddresses".into()),
-            Cause::NeverServes => (self.service()?, "spec.ports".into()),
-            Cause::SingleReplica | Cause::NoMajority => {
-                let (item, [least, _]) = self.replicas_fields();
-                (item, least.into())
-            }
-            Cause::RecreatedByTool => {
-                let item = release::recreated(self).or(release::deleted(self).next())?;
-                (item, "metadata.annotations".into())
-            }
-            Cause::JobBehindService => {
-                let job = release::job_behind_service(self)?;
-                (job, format!("{}metadata.labels", job.template_field()))
-            }
-            _ => return None,
-        })
-    }
-
-    fn own_field(&self, cause: Cause) -> String {
-        match cause {
-            Cause::ReplacedAtOnce | Cause::RolloutStuck => self.strategy_field().into(),
-            Cause::ReplicasReset if self.field("spec.replicas").is_null() => {
-                "metadata.annotations".into()
-            }
-            Cause::ReplicasReset => "spec.replicas".into(),
-            Cause::NoSpread | Cause::DrainStuck => {
-                let rules =
-                    ["topologySpreadConstraints", "affinity"].map(|it| format!("{POD}.{it}"));
-                let rule = rules.iter().find(|it| !self.field(it).is_empty());
-                self.pin().unwrap_or_else(|| rule.unwrap_or(&rules[0]).clone())
-            }
-            Cause::StopsEarly => self.in_server("lifecycle"),
-            Cause::PreStopFails => self.in_server("lifecycle.preStop"),
-            Cause::SidecarStopsFirst => {
-                in_container(self.sidecars().first().copied().unwrap_or_default(), "lifecycle")
-            }
-            Cause::NoProbe | Cause::ShallowProbe | Cause::ReadyTooEarly => {
-                self.in_server("readinessProbe")
-            }
-            Cause::Overload => self.in_server("resources"),
-            Cause::Restarts => self.in_server("livenessProbe"),
-            _ => "metadata.name".into(),
+        let other = || (definition.other_field)(self).map(|(item, field)| (&item.place, field));
+        if let Some((Some(place), field)) = at_rest.or_else(other) {
+            return Some(self.input.written_at(place, &field));
         }
+        let field = (definition.field)(self);
+        Some(self.input.written_at(self.workload().place_of(&Path::parse(&field).0)?, &field))
+    }
+
+    /// Returns the field of its budget that limits evictions.
+    pub(crate) fn budget_field(&self) -> Option<ObjectField<'_>> {
+        let budget = self.first(Resource::PODDISRUPTIONBUDGETS)?;
+        let has_minimum = !budget.spec().at("minAvailable").is_null();
+        let field = if has_minimum { "spec.minAvailable" } else { "spec.maxUnavailable" };
+        Some((budget, field.into()))
+    }
+
+    /// Returns the field that sets its least number of replicas.
+    pub(crate) fn replicas_field(&self) -> Option<ObjectField<'_>> {
+        let (item, [least, _]) = self.replicas_fields();
+        Some((item, least.into()))
+    }
+
+    /// Returns the field that decides where its pods run, or else the one that would spread them.
+    pub(crate) fn placement_field(&self) -> String {
+        let rules = ["topologySpreadConstraints", "affinity"].map(|it| format!("{POD}.{it}"));
+        let rule = rules.iter().find(|it| !self.field(it).is_empty());
+        self.pin().unwrap_or_else(|| rule.unwrap_or(&rules[0]).clone())
     }
 }
 
-pub(super) fn in_container(index: usize, field: &str) -> String {
+pub(crate) fn in_container(index: usize, field: &str) -> String {
     format!("{POD}.containers[{index}].{field}")
 }

@@ -32,7 +32,7 @@ impl TestedWorkload {
     }
 
     /// Returns the other containers whose ports the server's settings name, or else all others.
-    pub(super) fn sidecars(&self) -> Vec<usize> {
+    pub(crate) fn sidecars(&self) -> Vec<usize> {
         let containers = self.workload().containers();
         let (server, settings) = self.server();
         let names = |port: &Value| {
@@ -92,14 +92,14 @@ impl TestedWorkload {
     }
 
     /// Keeps the server alive until the nodes have left it out and its requests have ended.
-    pub(super) fn stop_later(&self) -> Option<Candidate> {
+    pub(crate) fn stop_later(&self) -> Option<Candidate> {
         let sleep = self.server_sleep();
         let edits = self.longer_sleeps(&[self.server().0], sleep);
         self.with_grace(texts::add_sleep(sleep), edits, sleep)
     }
 
     /// Keeps the sidecars alive as well.
-    pub(super) fn stop_all_later(&self) -> Option<Candidate> {
+    pub(crate) fn stop_all_later(&self) -> Option<Candidate> {
         let sleep = self.server_sleep();
         let own = self.longer_sleeps(&[self.server().0], sleep);
         let longer = if own.is_empty() { sleep + SLEEP_MIN } else { sleep };
@@ -110,7 +110,7 @@ impl TestedWorkload {
     }
 
     /// Replaces a command that only sleeps.
-    pub(super) fn sleep_natively(&self) -> Option<Candidate> {
+    pub(crate) fn sleep_natively(&self) -> Option<Candidate> {
         let server = self.server().0;
         slept(self.hook(server))?;
         let sleep = self.server_sleep();

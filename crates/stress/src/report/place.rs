@@ -5,6 +5,7 @@ use crate::StressTest;
 use crate::cause::Cause;
 use crate::table::RunTable;
 use orrery_i18n::Lang;
+use orrery_load::input::Line;
 use orrery_view::stress::Excerpt;
 
 pub(super) struct Place {
@@ -27,9 +28,9 @@ pub(super) fn build(
     let own = table.change.as_ref();
     let change = own.or_else(|| changes.find(|it| it.pair.new == Some(table.tested.index)));
     let blame = change.and_then(|it| it.blame(cause, evidence));
-    let (file, line, is_rendered) = match &blame {
+    let Line { file, number: line, is_rendered } = match &blame {
         Some(blame) => blame.line.clone(),
-        None => table.place_of(cause)?,
+        None => table.line_of(cause)?,
     };
     // A workload that is gone has its line in the old version.
     let new = own.filter(|it| it.pair.new.is_some() || blame.is_some()).map(|it| &it.versions.new);

@@ -140,7 +140,8 @@ impl Suite {
         for name in Name::of_versions(&versions, &unit.name) {
             let input =
                 if name.find(&versions.new).is_some() { &versions.new } else { &versions.old };
-            if unit.is_companion(&name, input) || name.find(&versions.new).is_some_and(is_bystander)
+            if super::is_companion(unit, &name, input)
+                || name.find(&versions.new).is_some_and(is_bystander)
             {
                 continue;
             }

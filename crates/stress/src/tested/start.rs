@@ -23,10 +23,10 @@ pub(super) const MARGIN: Duration = Duration::from_secs(1);
 /// Why a seed gets no disruption.
 #[derive(Clone)]
 pub(crate) struct Trouble {
-    pub(super) cause: Cause,
-    pub(super) evidence: Words,
+    pub cause: Cause,
+    pub evidence: Words,
     /// Whether a request has failed.
-    pub(super) has_request: bool,
+    pub has_request: bool,
 }
 
 /// The checkpoint that the runs of one seed share: the workload is up and gets its traffic.
@@ -56,11 +56,6 @@ impl Trouble {
             _ => Cause::NeverServes,
         };
         Self { cause, evidence: in_each(|_| failure.to_string()), has_request: true }
-    }
-
-    /// Returns its cause, its evidence, and the number of the request that shows it.
-    pub(crate) fn verdict(&self) -> (Cause, Words, Option<u64>) {
-        (self.cause, self.evidence.clone(), self.has_request.then_some(1))
     }
 }
 

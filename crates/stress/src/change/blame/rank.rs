@@ -1,13 +1,15 @@
 //! Ranks the differences of two versions by how well each explains a finding.
 
 use crate::cause::Cause;
+use crate::cause::changed_fields::{ChangedField, POD_FAULTS};
 use crate::change::diff::{Diff, FieldDiff, ObjectDiff, id};
 use crate::change::live_fields::last_applied;
-use crate::change::references::{self, keys};
+use crate::change::references;
 use crate::tested::TestedWorkload;
 use orrery_api::{Path, Value};
 use orrery_edit::value_at;
 use orrery_load::input::{Input, Item};
+use orrery_rules::references::{has_field, has_text};
 
 /// What is known of a finding.
 pub(super) struct Clues<'a> {
@@ -20,100 +22,6 @@ pub(super) struct Clues<'a> {
     pub members: Vec<&'a Item>,
     /// What the cluster reported.
     pub evidence: &'a str,
-}
-
-/// What can keep a new pod from working, the likeliest first.
-const POD_FAULTS: &[&str] = &[
-    "Missing",
-    "Probe",
-    "ConfigMap.data",
-    "Secret.data",
-    "Secret.stringData",
-    ".command",
-    ".args",
-    ".volume",
-    ".env",
-    ".nodeSelector",
-    ".affinity",
-    ".resources",
-    ".securityContext",
-    "ResourceQuota",
-    "LimitRange",
-    "trategy",
-    ".ports",
-    ".image",
-    ".template.spec",
-    ".replicas",
-];
-
-/// Returns parts of the names of the differences that can lead to a cause, the likeliest first. A
-/// name is `Kind.key.key`, `+Kind` or `-Kind`, with `Missing` if a removed object is still named.
-fn patterns(cause: Cause) -> &'static [&'static str] {
-    match cause {
-        Cause::PortMoved | Cause::NeverServes => {
-            &[".targetPort", "Service.spec.ports", ".containers.ports"]
-        }
-        Cause::SelectorChanged | Cause::SelectsNoPod | Cause::SelectsOtherPods => {
-            &["Service.spec.selector", ".template.metadata.labels"]
-        }
-        Cause::WorkloadReplaced => &["-Deployment", "-StatefulSet", "-DaemonSet", "-Namespace"],
-        Cause::AddressRemoved | Cause::BrokenRoute | Cause::WrongAddress => &[
-            "-Service ",
-            "Service.spec.ports",
-            "Service.spec.type",
-            ".backend",
-            "-Ingress",
-            "Ingress.spec",
-            "Route",
-        ],
-        Cause::PolicyBlocks => &["NetworkPolicy", ".template.metadata.labels", ".ports"],
-        Cause::PodsLost | Cause::SingleReplica | Cause::ReplicasReset | Cause::NoMajority => {
-            &["eplicas", "HorizontalPodAutoscaler"]
-        }
-        Cause::DataLost => &[
-            "-PersistentVolumeClaim",
-            ".claimName",
-            ".volumeClaimTemplates",
-            "-StatefulSet",
-            ".volumes",
-            ".replicas",
-        ],
-        Cause::ApplyRefused => &[
-            ".selector.match",
-            ".volumeClaimTemplates",
-            ".serviceName",
-            ".podManagementPolicy",
-            ".clusterIP",
-            ".storage",
-            ".accessModes",
-            ".roleRef",
-        ],
-        Cause::RolloutStuck | Cause::BreaksLater | Cause::NeverUp => POD_FAULTS,
-        Cause::ChangeFails => &[
-            "Service.spec",
-            "Ingress",
-            "Route",
-            "ConfigMap.data",
-            ".args",
-            ".ports",
-            ".env",
-            ".image",
-        ],
-        Cause::NearMiss => &["Missing"],
-        Cause::JobStuck => &["Missing", "Job.spec", "Job ", "ConfigMap.data", "Secret."],
-        Cause::ReplacedAtOnce => &["trategy"],
-        Cause::NoBudget | Cause::BudgetBlocks => &["PodDisruptionBudget", "eplicas"],
-        Cause::NoSpread | Cause::DrainStuck => &[".nodeSelector", ".topologySpread", ".affinity"],
-        Cause::NoProbe | Cause::ShallowProbe | Cause::ReadyTooEarly => {
-            &[".readinessProbe", ".startupProbe"]
-        }
-        Cause::Restarts => &[".livenessProbe", ".startupProbe", ".limits.memory"],
-        Cause::StopsEarly | Cause::PreStopFails | Cause::SidecarStopsFirst => {
-            &[".lifecycle", ".terminationGrace"]
-        }
-        Cause::Overload => &[".resources", "eplicas"],
-        _ => &[],
-    }
 }
 
 /// How well a difference fits. The earlier field decides.
@@ -190,11 +98,10 @@ impl Clues<'_> {
     fn fit(&self, (object, field): Difference<'_, '_>, new: &Input) -> Option<Fit> {
         let value = object.value();
         let kind = id(value)[1];
-        let name = match field {
-            Some(field) => format!("{kind}{}", keys(&field.new_path)),
-            None if object.old.is_none() => format!("+{kind} "),
-            None if references::to(new, value).is_empty() => format!("-{kind} "),
-            None => format!("-{kind} Missing"),
+        let changed = match field {
+            Some(field) => ChangedField::at(kind, &field.new_path),
+            None if object.old.is_none() => ChangedField::added(kind),
+            None => ChangedField::removed(kind, !references::to(new, value).is_empty()),
         };
         let is_named = self.names(value);
         let is_refused_object = is_named && self.cause == Cause::ApplyRefused;
@@ -204,9 +111,9 @@ impl Clues<'_> {
             words.filter(|it| roots.contains(&it.split('.').next().unwrap_or_default()));
         let refused = Path::parse(paths.next().unwrap_or("spec")).0;
         let overlaps = |it: &FieldDiff<'_>| it.new_path.0.iter().zip(&refused).all(|(a, b)| a == b);
-        let is_metadata = name.starts_with(&format!("{kind}.metadata"));
-        let pattern = patterns(self.cause).iter().rev().rposition(|it| name.contains(it));
-        let pattern = pattern.filter(|_| !is_metadata).map_or(0, |it| it + 1);
+        let patterns = self.cause.definition().changed_fields;
+        let pattern = patterns.iter().rev().rposition(|it| changed.matches(it));
+        let pattern = pattern.filter(|_| !changed.is_metadata()).map_or(0, |it| it + 1);
         let workload = self.tested.workload();
         let item = self.tested.input.items.iter().find(|it| id(&it.value) == id(value));
         let is_of_other = |it: &Item| {
@@ -216,7 +123,8 @@ impl Clues<'_> {
         let fit = Fit {
             is_refused_object,
             is_refused_field: is_refused_object && field.is_some_and(overlaps),
-            is_in_evidence: pattern > 0 && field.is_some_and(|it| self.is_in_evidence(it, &name)),
+            is_in_evidence: pattern > 0
+                && field.is_some_and(|it| self.is_in_evidence(it, &changed)),
             is_own: !item.is_some_and(is_of_other),
             pattern,
             is_named,
@@ -226,28 +134,28 @@ impl Clues<'_> {
     }
 
     /// Returns whether the cluster's report on a pod quotes a field's value, or is about its topic.
-    fn is_in_evidence(&self, field: &FieldDiff<'_>, name: &str) -> bool {
+    fn is_in_evidence(&self, field: &FieldDiff<'_>, changed: &ChangedField<'_>) -> bool {
         const TOPICS: [[&str; 2]; 7] = [
-            ["Insufficient", ".resources"],
-            ["exceeded quota", ".resources"],
-            ["OOMKilled", ".memory"],
-            ["node affinity/selector", ".node"],
-            ["anti-affinity", ".affinity"],
-            ["PodSecurity", ".securityContext"],
-            ["runAsNonRoot", ".securityContext"],
+            ["Insufficient", "resources"],
+            ["exceeded quota", "resources"],
+            ["OOMKilled", "memory"],
+            ["node affinity/selector", "nodeSelector|nodeName|nodeAffinity"],
+            ["anti-affinity", "affinity"],
+            ["PodSecurity", "securityContext"],
+            ["runAsNonRoot", "securityContext"],
         ];
-        let json = field.new.to_json();
-        let mut strings = json.split('"').skip(1).step_by(2);
         let is_quoted = |it: &str| {
             it != self.tested.workload().name() && self.evidence.contains(&format!("\"{it}\""))
         };
-        let key = name.split_once(".data.").or(name.split_once(".stringData."));
-        let is_missing_key = field.new.is_null() && key.is_some_and(|it| self.mentions(it.1));
-        patterns(self.cause) == POD_FAULTS
+        let is_missing_key =
+            field.new.is_null() && changed.entry().is_some_and(|key| self.mentions(key));
+        let is_topic = |[report, pattern]: &[&str; 2]| {
+            self.evidence.contains(report) && changed.matches(pattern)
+        };
+        self.cause.definition().changed_fields == POD_FAULTS
             && (is_missing_key
-                || strings.any(is_quoted)
-                || TOPICS
-                    .iter()
-                    .any(|[word, part]| self.evidence.contains(word) && name.contains(part)))
+                || has_text(field.new, &is_quoted)
+                || has_field(field.new, &|key, _| is_quoted(key))
+                || TOPICS.iter().any(is_topic))
     }
 }

@@ -1,0 +1,129 @@
+//! The causes for which a request goes to a pod that cannot answer it.
+
+use super::Definition;
+use crate::proposal::in_container;
+use crate::protocol::Protocol;
+use crate::release;
+use crate::tested::TestedWorkload;
+use crate::verdict::Impact;
+use orrery_api::Resource;
+use orrery_i18n::Texts;
+use orrery_i18n::stress::{self as texts, advice};
+
+pub(super) const NO_PROBE: Definition = Definition {
+    field: |it| it.in_server("readinessProbe"),
+    changed_fields: &["readinessProbe", "startupProbe"],
+    candidates: |it| if it.overlaps_on_disk() { Vec::new() } else { vec![it.probe(true)] },
+    advice: |it| {
+        Some(if it.overlaps_on_disk() { advice::RECREATE_FIRST } else { choose_probe(it) })
+    },
+    ..Definition::new("no-readiness-probe", texts::NO_PROBE, |name, _| texts::no_probe(name))
+};
+
+pub(super) const SHALLOW_PROBE: Definition = Definition {
+    field: |it| it.in_server("readinessProbe"),
+    changed_fields: &["readinessProbe", "startupProbe"],
+    // A broken app passes a TCP probe too.
+    candidates: |it| vec![it.probe(false)],
+    advice: improve_probe,
+    ..Definition::new("shallow-probe", texts::SHALLOW_PROBE, |name, _| texts::shallow_probe(name))
+};
+
+pub(super) const READY_TOO_EARLY: Definition = Definition {
+    field: |it| it.in_server("readinessProbe"),
+    changed_fields: &["readinessProbe", "startupProbe"],
+    candidates: |it| vec![it.probe(true)],
+    advice: improve_probe,
+    ..Definition::new("ready-too-early", texts::READY_TOO_EARLY, |name, _| {
+        texts::ready_too_early(name)
+    })
+};
+
+pub(super) const UNREADY_PUBLISHED: Definition = Definition {
+    other_field: |it| Some((it.service()?, "spec.publishNotReadyAddresses".into())),
+    candidates: |it| vec![it.publish_ready_only()],
+    ..Definition::new("unready-published", texts::UNREADY_PUBLISHED, |name, _| {
+        texts::unready_published(name)
+    })
+};
+
+pub(super) const JOB_BEHIND_SERVICE: Definition = Definition {
+    severity: Impact::of_dropped_requests,
+    other_field: |it| {
+        let job = release::job_behind_service(it)?;
+        Some((job, format!("{}metadata.labels", job.template_field())))
+    },
+    advice: |_| Some(advice::RELABEL_JOB),
+    ..Definition::new("job-behind-service", texts::JOB_BEHIND_SERVICE, |name, _| {
+        texts::job_behind_service(name)
+    })
+};
+
+pub(super) const PRE_STOP_FAILS: Definition = Definition {
+    severity: Impact::of_dropped_requests,
+    field: |it| it.in_server("lifecycle.preStop"),
+    changed_fields: &["lifecycle", "terminationGracePeriodSeconds"],
+    candidates: |it| vec![it.sleep_natively()],
+    advice: own_hook,
+    ..Definition::new("prestop-fails", texts::PRESTOP_FAILS, |name, _| texts::prestop_fails(name))
+};
+
+pub(super) const SIDECAR_STOPS_FIRST: Definition = Definition {
+    severity: Impact::of_dropped_requests,
+    field: |it| in_container(it.sidecars().first().copied().unwrap_or_default(), "lifecycle"),
+    changed_fields: &["lifecycle", "terminationGracePeriodSeconds"],
+    candidates: |it| vec![it.stop_all_later()],
+    advice: |_| Some(advice::NATIVE_SIDECAR),
+    ..Definition::new("sidecar-stops-first", texts::SIDECAR_STOPS_FIRST, |name, _| {
+        texts::sidecar_stops_first(name)
+    })
+};
+
+pub(super) const STOPS_EARLY: Definition = Definition {
+    severity: Impact::of_dropped_requests,
+    // These few requests matter less than the outage of the only pod.
+    is_chosen: |it| {
+        it.workload().resource != Resource::DAEMONSETS && it.replicas() == 1 && it.keeps_own_data()
+    },
+    field: |it| it.in_server("lifecycle"),
+    changed_fields: &["lifecycle", "terminationGracePeriodSeconds"],
+    candidates: |it| {
+        if it.overlaps_on_disk() { Vec::new() } else { vec![it.stop_later(), it.stop_all_later()] }
+    },
+    advice: |it| {
+        if it.overlaps_on_disk() {
+            Some(advice::RECREATE_FIRST)
+        } else if it.options.keep_alive {
+            Some(advice::KEPT_CONNECTIONS)
+        } else {
+            own_hook(it)
+        }
+    },
+    ..Definition::new("stops-early", texts::STOPS_EARLY, texts::stops_early)
+};
+
+pub(super) const OTHER_WORKLOAD: Definition = Definition {
+    severity: Impact::of_dropped_requests,
+    ..Definition::new("other-workload", texts::OTHER_WORKLOAD, |name, _| {
+        texts::other_workload(name)
+    })
+};
+
+pub(super) const OTHER: Definition =
+    Definition::new("other", texts::OTHER_FAILURE, |name, _| texts::other_failure(name));
+
+fn choose_probe(tested: &TestedWorkload) -> Texts {
+    match tested.protocol() {
+        Protocol::Http => advice::CHOOSE_PATH,
+        _ => advice::CHOOSE_PROBE,
+    }
+}
+
+fn improve_probe(tested: &TestedWorkload) -> Option<Texts> {
+    Some(if tested.has_own_probe() { advice::OWN_PROBE } else { choose_probe(tested) })
+}
+
+fn own_hook(tested: &TestedWorkload) -> Option<Texts> {
+    let hook = tested.field(&tested.in_server("lifecycle.preStop"));
+    (!hook.is_null()).then_some(advice::OWN_HOOK)
+}
