@@ -214,9 +214,9 @@ crates/apiserver/src/audit.rs LINES_MAX requests
     Audit log of the running API server | The oldest are dropped";
 
 const STRESS: &str = "\
-crates/stress/src/limits.rs OBJECTS_MAX count
+crates/load/src/input/mod.rs OBJECTS_MAX count
     Applied objects of a [unit](../check/repositories.md#units) | The unit is not tested
-crates/stress/src/limits.rs WORKLOADS_MAX count
+crates/load/src/unit.rs WORKLOADS_MAX count
     Tested workloads of a unit | The unit is not tested; choose some with `--workload`
 crates/protocol/src/stress/pool.rs WORKERS_MAX count
     Web Workers of a test in the page | Further cores stay idle
@@ -228,29 +228,29 @@ crates/stress/src/limits.rs SEEDS_MAX count
     Seeds | Error
 crates/stress/src/limits.rs RATE_MAX count
     Requests a second | Error
-crates/stress/src/subject/traffic.rs PORTS_MAX count
+crates/stress/src/tested/traffic.rs PORTS_MAX count
     Ports of a workload that are tested at rest | The rest get no requests
-crates/stress/src/subject/entry.rs ROUTES_MAX count
+crates/stress/src/tested/entry.rs ROUTES_MAX count
     Ingresses and routes that lead to one port | The rest get no requests
-crates/stress/src/subject/entry/callers.rs CALLERS_MAX count
+crates/stress/src/tested/entry/callers.rs CALLERS_MAX count
     Callers that a request passes before the tested workload | Requests enter at the farthest of those
-crates/stress/src/transition/ways.rs WAYS_MAX count
+crates/stress/src/change/request_paths.rs REQUEST_PATHS_MAX count
     Routes, callers and ports of a workload that get requests during a change | The report lists the rest
 crates/stress/src/release.rs JOBS_MAX count
     Jobs that run during an update | The rest do not run
-crates/stress/src/output/markdown.rs BYTES_MAX bytes
+crates/output/src/markdown.rs BYTES_MAX bytes
     Report as Markdown | It is cut, and says so
-crates/stress/src/output/markdown.rs LINK_MAX bytes
+crates/output/src/markdown.rs LINK_MAX bytes
     Link in that report | The `--link` flag takes its place
 crates/stress/src/fix.rs ROUNDS_MAX count
     Rounds of `--fix` | The remaining findings are listed
-src/bin/orrery/check/files.rs BYTES_MAX bytes
+crates/repository/src/files.rs BYTES_MAX bytes
     File, chart or kustomization that `orrery check` reads | It is not tested
 crates/userland/src/files.rs FILES_MAX count
     Files of a chart or a kustomization | It is not tested
-src/bin/orrery/check/repository.rs TOTAL_BYTES_MAX bytes
+crates/repository/src/reader.rs TOTAL_BYTES_MAX bytes
     All units together | The rest are not tested
-src/bin/orrery/check/walk.rs ENTRIES_MAX count
+crates/repository/src/walk.rs ENTRIES_MAX count
     Files and folders that `orrery check` looks at | The rest are not tested";
 
 const PODS: &str = "\

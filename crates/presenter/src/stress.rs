@@ -4,8 +4,8 @@ use orrery_i18n::in_each;
 use orrery_protocol::remote::{decode, encode};
 use orrery_protocol::stress::{Input, Request, Response, Results, Status, Trial};
 use orrery_scenario::user_file;
-use orrery_stress::pool::{OpenTrial, SharedTest};
-use orrery_stress::{Error, Options, Source, StressTest, output, with_acceptance};
+use orrery_stress::pool::{OpenTable, SharedTest};
+use orrery_stress::{Error, Options, Source, StressTest, with_acceptance};
 
 /// Handles a request about the engine's one test.
 pub(crate) fn handle(shared: &mut Option<SharedTest>, request: Request) -> Response {
@@ -19,7 +19,7 @@ pub(crate) fn handle(shared: &mut Option<SharedTest>, request: Request) -> Respo
         },
         (Request::Work(outcomes, task), Some(shared)) => {
             outcomes.iter().for_each(|it| shared.receive(decode(it)));
-            let played = task.and_then(|it| shared.play(it.trial, it.run));
+            let played = task.and_then(|it| shared.simulate(it.trial, it.run));
             // The other engines may be waiting for this outcome, and the next step can be long.
             let open = shared.catch_up(played.is_none());
             Response::Worked(status(&shared.test, open), played.as_ref().map(encode))
@@ -45,7 +45,7 @@ fn create(input: Input, options: Options) -> Result<StressTest, Error> {
     }
 }
 
-fn status(test: &StressTest, open: Option<OpenTrial>) -> Status {
+fn status(test: &StressTest, open: Option<OpenTable>) -> Status {
     let progress = test.progress();
     let phases = usize::from(progress.has_rows) + usize::from(progress.is_finished);
     let trial = open.map(|it| Trial {
@@ -59,6 +59,6 @@ fn status(test: &StressTest, open: Option<OpenTrial>) -> Status {
 
 fn results(test: &StressTest) -> Response {
     let reports = in_each(|lang| test.report(lang));
-    let texts = in_each(|lang| output::text(&reports[lang], lang, &|_| None));
+    let texts = in_each(|lang| orrery_output::text(&reports[lang], lang, &|_| None));
     Response::Results(test.progress(), Box::new(Results { reports, texts }))
 }

@@ -2,11 +2,11 @@
 
 use super::StressTest;
 use super::cause::Cause;
-use super::input::{Input, Item};
 use super::names::Name;
-use super::words::{Error, push_new};
 use orrery_api::{Path, Value};
 use orrery_i18n::{Lang, Message, stress as texts};
+use orrery_load::input::{Input, Item};
+use orrery_load::words::{Error, push_new};
 use orrery_manifest::read;
 use orrery_scenario::user_file::ACCEPT_PREFIX;
 use orrery_userland::glob::matches_text;
@@ -130,8 +130,8 @@ impl Usage {
 
     /// Returns the usage in a test that stands alone.
     pub(crate) fn of(test: &StressTest) -> Self {
-        let first = test.trials.first().zip(test.names.first());
-        let workloads = first.map(|(trial, name)| Name::all(&trial.subject.input, &name.unit));
+        let first = test.tables.first().zip(test.names.first());
+        let workloads = first.map(|(table, name)| Name::all(&table.tested.input, &name.unit));
         let mut usage = Self::new(workloads.unwrap_or_default());
         usage.add(test);
         usage
@@ -141,11 +141,11 @@ impl Usage {
     /// that an acceptance is unused.
     pub(crate) fn add(&mut self, test: &StressTest) {
         let is_of_change = test.options.disruptions.iter().any(|it| it.is_of_change());
-        let Some(first) = test.trials.first() else { return };
+        let Some(first) = test.tables.first() else { return };
         if is_of_change || !test.progress().has_rows {
             return;
         }
-        let input = &first.subject.input;
+        let input = &first.tested.input;
         self.tested.extend(test.names.iter().cloned());
         let annotations = test.names.iter().flat_map(|it| it.acceptances.clone());
         of_options(&test.options).chain(annotations).for_each(|it| push_new(&mut self.written, it));

@@ -6,9 +6,9 @@ use serde::{Deserialize, Serialize};
 
 use crate::cause::Cause;
 use crate::run::StuckJob;
-use crate::subject::Trouble;
-use crate::words::Words;
+use crate::tested::Trouble;
 use orrery_cluster::Moment;
+use orrery_load::words::Words;
 use orrery_view::stress::{Mark, Run};
 
 /// The failures of one run that have one cause.
@@ -36,7 +36,7 @@ pub(crate) struct Outcome {
     /// The time from the first unavoidable failure to the last.
     pub unavoidable: Duration,
     /// The moment of the first failure that decides the mark, and the number of that request.
-    /// Only a script needs it, for which the run is played again.
+    /// Only a script needs it, for which the run is simulated again.
     #[serde(skip)]
     pub opening: (Moment, Option<u64>),
     /// What the row of a change says of a run that has no incident; it may be empty.
@@ -52,17 +52,16 @@ impl Incident {
 impl Outcome {
     /// Returns the outcome of a seed whose workload fails without a disruption.
     pub(crate) fn of_trouble(trouble: &Trouble, now: Moment) -> Self {
-        let (cause, evidence, failure) = trouble.verdict();
         Self {
             run: Run::new(Mark::NeverUp, 0, Duration::ZERO),
-            incidents: vec![Incident::new(cause, evidence)],
+            incidents: vec![Incident::new(trouble.cause, trouble.evidence.clone())],
             is_recovered: false,
             is_diverted: false,
             stuck_job: None,
             remark: Words::default(),
             stays_down: true,
             unavoidable: Duration::ZERO,
-            opening: (now, failure),
+            opening: (now, trouble.has_request.then_some(1)),
         }
     }
 

@@ -6,12 +6,12 @@ use std::path::Path;
 
 use super::{Repository, Suite, Unit, pairs};
 use crate::StressTest;
-use crate::input::Input;
+use crate::change::{Versions, is_chart};
 use crate::names::Name;
 use crate::report::Tally;
-use crate::transition::{Versions, is_chart};
-use crate::words::{Error, Words, both, in_each, push_new, say};
 use orrery_i18n::stress::{self, since as texts};
+use orrery_load::input::Input;
+use orrery_load::words::{Error, Words, both, in_each, push_new, say};
 use orrery_view::stress::Source;
 
 /// A unit that both versions have, and whose files differ.
@@ -65,7 +65,7 @@ impl Suite {
         let mut tally = Tally::default();
         tally.unchanged_units = new.unchanged;
         for version in [new, old] {
-            for file in &version.changed_strays {
+            for file in &version.changed_unrelated {
                 push_new(&mut tally.idle_objects, version.below_root(file).to_owned());
             }
         }
@@ -140,7 +140,8 @@ impl Suite {
         for name in Name::of_versions(&versions, &unit.name) {
             let input =
                 if name.find(&versions.new).is_some() { &versions.new } else { &versions.old };
-            if unit.is_companion(&name, input) || name.find(&versions.new).is_some_and(is_bystander)
+            if super::is_companion(unit, &name, input)
+                || name.find(&versions.new).is_some_and(is_bystander)
             {
                 continue;
             }

@@ -1,0 +1,161 @@
+//! Ranks the differences of two versions by how well each explains a finding.
+
+use crate::cause::Cause;
+use crate::cause::changed_fields::{ChangedField, POD_FAULTS};
+use crate::change::diff::{Diff, FieldDiff, ObjectDiff, id};
+use crate::change::live_fields::last_applied;
+use crate::change::references;
+use crate::tested::TestedWorkload;
+use orrery_api::{Path, Value};
+use orrery_edit::value_at;
+use orrery_load::input::{Input, Item};
+use orrery_rules::references::{has_field, has_text};
+
+/// What is known of a finding.
+pub(super) struct Clues<'a> {
+    pub cause: Cause,
+    /// The workload in the old version.
+    pub tested: &'a TestedWorkload,
+    /// The workload in the new version.
+    pub successor: Option<&'a Item>,
+    /// The objects that run with it, in either version.
+    pub members: Vec<&'a Item>,
+    /// What the cluster reported.
+    pub evidence: &'a str,
+}
+
+/// How well a difference fits. The earlier field decides.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct Fit {
+    is_refused_object: bool,
+    is_refused_field: bool,
+    is_in_evidence: bool,
+    /// Whether it is no part of another workload, or of that one's Service.
+    is_own: bool,
+    pattern: usize,
+    is_named: bool,
+    has_line: bool,
+}
+
+/// An object, with one of its fields if both versions have it.
+type Difference<'d, 'a> = (&'d ObjectDiff<'a>, Option<&'d FieldDiff<'a>>);
+
+impl Clues<'_> {
+    pub(super) fn best<'d, 'a>(
+        &self,
+        diff: &'d Diff<'a>,
+        [old, new]: [&Input; 2],
+    ) -> Option<Difference<'d, 'a>> {
+        let mut all = Vec::new();
+        for object in diff.objects.iter().filter(|it| self.concerns(it)) {
+            let Some((from, to)) = object.old.zip(object.new) else {
+                all.push((object, None));
+                continue;
+            };
+            // The test's own annotations are in no file.
+            let written = object.fields.iter().filter(|it| {
+                value_at(old.written(from.place), &it.old_path.0)
+                    != value_at(new.written(to.place), &it.new_path.0)
+            });
+            // A dump has defaults and live fields, which an apply leaves alone.
+            let stated = last_applied(old.written(from.place));
+            let written = written
+                .filter(|it| !it.new.is_null() || !value_at(&stated, &it.old_path.0).is_null());
+            all.extend(written.map(|it| (object, Some(it))));
+        }
+        let ranked = all.into_iter().rev().filter_map(|it| Some((self.fit(it, new)?, it)));
+        ranked.max_by(|a, b| a.0.cmp(&b.0)).map(|it| it.1)
+    }
+
+    /// Returns whether the evidence has an object's kind and name.
+    fn names(&self, object: &Value) -> bool {
+        let [_, kind, _, name] = id(object);
+        self.mentions(name) && self.evidence.to_lowercase().contains(&kind.to_lowercase())
+    }
+
+    fn concerns(&self, object: &ObjectDiff<'_>) -> bool {
+        let own = id(object.value());
+        let is_for_namespace = matches!(own[1], "NetworkPolicy" | "ResourceQuota" | "LimitRange");
+        self.members.iter().any(|it| id(&it.value) == own)
+            || own[2] == self.tested.workload().namespace()
+                && (is_for_namespace || self.names(object.value()) || self.is_own_route(own))
+    }
+
+    fn is_own_route(&self, object: [&str; 4]) -> bool {
+        let routes = self.tested.input.app.routes.iter().filter(|it| id(&it.value) == object);
+        let mut backends = routes.flat_map(|it| it.backends());
+        backends.any(|(key, _)| {
+            self.members.iter().any(|it| it.kind() == "Service" && it.key() == *key)
+        })
+    }
+
+    fn mentions(&self, word: &str) -> bool {
+        let mut words =
+            self.evidence.split(|it: char| it.is_whitespace() || "\"'`,;()".contains(it));
+        !word.is_empty() && words.any(|it| it.trim_end_matches(['.', ':']) == word)
+    }
+
+    fn fit(&self, (object, field): Difference<'_, '_>, new: &Input) -> Option<Fit> {
+        let value = object.value();
+        let kind = id(value)[1];
+        let changed = match field {
+            Some(field) => ChangedField::at(kind, &field.new_path),
+            None if object.old.is_none() => ChangedField::added(kind),
+            None => ChangedField::removed(kind, !references::to(new, value).is_empty()),
+        };
+        let is_named = self.names(value);
+        let is_refused_object = is_named && self.cause == Cause::ApplyRefused;
+        let words = self.evidence.split([' ', '"', ':']).map(|it| it.trim_start_matches('['));
+        let roots = ["spec", "metadata", "data", "type", "roleRef"];
+        let mut paths =
+            words.filter(|it| roots.contains(&it.split('.').next().unwrap_or_default()));
+        let refused = Path::parse(paths.next().unwrap_or("spec")).0;
+        let overlaps = |it: &FieldDiff<'_>| it.new_path.0.iter().zip(&refused).all(|(a, b)| a == b);
+        let patterns = self.cause.definition().changed_fields;
+        let pattern = patterns.iter().rev().rposition(|it| changed.matches(it));
+        let pattern = pattern.filter(|_| !changed.is_metadata()).map_or(0, |it| it + 1);
+        let workload = self.tested.workload();
+        let item = self.tested.input.items.iter().find(|it| id(&it.value) == id(value));
+        let is_of_other = |it: &Item| {
+            it.has_pods() && it.id() != workload.id()
+                || !it.targets.is_empty() && !it.targets(workload)
+        };
+        let fit = Fit {
+            is_refused_object,
+            is_refused_field: is_refused_object && field.is_some_and(overlaps),
+            is_in_evidence: pattern > 0
+                && field.is_some_and(|it| self.is_in_evidence(it, &changed)),
+            is_own: !item.is_some_and(is_of_other),
+            pattern,
+            is_named,
+            has_line: field.is_none_or(|it| !it.new.is_null()),
+        };
+        (pattern > 0 && (fit.is_own || is_named) || is_refused_object).then_some(fit)
+    }
+
+    /// Returns whether the cluster's report on a pod quotes a field's value, or is about its topic.
+    fn is_in_evidence(&self, field: &FieldDiff<'_>, changed: &ChangedField<'_>) -> bool {
+        const TOPICS: [[&str; 2]; 7] = [
+            ["Insufficient", "resources"],
+            ["exceeded quota", "resources"],
+            ["OOMKilled", "memory"],
+            ["node affinity/selector", "nodeSelector|nodeName|nodeAffinity"],
+            ["anti-affinity", "affinity"],
+            ["PodSecurity", "securityContext"],
+            ["runAsNonRoot", "securityContext"],
+        ];
+        let is_quoted = |it: &str| {
+            it != self.tested.workload().name() && self.evidence.contains(&format!("\"{it}\""))
+        };
+        let is_missing_key =
+            field.new.is_null() && changed.entry().is_some_and(|key| self.mentions(key));
+        let is_topic = |[report, pattern]: &[&str; 2]| {
+            self.evidence.contains(report) && changed.matches(pattern)
+        };
+        self.cause.definition().changed_fields == POD_FAULTS
+            && (is_missing_key
+                || has_text(field.new, &is_quoted)
+                || has_field(field.new, &|key, _| is_quoted(key))
+                || TOPICS.iter().any(is_topic))
+    }
+}
