@@ -256,3 +256,14 @@ fn a_ping_of_an_old_session_swallows_no_command() {
     let old = "# Orrery 0.8.0\ncluster bare\nat 20s $ ping localhost\nat 21s $ echo kept > a\n";
     assert_plays("the next command", &format!("{old}$ cat a\n| kept\n"));
 }
+
+#[test]
+fn a_session_from_before_missing_names_keeps_its_outcome_when_it_is_saved_again() {
+    let text = include_str!("../scenarios/session-with-outside-name.case");
+    let (old, checks) = text.split_at(text.find("\n$ traffic report").unwrap());
+    let saved = save(&run_script(old));
+    assert_eq!(saved.matches(" profile outside-names.yaml ").count(), 1, "{saved}");
+    assert_plays("saved again", &format!("{saved}{checks}"));
+    let mut session = run_script(&old.replace("0.9.3", "99.0.0"));
+    assert_eq!(run(&mut session, "traffic report -o json | jq '.failed > 200'"), "true\n");
+}

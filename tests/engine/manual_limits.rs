@@ -366,6 +366,12 @@ crates/diagnosis/src/application.rs OBJECTS_MAX count
     Workloads, and other objects, that Details examines | It says so; select the others
 crates/diagnosis/src/application.rs PODS_MAX count
     Pods whose workloads Details examines | It says so
+crates/diagnosis/src/lacks.rs TYPOS_MAX count
+    Missing objects that Details names as possible typos | The editor marks all of them
+crates/diagnosis/src/rules.rs OBJECTS_MAX count
+    Objects of one kind that Details compares with a missing name | It suggests none of the others
+crates/diagnosis/src/trial.rs EVENTS_MAX count
+    Events of the trial of a remedy | Its button is offered without a verdict
 crates/view/src/stored/mod.rs OBJECTS_MAX count
     Objects from which the picture of etcd draws those that fit | It counts the others; **Objects** lists them
 crates/view/src/stored/mod.rs CHILDREN_MAX count

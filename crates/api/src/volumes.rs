@@ -330,6 +330,16 @@ pub fn mode(value: &Value) -> &str {
     }
 }
 
+/// Returns the source of a volume or of a PersistentVolume's spec, if that needs a storage system
+/// that Orrery does not simulate.
+#[doc(hidden)]
+pub fn unsimulated_source(volume: &Value) -> Option<&'static str> {
+    const SOURCES: &str = "awsElasticBlockStore azureDisk azureFile cephfs cinder fc flexVolume \
+        flocker gcePersistentDisk gitRepo glusterfs iscsi photonPersistentDisk portworxVolume \
+        quobyte rbd scaleIO storageos vsphereVolume";
+    SOURCES.split(' ').find(|source| !volume.at(source).is_null())
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -107,9 +107,9 @@ fn setup_fault(ctx: Context<'_>, object: &Object, pod: &Pod) -> Option<Diagnosis
             let found = ctx.diagnosis(texts::no_csi_driver(volume, &pod.spec.node_name));
             stand_ins::volume(ctx, object, volume, found)
         }
-        "FailedAttachVolume" if message.contains("Multi-Attach") => {
-            ctx.diagnosis(texts::multi_attach(volume)).fix(orrery_i18n::dashboards::ADVICE_ATTACHED[ctx.lang])
-        }
+        "FailedAttachVolume" if message.contains("Multi-Attach") => ctx
+            .diagnosis(texts::multi_attach(volume))
+            .fix(orrery_i18n::dashboards::ADVICE_ATTACHED[ctx.lang]),
         "FailedMount" | "FailedAttachVolume" => {
             stand_ins::volume(ctx, object, volume, ctx.diagnosis(texts::mount(volume)))
         }

@@ -5,7 +5,6 @@ use orrery_api::{Fields, Object, Resource, Value, volumes};
 use orrery_app::references::required_config;
 use orrery_app::{Template, template_path};
 use orrery_i18n::Texts;
-use orrery_kubelet::unsimulated_volume_source;
 
 use super::container::PodContainer;
 use super::{Context, Diagnosis, Remedy, local_image, missing_images, placeholders, shell, texts};
@@ -23,7 +22,8 @@ pub(crate) fn volume(
         return found;
     };
     let name = volume.at("name").text();
-    let found = match (unsimulated_volume_source(&source), source.at("nfs").at("server").as_str()) {
+    let found = match (volumes::unsimulated_source(&source), source.at("nfs").at("server").as_str())
+    {
         (Some(kind), _) => ctx.diagnosis(texts::unsimulated_volume(name, kind)),
         (_, Some(server)) => ctx.diagnosis(texts::no_nfs_server(name, server)),
         _ => found,

@@ -98,8 +98,5 @@ pub use standin::StandIns;
 pub use sync_loop::Kubelet;
 pub use timer::Timer;
 #[doc(hidden)]
-#[doc(hidden)]
-pub use volume_manager::unsimulated_source as unsimulated_volume_source;
-
 #[cfg(test)]
 mod tests;

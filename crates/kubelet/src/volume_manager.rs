@@ -125,18 +125,9 @@ fn setup_failed(volume: &str, reason: impl std::fmt::Display) -> MountError {
     MountError::Failed(format!("MountVolume.SetUp failed for volume \"{volume}\" : {reason}"))
 }
 
-/// Returns the source of a volume or of a PersistentVolume's spec, if that needs a storage system
-/// that Orrery does not simulate.
-pub fn unsimulated_source(volume: &Value) -> Option<&'static str> {
-    const SOURCES: &str = "awsElasticBlockStore azureDisk azureFile cephfs cinder fc flexVolume \
-        flocker gcePersistentDisk gitRepo glusterfs iscsi photonPersistentDisk portworxVolume \
-        quobyte rbd scaleIO storageos vsphereVolume";
-    SOURCES.split(' ').find(|source| !volume.at(source).is_null())
-}
-
 /// Fails for a volume or a PersistentVolume's spec whose storage system does not exist here.
 fn check_simulated(name: &str, volume: &Value) -> Result<(), MountError> {
-    match unsimulated_source(volume) {
+    match volumes::unsimulated_source(volume) {
         Some(source) => Err(setup_failed(name, format!("{source} volumes are not simulated"))),
         None => Ok(()),
     }

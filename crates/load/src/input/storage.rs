@@ -98,8 +98,9 @@ fn replace_source(volume: &mut Value, name: &str, notes: &mut Notes) {
         let created = if kind == "File" { "FileOrCreate" } else { "" };
         *volume.entry_path(&["hostPath", "type"]) = created.into();
     }
-    let mut sources = ["nfs", "azureFile", "cephfs", "glusterfs"]
+    let mut sources = ["nfs"]
         .into_iter()
+        .chain(volumes::unsimulated_source(volume))
         .chain(is_shared(volume).then_some("csi"));
     if let Some(source) = sources.find(|it| !volume.at(it).is_null()) {
         volume.make_map().remove(source);

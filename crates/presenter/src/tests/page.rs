@@ -1,7 +1,7 @@
 //! The fake page that the tests share.
 
-use orrery_ui_model::panel::Panel;
 use orrery_i18n::story;
+use orrery_ui_model::panel::Panel;
 use orrery_view::pod::PodId;
 use orrery_view::pod_detail::{CloseUp, PodDetail};
 
