@@ -80,6 +80,7 @@ mod volume_expansion;
 mod volume_manager;
 mod worker;
 
+#[doc(hidden)]
 pub use assumed_ports::PortContext;
 pub use backoff::Waits;
 pub use config::{Config, Costs};
@@ -97,6 +98,6 @@ pub use server::stats::Used;
 pub use standin::StandIns;
 pub use sync_loop::Kubelet;
 pub use timer::Timer;
-#[doc(hidden)]
+
 #[cfg(test)]
 mod tests;
