@@ -145,12 +145,14 @@ impl Migration {
     fn keep_names_outside(&mut self, session: &mut Session, next: Moment) {
         let Some(branch) = self.branches.last_mut() else { return };
         let Some(previous) = branch.commands.last().copied() else { return };
-        if !self.takes_names_as_outside || previous.position + 1 >= next.position {
+        let position = previous.position.saturating_add(1);
+        let has_room = (previous.time, position) < (next.time, next.position);
+        if !self.takes_names_as_outside || !has_room {
             return;
         }
         if let Some(command) = outside::profile(session.cluster()) {
             let time = session.cluster().now().max(previous.time).min(next.time);
-            branch.commands.push(Moment { time, position: previous.position + 1 });
+            branch.commands.push(Moment { time, position });
             session.execute(command);
         }
     }

@@ -4,6 +4,7 @@ use super::*;
 use orrery_view::app::plan::{Form, Plan};
 use orrery_view::app::{AppQuery, AppView, CallChoice, CallNeed, CardKind, CardView, EdgeView};
 use orrery_view::focus::Focus;
+use orrery_view::traffic::failure::RepairAction;
 
 /// What the page has received about the application.
 #[derive(Default)]
@@ -104,7 +105,8 @@ fn a_failure_comes_back_from_its_root_cause_and_moves_no_card() {
     page.run_for("traffic start api", 4);
     let edge = page.app.edge("api", "db").unwrap();
     assert!(edge.is_assumed && !edge.is_optional && (23..=27).contains(&edge.rate), "{edge:?}");
-    assert_eq!(page.app.view.caption[0], "Requests are being answered.");
+    let caption = "Requests are being answered. No user’s request reaches `search`.";
+    assert_eq!(page.app.view.caption[0], caption);
 
     page.run_for("kubectl scale deployment db --replicas=0", 8);
     assert_eq!(page.app.view.caption[0], "Every request fails. `db` has no ready pod.");
@@ -341,4 +343,58 @@ fn a_route_has_the_pods_that_serve_its_gateway() {
         let card = page.app.view.card("HTTPRoute/default/shop").unwrap();
         assert_eq!(!card.tiles.is_empty(), is_served, "{spec}");
     }
+}
+
+/// Returns an nginx `front`, which forwards a location to `api` and has these further fields.
+fn proxy(location: &str, fields: &str) -> String {
+    let config = format!("server {{ location {location} {{ proxy_pass http://api:8080; }} }}");
+    let script =
+        format!("echo '{config}' > /etc/nginx/conf.d/default.conf; nginx -g 'daemon off;'");
+    let fields = format!("args: [sh, -c, \"{script}\"]\n        {fields}");
+    tier("front", 80, "").replace("acme/front:1", "nginx").replace("env: []", &fields)
+}
+
+/// Returns the latest failure, as its Why shows it.
+fn latest_failure(page: &mut Page) -> Arc<orrery_view::traffic::failure::FailureView> {
+    let number = page.app.view.failure.unwrap();
+    page.perform(Intent::Select(Some(Subject::Failure(number))));
+    page.traffic.failure.clone().unwrap()
+}
+
+#[test]
+fn a_forgotten_database_fails_requests_until_it_has_a_stand_in() {
+    let env = "{name: DB_HOST, value: 'books:3306'}, {name: TRACE_ADDR, value: 'jaeger:4317'}";
+    let mut page = open(&tier("api", 8080, env), "$ traffic start api\nwait 3s");
+    assert_eq!(page.app.causes(), ["books"]);
+    assert_eq!(page.app.chips("api"), ["No Service `jaeger:4317` (optional)"]);
+    let failure = latest_failure(&mut page);
+    let RepairAction::Run(line) = &failure.repairs[0].action else { panic!("{failure:?}") };
+    page.run_for(line, 20);
+    assert_eq!(page.app.view.caption[0], "Requests are being answered.");
+}
+
+#[test]
+fn the_root_cause_lies_behind_the_probe_of_a_proxy() {
+    let probe = "readinessProbe: {httpGet: {path: /, port: 80}, periodSeconds: 1}";
+    let script = "$ kubectl scale deployment api --replicas=0\n$ traffic start front\nwait 30s";
+    let mut page = open(&(tier("api", 8080, "") + &proxy("/", probe)), script);
+    assert_eq!(page.app.causes(), ["api"]);
+    let problems: Vec<String> = page.application().problems().map(|it| it.title.clone()).collect();
+    assert_eq!(
+        problems.iter().filter(|it| !it.starts_with("A request")).count(),
+        1,
+        "{problems:?}"
+    );
+    let failure = latest_failure(&mut page);
+    assert_eq!(failure.root_cause.as_ref().unwrap().steps[0][0], "`api` is scaled to zero.");
+}
+
+#[test]
+fn the_caption_names_what_no_request_reaches() {
+    let manifest = tier("api", 8080, "") + &proxy("/api/", "");
+    let mut page = open(&manifest, "$ traffic start front\nwait 3s");
+    assert!(page.app.edge("front", "api").is_some());
+    assert!(page.app.view.caption[0].ends_with(" No user’s request reaches `api`."));
+    page.run_for("traffic start front --path /api/books", 3);
+    assert_eq!(page.app.view.caption[0], "Requests are being answered.");
 }

@@ -301,3 +301,22 @@ fn a_missing_claim_gets_a_volume_if_no_class_is_the_default() {
     remedy_worst(&mut page);
     assert_eq!(page.headline(&Topic::Application).unwrap().text, "Ready pods: 1 of 1.");
 }
+
+#[test]
+fn a_remedy_is_offered_after_its_trial_and_only_if_it_works() {
+    let has_button = |panel: &Panel| {
+        panel.problems().flat_map(|it| &it.buttons).any(|it| it.1.command().is_some())
+    };
+    let mut page = Page::new();
+    page.run_for("kubectl create deployment web --image=nginx --replicas=0", 5);
+    let untried = page.host.panel(&Topic::Application, Lang::En);
+    assert!(untried.is_incomplete && !has_button(&untried));
+    assert!(has_button(&page.application()));
+
+    let mut page = Page::new();
+    page.run("kubectl create deployment web --image=nginx --replicas=0");
+    page.run_for("kubectl config set-credentials guest", 5);
+    page.run("kubectl config set-context --current --user=guest");
+    assert_eq!(page.application().problems().count(), 1);
+    assert!(!has_button(&page.application()), "this user may not scale");
+}

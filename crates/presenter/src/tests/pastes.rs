@@ -1,11 +1,14 @@
 //! Brings pasted texts to running pods, with only the intents that buttons and forms send.
 //!
 //! The pastes are the files in `$ORRERY_PASTES`, or else in `tests/recordings/pastes`.
-//! `--nocapture` shows each sentence and each button.
+//! `--nocapture` shows each sentence and each button. If a paste has the line `# Break: NAME`, the
+//! user then sends users, and scales that workload to zero.
 
 use std::path::PathBuf;
 
 use orrery_api::{Object, Resource};
+use orrery_diagnosis::shell;
+use orrery_view::app::AppQuery;
 use orrery_view::editor::{Diagnostic, Severity, replace_image};
 use orrery_view::review::{FixChoice, Verdict};
 use orrery_view::subject::is_system_namespace;
@@ -55,7 +58,10 @@ impl User {
             } else if user.applied != user.text {
                 user.apply();
             } else if !user.press_remedy() {
-                let Some(fault) = user.fault() else { return Ok(()) };
+                let Some(fault) = user.fault() else {
+                    let tier = text.lines().find_map(|it| it.strip_prefix("# Break: "));
+                    return tier.map_or(Ok(()), |it| user.break_tier(it));
+                };
                 // A fault shows that what a note assumes is wrong.
                 if let Some(choice) = review.diagnostics.iter().find_map(first_fix) {
                     user.fix(Some(choice))?;
@@ -129,6 +135,50 @@ impl User {
         false
     }
 
+    /// Succeeds if the page names a tier that is gone, and its button brings it back.
+    fn break_tier(&mut self, name: &str) -> Result<(), String> {
+        self.page.send(Intent::App(AppQuery { is_open: true, calls_of: None }));
+        let start =
+            self.page.traffic.view.targets.first().ok_or("users have no target")?.start.clone();
+        println!("> {start}");
+        self.page.run_for(&start, 5);
+        self.describe_app();
+        let kinds = [Resource::DEPLOYMENTS, Resource::STATEFULSETS];
+        let tier = kinds.into_iter().flat_map(|it| self.objects(it)).find(|it| it.name() == name);
+        let line = shell::kubectl("scale", tier.ok_or("there is no such tier")?, "--replicas=0");
+        println!("> {line}");
+        self.page.run_for(&line, 45);
+        self.describe_app();
+        self.remedied.clear();
+        if !self.press_remedy() {
+            return Err(format!("nothing offers to bring {name} back"));
+        }
+        self.describe_app();
+        self.fault().map_or(Ok(()), Err)
+    }
+
+    fn describe_app(&mut self) {
+        let view = self.page.app.view.clone();
+        println!("App: {}", view.caption[0]);
+        for card in &view.cards {
+            card.chips.iter().for_each(|it| println!("  {}: {}", card.name, it.text[0]));
+        }
+        for edge in &view.edges {
+            let ends = [edge.from, edge.to].map(|at| view.cards[at].name.as_str()).join(" > ");
+            let mark = if edge.is_blocked { ", would fail" } else { "" };
+            println!("  {ends}: {}/s, {}% fail{mark}", edge.rate, edge.failed_percent);
+        }
+        if let Some(number) = view.failure {
+            self.page.perform(Intent::Select(Some(Subject::Failure(number))));
+            let failure = self.page.traffic.failure.clone().unwrap();
+            let steps = failure.root_cause.iter().flat_map(|it| &it.steps).map(|it| it[0].as_str());
+            println!("Why: {} {}", failure.cause[0], steps.collect::<Vec<_>>().join(" "));
+            println!("  {}", failure.fix[0]);
+            failure.repairs.iter().for_each(|it| println!("  [{}]", it.label[0]));
+            self.page.send(Intent::Select(None));
+        }
+    }
+
     /// Returns why the application does not count as running.
     fn fault(&mut self) -> Option<String> {
         if self.page.review().verdict == Verdict::Refused {
@@ -197,6 +247,12 @@ const LEDGER: &str = "apiVersion: v1\nkind: Pod\n\
     volumes: [{name: pages, persistentVolumeClaim: {claimName: pages}}]\n---\n\
     apiVersion: v1\nkind: Service\nmetadata: {name: ledger, namespace: books}\n\
     spec: {selector: {app: ledger}, ports: [{port: 80}]}\n";
+
+#[test]
+fn a_forgotten_tier_gets_a_stand_in_and_a_broken_one_comes_back() {
+    let api = app::tier("api", 8080, "{name: DB_URL, value: 'postgres://books/shop'}");
+    assert_eq!(User::try_paste(&format!("# Break: books-stand-in\n{api}")), Ok(()));
+}
 
 #[test]
 fn a_missing_claim_is_provided() {
