@@ -13,6 +13,7 @@ use super::tested::TestedWorkload;
 use orrery_api::{Resource, Value, parse_duration};
 use orrery_i18n::stress as texts;
 use orrery_images::behavior::{Behavior, Fact, Origin};
+use orrery_images::facts::Property;
 use orrery_images::overrides::{self, PREFIX};
 use orrery_load::input::{Input, Item, Notes};
 use orrery_proxy::DELAY_ANNOTATION;
@@ -210,6 +211,8 @@ pub(crate) fn note_exceptions(tested: &TestedWorkload, name: &str, notes: &mut N
     }
     if majority::is_needed(&tested.input, workload) {
         notes.add(texts::assumes_majority(name));
+    } else if workload.resource == Resource::STATEFULSETS && tested.replicas() > 1 {
+        notes.guess_namesakes(workload, Property::NeedsMajority);
     }
     let keeps_shutdown =
         delays.is_empty() && !Assumptions::new(&tested.options, 1).is_sigterm_given;

@@ -100,8 +100,11 @@ fn the_worst_run_is_one_that_fails_if_any_does() {
 fn a_budget_that_keeps_one_pod_is_enough_unless_a_majority_is_needed() {
     let text = spoiled(&[STATEFUL, ("maxUnavailable: 1", "minAvailable: 1")]);
     check(&text, &[Drain], &[]);
-    let evidence = check(&text.replace("acme/web", "acme/etcd"), &[Drain], &[("no-budget", Error)]);
+    let evidence =
+        check(&text.replace("acme/web", "quay.io/coreos/etcd"), &[Drain], &[("no-budget", Error)]);
     assert_eq!(evidence, "The number of ready members fell from 3 to 1, and a majority is 2.");
+    let namesake = report(&text.replace("acme/web", "acme/etcd"), &[Drain], 1);
+    assert!(namesake.findings.is_empty() && namesake.guesses[0].contains("needs-majority: true"));
 }
 
 #[test]

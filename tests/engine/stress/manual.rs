@@ -21,8 +21,7 @@ fn without(diff: &str, sign: char) -> String {
 #[test]
 fn every_cause_has_a_section() {
     let page = read("docs/reference/findings.md");
-    let source = read("crates/stress/src/cause.rs");
-    let names = source.lines().filter_map(|line| line.split_once(" = \"")?.1.split('"').next());
+    let names = orrery_stress::Cause::ALL.iter().map(|it| it.name());
     let headings = page.lines().filter_map(|line| line.strip_prefix("## "));
     assert_eq!(headings.collect::<Vec<_>>(), names.collect::<Vec<_>>());
 }

@@ -21,6 +21,7 @@ mod lessons;
 mod manual;
 mod pool;
 mod profiles;
+mod properties;
 mod releases;
 #[cfg(feature = "cli")]
 mod repository;

@@ -2,9 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use super::{PRE_STOP, STURDY, causes, options, report, spoiled};
+use super::{PRE_STOP, REPLICAS, STURDY, causes, options, report, spoiled};
 use orrery::stress::Disruption::{Crash, RollingUpdate};
-use orrery::stress::{Lang, Source, StressTest};
+use orrery::stress::{Lang, Severity, Source, StressTest};
 use orrery_output::{TextStyle, styled_text};
 use orrery_repair::{Checker, Offline};
 use orrery_rules::RULES;
@@ -69,14 +69,43 @@ fn the_short_report_names_each_guess() {
     for (text, guess) in [
         (format!("{STURDY}{foreign}"), "defined elsewhere"),
         (format!("{STURDY}{job}"), "does not exit by itself"),
+        (
+            format!("{STURDY}{}", job.replace("kill", "go").replace("redis", "acme/redis")),
+            "never-exits",
+        ),
         (spoiled(&[("port: 80,", "name: metrics, port: 80,")]), "for monitoring"),
         (spoiled(&[(PRE_STOP, "")]).replace("web", "tour-operator"), "background program"),
+        (spoiled(&[("port: 80,", "name: webhook, port: 443,")]), "serves-users"),
+        (
+            spoiled(&[("8080}]\n---", "8080, name: http}, {name: stats, port: 81}]\n---")]),
+            "web:81 looks like",
+        ),
+        (
+            spoiled(&[(REPLICAS, ""), ("port: 80,", "port: 5432,")]).replace("8080", "5432"),
+            "keeps-data",
+        ),
     ] {
         let found = report(&text, &[RollingUpdate], 1);
         assert_eq!(found.guesses.len(), 1, "{guess}");
         let style = TextStyle { is_verbose: false, snippet: |_| String::new() };
         let short = styled_text(&found, Lang::En, &|_| None, style);
         assert!(short.split_whitespace().collect::<Vec<_>>().join(" ").contains(guess), "{short}");
+    }
+}
+
+#[test]
+fn a_profile_ends_a_guess() {
+    let operator = spoiled(&[(PRE_STOP, "")]).replace("name: web", "name: web-operator");
+    let store = spoiled(&[(REPLICAS, ""), ("port: 80,", "port: 5432,")]).replace("8080", "5432");
+    for (text, fact) in [(operator, "serves-users: true"), (store, "keeps-data: false")] {
+        let profile = format!(
+            "apiVersion: orrery.sim/v1\nkind: ImageProfile\nimages: [{{image: acme/web, {fact}}}]"
+        );
+        let [guessed, stated] = [text.clone(), format!("{text}---\n{profile}\n")]
+            .map(|it| report(&it, &[RollingUpdate, Crash], 1));
+        assert_eq!(guessed.findings[0].severity, Severity::Info, "{fact}");
+        assert_eq!(stated.findings[0].severity, Severity::Warning, "{fact}");
+        assert_eq!(stated.guesses, [""; 0]);
     }
 }
 

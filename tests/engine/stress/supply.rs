@@ -53,6 +53,25 @@ fn a_command_that_fails_for_what_orrery_lacks_is_assumed_to_succeed() {
 }
 
 #[test]
+fn a_script_that_fails_only_after_its_pod_is_ready_is_assumed_to_succeed() {
+    let with_sidecar = |script: &str| {
+        let fields = format!("image: bitnami/kubectl:1.33, command: [bash, -c, '{script}']");
+        with_pod_field(&format!("initContainers: [{{name: a, restartPolicy: Always, {fields}}}]"))
+    };
+    for script in [
+        "set -e; while true; do sleep 10; kubectl get widgets.example.com/main; done",
+        "sleep 100 && cat /proc/sys/kernel/hostname",
+    ] {
+        let found = report(&with_sidecar(script), &[Disruption::RollingUpdate], 1);
+        assert_eq!(causes(&found), [""; 0], "{script}");
+        assert!(found.guesses[0].contains("container `a`"), "{found:#?}");
+        assert!(found.guesses[0].contains("orrery.sim/exit-code"), "{found:#?}");
+    }
+    let found = report(&with_sidecar("sleep 10; exit 1"), &[Disruption::RollingUpdate], 1);
+    assert!(!found.findings.is_empty() && found.guesses.is_empty(), "{found:#?}");
+}
+
+#[test]
 fn an_assumed_hook_keeps_its_sleep() {
     let hook = "{exec: {command: [sh, -c, cp /srv/a /srv/b && sleep 5]}}";
     passes(&spoiled(&[("{sleep: {seconds: 5}}", hook)]), Disruption::RollingUpdate, "`preStop`");

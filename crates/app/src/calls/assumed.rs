@@ -1,8 +1,8 @@
 //! Decides which of the addresses that a container receives are calls.
 
-use orrery_api::Typed;
 use orrery_api::types::Service;
-use orrery_images::behavior::Behavior;
+use orrery_api::{Resource, Typed};
+use orrery_images::behavior::{Behavior, Origin};
 use orrery_images::facts::Property;
 use orrery_images::{Image, Reference, conventions};
 
@@ -13,15 +13,20 @@ use super::{Caller, is_apiserver, nginx, resolve};
 use crate::{Call, Callee};
 
 impl Caller<'_> {
-    /// Returns whether the program is a database. Its variables often come from a ConfigMap that it
-    /// shares with its clients.
-    fn is_database(&self) -> bool {
+    /// Returns whether a variable is not meant for the program, because that is a database. One that
+    /// is only named like a database ignores just the objects that it may share with its clients.
+    fn ignores(&self, variable: &Input) -> bool {
         let is_named_so = || {
             let reference = Reference::parse(&self.inputs.container.image);
             reference.is_ok_and(|it| conventions::DATABASE_NAMES.ends(&it.path))
         };
-        self.behavior.has(Property::Database).is_some()
-            || !self.behavior.denies(Property::Database) && is_named_so()
+        let holder = variable.location.object.resource;
+        let may_be_shared = matches!(holder, Resource::CONFIGMAPS | Resource::SECRETS);
+        match self.behavior.has(Property::Database) {
+            Some(Origin::Assumption) => may_be_shared,
+            Some(_) => true,
+            None => may_be_shared && !self.behavior.denies(Property::Database) && is_named_so(),
+        }
     }
 
     pub(super) fn assumed_calls(&self) -> Vec<Call> {
@@ -53,9 +58,7 @@ impl Caller<'_> {
             files.iter().partition(|it| nginx::is_config(it));
         let mut inputs = Vec::new();
         if self.behavior.may_have_unknown_calls() {
-            if !self.is_database() {
-                inputs.extend(&self.inputs.variables);
-            }
+            inputs.extend(self.inputs.variables.iter().filter(|it| !self.ignores(it)));
             inputs.extend(&arguments);
             inputs.extend(files);
             let mut found = nginx::mentions(&proxy_files, false);

@@ -133,9 +133,23 @@ fn some_addresses_are_not_calls() {
     ] {
         check_env(&[(variables, "")]);
     }
-    for image in ["postgres:17", "bitnami/postgresql", "acme/ledger-db", "nginx", "busybox"] {
+    for image in ["postgres:17", "bitnami/postgresql", "nginx", "busybox"] {
         let container = format!("image: {image}, {}", env("API_HOST=api"));
         assert_eq!(listed(&web("", &container, &[]).calls), "", "{image}");
+    }
+}
+
+#[test]
+fn an_image_that_is_only_named_like_a_database_keeps_its_own_calls() {
+    let shared = [object("ConfigMap", "all", "data: {CACHE_URL: 'redis://cache'}")];
+    let calls = |image: &str, more: &str| {
+        let container = format!("image: {image}, {}{more}", env("API_HOST=api"));
+        listed(&web("", &container, &shared).calls)
+    };
+    let with_shared = ", envFrom: [{configMapRef: {name: all}}]";
+    assert!(calls("acme/web", with_shared).contains("cache"));
+    for image in ["acme/ledger-db", "acme/postgres"] {
+        assert_eq!(calls(image, with_shared), calls("acme/web", ""), "{image}");
     }
 }
 

@@ -68,6 +68,9 @@ crate::texts! {
     no_template(name: &str) =
         "The Argo Rollout `{name}` is not tested, because the input lacks its pod template. Add the workload that its `workloadRef` names.",
         "Argo Rollout `{name}`{은} 입력에 파드 템플릿이 없어 테스트하지 않았습니다. `workloadRef`가 가리키는 워크로드를 함께 넣으세요.";
+    only_namesake(object: &str, image: &str, fact: &str) =
+        "{object}: `{image}` has the name of a well-known program, but Orrery does not know its publisher and takes it for another. If it is that program, set `{fact}: true` in its image profile.",
+        "{object}: `{image}` 이미지는 잘 알려진 프로그램과 이름이 같지만 게시자를 알 수 없어 다른 프로그램으로 간주했습니다. 같은 프로그램이라면 이미지 프로필에 `{fact}: true`를 지정하세요.";
     sidecar_is_stopped(job: &str, container: &str) =
         "{job}: `{container}` does not exit by itself, and the pod seems to stop it, so the Job is assumed to end. To be sure, make that container a native sidecar.",
         "{job}: `{container}` 컨테이너는 스스로 종료하지 않지만 파드가 종료시키는 것으로 보여 잡이 끝난다고 가정했습니다. 확실히 하려면 네이티브 사이드카로 바꾸세요.";

@@ -80,6 +80,9 @@ impl Input {
             let Some((owner, _)) = owner else { break };
             counts[owner] += 1;
             let mut endless = self.endless_container(job).map(str::to_owned);
+            if endless.is_none() && job.containers().len() > 1 {
+                self.notes.guess_namesakes(job, Property::NeverExits);
+            }
             if let Some(container) = endless.take_if(|_| may_stop_sidecars(job)) {
                 self.notes.guess(texts::sidecar_is_stopped(&job.label(), &container));
             }

@@ -26,6 +26,18 @@ pub fn is_certain(behavior: &Behavior, property: Property) -> bool {
     behavior.has(property).is_some_and(|origin| origin != Origin::Assumption)
 }
 
+impl Notes {
+    /// Notes each container whose check is left out because its image only has a program's name.
+    pub fn guess_namesakes(&mut self, item: &Item, property: Property) {
+        for (container, behavior) in item.containers().iter().zip(&item.behaviors) {
+            if behavior.has(property) == Some(Origin::Assumption) {
+                let image = container.at("image").text();
+                self.guess(texts::supply::only_namesake(&item.label(), image, property.key()));
+            }
+        }
+    }
+}
+
 fn add(profiles: &mut Profiles, name: &str, text: &str) -> Result<(), Error> {
     let error = user_file::load(profiles, name, text);
     error.map_or(Ok(()), |error| Err(Error::verbatim(&format!("{name}:{error}"))))
