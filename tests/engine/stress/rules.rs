@@ -119,6 +119,14 @@ fn no_name_of_a_port_hides_that_nothing_listens_behind_it() {
 }
 
 #[test]
+fn no_name_of_a_port_hides_that_it_leads_to_other_pods_too() {
+    let case = "tests/recordings/stress/incidents/selects-too-much-a.yaml";
+    let text = std::fs::read_to_string(orrery_testkit::checkout().join(case)).unwrap();
+    let text = text.replace("{port: 80,", "{name: metrics, port: 80,");
+    assert_eq!(causes(&report(&text, &[Crash], 1)), ["selects-other-pods"]);
+}
+
+#[test]
 fn pasted_characters_are_named_as_in_the_editor() {
     for (text, sentence) in [
         (STURDY.replace("\n  ", "\n\u{a0}\u{a0}"), "no-break space"),

@@ -213,8 +213,8 @@ impl Port {
         // An application's only port often has its metrics too.
         let is_controller = CONTROLLER_NAMES.is_in(workload.name());
         let is_usual = self.target.is_some_and(|it| matches!(it, 9090..=9199 | 9201..=10259));
-        let is_named_so =
-            MONITORING_PORTS.is_in(name) || !is_exposed && MONITORING_SERVICES.ends(service_name);
+        let is_named_so = MONITORING_PORTS.is_in(name) && !self.misses_other_pods(input, workload)
+            || !is_exposed && MONITORING_SERVICES.ends(service_name);
         let is_scraped = is_named_so && !self.misses_server(input, workload)
             || !is_exposed
                 && (is_controller || is_usual && !is_for_users)
@@ -257,6 +257,19 @@ impl Port {
         };
         !has_port(workload, target_of(&self.value))
             && declared_ports(workload).any(is_unused)
+            && !self.has_scraper(input, workload)
+    }
+
+    /// Returns whether it also leads to the pods of a workload that lacks it. Its name is then no
+    /// reason to leave it untested either.
+    fn misses_other_pods(&self, input: &Input, workload: &Item) -> bool {
+        let target = target_of(&self.value);
+        let service = &input.items[self.service];
+        let mut behind = input.items.iter().filter(|it| it.is_workload() && service.targets(it));
+        // A pod that lacks a port of that name gets no endpoint.
+        target.as_int().is_some()
+            && has_port(workload, target)
+            && behind.any(|it| !has_port(it, target))
             && !self.has_scraper(input, workload)
     }
 
