@@ -13,8 +13,8 @@ use super::{Caller, is_apiserver, nginx, resolve};
 use crate::{Call, Callee};
 
 impl Caller<'_> {
-    /// Returns whether a variable is not meant for the program, because that is a database. One that
-    /// is only named like a database ignores just the objects that it may share with its clients.
+    /// Returns whether a variable is not meant for the program, because that is a database. One
+    /// that is only named so ignores just the objects that it may share with its clients.
     fn ignores(&self, variable: &Input) -> bool {
         let is_named_so = || {
             let reference = Reference::parse(&self.inputs.container.image);
