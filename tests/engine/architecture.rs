@@ -217,7 +217,8 @@ fn the_library_documents_only_what_the_manual_lists() {
         let items = documented(&read(&format!("src/{file}.rs")), indent);
         assert_eq!(items.iter().flat_map(|it| names(it)).collect::<Names>(), listed(module));
     }
-    let cluster = source(&["crates/cluster/src"]);
+    let hidden_block = "#[doc(hidden)]\nimpl ";
+    let cluster = source(&["crates/cluster/src"]).replace(hidden_block, "");
     for name in ["Cluster", "Session"] {
         let header = format!("\nimpl {name} {{\n");
         let blocks = cluster.split(&header).skip(1).map(|it| it.split("\n}\n").next().unwrap());

@@ -2,9 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use super::{PRE_STOP, STURDY, causes, options, report, spoiled};
+use super::{PRE_STOP, REPLICAS, STURDY, causes, options, report, spoiled};
 use orrery::stress::Disruption::{Crash, RollingUpdate};
-use orrery::stress::{Lang, Source, StressTest};
+use orrery::stress::{Lang, Severity, Source, StressTest};
 use orrery_output::{TextStyle, styled_text};
 use orrery_repair::{Checker, Offline};
 use orrery_rules::RULES;
@@ -69,8 +69,21 @@ fn the_short_report_names_each_guess() {
     for (text, guess) in [
         (format!("{STURDY}{foreign}"), "defined elsewhere"),
         (format!("{STURDY}{job}"), "does not exit by itself"),
+        (
+            format!("{STURDY}{}", job.replace("kill", "go").replace("redis", "acme/redis")),
+            "never-exits",
+        ),
         (spoiled(&[("port: 80,", "name: metrics, port: 80,")]), "for monitoring"),
         (spoiled(&[(PRE_STOP, "")]).replace("web", "tour-operator"), "background program"),
+        (spoiled(&[("port: 80,", "name: webhook, port: 443,")]), "serves-users"),
+        (
+            spoiled(&[("8080}]\n---", "8080, name: http}, {name: stats, port: 81}]\n---")]),
+            "web:81 looks like",
+        ),
+        (
+            spoiled(&[(REPLICAS, ""), ("port: 80,", "port: 5432,")]).replace("8080", "5432"),
+            "keeps-data",
+        ),
     ] {
         let found = report(&text, &[RollingUpdate], 1);
         assert_eq!(found.guesses.len(), 1, "{guess}");
@@ -81,12 +94,36 @@ fn the_short_report_names_each_guess() {
 }
 
 #[test]
+fn a_profile_ends_a_guess() {
+    let operator = spoiled(&[(PRE_STOP, "")]).replace("name: web", "name: web-operator");
+    let store = spoiled(&[(REPLICAS, ""), ("port: 80,", "port: 5432,")]).replace("8080", "5432");
+    for (text, fact) in [(operator, "serves-users: true"), (store, "keeps-data: false")] {
+        let profile = format!(
+            "apiVersion: orrery.sim/v1\nkind: ImageProfile\nimages: [{{image: acme/web, {fact}}}]"
+        );
+        let [guessed, stated] = [text.clone(), format!("{text}---\n{profile}\n")]
+            .map(|it| report(&it, &[RollingUpdate, Crash], 1));
+        assert_eq!(guessed.findings[0].severity, Severity::Info, "{fact}");
+        assert_eq!(stated.findings[0].severity, Severity::Warning, "{fact}");
+        assert_eq!(stated.guesses, [""; 0]);
+    }
+}
+
+#[test]
 fn no_name_of_a_port_hides_that_nothing_listens_behind_it() {
     for name in ["http", "health-portal", "metrics", "debug", "admin", "stats"] {
         let port = format!("name: {name}, port: 80, targetPort: 9090");
         let text = spoiled(&[("port: 80, targetPort: 8080", &port)]);
         assert_eq!(causes(&report(&text, &[Crash], 1)), ["never-serves"], "{name}");
     }
+}
+
+#[test]
+fn no_name_of_a_port_hides_that_it_leads_to_other_pods_too() {
+    let case = "tests/recordings/stress/incidents/selects-too-much-a.yaml";
+    let text = std::fs::read_to_string(orrery_testkit::checkout().join(case)).unwrap();
+    let text = text.replace("{port: 80,", "{name: metrics, port: 80,");
+    assert_eq!(causes(&report(&text, &[Crash], 1)), ["selects-other-pods"]);
 }
 
 #[test]
