@@ -9,7 +9,7 @@ use super::launch::failed;
 use super::load::NextAction;
 use orrery_api::{parse_duration, quote};
 use orrery_sim::support::Table;
-use orrery_sim::{Duration, Log, SharedSort, Time, VecMap};
+use orrery_sim::{Duration, Log, SharedSort, Time, VecMap, format_declined};
 use orrery_userland::getopt::{Args, Flags, Style};
 use orrery_userland::net::{ConnectionId, Fetch, NetRequest, NetResult};
 use orrery_userland::{ProgramState, Stream};
@@ -82,7 +82,7 @@ impl Options {
             it.parse::<f64>().ok().filter(|it| it.is_finite())
         })?;
         if !(1..=WORKERS_MAX).contains(&workers) || requests > REQUESTS_MAX {
-            return Err(format!(
+            return Err(format_declined!(
                 "1 to {WORKERS_MAX} workers and {REQUESTS_MAX} requests are simulated"
             ));
         }
@@ -268,7 +268,7 @@ impl LoadTest {
             }
         }
         if self.planned >= REQUESTS_MAX {
-            _ = writeln!(text, "Stopped: at most {REQUESTS_MAX} requests are simulated.");
+            text += &format_declined!("Stopped: at most {REQUESTS_MAX} requests are simulated.\n");
         }
         text
     }

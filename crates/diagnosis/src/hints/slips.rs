@@ -1,5 +1,7 @@
 //! Hints for slips in typing, each with the corrected command line.
 
+use std::cmp::Ordering;
+
 use orrery_api::Resource;
 use orrery_i18n::{Message, hints as texts};
 use orrery_rules::near_miss::is_slip;
@@ -80,10 +82,19 @@ fn sorted(word: &str) -> Vec<u8> {
     letters
 }
 
-/// Returns whether a letter stands for one that no finger would miss for it, as in kubectx.
+/// Returns whether a wrong or an extra letter is far from where the finger was, as in kubectx or
+/// gcloud.
 fn has_far_key(typed: &str, meant: &str) -> bool {
-    let mut pairs = typed.chars().zip(meant.chars());
-    typed.len() == meant.len() && pairs.any(|(a, b)| a != b && !keyboard::are_neighbors(a, b))
+    let typed: Vec<char> = typed.chars().collect();
+    let meant: Vec<char> = meant.chars().collect();
+    let at = typed.iter().zip(&meant).take_while(|(a, b)| a == b).count();
+    let around = match typed.len().cmp(&meant.len()) {
+        Ordering::Less => return false,
+        Ordering::Equal => at,
+        Ordering::Greater => at.saturating_sub(1),
+    };
+    let mut wanted = meant.iter().take(at + 1).skip(around);
+    typed.get(at).is_some_and(|key| !wanted.any(|it| keyboard::are_neighbors(*key, *it)))
 }
 
 fn of_program(line: &str, program: &MissingProgram) -> Option<RunHint> {
@@ -122,7 +133,7 @@ mod tests {
             assert_eq!(meant(name), Some("kubectl"), "{name}");
         }
         assert_eq!([meant("hlem"), meant("gerp")], [Some("helm"), Some("grep")]);
-        for name in ["kubectx", "kubens", "kubeadm", "istioctl", "tree", "make", "k9s", "확인"] {
+        for name in ["kubectx", "kubens", "kubeadm", "gcloud", "tree", "make", "k9s", "확인"] {
             assert_eq!(meant(name), None, "{name}");
         }
     }

@@ -119,7 +119,7 @@ fn errors_read_as_in_helm() {
         (r#"{{ regexMatch `\pL` "a" }}"#, r"the regular expression `\pL` is not simulated"),
         (r#"{{ regexMatch "(?i)É" "é" }}"#, "is not simulated"),
     ] {
-        let error = rendered(template).unwrap_err();
+        let error = orrery_sim::decline::unmarked(&rendered(template).unwrap_err());
         assert!(error.ends_with(expected), "{error}");
     }
 }
@@ -155,7 +155,8 @@ fn values_are_checked_against_the_schema() {
         result.unwrap_err(),
         "t:\n- at '': missing property 'b'\n- at '/a': got string, want integer\n"
     );
-    assert_eq!(log, "Warning: values.schema.json: format is not simulated\n");
+    let warning = "Warning: values.schema.json: format is not simulated\n";
+    assert_eq!(log, orrery_sim::decline::marked(warning));
 }
 
 #[test]

@@ -30,7 +30,7 @@ fn check_error(template: &str, expected: &str) {
         JsonPathTemplate::parse(template).and_then(|template| template.print(&list())).unwrap_err();
     let error = error.split(". Printing more").next().unwrap_or_default();
     let error = error.split_once("Error executing template: ").map_or(error, |(_, error)| error);
-    assert_eq!(error, expected, "{template}");
+    assert_eq!(orrery_sim::decline::unmarked(error), expected, "{template}");
 }
 
 #[test]

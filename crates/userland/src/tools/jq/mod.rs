@@ -323,7 +323,8 @@ mod tests {
             (format!("{}1{}", "1|1,null//1<1+1*(".repeat(99), ")".repeat(99)), "nesting"),
         ] {
             let error = run(source).unwrap_err();
-            assert!(error.starts_with("simulation limit") && error.contains(limit), "{error}");
+            let start = orrery_sim::declined!("simulation limit");
+            assert!(error.starts_with(start) && error.contains(limit), "{error}");
         }
     }
 }

@@ -69,6 +69,7 @@ fn limits_are_named() {
         ("(".repeat(30_000), "nesting"),
     ] {
         let error = run(source).unwrap_err();
-        assert!(error.starts_with("simulation limit") && error.contains(limit), "{error}");
+        let start = orrery_sim::declined!("simulation limit");
+        assert!(error.starts_with(start) && error.contains(limit), "{error}");
     }
 }
