@@ -346,7 +346,10 @@ mod tests {
             "-c 11 -n 10 http://web/",
             "ab: Cannot use concurrency level greater than total number of requests",
         );
-        check("-n 4000000000 http://web/", "ab: at most 1000000 requests are simulated");
+        check(
+            "-n 4000000000 http://web/",
+            orrery_sim::declined!("ab: at most 1000000 requests are simulated"),
+        );
         check("-Y http://web/", "ab: invalid option -- 'Y'");
     }
 

@@ -376,7 +376,8 @@ mod tests {
 
     #[test]
     fn messages_name_the_limits() {
-        assert!(FsError::TOO_LARGE.message().contains(&Exceeded::Bytes.to_string()));
+        let limit = orrery_sim::decline::unmarked(&Exceeded::Bytes.to_string());
+        assert!(FsError::TOO_LARGE.message().contains(&limit));
         assert!(FsError::TOO_MANY_FILES.message().contains(&format!(" {FILES_MAX} files")));
     }
 }
