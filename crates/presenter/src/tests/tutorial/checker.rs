@@ -56,7 +56,7 @@ fn the_checker_reports_hints_and_declines_in_a_container() {
     let reports = check_all(&[
         "kubctl get pods",
         "kubectl create job sums --image=acme/sums\nsleep 30\nkubectl get job sums",
-        "kubectl run box --rm -it --image=busybox -- sh\necho | sed 'w a'\necho not simulated\nexit",
+        "kubectl run b --rm -it --image=busybox -- sh\necho | sed 'w a'\necho not simulated\nexit",
     ]);
     assert!(reports[0].commands[0].output.ends_with("Did you mean kubectl?\n"), "{reports:#?}");
     assert!(reports[1].warnings[0].contains("orrery.sim/exit-code"), "{reports:#?}");
