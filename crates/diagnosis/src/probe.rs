@@ -116,7 +116,10 @@ fn of_failure(
     let spec = it.spec.other(probe.0).unwrap_or(Value::null());
     let (kind, detail) = classify(ctx, it, spec, response);
     let is_server_error = kind == Failure::Gateway || detail == "HTTP 503";
-    if is_server_error && let Some(found) = upstream::diagnose(ctx, it.object) {
+    let is_late = response.contains("deadline exceeded");
+    if (is_server_error || is_late)
+        && let Some(found) = upstream::diagnose(ctx, it.object)
+    {
         return found;
     }
     let container = it.spec.name.as_str();

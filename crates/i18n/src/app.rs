@@ -129,10 +129,11 @@ texts! {
     JUST_FAILED = "A request has just failed.", "방금 요청이 실패했습니다.";
     DEGRADED = "Requests are answered, but some of their calls fail.",
         "요청에는 응답하지만 일부 호출이 실패합니다.";
-    unreached(names: &str) = "No user’s request reaches {names}.", "{names}에는 사용자 요청이 닿지 않습니다.";
+    unreached(names: &str) = "No user’s request reaches `{names}`.",
+        "`{names}`에는 사용자 요청이 닿지 않습니다.";
     unreached_and_more(names: &str, count: usize) =
-        "No user’s request reaches {names} or {count} more.",
-        "{names} 외 {count}개에는 사용자 요청이 닿지 않습니다.";
+        "No user’s request reaches `{names}` or {count} more.",
+        "`{names}` 외 {count}개에는 사용자 요청이 닿지 않습니다.";
     has_no_ready_pod(name: &str) = "`{name}` has no ready pod.", "`{name}`에 준비된 파드가 없습니다.";
     has_no_endpoint(name: &str) = "The Service `{name}` has no ready endpoint.",
         "`{name}` 서비스에 준비된 엔드포인트가 없습니다.";

@@ -197,7 +197,7 @@ fn unreached(graph: &Graph, streams: &[&Stream]) -> Option<Message> {
     let controllers = streams.iter().filter_map(|it| it.plan.controller.as_ref());
     let controllers: Vec<&str> = controllers.map(|it| it.namespace()).collect();
     all.retain(|it| !controllers.contains(&it.id.key.namespace()));
-    let named = all.iter().take(NAMED_MAX).map(|it| format!("`{}`", it.id.key.name()));
+    let named = all.iter().take(NAMED_MAX).map(|it| it.id.key.name());
     let names = named.collect::<Vec<_>>().join(", ");
     match all.len() {
         0 => None,

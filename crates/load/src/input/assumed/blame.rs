@@ -11,8 +11,6 @@ use orrery_images::behavior::{Behavior, Origin};
 use orrery_images::conventions::{COMMON_TOOLS, PACKAGE_MANAGERS};
 use orrery_images::facts::KnownProgram;
 
-/// The ways in which a simulated program says that it has met its limits.
-const NOT_SIMULATED: [&str; 2] = ["not simulated", "not part of the simulation"];
 const DENIED: [&str; 3] = ["read-only file system", "permission denied", "operation not permitted"];
 
 /// Returns whether an image is older than the refusal that the simulated, current one has printed.
@@ -63,9 +61,7 @@ impl Container<'_> {
         let Failure { script, output, .. } = failure;
         let hosts: Vec<Host> = self.hosts(script).iter().map(|it| self.find_host(it)).collect();
         let is_program = failure.part == Part::Program && failure.symptom != Symptom::Probe;
-        let mut lines = output.lines().filter(|it| !it.contains("log of"));
-        let has_met_limit = self.cannot_forward()
-            || lines.any(|line| NOT_SIMULATED.iter().any(|it| line.contains(it)));
+        let has_met_limit = self.cannot_forward() || failure.has_met_limit;
         let error = output.lines().rfind(|it| !it.is_empty()).unwrap_or_default();
         let has_bad_config = error.contains("[emerg]") && !error.contains("host not found");
         let is_server = is_program && self.runs_default_program(script);

@@ -9,14 +9,13 @@ use crate::input::Item;
 use orrery_api::types::{Event, EventBody, Pod};
 use orrery_api::{Object, Resource, Timestamp, Value};
 use orrery_diagnosis::shell::{namespace_flag, word};
+use orrery_images::Decline;
 use orrery_images::assumed::is_addon;
 
 /// The age in seconds from which a pod that is not ready counts as stuck.
 const STUCK_AFTER: i64 = 60;
 /// The longest wait for a hook or a probe that is tried out.
 const EXEC_MAX: Duration = Duration::from_secs(20);
-/// What the log of an unknown program says.
-const ASSUMED: &str = "its behavior is assumed";
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Symptom {
@@ -34,6 +33,22 @@ pub(super) struct Failure {
     pub symptom: Symptom,
     /// What it has printed, followed by the runtime's error.
     pub output: String,
+    /// Whether Orrery has declined a part of it.
+    pub has_met_limit: bool,
+}
+
+/// The log of one instance of a container.
+struct Log {
+    text: String,
+    /// Whether it has started a program whose behavior is assumed.
+    is_assumed: bool,
+    /// Whether it has started such a program, or a simulated one has declined something.
+    has_met_limit: bool,
+}
+
+/// Returns whether the message of an Event or a status tells of a limit. Neither has a field for it.
+fn tells_of_limit(message: &str) -> bool {
+    message.contains("not simulated")
 }
 
 /// Returns a scheduled pod of a workload, and one that is not ready if there is any.
@@ -76,7 +91,7 @@ pub(super) fn may_fail_later(container: Container<'_>, driver: &Driver, pod: &Ob
     is_interpreted
         && Seen::new(container, driver, pod).is_some_and(|seen| {
             !seen.status.at("state").at("running").is_null()
-                && seen.log().is_some_and(|log| !log.contains(ASSUMED))
+                && seen.log().is_some_and(|log| !log.is_assumed)
         })
 }
 
@@ -120,7 +135,7 @@ impl<'a> Seen<'a> {
     }
 
     /// Returns the log of the last instance that has exited, or else of the one that runs.
-    fn log(&self) -> Option<String> {
+    fn log(&self) -> Option<Log> {
         let cluster = &self.driver.cluster;
         let kubelet =
             cluster.kubelet(cluster.topology().host(&self.pod.get::<Pod>()?.spec.node_name)?)?;
@@ -129,25 +144,30 @@ impl<'a> Seen<'a> {
             .filter(|(pod, run)| run.name == self.container.name() && *pod.key() == self.pod.key());
         let (_, run) = own.max_by_key(|(_, run)| (run.exited().is_some(), run.attempt))?;
         let lines = kubelet.lines_of(self.pod.uid(), run, cluster.now());
-        Some(lines.iter().flat_map(|it| [it.text.trim_end(), "\n"]).collect())
+        let has = |decline: Decline| lines.iter().any(|it| it.decline == Some(decline));
+        Some(Log {
+            text: lines.iter().flat_map(|it| [it.text.trim_end(), "\n"]).collect(),
+            is_assumed: has(Decline::Program),
+            has_met_limit: has(Decline::Program) || has(Decline::Request),
+        })
     }
 
     /// Returns the failure of an exec probe or hook; `None` if the handler is of another type.
-    fn of_handler(&self, part: Part, handler: &Value, output: &str) -> Option<Failure> {
+    fn of_handler(&self, part: Part, handler: &Value) -> Option<Failure> {
         let argv = handler.at("exec").at("command").items();
         (!argv.is_empty()).then(|| Failure {
             part,
             script: self.container.script(argv),
             symptom: if part == Part::Program { Symptom::Probe } else { Symptom::Fails },
-            output: output.to_owned(),
+            output: String::new(),
+            has_met_limit: false,
         })
     }
 
     fn post_start(&self) -> Option<Failure> {
         let part = Part::Hook("postStart");
         let hook = self.container.spec.at("lifecycle").at("postStart");
-        let failure =
-            self.of_handler(part, hook, "").filter(|_| !self.container.is_assumed(part))?;
+        let failure = self.of_handler(part, hook).filter(|_| !self.container.is_assumed(part))?;
         let hangs = self.is_stuck()
             && self.status.at("state").at("running").is_null()
             && self.status.at("lastState").is_empty()
@@ -169,10 +189,11 @@ impl<'a> Seen<'a> {
             part: Part::Program,
             script: script.clone(),
             symptom: Symptom::Fails,
-            output: format!("{log}{error}"),
+            output: format!("{}{error}", log.text),
+            has_met_limit: log.has_met_limit || tells_of_limit(error),
         };
         let is_killed = self.events("Killing").any(|it| it.message.contains("probe"));
-        let has_reached_program = log.contains(ASSUMED) && !is_addon(&container.image());
+        let has_reached_program = log.is_assumed && !is_addon(&container.image());
         if let Some(end) = end.filter(|_| !is_killed) {
             let is_simulated = container.is_simulated() || !has_reached_program;
             let symptom =
@@ -189,14 +210,15 @@ impl<'a> Seen<'a> {
         let kind = event.message.split(' ').next()?.to_ascii_lowercase();
         let probe = container.spec.at(&format!("{kind}Probe"));
         // A server's log says which of its settings are not simulated.
-        let output = if has_reached_program {
-            event.message.to_string()
+        let (output, has_met_limit) = if has_reached_program {
+            (event.message.to_string(), tells_of_limit(&event.message))
         } else {
-            failure(&event.message).output
+            let with_log = failure(&event.message);
+            (with_log.output, with_log.has_met_limit)
         };
-        match self.of_handler(Part::Program, probe, &output) {
+        match self.of_handler(Part::Program, probe) {
             Some(failure) if !event.message.ends_with("the application is not ready") => {
-                Some(failure)
+                Some(Failure { output, has_met_limit, ..failure })
             }
             _ => {
                 (container.is_simulated() && !has_reached_program).then(|| failure(&event.message))
@@ -205,10 +227,10 @@ impl<'a> Seen<'a> {
     }
 
     /// Returns whether a container is ready, although it does not do what the real one would.
-    fn only_seems_to_work(&self, script: &Script, log: &str) -> bool {
+    fn only_seems_to_work(&self, script: &Script, log: &Log) -> bool {
         let container = self.container;
         let image = container.image();
-        if log.contains(ASSUMED) {
+        if log.is_assumed {
             // The first unknown program counts as the server, and the shell keeps SIGTERM from it.
             let before_exec = script.before_exec();
             return before_exec.is_some_and(|it| it.programs().any(|it| !image.has(it, false)));
@@ -226,7 +248,7 @@ impl<'a> Seen<'a> {
             self.container.image().base().map(|_| (Part::Program, spec.at("livenessProbe")));
         let hook = (Part::Hook("preStop"), spec.at("lifecycle").at("preStop"));
         probe.into_iter().chain([hook]).filter_map(|(part, handler)| {
-            let failure = self.of_handler(part, handler, "")?;
+            let failure = self.of_handler(part, handler)?;
             if !self.is_ready() || failure.script.is_trivial() || self.container.is_assumed(part) {
                 return None;
             }
@@ -242,8 +264,11 @@ impl<'a> Seen<'a> {
             ));
             driver.wait_until(EXEC_MAX, |it| !it.cluster.terminal().busy());
             let output = driver.result()?.err()?;
+            let run = driver.cluster.terminal().latest().last_run();
+            let has_met_limit = run.is_some_and(|it| !it.results.declined().is_empty());
             // A hook that stops its server is killed with the container.
-            (!output.contains("exit code 137")).then_some(Failure { output, ..failure })
+            let is_killed = output.contains("exit code 137");
+            (!is_killed).then_some(Failure { output, has_met_limit, ..failure })
         })
     }
 }
