@@ -3,6 +3,7 @@
 use orrery_api::types::Pod;
 use orrery_api::{Object, Resource, volumes};
 
+use super::placeholders::Placeholders;
 use super::{Context, Diagnosis, texts};
 
 /// The provisioner of a StorageClass whose volumes are created by hand.
@@ -57,8 +58,26 @@ pub(crate) fn diagnose(ctx: Context<'_>, claim: &Object) -> Option<Diagnosis> {
         ctx.diagnosis(texts::no_driver(name, provisioner))
             .fix(orrery_i18n::dashboards::ADVICE_NO_PROVISIONER[ctx.lang])
     };
+    let needs_volume = volume.is_empty() && (class.is_none() || provisioner == NO_PROVISIONER);
+    let found =
+        if needs_volume && found.is_fault() { with_misfit(ctx, claim, found) } else { found };
     let message = event.filter(|_| found.is_fault()).map_or("", |event| &event.message);
     Some(found.evidence(message))
+}
+
+/// Says why a free volume does not fit a claim, if there is one, and offers a volume that does.
+fn with_misfit(ctx: Context<'_>, claim: &Object, found: Diagnosis) -> Diagnosis {
+    let value = claim.to_value();
+    let all = ctx.list(Resource::PERSISTENTVOLUMES, "").map(Object::to_value);
+    let mut free = all.filter(|it| it.at("spec").at("claimRef").is_null());
+    let misfit = free.find_map(|volume| {
+        let reason = volumes::mismatch(&volume, &value)?;
+        Some(texts::free_volume_differs(volume.at("metadata").at("name").text(), reason))
+    });
+    let Some(misfit) = misfit else { return found };
+    let mut missing = Placeholders::new(ctx, &[]);
+    missing.add_volume(&value, claim.namespace(), claim.name());
+    missing.offer(found.fix(&ctx.format(misfit)), &[])
 }
 
 /// Returns whether a free PersistentVolume fits a claim.

@@ -240,7 +240,7 @@ impl<'a> Placeholders<'a> {
     }
 
     /// Adds a hostPath volume that fits a claim.
-    fn add_volume(&mut self, claim: &Value, namespace: &str, name: &str) {
+    pub(crate) fn add_volume(&mut self, claim: &Value, namespace: &str, name: &str) {
         let spec = claim.at("spec");
         let id = Fingerprint::of_str(&format!("{namespace}/{name}")) as u16;
         let claim_name = name.to_owned();

@@ -101,7 +101,7 @@ fn setup_fault(ctx: Context<'_>, object: &Object, pod: &Pod) -> Option<Diagnosis
                 .unwrap_or_else(|| ctx.diagnosis(texts::retrying()))
         }
         "FailedMount" if message.contains("hostPath") || message.contains("does not exist") => {
-            ctx.diagnosis(texts::host_path(volume, &pod.spec.node_name))
+            stand_ins::host_path(ctx, object, volume, &pod.spec.node_name)
         }
         "FailedMount" if message.contains("CSI drivers") => {
             let found = ctx.diagnosis(texts::no_csi_driver(volume, &pod.spec.node_name));

@@ -31,6 +31,21 @@ pub(crate) fn volume(
     found.remedy(empty_dir(ctx, object, name))
 }
 
+/// Diagnoses a volume whose path is not on the node, and offers to create a missing directory.
+pub(crate) fn host_path(ctx: Context<'_>, object: &Object, named: &str, node: &str) -> Diagnosis {
+    let all = object.get::<Pod>().into_iter().flat_map(|pod| pod.spec.volumes.iter());
+    let mut sources = all.map(|it| source_of(ctx, object, it));
+    let line = sources.find(|(name, _)| name == named).and_then(|(_, source)| {
+        let is_directory = source.at("hostPath").at("type").text() == "Directory";
+        let kind = if is_directory { "hostPath" } else { "local" };
+        let path = source.at(kind).at("path").as_str().filter(|it| it.starts_with('/'))?;
+        let command = format!("sudo mkdir -p {}", shell::word(path));
+        Some(format!("ssh {node} {}", shell::word(&command)))
+    });
+    let remedy = line.and_then(|it| ctx.run(texts::CREATE_DIRECTORY, it));
+    ctx.diagnosis(texts::host_path(named, node)).remedy(remedy)
+}
+
 /// Returns the name and the spec of a volume's PersistentVolume, or else the volume's own.
 fn source_of(ctx: Context<'_>, pod: &Object, volume: &Value) -> (String, Value) {
     let bound = || {

@@ -288,7 +288,7 @@ impl Behavior {
             add("exit-code", "0".to_owned(), Origin::Assumption);
             add("exit-after", format!("{:?}", assumed::RUN_TIME), Origin::Assumption);
         }
-        // The catalog's `needs-majority` does not change the simulated program, as a profile's does.
+        // Only a profile's `needs-majority` changes the simulated program.
         let shown = self.properties.iter().filter(|(it, _)| *it != Property::NeedsMajority);
         for (property, origin) in shown {
             add(property.key(), "true".to_owned(), origin.clone());

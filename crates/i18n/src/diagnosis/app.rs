@@ -27,6 +27,10 @@ crate::texts! {
     ADD_SERVICE = "Add the Service", "서비스 추가";
     CORRECT_PATH = "Correct the path", "경로 수정";
     TURN_ON_REGEX = "Turn on use-regex", "use-regex 켜기";
+    free_volume_differs(volume: &str, reason: &str) =
+        "The free volume `{volume}` does not fit: {reason}. Correct the claim or the volume.",
+        "사용 가능한 볼륨 `{volume}`{은} 맞지 않습니다({reason}). PVC나 볼륨을 수정하세요.";
+    CREATE_DIRECTORY = "Create the directory", "디렉터리 만들기";
     USE_EMPTY_DIR = "Use an emptyDir instead", "emptyDir로 대체";
     USE_STAND_IN_PROGRAM = "Run a stand-in program", "대체 프로그램 실행";
     ADD_ALIAS = "Forward with an ExternalName Service", "ExternalName 서비스로 연결";

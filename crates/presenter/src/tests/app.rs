@@ -347,7 +347,8 @@ fn a_route_has_the_pods_that_serve_its_gateway() {
 
 /// Returns an nginx `front`, which forwards a location to `api` and has these further fields.
 fn proxy(location: &str, fields: &str) -> String {
-    let config = format!("server {{ location {location} {{ proxy_pass http://api:8080; }} }}");
+    let forward = format!("location {location} {{ proxy_pass http://api:8080; }}");
+    let config = format!("server {{ root /usr/share/nginx/html; {forward} }}");
     let script =
         format!("echo '{config}' > /etc/nginx/conf.d/default.conf; nginx -g 'daemon off;'");
     let fields = format!("args: [sh, -c, \"{script}\"]\n        {fields}");
@@ -394,7 +395,8 @@ fn the_caption_names_what_no_request_reaches() {
     let manifest = tier("api", 8080, "") + &proxy("/api/", "");
     let mut page = open(&manifest, "$ traffic start front\nwait 3s");
     assert!(page.app.edge("front", "api").is_some());
-    assert!(page.app.view.caption[0].ends_with(" No user’s request reaches `api`."));
+    let caption = &page.app.view.caption[0];
+    assert!(caption.ends_with(" No user’s request reaches `api`."), "{caption}");
     page.run_for("traffic start front --path /api/books", 3);
     assert_eq!(page.app.view.caption[0], "Requests are being answered.");
 }

@@ -72,7 +72,8 @@ impl Page {
     /// Runs a command, and returns the words of its last line.
     pub(super) fn last_words(&mut self, line: &str) -> Vec<String> {
         self.run(line);
-        let last = self.output.iter().rfind(|it| !it.starts_with("힌트:"));
+        let last =
+            self.output.iter().rfind(|it| !it.starts_with("hint:") && !it.starts_with("힌트:"));
         last.unwrap().split_whitespace().map(String::from).collect()
     }
 

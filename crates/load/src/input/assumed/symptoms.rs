@@ -46,7 +46,7 @@ struct Log {
     has_met_limit: bool,
 }
 
-/// Returns whether the message of an Event or a status tells of a limit. Neither has a field for it.
+/// Returns whether an Event or a status tells of a limit. Neither has a field for that.
 fn tells_of_limit(message: &str) -> bool {
     message.contains("not simulated")
 }
