@@ -4,6 +4,7 @@
 
 mod archive;
 pub mod escape;
+pub mod fence;
 mod markdown;
 #[doc(hidden)]
 pub mod picture;

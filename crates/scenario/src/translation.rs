@@ -8,6 +8,7 @@ use std::collections::BTreeMap;
 
 use super::tokens::Token;
 use super::{LessonStep, LessonText, ScriptError};
+use orrery_bundle::fence::{Fences, Line};
 use orrery_bundle::{LANGUAGES, escape, prose};
 
 /// The names of a step's parts.
@@ -115,9 +116,10 @@ impl Translation {
 
     /// Returns a warning for each line with Markdown that the page shows as plain text.
     pub(crate) fn warnings(&self) -> impl Iterator<Item = ScriptError> {
-        let (mut is_code, mut is_ask) = (false, false);
+        let mut fences = Fences::default();
+        let mut is_ask = false;
         (self.first..).zip(self.text.lines()).filter_map(move |(line, text)| {
-            is_code ^= text.starts_with("```");
+            let is_code = fences.read(text) != Line::Prose;
             if !is_code && text.starts_with('#') {
                 is_ask = text.trim_start_matches('#').trim() == "Ask";
             }
@@ -129,9 +131,10 @@ impl Translation {
 
     /// Splits the text at its headings. Unless it `has_parts`, `###` also begins a step.
     fn sections(&self, has_parts: bool, title: &mut String) -> Vec<Section<'_>> {
-        let (mut found, mut is_code) = (Vec::<Section<'_>>::new(), false);
+        let mut found = Vec::<Section<'_>>::new();
+        let mut fences = Fences::default();
         for (line, text) in (self.first..).zip(self.text.lines()) {
-            is_code ^= has_parts && text.starts_with("```");
+            let is_code = has_parts && fences.read(text) != Line::Prose;
             let heading = text.trim_start_matches('#').trim();
             let section = Section { line, heading, lines: Vec::new(), parts: Vec::new() };
             match found.last_mut() {
@@ -272,27 +275,27 @@ pub(crate) fn markup_warning(line: usize, text: &str) -> Option<ScriptError> {
 
 /// Joins lines into one line for each paragraph, list item, table row and line of code.
 fn paragraphs(lines: &[&str]) -> String {
-    // The language of the code block that is open.
-    let (mut blocks, mut language, mut is_open) = (Vec::<String>::new(), None, false);
+    let mut blocks = Vec::<String>::new();
+    let mut fences = Fences::default();
+    let mut is_open = false;
     for line in lines {
-        let fence = line.strip_prefix("```").map(str::trim);
-        language = language.xor(fence);
-        let is_text = fence.is_none() && !line.trim().is_empty();
+        let kind = fences.read(line);
+        let is_text = !matches!(kind, Line::Fence(_)) && !line.trim().is_empty();
         let is_row = prose::cells(line.trim()).is_some();
-        match (blocks.last_mut(), language) {
+        match (blocks.last_mut(), kind) {
             _ if !is_text => {}
             // The first column of a diff completes the indentation that marks code.
-            (_, Some("diff")) if line.starts_with([' ', '+', '-']) => {
+            (_, Line::Code("diff")) if line.starts_with([' ', '+', '-']) => {
                 blocks.push(format!("{}{line}", &prose::CODE[1..]));
             }
-            (_, Some(_)) => blocks.push(format!("{}{line}", prose::CODE)),
+            (_, Line::Code(_)) => blocks.push(format!("{}{line}", prose::CODE)),
             // Line breaks within a paragraph are only source formatting; the page wraps the text.
             (Some(last), _) if is_open && !is_row && !line.starts_with("- ") => {
                 last.extend([" ", line.trim()]);
             }
             _ => blocks.push(line.trim().to_owned()),
         }
-        is_open = is_text && language.is_none() && !is_row;
+        is_open = is_text && kind == Line::Prose && !is_row;
     }
     blocks.join("\n")
 }

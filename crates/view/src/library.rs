@@ -11,6 +11,7 @@ use crate::Bilingual;
 use crate::editor::{ExampleGroup, ExampleView, FileView};
 use crate::interned::intern;
 
+use orrery_bundle::fence;
 pub use orrery_bundle::{LANGUAGES, from_markdown, with_translations};
 
 /// The file extension of a lesson's script.
@@ -153,10 +154,7 @@ pub fn script_of(name: &str, text: &str) -> Option<String> {
 /// Returns whether a file is Markdown other than a lesson. Pasted text has no name to go by, so a
 /// fence counts too, unless it is indented as far as a value in a manifest.
 pub fn is_tutorial(name: &str, text: &str) -> bool {
-    let is_fence = |line: &str| {
-        let start = line.trim_start();
-        !line.starts_with("    ") && (start.starts_with("```") || start.starts_with("~~~"))
-    };
+    let is_fence = |line: &str| !line.starts_with("    ") && fence::is_fence(line.trim_start());
     let is_named = [".md", ".mdx", ".markdown"].iter().any(|suffix| name.ends_with(suffix));
     (is_named || text.lines().any(is_fence)) && script_of(name, text).is_none()
 }

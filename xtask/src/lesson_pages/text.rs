@@ -2,9 +2,8 @@
 //!
 //! Invariant: every character of a lesson reaches a page through `escape`.
 
+use orrery_bundle::fence::{Fences, Line};
 use orrery_bundle::prose::{Inline, cells, inlines, is_rule};
-
-const FENCE: &str = "```";
 
 /// A lesson's text in one language.
 #[derive(Default)]
@@ -40,13 +39,16 @@ impl<'a> Text<'a> {
     pub fn parse(markdown: &'a str) -> Self {
         let mut text = Self::default();
         let mut lines = markdown.lines();
+        let mut fences = Fences::default();
         // Whether the next line continues a paragraph or a list item.
         let mut is_open = false;
         while let Some(line) = lines.next() {
             let (heading, words) = (line.trim_start_matches('#').trim(), line.trim());
             let was_open = std::mem::take(&mut is_open);
-            if line.starts_with(FENCE) {
-                let code: Vec<_> = lines.by_ref().take_while(|it| !it.starts_with(FENCE)).collect();
+            if fences.read(line) != Line::Prose {
+                let within =
+                    lines.by_ref().take_while(|it| matches!(fences.read(it), Line::Code(_)));
+                let code: Vec<_> = within.collect();
                 text.blocks().push(Block::Code(code.join("\n")));
             } else if line.starts_with("# ") {
                 text.title = heading;
