@@ -62,6 +62,14 @@ impl Reference {
         Ok(Self { domain, path, tag, digest })
     }
 
+    /// Returns the last part of an image's path and its tag, as written: `api` and `2` of
+    /// `ghcr.io/acme/api:2`. The name need not be valid.
+    pub fn name_and_tag(image: &str) -> (&str, Option<&str>) {
+        let tagged = image.split('@').next().unwrap_or_default();
+        let last = tagged.rsplit('/').next().unwrap_or_default();
+        last.split_once(':').map_or((last, None), |(name, tag)| (name, Some(tag)))
+    }
+
     /// Returns the repository with its registry, such as `docker.io/library/nginx`.
     pub fn repository(&self) -> String {
         [&*self.domain, "/", &self.path].concat()

@@ -12,6 +12,7 @@ use super::verdict::Pace;
 use orrery_api::{Codec, IntOrString, Resource, Value};
 use orrery_cluster::Command;
 use orrery_i18n::stress as texts;
+use orrery_images::Reference;
 use orrery_load::driver::Driver;
 use orrery_load::input::{Input, Item, Job, Notes};
 use orrery_load::words::{Words, both};
@@ -265,7 +266,7 @@ fn renew(template: &mut Value, server: usize, version: Version) {
         && container.at("imagePullPolicy").text() != "Never"
     {
         let image = container.at("image").text();
-        let has_tag = image.rsplit('/').next().is_some_and(|it| it.contains(':'));
+        let has_tag = Reference::name_and_tag(image).1.is_some();
         let tag = if has_tag { "" } else { ":latest" };
         *container.entry("image") = format!("{image}{tag}@sha256:{build:064x}").into();
     }

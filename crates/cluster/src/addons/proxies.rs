@@ -8,6 +8,7 @@ use super::super::topology::Component;
 use super::super::{AnySink, Cluster};
 use orrery_api::types::Uid;
 use orrery_api::{Key, Object, Resource, parse_duration};
+use orrery_images::Reference;
 use orrery_images::proxies::mode_in;
 use orrery_proxy::Mode;
 use orrery_sim::{Duration, HostId, RecordId};
@@ -17,8 +18,7 @@ const CONFIG: (&str, &str) = ("kube-proxy", "config.conf");
 
 /// Returns whether an image is kube-proxy, from any registry.
 pub(super) fn is_proxy(image: &str) -> bool {
-    let name = image.rsplit('/').next().unwrap_or_default();
-    name.split([':', '@']).next() == Some("kube-proxy")
+    Reference::name_and_tag(image).0 == "kube-proxy"
 }
 
 impl Cluster {

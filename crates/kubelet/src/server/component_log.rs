@@ -7,6 +7,7 @@
 use super::{LogLine, StreamTarget};
 use crate::Kubelet;
 use orrery_api::MicroTime;
+use orrery_images::Reference;
 use orrery_sim::{Duration, SharedSort, Time};
 use orrery_telemetry::klog;
 
@@ -50,7 +51,7 @@ impl Kubelet {
         let failed = failure.into_iter().flat_map(|failure| &failure.lines);
         let mut lines: Vec<LogLine> =
             failed.map(|(after, text)| line(found.started + *after, text.clone())).collect();
-        let version = image.rsplit(':').next().unwrap_or_default();
+        let version = Reference::name_and_tag(image).1.unwrap_or("latest");
         let mode = processes.proxy_mode.unwrap_or("iptables");
         let has_started = failure.is_none_or(|it| it.after > STARTUP_MAX);
         for entry in STARTUP.lines().filter(|_| has_started) {

@@ -47,8 +47,7 @@ fn is_provided_elsewhere(image: &str) -> bool {
 
 /// Returns the name of an unknown image that recalls another.
 pub(super) fn stand_in(image: &str) -> String {
-    let last = image.rsplit('/').next().unwrap_or_default().to_ascii_lowercase();
-    let name = last.split([':', '@']).next().unwrap_or_default();
+    let name = Reference::name_and_tag(image).0.to_ascii_lowercase();
     let words: Vec<&str> =
         name.split(|c: char| !c.is_ascii_alphanumeric()).filter(|it| !it.is_empty()).collect();
     format!("stand-in/{}:1", if words.is_empty() { "app".to_owned() } else { words.join("-") })

@@ -129,7 +129,7 @@ pub(super) fn create(
     }
     let id = digest_text(Fingerprint::of_str(name) ^ ctx.now.as_micros());
     let id = super::crictl::digest(&id);
-    let program = image.rsplit('/').next().and_then(|it| it.split(':').next()).unwrap_or_default();
+    let (program, _) = Reference::name_and_tag(image);
     let name = if name.is_empty() { format!("{program}-{id:.5}") } else { name.to_owned() };
     UnmanagedContainer::start(
         (namespace, id, &name),

@@ -1,6 +1,7 @@
 //! Pairs each workload of the old version with itself or its successor in the new one.
 
 use orrery_api::{Key, Resource, Value};
+use orrery_images::Reference;
 use orrery_load::input::{Input, Item};
 
 /// A workload, as its index among the items of each version that has it.
@@ -22,7 +23,7 @@ struct Program<'a> {
 impl<'a> Program<'a> {
     fn of(workload: &'a Item) -> Option<Self> {
         let container = workload.containers().first()?;
-        let image = container.at("image").text().rsplit('/').next()?.split([':', '@']).next()?;
+        let (image, _) = Reference::name_and_tag(container.at("image").text());
         Some(Self { image, command: container.at("command"), args: container.at("args") })
     }
 }

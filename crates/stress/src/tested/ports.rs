@@ -8,6 +8,7 @@ use orrery_app::Call;
 use orrery_app::references::containers;
 use orrery_i18n::stress::at_rest as texts;
 use orrery_images::Protocol;
+use orrery_images::Reference;
 use orrery_images::conventions::{
     API_NAMES, CLIENT_PORTS, CONTROLLER_NAMES, Convention, INTERNAL_PORTS, MONITORING_PORTS,
     MONITORING_SERVICES, PROXY_NAMES, WEBHOOK_NAMES, WORKER_NAMES,
@@ -351,8 +352,7 @@ impl TestedWorkload {
 
     /// Returns whether the real app may fail `GET /`, as an API, a proxy or a store often does.
     pub(crate) fn may_lack_root_page(&self) -> bool {
-        let image = self.server().1.at("image").text().rsplit('/').next().unwrap_or_default();
-        let program = image.split([':', '@']).next().unwrap_or_default();
+        let (program, _) = Reference::name_and_tag(self.server().1.at("image").text());
         let is_named =
             |words: Convention| words.is_in(self.workload().name()) || words.is_in(program);
         let is_only_called = self.ports.first().is_some_and(|it| it.demand == Demand::Called);

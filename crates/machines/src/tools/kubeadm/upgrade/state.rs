@@ -10,6 +10,7 @@ use crate::tools::kubeadm::{
 };
 use orrery_api::types::{Node, Taint};
 use orrery_api::{Object, Resource, Typed, Value, quote};
+use orrery_images::Reference;
 use orrery_sim::SharedSort;
 
 const CONTROL_PLANE: &str = "node-role.kubernetes.io/control-plane";
@@ -17,7 +18,7 @@ const MANIFESTS: [&str; 3] = ["kube-apiserver", "kube-controller-manager", "kube
 
 /// Returns the tag of an image reference.
 pub(super) fn tag(image: &str) -> &str {
-    image.rsplit_once(':').map_or("", |(_, tag)| tag)
+    Reference::name_and_tag(image).1.unwrap_or_default()
 }
 
 /// Returns the node name and image tag of each pod of a control plane component.
