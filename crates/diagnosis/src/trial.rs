@@ -4,6 +4,7 @@
 //! that was ready. To uncover a fault of a workload that was not ready is not to cause it.
 
 use orrery_api::Object;
+use orrery_cluster::steady::Failure;
 use orrery_cluster::{Cluster, Command};
 use orrery_i18n::Lang;
 use orrery_sim::{Duration, Time};
@@ -32,13 +33,13 @@ pub enum Verdict {
     Unknown,
 }
 
-/// A fault, as a panel shows it.
+/// The fault that a remedy must remove.
 #[derive(Clone)]
-pub struct Target {
-    /// The object whose diagnosis it is; `None` for one of the whole application.
-    pub subject: Option<ObjectRef>,
-    pub cause: String,
-    pub lang: Lang,
+pub enum Target {
+    /// A fault as a panel shows it, of an object or else of the whole application.
+    Diagnosis { subject: Option<ObjectRef>, cause: String, lang: Lang },
+    /// The requests that fail as this one did.
+    Request(Box<Failure>),
 }
 
 pub struct Trial {
@@ -99,7 +100,11 @@ impl Trial {
     }
 
     fn context<'a>(&self, cluster: &'a Cluster) -> Context<'a> {
-        Context { cluster, session: None, lang: self.target.lang, is_brief: true }
+        let lang = match self.target {
+            Target::Diagnosis { lang, .. } => lang,
+            Target::Request(_) => Lang::En,
+        };
+        Context { cluster, session: None, lang, is_brief: true }
     }
 
     fn examine(&mut self) -> Option<Verdict> {
@@ -119,12 +124,27 @@ impl Trial {
 
     fn has_fault(&self) -> bool {
         let ctx = self.context(&self.copy);
-        let is_it = |found: &Diagnosis| found.cause == self.target.cause;
-        match &self.target.subject {
+        let (subject, cause) = match &self.target {
+            Target::Diagnosis { subject, cause, .. } => (subject, cause),
+            Target::Request(failure) => return self.has_recurred(failure),
+        };
+        let is_it = |found: &Diagnosis| found.cause == *cause;
+        match subject {
             Some(subject) => fault_of(ctx, subject).as_ref().is_some_and(is_it),
             None => survey(ctx, &mut Manifests::default(), self.is_system)
                 .is_some_and(|it| it.problems.iter().any(|it| is_it(&it.diagnosis))),
         }
+    }
+
+    /// Returns whether a request has failed in the same way since the last examination.
+    fn has_recurred(&self, failure: &Failure) -> bool {
+        let traffic = self.copy.steady_traffic();
+        let degraded = traffic.streams.iter().filter_map(|it| it.latest_degraded());
+        traffic.history.failures.iter().chain(degraded).any(|it| {
+            it.ended + INTERVAL > self.next_examination
+                && it.cause == failure.cause
+                && it.root_span().service == failure.root_span().service
+        })
     }
 
     fn find_broken(&self) -> Vec<ObjectRef> {

@@ -50,7 +50,8 @@ impl Remedies {
         subject: Option<ObjectRef>,
         found: &mut Diagnosis,
     ) {
-        let target = Target { subject, cause: found.cause.clone(), lang: ctx.lang };
+        let cause = found.cause.clone();
+        let target = Target::Diagnosis { subject: subject.clone(), cause, lang: ctx.lang };
         found.remedies.retain(|(label, remedy)| {
             let (examples, line) = match remedy {
                 Remedy::Run(line) => (&[][..], line),
@@ -63,7 +64,7 @@ impl Remedies {
                 examples: examples.to_vec(),
                 line: line.clone(),
             };
-            let verdict = self.verdict(ctx, &target.subject, label, &due);
+            let verdict = self.verdict(ctx, &subject, label, &due);
             self.is_awaited |= verdict.is_none();
             verdict.is_some_and(|it| it != Verdict::Fails)
         });

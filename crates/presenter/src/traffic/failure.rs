@@ -13,6 +13,7 @@ use orrery_view::subject::Subject;
 use orrery_view::traffic::failure::{Diagram, DiagramLane, FailureView, ManifestChange, Party};
 
 use super::hops;
+use super::repairs::Repairs;
 use crate::context::Context;
 use crate::inspector::HIDDEN_REASON;
 use crate::inspector::trace::error_texts;
@@ -35,23 +36,28 @@ pub(super) struct SelectedFailure {
     examination: Option<Examination>,
     pub(super) fix: Option<Fix>,
     pub(super) cause: Option<Cause>,
-    /// The result, with all its repairs.
-    result: Option<(FailureView, RootCause)>,
-    /// Whether the view that the page has offers them; `None` until it has one.
-    offers_repairs: Option<bool>,
+    result: Option<(FailureView, RootCause, Repairs)>,
+    /// The number of repairs in the view that the page has; `None` until it has one.
+    repairs_shown: Option<usize>,
 }
 
 impl SelectedFailure {
     /// Returns the view if the page lacks it. It has repairs only while the fault is present.
     fn update(&mut self, cluster: &Cluster) -> Option<Change> {
-        let (view, root) = self.result.as_ref()?;
-        let is_present = !view.repairs.is_empty() && root.persists(cluster);
-        if self.offers_repairs.replace(is_present) == Some(is_present) {
+        let (view, root, repairs) = self.result.as_ref()?;
+        let is_present = !repairs.offered.is_empty() && root.persists(cluster);
+        let shown = if is_present { &repairs.offered[..] } else { &[] };
+        if self.repairs_shown.replace(shown.len()) == Some(shown.len()) {
             return None;
         }
-        let mut view = view.clone();
-        view.repairs.retain(|_| is_present);
+        let view = FailureView { repairs: shown.to_vec(), ..view.clone() };
         Some(Change::Failure(Some(Arc::new(view))))
+    }
+
+    /// Runs a slice of a repair's trial, while the fault is present. Returns whether there was one.
+    fn try_repairs(&mut self, cluster: &Cluster) -> bool {
+        let Some((_, root, repairs)) = &mut self.result else { return false };
+        root.persists(cluster) && repairs.go_on(cluster)
     }
 }
 
@@ -87,14 +93,16 @@ impl FailureState {
             self.selected = Some(Box::new(started));
         }
         let selected = self.selected.as_mut()?;
-        let is_working = selected.examination.is_some();
+        let is_working =
+            selected.examination.is_some() || selected.try_repairs(cx.session.cluster());
         if let Some(ended) = selected.examination.take_if(Examination::go_on) {
             let findings = ended.finish()?;
-            let (view, fix, root) =
+            let (mut view, fix, root) =
                 view(cx.session, number.unwrap_or(0), &findings, cx.hides_causes);
             selected.cause = Some(findings.failure.cause);
             selected.fix = fix;
-            selected.result = Some((view, root));
+            let repairs = Repairs::new(&findings.failure, std::mem::take(&mut view.repairs));
+            selected.result = Some((view, root, repairs));
         }
         out.extend(selected.update(cx.session.cluster()));
         Some(is_working)

@@ -10,6 +10,7 @@ mod failure;
 mod fronts;
 mod hops;
 mod picture;
+mod repairs;
 mod replay;
 mod targets;
 
