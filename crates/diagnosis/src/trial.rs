@@ -37,7 +37,7 @@ pub enum Verdict {
 #[derive(Clone)]
 pub enum Target {
     /// A fault as a panel shows it, of an object or else of the whole application.
-    Diagnosis { subject: Option<ObjectRef>, cause: String, lang: Lang },
+    Diagnosis { subject: Option<ObjectRef>, cause: String, needs: Vec<String>, lang: Lang },
     /// The requests that fail as this one did.
     Request(Box<Failure>),
 }
@@ -124,11 +124,16 @@ impl Trial {
 
     fn has_fault(&self) -> bool {
         let ctx = self.context(&self.copy);
-        let (subject, cause) = match &self.target {
-            Target::Diagnosis { subject, cause, .. } => (subject, cause),
+        let (subject, cause, needs) = match &self.target {
+            Target::Diagnosis { subject, cause, needs, .. } => (subject, cause, needs),
             Target::Request(failure) => return self.has_recurred(failure),
         };
-        let is_it = |found: &Diagnosis| found.cause == *cause;
+        // Two lists of needs have the same headline if they are of the same length.
+        let is_it = |found: &Diagnosis| {
+            let listed = &found.placeholders;
+            found.cause == *cause
+                && (listed.is_empty() || listed.iter().any(|it| needs.contains(it)))
+        };
         match subject {
             Some(subject) => fault_of(ctx, subject).as_ref().is_some_and(is_it),
             None => survey(ctx, &mut Manifests::default(), self.is_system)

@@ -57,6 +57,8 @@ crate::texts! {
         "The cluster lacks {count} things that the application needs",
         "애플리케이션에 필요한 {count}가지가 클러스터에 없습니다";
     PROVIDE = "Provide what is missing", "없는 것 모두 준비";
+    did_not_help(label: &str) = "Orrery tried “{label}” on a copy of the cluster, and it did not help.",
+        "클러스터 복사본에서 ‘{label}’{을} 시험해 보았지만 해결되지 않았습니다.";
     PROVIDES = "The button adds to the cluster:", "버튼을 누르면 다음을 클러스터에 추가합니다:";
     PROVIDES_AND_REPEATS = "The button adds the following, and repeats the command.",
         "버튼을 누르면 아래 항목을 추가하고 명령을 다시 실행합니다.";

@@ -5,6 +5,7 @@
 use orrery_cluster::{Cluster, Command, Time};
 use orrery_diagnosis::trial::{Target, Trial, Verdict};
 use orrery_diagnosis::{Context, Diagnosis, ObjectRef, Remedy};
+use orrery_i18n::application as texts;
 use orrery_sim::Duration;
 use orrery_view::editor::FileView;
 use orrery_view::subject::is_system_namespace;
@@ -51,7 +52,9 @@ impl Remedies {
         found: &mut Diagnosis,
     ) {
         let cause = found.cause.clone();
-        let target = Target::Diagnosis { subject: subject.clone(), cause, lang: ctx.lang };
+        let needs = found.placeholders.clone();
+        let target = Target::Diagnosis { subject: subject.clone(), cause, needs, lang: ctx.lang };
+        let mut failed = None;
         found.remedies.retain(|(label, remedy)| {
             let (examples, line) = match remedy {
                 Remedy::Run(line) => (&[][..], line),
@@ -66,8 +69,17 @@ impl Remedies {
             };
             let verdict = self.verdict(ctx, &subject, label, &due);
             self.is_awaited |= verdict.is_none();
+            if verdict == Some(Verdict::Fails) {
+                failed = Some(ctx.format(texts::did_not_help(label)));
+            }
             verdict.is_some_and(|it| it != Verdict::Fails)
         });
+        let Some(failed) = failed else { return };
+        // The text of a list of needs only introduces its button.
+        if !std::mem::take(&mut found.placeholders).is_empty() {
+            found.fix.clear();
+        }
+        found.fix = format!("{} {failed}", found.fix).trim_start().to_owned();
     }
 
     fn verdict(

@@ -369,6 +369,7 @@ fn a_forgotten_database_fails_requests_until_it_has_a_stand_in() {
     assert_eq!(page.app.causes(), ["books"]);
     assert_eq!(page.app.chips("api"), ["No Service `jaeger:4317` (optional)"]);
     let failure = latest_failure(&mut page);
+    assert_eq!(failure.calls[0].line, None, "the root cause quotes that line");
     let RepairAction::Run(line) = &failure.repairs[0].action else { panic!("{failure:?}") };
     page.run_for(line, 20);
     assert_eq!(page.app.view.caption[0], "Requests are being answered.");

@@ -140,12 +140,18 @@ pub(super) fn view(
         lines: change.lines(),
         action: action.map(str::to_owned),
     });
+    let root_cause = hops::root_cause(session, findings, &explanation.root, met);
+    let quoted = root_cause.as_ref().and_then(|it| it.line.as_ref());
+    let mut calls = hops::calls(session, findings);
+    for call in &mut calls {
+        call.line.take_if(|line| Some(&*line) == quoted);
+    }
     let view = FailureView {
         pod: findings.pod.as_ref().map(crate::map::pods::pod_id),
         cause,
         hops: hops::waterfall(findings),
-        root_cause: hops::root_cause(session, findings, &explanation.root, met),
-        calls: hops::calls(session, findings),
+        root_cause,
+        calls,
         repairs: hops::repairs(session, findings, &explanation.root),
         diagram: diagram(findings, session.head().time),
         assumption: explanation.assumption,
