@@ -62,16 +62,6 @@ texts! {
     budget_max(count: &str) = "Budget `max {count} down`", "PDB `최대 {count} 중단`";
     attached(kind: &str, name: &str) = "{kind} `{name}`", "{kind} `{name}`";
     absent(kind: &str, name: &str) = "No {kind} `{name}` (optional)", "{kind} `{name}` 없음(선택)";
-    missing(kind: &str, name: &str) = "{kind} `{name}` is missing", "{kind} `{name}` 없음";
-    missing_service(name: &str) = "Service `{name}` is missing", "서비스 `{name}` 없음";
-    missing_key(kind: &str, name: &str, key: &str) =
-        "{kind} `{name}` has no key `{key}`", "{kind} `{name}`에 `{key}` 키 없음";
-    missing_port(name: &str, port: &str) =
-        "Service `{name}` has no port `{port}`", "서비스 `{name}`에 `{port}` 포트 없음";
-    missing_target_port(port: &str) =
-        "No container port is named `{port}`", "이름이 `{port}`인 컨테이너 포트 없음";
-    selects_nothing(selector: &str) =
-        "Selector matches no pod `{selector}`", "셀렉터에 맞는 파드 없음 `{selector}`";
     near_miss(address: &str, service: &str) =
         "Did you mean `{service}` for `{address}`?", "`{address}` 대신 `{service}` 아닌가요?";
     skipped(address: &str) = "No Service `{address}` (optional)", "서비스 `{address}` 없음(선택)";

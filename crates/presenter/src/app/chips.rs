@@ -1,11 +1,13 @@
 //! The chips of a card: what belongs with a workload, its outside addresses, and what is broken.
 //!
+//! A chip of something broken has the headline that the rules and Details give that fault.
+//!
 //! Invariant: only the manifests decide how many chips there are, because they size the card.
 
 use orrery_api::{Object, Resource, Step, Value};
 use orrery_apiserver::printers;
 use orrery_app::{Attachment, Breakage, BrokenReference, Callee, ObjectRef, Objects, Workload};
-use orrery_i18n::{Message, app as texts, in_each, story};
+use orrery_i18n::{Message, app as texts, diagnosis as faults, in_each, story};
 use orrery_sim::Time;
 use orrery_view::app::{Chip, ChipKind, Words};
 
@@ -101,7 +103,7 @@ pub(super) fn of(workload: &Workload) -> Vec<Chip> {
             _ if call.is_skipped => (ChipKind::Attachment, texts::skipped(&call.label())),
             // Its card would show the Secret's value.
             (_, Callee::Missing { .. }) if call.is_secret() => {
-                (ChipKind::Broken, texts::missing_service(&call.label()))
+                (ChipKind::Broken, faults::missing("Service", &call.label(), "").cause)
             }
             _ => continue,
         };
@@ -122,7 +124,11 @@ fn broken(text: Words, referrer: &ObjectRef) -> Chip {
 }
 
 pub(super) fn missing(id: &ObjectRef, referrer: &ObjectRef) -> Chip {
-    broken(with_kind(id.resource, &|kind| texts::missing(kind, id.key.name())), referrer)
+    let fault = match id.resource {
+        Resource::PERSISTENTVOLUMECLAIMS => faults::claim_missing(id.key.name(), ""),
+        other => faults::missing(other.info().kind, id.key.name(), ""),
+    };
+    broken(fault.cause.brief_in_both(), referrer)
 }
 
 /// Returns the labels that a Service or a budget selects.
@@ -138,22 +144,21 @@ fn selector(object: &Object) -> String {
 
 pub(super) fn add_broken(chips: &mut Vec<Chip>, reference: &BrokenReference, all: &dyn Objects) {
     let owner = &reference.location.object;
-    let text = match &reference.breakage {
+    let fault = match &reference.breakage {
         Breakage::MissingObject(id) => {
             let as_optional = absent(id);
             chips.retain(|chip| chip.text != as_optional);
             return add(chips, missing(id, owner));
         }
         Breakage::MissingKey(id, key) => {
-            let text = with_kind(id.resource, &|kind| texts::missing_key(kind, id.key.name(), key));
-            return add(chips, broken(text, owner));
+            faults::missing_key(id.resource.info().kind, id.key.name(), key)
         }
-        Breakage::MissingPort(service, port) => texts::missing_port(service.name(), port),
-        Breakage::MissingTargetPort(port) => texts::missing_target_port(port),
+        Breakage::MissingPort(service, port) => faults::no_backend_port(service.name(), port),
+        Breakage::MissingTargetPort(port) => faults::port_name(port),
         Breakage::SelectsNothing => {
             let labels = all.get(owner.resource, &owner.key).map(selector);
-            texts::selects_nothing(&labels.unwrap_or_default())
+            faults::near_match(&labels.unwrap_or_default())
         }
     };
-    add(chips, broken(text.brief_in_both(), owner));
+    add(chips, broken(fault.cause.brief_in_both(), owner));
 }

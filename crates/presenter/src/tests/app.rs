@@ -2,7 +2,9 @@
 
 use super::*;
 use orrery_view::app::plan::{Form, Plan};
-use orrery_view::app::{AppQuery, AppView, CallChoice, CallNeed, CardKind, CardView, EdgeView};
+use orrery_view::app::{
+    AppQuery, AppView, CallChoice, CallNeed, CardKind, CardView, Chip, EdgeView,
+};
 use orrery_view::focus::Focus;
 use orrery_view::traffic::failure::RepairAction;
 
@@ -175,10 +177,10 @@ $ kubectl autoscale deployment api --min=1 --max=4
 wait 2s";
     let app = open(&tier("api", 8080, env), script).app;
     let chips = app.chips("api");
-    assert_eq!(chips[0], "ConfigMap `gone` is missing");
+    assert_eq!(chips[0], "ConfigMap `gone` does not exist");
     assert!(chips[1].starts_with("HPA `1–4`"), "{chips:?}");
     assert_eq!(chips[2..], ["Secret `pay`", "Outside `<env PAY_URL>`"]);
-    assert_eq!(app.chips("admin"), ["Selector matches no pod `app=admin`"]);
+    assert_eq!(app.chips("admin"), ["No pod matches the selector `app=admin`"]);
     assert_eq!(app.card("legacy").kind, CardKind::Missing);
     assert_eq!(app.edge("door", "legacy").unwrap().names, ["/old"]);
     assert!(!format!("{:?}", app.view).contains("hidden"));
@@ -400,4 +402,17 @@ fn the_caption_names_what_no_request_reaches() {
     assert!(caption.ends_with(" No user’s request reaches `api`."), "{caption}");
     page.run_for("traffic start front --path /api/books", 3);
     assert_eq!(page.app.view.caption[0], "Requests are being answered.");
+}
+
+#[test]
+fn a_chip_words_a_finding_as_the_editor_does() {
+    let names = ["selects-no-pod", "near-miss", "broken-route"];
+    for rule in orrery_rules::RULES.into_iter().filter(|it| names.contains(&it.name)) {
+        let text = rule.faulty();
+        let sentence = Page::new().edit(&text).diagnostics[0].message.clone();
+        let page = open(&text, "wait 5s");
+        let mut chips = page.app.view.cards.iter().flat_map(|it| &it.chips);
+        let is_same = |it: &Chip| (0..2).all(|at| sentence[at].starts_with(it.text[at].as_str()));
+        assert!(chips.any(is_same), "{sentence:?}");
+    }
 }
