@@ -106,52 +106,72 @@ fn is_inner(prompt: &str, opener: &str) -> bool {
 }
 
 fn places(all: &[&ShellCommand]) -> Vec<Place> {
-    let mut host_prompts = vec!["$"];
-    // Whether the author has opened a container and not left it.
-    let mut is_open = false;
-    // Whether an `exit` follows, with no command for the host before it.
-    let mut exit_follows = false;
-    let mut opener = "";
-    let mut places = Vec::new();
-    for (at, command) in all.iter().enumerate() {
-        let later = all[at + 1..].iter().map(|it| it.text.as_str());
-        let mut later = later.take_while(|text| !lines::is_for_host(text));
+    let mut author =
+        Author { host_prompts: vec!["$"], opener: "", is_open: false, exit_follows: false };
+    (0..all.len()).map(|at| author.follow(all[at], &all[at + 1..])).collect()
+}
+
+/// What the commands so far tell of the shell in which the author types.
+struct Author<'a> {
+    host_prompts: Vec<&'a str>,
+    /// The command that opened the last container.
+    opener: &'a str,
+    /// Whether the author has opened a container and not left it.
+    is_open: bool,
+    /// Whether an `exit` follows, with no command for the host before it.
+    exit_follows: bool,
+}
+
+impl<'a> Author<'a> {
+    /// Returns the place of the next command, which `rest` follows.
+    fn follow(&mut self, command: &'a ShellCommand, rest: &[&ShellCommand]) -> Place {
         let prompt = speaker(command);
-        let may_be_inside = is_open && !opens_shell(command);
-        let has_host_prompt = !prompt.is_empty() && host_prompts.contains(&prompt);
-        let mut rest = all[at + 1..].iter().take_while(|it| !opens_shell(it));
-        let stays = may_be_inside && (!has_host_prompt || rest.any(|it| lines::is_exit(&it.text)));
+        let may_be_inside = self.is_open && !opens_shell(command);
+        let has_host_prompt = !prompt.is_empty() && self.host_prompts.contains(&prompt);
+        let mut in_same_shell = rest.iter().take_while(|it| !opens_shell(it));
+        let stays =
+            may_be_inside && (!has_host_prompt || in_same_shell.any(|it| lines::is_exit(&it.text)));
         let outside = if stays { Place::Either } else { Place::Host };
-        let is_for_host = lines::is_for_host(&command.text);
-        places.push(
-            if is_for_host && may_be_inside && !has_host_prompt && is_inner(prompt, opener) {
-                Place::Container
-            } else if is_for_host {
-                if !host_prompts.contains(&prompt) {
-                    host_prompts.push(prompt);
-                }
-                let opens = lines::opens_container(&command.text);
-                is_open = opens || is_open && !lines::logs_in(&command.text);
-                exit_follows = opens && later.any(lines::is_exit);
-                if opens {
-                    opener = &command.text;
-                }
-                outside
-            } else if is_open && lines::is_exit(&command.text) {
-                exit_follows = later.any(lines::is_exit);
-                // A database's client returns to the container's shell.
-                is_open = exit_follows || prompt.ends_with('>');
-                Place::Container
-            } else if exit_follows {
-                Place::Container
-            } else if prompt.is_empty() {
-                Place::Current
-            } else if is_open && !host_prompts.contains(&prompt) {
-                Place::Container
-            } else {
-                outside
-            },
-        );
+        if lines::is_for_host(&command.text) {
+            if may_be_inside && !has_host_prompt && is_inner(prompt, self.opener) {
+                return Place::Container;
+            }
+            self.note_host_command(command, rest);
+            return outside;
+        }
+        if self.is_open && lines::is_exit(&command.text) {
+            self.exit_follows = exits_first(rest);
+            // A database's client returns to the container's shell.
+            self.is_open = self.exit_follows || prompt.ends_with('>');
+            return Place::Container;
+        }
+        if self.exit_follows {
+            Place::Container
+        } else if prompt.is_empty() {
+            Place::Current
+        } else if self.is_open && !has_host_prompt {
+            Place::Container
+        } else {
+            outside
+        }
     }
-    places
+
+    fn note_host_command(&mut self, command: &'a ShellCommand, rest: &[&ShellCommand]) {
+        let prompt = speaker(command);
+        if !self.host_prompts.contains(&prompt) {
+            self.host_prompts.push(prompt);
+        }
+        let opens = lines::opens_container(&command.text);
+        self.is_open = opens || self.is_open && !lines::logs_in(&command.text);
+        self.exit_follows = opens && exits_first(rest);
+        if opens {
+            self.opener = &command.text;
+        }
+    }
+}
+
+/// Returns whether an `exit` comes before any command for the host.
+fn exits_first(commands: &[&ShellCommand]) -> bool {
+    let texts = commands.iter().map(|it| it.text.as_str());
+    texts.take_while(|it| !lines::is_for_host(it)).any(lines::is_exit)
 }
