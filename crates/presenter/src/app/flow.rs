@@ -186,13 +186,16 @@ fn cause(card: &CardView) -> Message {
 }
 
 /// Names the workloads whose failure the counter would not show.
-fn unreached(graph: &Graph, streams: &[&Stream]) -> Option<Message> {
+fn unreached(graph: &Graph, cluster: &Cluster, streams: &[&Stream]) -> Option<Message> {
     let mut requests = Vec::new();
     for plan in streams.iter().flat_map(|it| &it.routes).map(|it| &it.plan) {
-        let path = (!plan.is_ingress).then(|| plan.path.clone());
+        let path = Some(SmolStr::from(plan.request_path()));
         requests.extend(plan.backends.iter().map(|(service, _)| (service.clone(), path.clone())));
     }
-    let mut all = graph.unreached(requests);
+    let was_made = |caller: &Workload, call: &orrery_app::Call| {
+        cluster.steady_traffic().call_meter(&caller.id, call).is_some()
+    };
+    let mut all = graph.unreached(requests, &was_made);
     // The controller of an Ingress or a route is not among the graph's callees.
     let controllers = streams.iter().filter_map(|it| it.plan.controller.as_ref());
     let controllers: Vec<&str> = controllers.map(|it| it.namespace()).collect();
@@ -250,7 +253,7 @@ pub(super) fn add(diagram: &mut Diagram, graph: &Graph, cluster: &Cluster, hides
     let cause = root.zip(latest).map(|(at, failure)| {
         stopped_node(cluster, failure).unwrap_or_else(|| cause(&diagram.view.cards[at]))
     });
-    let more = cause.or_else(|| unreached(graph, &streams).filter(|_| !hides_causes));
+    let more = cause.or_else(|| unreached(graph, cluster, &streams).filter(|_| !hides_causes));
     diagram.view.caption = in_each(|lang| match &more {
         Some(more) => format_smolstr!("{} {}", outcome.brief(lang), more.brief(lang)),
         None => SmolStr::from(outcome.brief(lang)),

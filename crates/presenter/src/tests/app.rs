@@ -416,3 +416,20 @@ fn a_chip_words_a_finding_as_the_editor_does() {
         assert!(chips.any(is_same), "{sentence:?}");
     }
 }
+
+#[test]
+fn behind_an_ingress_the_path_that_arrives_decides_what_is_reached() {
+    let manifest = tier("api", 8080, "") + &proxy("/api/", "");
+    let door = "$ kubectl create ingress door --class=nginx --rule=/*=front:80";
+    let rewrite = "--annotation=nginx.ingress.kubernetes.io/rewrite-target=/api/books";
+    for (flag, is_reached) in [("", false), (rewrite, true)] {
+        let mut page = open(&manifest, &format!("{door} {flag}\nwait 5s"));
+        let (_, provide) = page.problems().remove(0).buttons.remove(0);
+        page.press(&provide);
+        page.play(90);
+        page.run_for("traffic start ingress/door", 3);
+        let caption = &page.app.view.caption[0];
+        assert!(caption.starts_with("Requests are being answered."), "{caption}");
+        assert_eq!(caption.contains("`api`"), !is_reached, "{caption}");
+    }
+}

@@ -87,6 +87,11 @@ impl Plan {
         controller_name(self.entry.resource)
     }
 
+    /// Returns the path of a request, before any proxy rewrites it.
+    pub fn request_path(&self) -> &str {
+        &self.fetch.request.path
+    }
+
     /// Returns the host and the path that a request names, as in `shop.example/api`.
     pub fn url(&self) -> String {
         format!("{}{}", self.fetch.request.header("host"), self.fetch.request.path)
