@@ -23,6 +23,8 @@ const BUDGETS: [Budget; 3] = [
 ];
 /// The number of files listed for each budget, largest first.
 const ROWS_MAX: usize = 20;
+/// Builds of one commit differ in size by the paths that they contain.
+const BUILD_VARIATION_MB: f64 = 0.02;
 
 struct PageFile {
     /// The path relative to `dist/`.
@@ -74,9 +76,16 @@ fn is_embed_script(name: &str) -> bool {
 fn poster_error(files: &[PageFile]) -> Result<Option<String>> {
     let loaded = files.iter().filter(|file| is_in_first_visit(&file.name));
     let bytes: u64 = loaded.map(|file| file.bytes[1]).sum();
-    let size = format!(" {:.1} MB", bytes as f64 / 1e6);
-    let is_stated = read(&tools::root().join("embed/index.html"))?.matches(&size).count() == 2;
-    Ok((!is_stated).then(|| format!("embed/index.html must state{size} in both languages")))
+    let poster = read(&tools::root().join("embed/index.html"))?;
+    let megabytes = bytes as f64 / 1e6;
+    let error = || format!("embed/index.html must state {megabytes:.1} MB in both languages");
+    Ok((!states_twice(&poster, megabytes)).then(error))
+}
+
+/// Returns whether a text has a size, rounded to a tenth, once for each language.
+fn states_twice(text: &str, megabytes: f64) -> bool {
+    let roundings = [megabytes - BUILD_VARIATION_MB, megabytes + BUILD_VARIATION_MB];
+    roundings.iter().any(|size| text.matches(&format!(" {size:.1} MB")).count() == 2)
 }
 
 fn measure() -> Result<Vec<PageFile>> {
@@ -100,4 +109,16 @@ fn measure() -> Result<Vec<PageFile>> {
 
 fn print_row([raw, brotli, gzip]: [u64; 3], name: &str) {
     println!("{raw:>10} {brotli:>10} {gzip:>10}  {name}");
+}
+
+#[cfg(test)]
+mod tests {
+    use super::states_twice;
+
+    #[test]
+    fn a_size_between_two_tenths_may_be_stated_as_either() {
+        let poster = "약 5.4 MB, about 5.4 MB";
+        assert!(states_twice(poster, 5.449) && states_twice(poster, 5.451));
+        assert!(!states_twice(poster, 5.48) && !states_twice("about 5.4 MB", 5.4));
+    }
 }
