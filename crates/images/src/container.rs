@@ -14,7 +14,7 @@ use super::profile::settings::Described;
 use super::requests::Requests;
 use super::shutdown::Drain;
 use super::template::{Context, as_lines};
-use super::usage::{Meter, memory_of};
+use super::usage::Meter;
 use super::usage_history::UsageHistory;
 use orrery_api::Str;
 use orrery_sim::{Log, Map, Time, decline};
@@ -203,7 +203,7 @@ impl ContainerInstance {
         let exit = new.exit().map(|(after, code)| {
             (self.exit_set_at + after, ExitStatus { code, is_oom_killed: false })
         });
-        let idle = memory_of(&self.config.image);
+        let idle = self.config.image.memory;
         let oom = self.config.memory.and_then(|limit| new.time_to_exceed(idle, limit));
         let oom = oom.map(|after| (since + after, ExitStatus { code: 137, is_oom_killed: true }));
         self.exit = [exit, oom, self.own_exit].into_iter().flatten().min_by_key(|(at, _)| *at);
@@ -239,7 +239,7 @@ impl ContainerInstance {
     /// Returns the bytes of memory that its processes use.
     pub(super) fn process_memory(&self, now: Time) -> u64 {
         let (overrides, since) = &self.overrides;
-        overrides.memory_after(memory_of(&self.config.image), now.since(*since))
+        overrides.memory_after(self.config.image.memory, now.since(*since))
     }
 
     /// Kills all its processes, as the kernel does with `memory.oom.group`.

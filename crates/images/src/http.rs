@@ -61,7 +61,9 @@ pub(crate) fn serve_at(
     request: &HttpRequest,
     client: &str,
 ) -> Reply {
-    if let Some(response) = refuse_stream(&listener).filter(|_| request.method == STREAM) {
+    if request.method == STREAM
+        && let Some(response) = refuse_stream(&listener)
+    {
         return Reply::Ready(response);
     }
     let attachment = view.attachment;

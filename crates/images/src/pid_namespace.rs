@@ -113,7 +113,7 @@ impl View<'_> {
             owner: Some((config.place.uid, config.place.gid)),
             memory: match is_main {
                 true => container.process_memory(self.now),
-                false => usage::memory_of(&config.image).min(ProcessStatus::SMALL_MEMORY),
+                false => config.image.memory.min(ProcessStatus::SMALL_MEMORY),
             },
             cpu_time: if process.is_busy || is_main && busy == 0 {
                 cpu_time

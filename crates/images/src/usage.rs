@@ -190,8 +190,7 @@ pub fn of_request(image: &str) -> Duration {
 
 /// Returns the idle memory usage of an image in bytes.
 pub fn memory_of(image: &str) -> u64 {
-    let kib = ResolvedImage::new(image).known().and_then(|image| image.number("memory"));
-    u64::from(kib.unwrap_or(12_000)) << 10
+    ResolvedImage::new(image).memory
 }
 
 /// Returns a container's memory usage in bytes, including its tmpfs volumes.
@@ -201,13 +200,13 @@ pub fn memory(container: &ContainerInstance, disks: &Disks) -> u64 {
     let stored: u64 = disks.map(|disk| disk.bytes()).sum();
     // Files that a container of the same pod wrote count against that one's limit.
     let has_limit = container.config.memory.is_some();
-    memory_of(&container.config.image)
+    container.config.image.memory
         + if has_limit { stored.min(container.tmpfs_bytes) } else { stored }
 }
 
 /// Returns the bytes that a container's processes and tmpfs volumes use at `now`.
 pub(super) fn working_set(container: &ContainerInstance, disks: &Disks, now: Time) -> u64 {
-    memory(container, disks) - memory_of(&container.config.image) + container.process_memory(now)
+    memory(container, disks) - container.config.image.memory + container.process_memory(now)
 }
 
 #[cfg(test)]

@@ -63,7 +63,7 @@ pub(crate) struct UsageHistory {
 impl UsageHistory {
     /// Adds the seconds up to `now`, in which the container's load has not changed.
     fn catch_up(&mut self, container: &ContainerInstance, now: Time) {
-        let idle = memory_of(&container.config.image);
+        let idle = container.config.image.memory;
         let first_kept = now.as_secs().saturating_sub(SAMPLES_MAX);
         self.second = self.second.max(container.config.started.as_secs());
         let mut second = self.second + 1;

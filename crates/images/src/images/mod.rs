@@ -22,6 +22,8 @@ use orrery_userland::Flavour;
 /// A container's image reference, parsed and looked up once.
 #[derive(Clone, Debug, Default)]
 pub struct ResolvedImage {
+    /// The idle memory usage in bytes.
+    pub(crate) memory: u64,
     text: Str,
     pub tag: Str,
     /// CPU time of one request to the image's server.
@@ -40,8 +42,10 @@ impl ResolvedImage {
         let base = known.and_then(Image::base);
         let is_alpine = tag.contains("alpine") && base.is_some_and(|it| it != ImageBase::Scratch);
         let micros = known.and_then(|image| image.number("request")).unwrap_or(200);
+        let kib = known.and_then(|image| image.number("memory")).unwrap_or(12_000);
         Self {
             text: text.into(),
+            memory: u64::from(kib) << 10,
             tag,
             request: Duration::from_micros(micros.into()),
             known,
