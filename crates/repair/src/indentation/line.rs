@@ -1,6 +1,7 @@
 //! One line of YAML, read without its indentation.
 
 use orrery_api::{Str, Value};
+use orrery_edit::lines;
 
 /// A line that is neither blank nor a comment.
 pub(super) struct Line<'a> {
@@ -24,8 +25,7 @@ impl<'a> Line<'a> {
     /// Returns `None` for a blank line or a comment.
     pub(super) fn new(index: usize, line: &'a str) -> Option<Self> {
         let text = line.trim_start_matches('\u{feff}').trim();
-        let indent = line.chars().take_while(|it| it.is_whitespace()).count();
-        (!text.is_empty() && !text.starts_with('#')).then_some(Self { index, indent, text })
+        lines::is_content(text).then(|| Self { index, indent: lines::indent(line), text })
     }
 
     /// Returns the line number, from 1.
@@ -35,15 +35,14 @@ impl<'a> Line<'a> {
 
     /// Returns the text without a comment at its end.
     pub(super) fn code(&self) -> &'a str {
-        self.text.split(" #").next().unwrap_or_default().trim_end()
+        lines::code(self.text)
     }
 
     /// Returns `None` unless the line is YAML on its own. The start of a block scalar is not: no
     /// schema says how the text in it was indented.
     pub(super) fn content(&self) -> Option<Content> {
         let item = self.text.strip_prefix("- ");
-        let last_word = self.code().rsplit(' ').next()?;
-        if matches!(last_word, "|" | "|-" | "|+" | ">" | ">-" | ">+") {
+        if lines::opens_block_scalar(self.text) {
             return None;
         }
         let rest = item.unwrap_or(self.text).trim_start();

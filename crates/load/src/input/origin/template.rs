@@ -2,7 +2,7 @@
 
 use super::shown_path;
 use orrery_api::{Step, Value};
-use orrery_edit::value_at;
+use orrery_edit::{lines, value_at};
 
 /// The deepest nesting that is read.
 const DEPTH_MAX: usize = 24;
@@ -12,14 +12,14 @@ struct Entry<'a> {
     line: u32,
     /// Its path. An index counts the items that the template writes out, rendered or not.
     path: Vec<Step>,
-    /// The text after the key.
+    /// The text after the key, without its comment.
     value: &'a str,
 }
 
 impl Entry<'_> {
     /// Returns whether it renders as a scalar; `None` if the text does not tell.
     fn agrees_with(&self, value: &Value) -> Option<bool> {
-        let own = self.value.split(" #").next()?.trim_matches(['"', '\'', ' ']);
+        let own = self.value.trim_matches(['"', '\'', ' ']);
         let text = value.as_str().map(str::to_owned).or(value.as_int().map(|it| it.to_string()))?;
         match own.split_once("{{").zip(own.rsplit_once("}}")) {
             Some((("", _), (_, ""))) => None,
@@ -40,25 +40,23 @@ fn outline(template: &str) -> Vec<Vec<Entry<'_>>> {
             documents.push(std::mem::take(&mut entries));
             continue;
         }
-        let mut content = text.trim_start();
-        if let Some(rest) = content.strip_prefix("- ") {
-            let column = text.len() - content.len() + 1;
+        if lines::is_item(text) {
+            let column = lines::indent(text) + 1;
             let index = match open.iter().find(|it| it.0 == column) {
                 Some((_, Step::Index(previous))) => previous + 1,
                 _ => 0,
             };
             open.retain(|it| it.0 < column);
             open.push((column, Step::Index(index)));
-            content = rest.trim_start();
         }
         open.truncate(DEPTH_MAX);
-        let Some((key, value)) = content.split_once(':') else { continue };
-        if key.chars().all(|it| it.is_alphanumeric() || "-_./\"".contains(it)) {
-            let column = text.len() - content.len();
+        let key = lines::key(text);
+        if !key.is_empty() {
+            let column = lines::body_column(text);
             open.retain(|it| it.0 < column);
-            open.push((column, Step::Key(key.trim_matches('"').into())));
+            open.push((column, Step::Key(key.into())));
             let path = open.iter().map(|it| it.1.clone()).collect();
-            entries.push(Entry { line, path, value: value.trim() });
+            entries.push(Entry { line, path, value: lines::value(text) });
         }
     }
     documents.push(entries);
