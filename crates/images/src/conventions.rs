@@ -76,6 +76,13 @@ conventions! {
     PACKAGE_MANAGERS = "package-managers";
     CONNECTING_PROGRAMS = "connecting-programs";
     DATABASE_CLIENTS = "database-clients";
+    WEB_CLIENTS = "web-clients";
+    CREDENTIAL_ENDINGS = "credential-endings";
+    PASSWORD_ENDINGS = "password-endings";
+    FORWARDING_ENDINGS = "forwarding-endings";
+    POINTER_ENDINGS = "pointer-endings";
+    ROOT_FOLDERS = "root-folders";
+    PASSWORD_FLAGS = "password-flags";
 }
 
 /// Splits a name into its words, at anything but letters and digits.

@@ -73,7 +73,9 @@ pub use container_config::{ContainerConfig, Mount, PidNamespace};
 pub use coredns::{log as log_in_name_server, server as name_server};
 pub use disk::{Disk, Disks, MACHINE, Untouched, disk_of_volume};
 pub use http::{NO_REPLY, Reply, serve, serve_repeats, visit};
-pub use images::{Image, ResolvedImage, directory, flavour, groups, server_images, user};
+pub use images::{
+    Image, ResolvedImage, base_name, directory, flavour, groups, server_images, user,
+};
 pub use listeners::{LOOPBACK, Protocol};
 pub use orrery_userland::net::DATAGRAM;
 pub use pod_processes::{Ended, Foreseen, Outcome, PodProcesses, is_shell};

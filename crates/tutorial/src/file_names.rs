@@ -10,7 +10,8 @@ use crate::file_uses::{FileUse, plain_path, writes};
 use crate::kind::{file_names, is_manifest, stated_name};
 use crate::plan::{Page, Part};
 use crate::shown_files::opened_file;
-use crate::text::{base_name, capture, is_listed, patterns};
+use crate::text::{capture, is_listed, patterns};
+use orrery_images::base_name;
 
 /// How many files and paths of one section are matched with each other.
 const MATCHED_MAX: usize = 32;

@@ -1,7 +1,8 @@
 //! Finds the files that a command gives to kubectl, and those that it writes.
 
 use crate::kind::file_names;
-use crate::text::{base_name, is_listed, patterns};
+use crate::text::{is_listed, patterns};
+use orrery_images::base_name;
 
 patterns! {
     /// A redirection or `tee`, with its file.

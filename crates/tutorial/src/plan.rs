@@ -8,8 +8,9 @@ use crate::commands::{ShellBlock, ShellCommand, Step};
 use crate::file_names::{File, name_files};
 use crate::file_uses::{FileUse, uses};
 use crate::kind::{Kind, kind, stated_name};
-use crate::text::{base_name, clean, patterns};
+use crate::text::{clean, patterns};
 use crate::{Marks, shown_files};
+use orrery_images::base_name;
 
 patterns! {
     /// A program's configuration or a chart's template, which no API server accepts.

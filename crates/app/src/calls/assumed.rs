@@ -8,9 +8,10 @@ use orrery_images::{Image, Reference, conventions};
 
 use super::address::{self, hinted_port, is_database_port};
 use super::inputs::Input;
-use super::mentions::{self, Mention, base_name};
+use super::mentions::{self, Mention};
 use super::{Caller, is_apiserver, nginx, resolve};
 use crate::{Call, Callee, SourceKind};
+use orrery_images::base_name;
 
 impl Caller<'_> {
     /// Returns whether a variable is not meant for the program, because that is a database. One

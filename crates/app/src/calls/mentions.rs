@@ -1,6 +1,7 @@
 //! Finds the addresses that a container's inputs mention.
 
 use orrery_api::Str;
+use orrery_images::{base_name, conventions};
 
 use super::address::{self, Address, parse_port};
 use super::inputs::Input;
@@ -11,12 +12,6 @@ use crate::{CallSource, SourceKind};
 pub(super) const MENTIONS_MAX: usize = 256;
 /// The most bytes that are searched for one container.
 const BYTES_MAX: usize = 256 << 10;
-/// The simulated clients that take an address as an operand.
-const WEB_CLIENTS: [&str; 6] = ["curl", "wget", "nc", "telnet", "ab", "hey"];
-/// The simulated clients that take a host after a flag, or a URL.
-const DATABASE_CLIENTS: [&str; 8] =
-    ["psql", "pg_isready", "mysql", "mysqladmin", "mariadb", "redis-cli", "mongo", "mongosh"];
-
 /// An address in an input.
 pub(super) struct Mention {
     pub address: Address,
@@ -58,10 +53,6 @@ impl Mention {
 
 fn is_file(input: &Input) -> bool {
     matches!(input.kind, SourceKind::File { .. })
-}
-
-pub(super) fn base_name(path: &str) -> &str {
-    path.rsplit('/').next().unwrap_or(path)
 }
 
 /// Returns the addresses in the inputs of a program that Orrery does not simulate.
@@ -186,7 +177,9 @@ struct Word<'a> {
 }
 
 fn in_command(words: &[Word<'_>], found: &mut Vec<Mention>) {
-    let is_client = |name: &str| WEB_CLIENTS.contains(&name) || DATABASE_CLIENTS.contains(&name);
+    let is_client = |name: &str| {
+        conventions::WEB_CLIENTS.contains(name) || conventions::DATABASE_CLIENTS.contains(name)
+    };
     let mut run =
         words.iter().take_while(|it| !["echo", "printf", "add", "install"].contains(&it.text));
     let Some(start) = run.position(|it| is_client(base_name(it.text))) else { return };
@@ -196,7 +189,7 @@ fn in_command(words: &[Word<'_>], found: &mut Vec<Mention>) {
         let before = words[at - 1].text;
         let Some(mut address) = Address::parse(word.text) else { continue };
         let is_url = !address.scheme.is_empty();
-        let is_host = match WEB_CLIENTS.contains(&client) {
+        let is_host = match conventions::WEB_CLIENTS.contains(client) {
             true => {
                 !["-o", "-O", "-u", "-d", "-H", ">"].contains(&before) && !before.ends_with(':')
             }

@@ -71,7 +71,7 @@ static BY_PATH: LazyLock<VecMap<&'static str, Image>> = LazyLock::new(|| {
 });
 
 /// Returns the last component of a path.
-pub(crate) fn base_name(path: &str) -> &str {
+pub fn base_name(path: &str) -> &str {
     &path[path.bytes().rposition(|byte| byte == b'/').map_or(0, |at| at + 1)..]
 }
 

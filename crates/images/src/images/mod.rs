@@ -7,8 +7,8 @@ mod files;
 mod tools;
 mod toolset;
 
-pub use self::catalog::{Image, server_images};
-pub(crate) use self::catalog::{ImageBase, ServerTiming, base_name};
+pub use self::catalog::{Image, base_name, server_images};
+pub(crate) use self::catalog::{ImageBase, ServerTiming};
 pub(crate) use self::files::{BINARY, account_files};
 pub(crate) use self::tools::is_tool;
 use self::tools::{ONLY_IN_FULL_TAGS, base_has};

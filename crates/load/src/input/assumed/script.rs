@@ -1,8 +1,12 @@
 //! Reads a command or a shell script roughly, without running it: its programs, sleeps and hosts.
+//!
+//! The shell's parser does not serve here: a script that it refuses must be read too, and so must
+//! the scripts inside quoted arguments.
 
 use super::Container;
 use orrery_api::{Resource, Value};
 use orrery_images::assumed::is_addon;
+use orrery_images::base_name;
 use orrery_images::conventions::{CONNECTING_PROGRAMS, DATABASE_CLIENTS};
 use orrery_images::overrides::duration;
 
@@ -18,10 +22,6 @@ const SLEEP_MAX: u32 = 3600;
 
 fn is_among(word: &str, list: &str) -> bool {
     list.split(' ').any(|it| it == word)
-}
-
-fn base_name(path: &str) -> &str {
-    path.rsplit('/').next().unwrap_or(path)
 }
 
 #[derive(Clone)]

@@ -5,29 +5,12 @@
 use std::collections::BTreeSet;
 use std::ops::Range;
 
+use orrery_images::conventions::{
+    CREDENTIAL_ENDINGS, Convention, FORWARDING_ENDINGS, PASSWORD_ENDINGS, PASSWORD_FLAGS,
+    POINTER_ENDINGS, ROOT_FOLDERS,
+};
 use orrery_sim::SharedSort;
 
-/// Endings of the words that may name a credential.
-const CREDENTIALS: &str = "auth authorization cookie credential credentials key keys pass \
-    passphrase passwd password passwords pin pw pwd salt secret sig token";
-/// Endings of the names that mean nothing else, even among the many settings of a file.
-const PASSWORDS: &str = "accesskey accountkey apikey appkey authkey authorization bindpw \
-    credential credentials encryptionkey keybase licensekey masterauth masterkey pass passphrase \
-    passwd password privatekey pwd rootpw routingkey salt secret secretkey servicekey sharedkey \
-    signingkey token";
-/// Endings of the names that only say where a credential is, or how it is checked.
-const POINTERS: &str = "addr address conf dir enabled endpoint file host method mode name \
-    namespace path port server service timeout ttl type uri url zone";
-/// The folders that an image has.
-const FOLDERS: &str = "app bin data dev etc home mnt opt proc root run srv tmp usr var";
-/// Programs, by the start of their names, with the short flag that takes their password.
-const SHORT_FLAGS: [(&str, &str); 5] = [
-    ("cqlsh login mariadb mongo mysql rabbitmqadmin sshpass", "-p"),
-    ("keydb-cli redis-cli valkey-cli", "-a"),
-    ("mosquitto_ sqlcmd", "-P"),
-    ("ldap", "-w"),
-    ("curl", "-u"),
-];
 /// The length from which a word of letters and digits is taken for a token.
 const TOKEN_MIN: usize = 20;
 const QUOTES: [char; 2] = ['"', '\''];
@@ -82,7 +65,7 @@ impl Scanner {
     /// Returns whether a value is a switch, a path or a reference to a variable.
     pub(super) fn is_harmless(&self, text: &str) -> bool {
         let is_path = first_folder(text)
-            .is_some_and(|own| self.mounts.contains(own) || FOLDERS.split(' ').any(|it| it == own));
+            .is_some_and(|own| self.mounts.contains(own) || ROOT_FOLDERS.list().contains(&own));
         let switches = ["", "0", "1", "true", "false", "yes", "no", "on", "off", "none", "null"];
         is_path || is_reference(text) || switches.iter().any(|it| text.eq_ignore_ascii_case(it))
     }
@@ -107,29 +90,31 @@ fn is_reference(text: &str) -> bool {
     let is_likely = name.len() == 1
         || name.contains('_')
         || name.chars().all(|c| c.is_ascii_uppercase())
-        || CREDENTIALS.split(' ').any(|it| name.ends_with(it));
+        || has_ending(name, CREDENTIAL_ENDINGS);
     rest.starts_with(['(', '{'])
         || is_likely && name.chars().all(|c| c.is_ascii_alphanumeric() || c == '_')
 }
 
 pub(super) fn is_pointer(name: &str) -> bool {
     let name = name.to_ascii_lowercase();
-    POINTERS.split(' ').any(|it| name.ends_with(it))
+    has_ending(&name, POINTER_ENDINGS)
 }
 
 /// Returns whether any word of a name may mean a credential.
 pub fn names_credential(name: &str) -> bool {
     let lower = name.to_ascii_lowercase();
     let mut words = lower.split(|c: char| !c.is_ascii_alphabetic());
-    words.any(|word| CREDENTIALS.split(' ').any(|it| word.ends_with(it))) && !is_pointer(name)
+    words.any(|word| has_ending(word, CREDENTIAL_ENDINGS)) && !is_pointer(name)
 }
 
 /// Returns whether a name plainly means a credential.
 pub(super) fn names_password(name: &str) -> bool {
     let letters = name.to_ascii_lowercase().replace(|c: char| !c.is_ascii_alphabetic(), "");
-    let of_nginx = ["bypass", "cgipass", "grpcpass", "memcachedpass", "proxypass", "wsgipass"];
-    PASSWORDS.split(' ').any(|it| letters.ends_with(it))
-        && !of_nginx.iter().any(|it| letters.ends_with(it))
+    has_ending(&letters, PASSWORD_ENDINGS) && !has_ending(&letters, FORWARDING_ENDINGS)
+}
+
+fn has_ending(word: &str, endings: Convention) -> bool {
+    endings.list().iter().any(|it| word.ends_with(it))
 }
 
 /// Returns whether a value is neither a word, an amount, an address nor a list of options.
@@ -328,10 +313,11 @@ impl<'a> CommandLine<'a> {
 
     fn note_program(&mut self, word: &str) {
         let name = word.rsplit(['/', '(', '`']).next().unwrap_or(word);
-        let mut programs = SHORT_FLAGS.iter();
-        let program = programs.find(|(all, _)| all.split(' ').any(|it| name.starts_with(it)));
+        let is_flag = |word: &str| word.starts_with('-');
+        let words = PASSWORD_FLAGS.list().iter().copied();
+        let mut after_program = words.skip_while(|it| is_flag(it) || !name.starts_with(it));
         // A later word such as `mysql` is a host.
-        self.short_flag = self.short_flag.or(program.map(|(_, flag)| *flag));
+        self.short_flag = self.short_flag.or(after_program.find(|it| is_flag(it)));
     }
 
     /// Returns the passwords in the next line of a script.
