@@ -153,6 +153,7 @@ impl<'a> Context<'a> {
             remedies: Vec::new(),
             placeholders: Vec::new(),
             origin: None,
+            is_limit: false,
         }
     }
 

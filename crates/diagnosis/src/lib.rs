@@ -129,6 +129,8 @@ pub struct Diagnosis {
     pub placeholders: Vec<String>,
     /// The object that has the fault.
     pub origin: Option<ObjectRef>,
+    /// Whether the cause is something that Orrery does not simulate.
+    pub is_limit: bool,
 }
 
 impl Diagnosis {
@@ -139,6 +141,10 @@ impl Diagnosis {
 
     fn evidence(self, evidence: &str) -> Self {
         Self { evidence: shorten(evidence.trim(), EVIDENCE_MAX), ..self }
+    }
+
+    fn limit(self) -> Self {
+        Self { is_limit: true, ..self }
     }
 
     fn effect(self, effect: String) -> Self {

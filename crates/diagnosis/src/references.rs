@@ -40,7 +40,10 @@ pub(crate) fn diagnose(ctx: Context<'_>, pod: &Object, message: &str) -> Diagnos
                 Some(job) => texts::not_generated(kind, it.name, namespace, job.name()),
                 None => texts::missing(kind, it.name, namespace),
             };
-            return Some((is_reported, ctx.diagnosis(fault)));
+            return Some((
+                is_reported,
+                Diagnosis { is_limit: job.is_some(), ..ctx.diagnosis(fault) },
+            ));
         };
         let key = it.keys.iter().find(|key| !has_key(object, key))?;
         Some((message.contains(key), ctx.diagnosis(texts::missing_key(kind, it.name, key))))

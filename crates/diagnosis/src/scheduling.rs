@@ -21,7 +21,7 @@ pub(crate) fn diagnose(ctx: Context<'_>, object: &Object, pod: &Pod) -> Option<D
         return Some(found);
     }
     if !pod.spec.resource_claims.is_empty() {
-        return Some(ctx.diagnosis(texts::no_devices()));
+        return Some(ctx.diagnosis(texts::no_devices()).limit());
     }
     if let Some(found) = claim_fault(ctx, object, pod) {
         return Some(found);

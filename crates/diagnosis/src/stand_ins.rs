@@ -24,7 +24,7 @@ pub(crate) fn volume(
     let name = volume.at("name").text();
     let found = match (volumes::unsimulated_source(&source), source.at("nfs").at("server").as_str())
     {
-        (Some(kind), _) => ctx.diagnosis(texts::unsimulated_volume(name, kind)),
+        (Some(kind), _) => ctx.diagnosis(texts::unsimulated_volume(name, kind)).limit(),
         (_, Some(server)) => ctx.diagnosis(texts::no_nfs_server(name, server)),
         _ => found,
     };

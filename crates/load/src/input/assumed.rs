@@ -140,6 +140,13 @@ impl Input {
         None
     }
 
+    /// Returns whether a workload fails in a container for which Orrery has declined a request.
+    pub fn was_declined(&self, item: &Item, driver: &Driver) -> bool {
+        let Some(pod) = symptoms::worst_pod(driver, item) else { return false };
+        let mut all = containers(item.pod_spec()).map(|spec| Container { input: self, item, spec });
+        all.any(|container| symptoms::was_declined(container, driver, pod))
+    }
+
     /// Assumes that the Jobs succeed, since no start shows whether their commands can be simulated.
     pub(super) fn assume_jobs(&mut self) {
         for at in 0..self.items.len() {

@@ -113,7 +113,7 @@ impl TestedWorkload {
             return Some(both(texts::needs_too_many(PODS_MAX)));
         }
         let diagnosis = self.diagnosis(driver);
-        let is_unsimulated = crate::group::is_addon(workload) || tells_of_obstacle(&diagnosis[0]);
+        let is_unsimulated = crate::group::is_addon(workload) || self.has_met_limit(driver);
         is_unsimulated.then(|| {
             in_each(|lang| say(lang, texts::not_simulated(lang.pick(&diagnosis).as_str())))
         })
@@ -155,12 +155,6 @@ impl TestedWorkload {
         assumptions::note_exceptions(self, name, notes);
         crate::release::write_notes(self, name, notes);
     }
-}
-
-/// Returns whether a line says that something failed for want of simulation. The notice that every
-/// unknown program logs does not.
-fn tells_of_obstacle(line: &str) -> bool {
-    line.contains("not simulated") && !line.contains("assumed") && !line.contains("the log of")
 }
 
 impl Fault {

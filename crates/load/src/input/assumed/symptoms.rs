@@ -42,8 +42,14 @@ struct Log {
     text: String,
     /// Whether it has started a program whose behavior is assumed.
     is_assumed: bool,
-    /// Whether it has started such a program, or a simulated one has declined something.
-    has_met_limit: bool,
+    /// Whether a simulated program has declined something.
+    has_declined: bool,
+}
+
+impl Log {
+    fn has_met_limit(&self) -> bool {
+        self.is_assumed || self.has_declined
+    }
 }
 
 /// Returns whether an Event or a status tells of a limit. Neither has a field for that.
@@ -93,6 +99,12 @@ pub(super) fn may_fail_later(container: Container<'_>, driver: &Driver, pod: &Ob
             !seen.status.at("state").at("running").is_null()
                 && seen.log().is_some_and(|log| !log.is_assumed)
         })
+}
+
+/// Returns whether a container is not ready, and its program has met a limit of the simulation.
+pub(super) fn was_declined(container: Container<'_>, driver: &Driver, pod: &Object) -> bool {
+    let seen = Seen::new(container, driver, pod).filter(|it| !it.is_ready());
+    seen.and_then(|it| it.log()).is_some_and(|log| log.has_declined)
 }
 
 /// Returns whether any container of a pod has restarted.
@@ -148,7 +160,7 @@ impl<'a> Seen<'a> {
         Some(Log {
             text: lines.iter().flat_map(|it| [it.text.trim_end(), "\n"]).collect(),
             is_assumed: has(Decline::Program),
-            has_met_limit: has(Decline::Program) || has(Decline::Request),
+            has_declined: has(Decline::Request),
         })
     }
 
@@ -190,7 +202,7 @@ impl<'a> Seen<'a> {
             script: script.clone(),
             symptom: Symptom::Fails,
             output: format!("{}{error}", log.text),
-            has_met_limit: log.has_met_limit || tells_of_limit(error),
+            has_met_limit: log.has_met_limit() || tells_of_limit(error),
         };
         let is_killed = self.events("Killing").any(|it| it.message.contains("probe"));
         let has_reached_program = log.is_assumed && !is_addon(&container.image());
@@ -214,7 +226,7 @@ impl<'a> Seen<'a> {
             (event.message.to_string(), tells_of_limit(&event.message))
         } else {
             let with_log = failure(&event.message);
-            (with_log.output, with_log.has_met_limit)
+            (with_log.output, with_log.has_met_limit())
         };
         match self.of_handler(Part::Program, probe) {
             Some(failure) if !event.message.ends_with("the application is not ready") => {
