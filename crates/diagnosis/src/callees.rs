@@ -88,6 +88,10 @@ impl<'a> Unresolved<'a> {
             Some(server) => {
                 (labels::service_for(&address, server.workload.name()), self.expose(&server))
             }
+            None if self.call.port == 0 => {
+                let caller = self.caller.name();
+                (labels::stand_in_on_guessed_port(&address, caller, self.port()), self.stand_in())
+            }
             None => (labels::stand_in_server(&address, self.caller.name()), self.stand_in()),
         };
         let mut faults = vec![self.diagnosis(ctx)];

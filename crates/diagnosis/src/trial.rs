@@ -6,7 +6,7 @@
 use orrery_api::Object;
 use orrery_cluster::steady::Failure;
 use orrery_cluster::{Cluster, Command};
-use orrery_i18n::Lang;
+use orrery_i18n::{Lang, Message, application as texts};
 use orrery_sim::{Duration, Time};
 use orrery_terminal::{RunState, ShellAction};
 
@@ -31,6 +31,17 @@ pub enum Verdict {
     Fails,
     /// The cluster has too many events to simulate that far.
     Unknown,
+}
+
+impl Verdict {
+    /// Returns what the user is told about a remedy with this verdict.
+    pub fn caveat(self, label: &str) -> Option<Message> {
+        match self {
+            Self::Works => None,
+            Self::Fails => Some(texts::did_not_help(label)),
+            Self::Unknown => Some(texts::not_tried(label)),
+        }
+    }
 }
 
 /// The fault that a remedy must remove.

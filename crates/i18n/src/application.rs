@@ -59,6 +59,8 @@ crate::texts! {
     PROVIDE = "Provide what is missing", "없는 것 모두 준비";
     did_not_help(label: &str) = "Orrery tried “{label}” on a copy of the cluster, and it did not help.",
         "클러스터 복사본에서 ‘{label}’{을} 시험해 보았지만 해결되지 않았습니다.";
+    not_tried(label: &str) = "The cluster is too busy to try “{label}” on a copy first.",
+        "클러스터의 이벤트가 너무 많아 ‘{label}’{을} 복사본에서 미리 시험하지 못했습니다.";
     PROVIDES = "The button adds to the cluster:", "버튼을 누르면 다음을 클러스터에 추가합니다:";
     PROVIDES_AND_REPEATS = "The button adds the following, and repeats the command.",
         "버튼을 누르면 아래 항목을 추가하고 명령을 다시 실행합니다.";
@@ -72,6 +74,8 @@ crate::texts! {
         "`{image}`의 대체 이미지(파일에도 반영)";
     stand_in_server(address: &str, caller: &str) = "A stand-in for `{address}`, which `{caller}` calls",
         "`{caller}`에서 호출하는 `{address}`의 대체 서버";
+    stand_in_on_guessed_port(address: &str, caller: &str, port: u16) = "A stand-in for `{address}`, which `{caller}` calls. Its port {port} is a guess",
+        "`{caller}`에서 호출하는 `{address}`의 대체 서버(포트 {port}번은 추정)";
     service_for(address: &str, workload: &str) = "A Service that leads `{address}` to `{workload}`",
         "`{address}`{을} `{workload}`에 연결하는 서비스";
     WITH_PULL_POLICY = ". Your file gets `imagePullPolicy: IfNotPresent`",

@@ -5,7 +5,6 @@
 use orrery_cluster::{Cluster, Command, Time};
 use orrery_diagnosis::trial::{Target, Trial, Verdict};
 use orrery_diagnosis::{Context, Diagnosis, ObjectRef, Remedy};
-use orrery_i18n::application as texts;
 use orrery_sim::Duration;
 use orrery_view::editor::FileView;
 use orrery_view::subject::is_system_namespace;
@@ -54,7 +53,8 @@ impl Remedies {
         let cause = found.cause.clone();
         let needs = found.placeholders.clone();
         let target = Target::Diagnosis { subject: subject.clone(), cause, needs, lang: ctx.lang };
-        let mut failed = None;
+        let mut has_failed = false;
+        let mut caveat = None;
         found.remedies.retain(|(label, remedy)| {
             let (examples, line) = match remedy {
                 Remedy::Run(line) => (&[][..], line),
@@ -69,17 +69,18 @@ impl Remedies {
             };
             let verdict = self.verdict(ctx, &subject, label, &due);
             self.is_awaited |= verdict.is_none();
-            if verdict == Some(Verdict::Fails) {
-                failed = Some(ctx.format(texts::did_not_help(label)));
+            has_failed |= verdict == Some(Verdict::Fails);
+            if let Some(message) = verdict.and_then(|it| it.caveat(label)) {
+                caveat = Some(ctx.format(message));
             }
             verdict.is_some_and(|it| it != Verdict::Fails)
         });
-        let Some(failed) = failed else { return };
+        let Some(caveat) = caveat else { return };
         // The text of a list of needs only introduces its button.
-        if !std::mem::take(&mut found.placeholders).is_empty() {
+        if has_failed && !std::mem::take(&mut found.placeholders).is_empty() {
             found.fix.clear();
         }
-        found.fix = format!("{} {failed}", found.fix).trim_start().to_owned();
+        found.fix = format!("{} {caveat}", found.fix).trim_start().to_owned();
     }
 
     fn verdict(

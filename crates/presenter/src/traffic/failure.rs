@@ -37,8 +37,8 @@ pub(super) struct SelectedFailure {
     pub(super) fix: Option<Fix>,
     pub(super) cause: Option<Cause>,
     result: Option<(FailureView, RootCause, Repairs)>,
-    /// The number of repairs in the view that the page has; `None` until it has one.
-    repairs_shown: Option<usize>,
+    /// The numbers of offered and of tried repairs in the page's view; `None` until it has one.
+    repairs_shown: Option<[usize; 2]>,
 }
 
 impl SelectedFailure {
@@ -47,10 +47,12 @@ impl SelectedFailure {
         let (view, root, repairs) = self.result.as_ref()?;
         let is_present = !repairs.offered.is_empty() && root.persists(cluster);
         let shown = if is_present { &repairs.offered[..] } else { &[] };
-        if self.repairs_shown.replace(shown.len()) == Some(shown.len()) {
+        let counts = [shown.len(), repairs.tried.len()];
+        if self.repairs_shown.replace(counts) == Some(counts) {
             return None;
         }
-        let view = FailureView { repairs: shown.to_vec(), ..view.clone() };
+        let fix = repairs.with_caveats(&view.fix);
+        let view = FailureView { repairs: shown.to_vec(), fix, ..view.clone() };
         Some(Change::Failure(Some(Arc::new(view))))
     }
 

@@ -3,6 +3,8 @@
 use orrery_cluster::Cluster;
 use orrery_cluster::steady::Failure;
 use orrery_diagnosis::trial::{Target, Trial, Verdict};
+use orrery_i18n::Lang;
+use orrery_view::Bilingual;
 use orrery_view::subject::is_system_namespace;
 use orrery_view::traffic::failure::{Repair, RepairAction};
 
@@ -12,12 +14,25 @@ pub(super) struct Repairs {
     untried: Vec<Repair>,
     trial: Option<Trial>,
     pub offered: Vec<Repair>,
+    /// The labels of the repairs that were tried, with their verdicts.
+    pub tried: Vec<(Bilingual, Verdict)>,
 }
 
 impl Repairs {
     pub(super) fn new(failure: &Failure, untried: Vec<Repair>) -> Self {
         let target = Target::Request(Box::new(failure.clone()));
-        Self { target, untried, trial: None, offered: Vec::new() }
+        Self { target, untried, trial: None, offered: Vec::new(), tried: Vec::new() }
+    }
+
+    /// Returns the advice, followed by a sentence for each repair that is not known to work.
+    pub(super) fn with_caveats(&self, advice: &Bilingual) -> Bilingual {
+        Lang::ALL.map(|lang| {
+            let caveats =
+                self.tried.iter().filter_map(|(it, verdict)| verdict.caveat(lang.pick(it)));
+            let mut sentences = vec![lang.pick(advice).clone()];
+            sentences.extend(caveats.map(|it| it.plain(lang)));
+            sentences.join(" ").trim_start().to_owned()
+        })
     }
 
     /// Runs a slice of a trial. Returns whether there was one.
@@ -38,6 +53,7 @@ impl Repairs {
         if let Some(verdict) = verdict {
             self.trial = None;
             let repair = self.untried.remove(0);
+            self.tried.push((repair.label.clone(), verdict));
             self.offered.extend((verdict != Verdict::Fails).then_some(repair));
         }
         true
