@@ -32,13 +32,13 @@ crates/cluster/src/portable/import.rs FULL_KUBELETS_MAX count
     Workers with full kubelets in an import without masters | All get stand-in kubelets
 crates/view/src/document.rs WORKERS_MAX count
     Workers in **New cluster…** | Not accepted
-crates/scenario/src/setup.rs WORKERS_MAX count
+crates/scenario/src/setup/mod.rs WORKERS_MAX count
     Workers in a script | Parse error
-crates/scenario/src/setup.rs ZONES_MAX count
+crates/scenario/src/setup/mod.rs ZONES_MAX count
     Zones in a script | Parse error
-crates/scenario/src/setup.rs IMAGES_MAX count
+crates/scenario/src/setup/mod.rs IMAGES_MAX count
     Preloaded images in a script | Parse error
-crates/scenario/src/setup.rs MEMBERS_MAX count
+crates/scenario/src/setup/mod.rs MEMBERS_MAX count
     etcd members in `cluster etcd` | Parse error
 crates/view/src/raft/mod.rs MEMBERS_MAX count
     etcd members in the Raft sandbox | Not accepted
@@ -52,7 +52,7 @@ crates/cloud/src/disk.rs QUOTA GiB
 const MANIFESTS: &str = "\
 crates/manifest/src/read/mod.rs BYTES_MAX bytes
     Manifest, also with its YAML aliases expanded | Error
-crates/sim/src/budget.rs DEPTH_MAX levels
+crates/sim/src/budget/mod.rs DEPTH_MAX levels
     Nesting of a manifest | Error
 crates/kubectl/src/manifests.rs MAX_LIST_DEPTH levels
     Nesting of `List` objects | Deeper lists are not unpacked
@@ -114,25 +114,25 @@ page/src/workspace/files.rs BYTES_MAX bytes
     File opened in the page | It is skipped
 crates/scenario/src/directive.rs WAIT_HOURS_MAX hours
     One `wait` | Parse error
-crates/scenario/src/run.rs COMMAND_MAX seconds
+crates/scenario/src/run/mod.rs COMMAND_MAX seconds
     One command in a script | It is interrupted
-crates/scenario/src/run.rs GOAL_MAX seconds
+crates/scenario/src/run/mod.rs GOAL_MAX seconds
     One goal in a script | The goal fails
 crates/presenter/src/work.rs STEP_MAX seconds
     One step forward in the page | The search for the next step ends
-crates/scenario/src/migration.rs WAIT_MAX seconds
+crates/scenario/src/migration/mod.rs WAIT_MAX seconds
     Wait for the previous line, in a session of another version | The next action runs anyway
 crates/cluster/src/session/context.rs NAMES_MAX count
     Generated names recorded for one saved command | Another version does not bind the rest
 crates/player/src/hand_in.rs EVENTS_MAX count
     Events in the replay of one hand-in (approximate) | Its row has an error
-crates/view/src/grading.rs HAND_INS_MAX count
+crates/view/src/grading/mod.rs HAND_INS_MAX count
     Hand-ins in the page's table | The rest are left out
 crates/view/src/grading/records.rs RECORDS_MAX count
     Rows of a form's export | The file gets one row with an error
 crates/view/src/grading/records.rs COLUMNS_MAX count
     Columns of a form's export | The rest join the last column
-crates/view/src/grading.rs NAME_MAX characters
+crates/view/src/grading/mod.rs NAME_MAX characters
     Learner's name | It is cut
 page/src/manual.rs TUTORIAL_BYTES_MAX bytes
     Markdown for **Run as a tutorial** | Not opened
@@ -148,23 +148,23 @@ crates/userland/src/net/cookies.rs COOKIES_MAX count
     Cookies of one `curl` | The oldest are dropped
 crates/userland/src/tools/jq/run/strings.rs GROUPS_MAX count
     Groups in a regular expression of `jq` | Error
-crates/sim/src/budget.rs DEPTH_MAX levels
+crates/sim/src/budget/mod.rs DEPTH_MAX levels
     Nesting in the shell, `jq`, `awk`, `test`, JSONPath and Go templates | The command fails
-crates/sim/src/budget.rs STEPS_MAX steps
+crates/sim/src/budget/mod.rs STEPS_MAX steps
     Work of one `jq`, `awk`, `sed` or output template | The command fails
-crates/sim/src/budget.rs BYTES_MAX bytes
+crates/sim/src/budget/mod.rs BYTES_MAX bytes
     Data that one command builds | The command fails
 crates/userland/src/tools/mod.rs LINES_MAX lines
     Input of a tool that keeps every line, such as `sort` | The command fails
 crates/userland/src/shell/state.rs VARIABLES_MAX count
     Shell variables | The assignment fails
-crates/userland/src/shell/work.rs WORK_MAX count
+crates/userland/src/shell/work/mod.rs WORK_MAX count
     Pending commands of a shell, as in recursive functions | The shell aborts
 crates/userland/src/shell/jobs.rs JOBS_MAX count
     Jobs of a shell | The oldest finished job is forgotten
-crates/userland/src/machine.rs PROCESSES_MAX count
+crates/userland/src/machine/mod.rs PROCESSES_MAX count
     Processes in the terminal or in one pod | `fork` fails
-crates/userland/src/regex.rs CAPTURES_MAX count
+crates/userland/src/regex/mod.rs CAPTURES_MAX count
     Capturing groups in a regular expression | Later groups do not capture
 crates/cli-runtime/src/printers/go_template/format.rs WIDTH_MAX characters
     Width in a Go template's `printf` | The command fails
@@ -190,7 +190,7 @@ crates/terminal/src/completion.rs OPTIONS_MAX count
     Completions offered | The rest are not shown
 crates/userland/src/files.rs FILES_MAX count
     Files and directories in the terminal, or in one machine, container or volume | The write fails
-crates/sim/src/budget.rs BYTES_MAX bytes
+crates/sim/src/budget/mod.rs BYTES_MAX bytes
     One file | The write fails
 crates/cli-runtime/src/files.rs BYTES_MAX bytes
     Text in all files of the terminal, or of one machine | No space left on device
@@ -210,7 +210,7 @@ crates/cluster/src/logs.rs LINES_MAX lines
     Log collector | The oldest are dropped
 crates/cluster/src/logs.rs BYTES_MAX bytes
     Text in the log collector | The oldest lines are dropped
-crates/apiserver/src/audit.rs LINES_MAX requests
+crates/apiserver/src/audit/mod.rs LINES_MAX requests
     Audit log of the running API server | The oldest are dropped";
 
 const STRESS: &str = "\
@@ -230,7 +230,7 @@ crates/stress/src/limits.rs RATE_MAX count
     Requests a second | Error
 crates/stress/src/tested/traffic.rs PORTS_MAX count
     Ports of a workload that are tested at rest | The rest get no requests
-crates/stress/src/tested/entry.rs ROUTES_MAX count
+crates/stress/src/tested/entry/mod.rs ROUTES_MAX count
     Ingresses and routes that lead to one port | The rest get no requests
 crates/stress/src/tested/entry/callers.rs CALLERS_MAX count
     Callers that a request passes before the tested workload | Requests enter at the farthest of those
@@ -238,17 +238,17 @@ crates/stress/src/change/request_paths.rs REQUEST_PATHS_MAX count
     Routes, callers and ports of a workload that get requests during a change | The report lists the rest
 crates/stress/src/release.rs JOBS_MAX count
     Jobs that run during an update | The rest do not run
-crates/output/src/markdown.rs BYTES_MAX bytes
+crates/output/src/markdown/mod.rs BYTES_MAX bytes
     Report as Markdown | It is cut, and says so
-crates/output/src/markdown.rs LINK_MAX bytes
+crates/output/src/markdown/mod.rs LINK_MAX bytes
     Link in that report | The `--link` flag takes its place
-crates/stress/src/fix.rs ROUNDS_MAX count
+crates/stress/src/fix/mod.rs ROUNDS_MAX count
     Rounds of `--fix` | The remaining findings are listed
 crates/repository/src/files.rs BYTES_MAX bytes
     File, chart or kustomization that `orrery check` reads | It is not tested
 crates/userland/src/files.rs FILES_MAX count
     Files of a chart or a kustomization | It is not tested
-crates/repository/src/reader.rs TOTAL_BYTES_MAX bytes
+crates/repository/src/reader/mod.rs TOTAL_BYTES_MAX bytes
     All units together | The rest are not tested
 crates/repository/src/walk.rs ENTRIES_MAX count
     Files and folders that `orrery check` looks at | The rest are not tested";
@@ -300,7 +300,7 @@ crates/cluster/src/traffic/dns.rs SERVERS_MAX count
     DNS servers that one query reaches | The query fails
 crates/addons/src/nginx/access.rs BUCKETS_MAX count
     Rate limit counters of ingress-nginx | All are reset
-crates/images/src/assumed.rs ITEMS_MAX count
+crates/images/src/assumed/mod.rs ITEMS_MAX count
     Assumed ports or files of a container | The rest are not assumed
 crates/images/src/nginx/syntax.rs DIRECTIVES_MAX count
     Directives of an nginx configuration | nginx does not start

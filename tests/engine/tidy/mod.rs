@@ -83,7 +83,8 @@ fn the_tree_is_tidy() {
 /// `core.autocrlf=true` is the default of Git for Windows.
 #[test]
 fn git_converts_no_line_endings() {
-    let rules = include_str!("../../.gitattributes").lines().filter(|line| !line.starts_with('#'));
+    let rules =
+        include_str!("../../../.gitattributes").lines().filter(|line| !line.starts_with('#'));
     assert_eq!(rules.collect::<Vec<_>>(), ["* -text"]);
 }
 
