@@ -36,7 +36,8 @@ fn zone_definition(data: &[u8]) -> String {
     let [utc, standard, leaps, changes, kinds, letters] = counts(0);
     let second = 44 + changes * 5 + kinds * 6 + letters + leaps * 8 + standard + utc;
     let [.., changes, _, _] = counts(second);
-    let (times, kinds) = (second + 44, second + 44 + changes * 9);
+    let times = second + 44;
+    let kinds = second + 44 + changes * 9;
     let changes = (0..changes).map(|change| {
         let at = times + change * 8;
         let seconds = (i64::from(number(at)) << 32) + i64::from(number(at + 4) as u32);

@@ -40,7 +40,8 @@ pub fn open_context_menu(page: Page, event: &MouseEvent, subject: &Subject, name
     event.prevent_default();
     event.stop_propagation();
     let Some(element) = dom::current_target(event) else { return };
-    let (x, y) = (f64::from(event.client_x()), f64::from(event.client_y()));
+    let x = f64::from(event.client_x());
+    let y = f64::from(event.client_y());
     let by_pointer = event.button() == 2 && (x, y) != (0.0, 0.0);
     let anchor = if by_pointer { Rect::new(x, y, 0.0, 0.0) } else { dom::rect(&element) };
     let label = chrome::actions_of(name).plain(page.lang.get_untracked());

@@ -156,7 +156,8 @@ fn Table() -> impl IntoView {
         </Show>
         <p class="compare__rest">
             {move || {
-                let (lang, (more, same)) = (page.lang.get(), rest.get());
+                let lang = page.lang.get();
+                let (more, same) = rest.get();
                 let more = (more > 0).then(|| panels::and_more(more).text(lang));
                 let same = (same > 0).then(|| texts::compared_same(same).text(lang));
                 [more, same].into_iter().flatten().collect::<Vec<_>>().join(" ")

@@ -43,7 +43,8 @@ impl LineDiscipline {
     /// Processes a client message. Returns the echo and the input for the process.
     pub(super) fn process_input(&mut self, message: String) -> (Option<String>, Option<String>) {
         let Some(keys) = message.strip_prefix(STDIN) else { return (None, Some(message)) };
-        let (mut echo, mut input) = (String::new(), String::new());
+        let mut echo = String::new();
+        let mut input = String::new();
         keys.chars().for_each(|key| self.handle_key(key, &mut echo, &mut input));
         let on_channel =
             |channel: char, text: String| (!text.is_empty()).then(|| format!("{channel}{text}"));
@@ -128,8 +129,9 @@ mod tests {
             ("a\u{3}b\r", "ab\r\n", "\u{3}b\n"),
             ("a\u{4}\r\u{4}", "a\r\n", "a\n\u{4}"),
         ] {
-            let (mut tty, mut echo, mut input) =
-                (LineDiscipline::default(), String::new(), String::new());
+            let mut tty = LineDiscipline::default();
+            let mut echo = String::new();
+            let mut input = String::new();
             for key in keys.chars() {
                 let (key_echo, key_input) = tty.process_input(format!("{STDIN}{key}"));
                 echo += key_echo.as_deref().map_or("", |text| &text[1..]);

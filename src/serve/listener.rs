@@ -62,7 +62,8 @@ impl Line {
 
 impl Drop for Line {
     fn drop(&mut self) {
-        let (number, pool) = (self.number, self.pool.clone());
+        let number = self.number;
+        let pool = self.pool.clone();
         // A line may be reused only after its hang-up is queued, and the queue may be full, so the
         // send runs on a thread that can block.
         let hang_up = move || {
@@ -81,7 +82,8 @@ impl Drop for Line {
 pub(super) async fn serve_tls(listener: TcpListener, certs: Arc<Certificates>, pool: LinePool) {
     let acceptor = TlsAcceptor::from(certs.server.clone());
     accept(&listener, &pool, |stream, line| {
-        let (acceptor, certs) = (acceptor.clone(), certs.clone());
+        let acceptor = acceptor.clone();
+        let certs = certs.clone();
         async move {
             let Ok(Ok(stream)) = timeout(TLS_HANDSHAKE_TIMEOUT, acceptor.accept(stream)).await
             else {

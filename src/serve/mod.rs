@@ -129,11 +129,13 @@ impl Server {
             let bind_error = |error| format!("cannot listen on {address}: {error}");
             runtime.block_on(tokio::net::TcpListener::bind(address)).map_err(bind_error)
         };
-        let (tls, plain) = (bind(options.https_port)?, bind(options.http_port)?);
+        let tls = bind(options.https_port)?;
+        let plain = bind(options.http_port)?;
         let address = |listener: &tokio::net::TcpListener| {
             listener.local_addr().map_err(|error| format!("cannot listen: {error}"))
         };
-        let (https, http) = (address(&tls)?, address(&plain)?);
+        let https = address(&tls)?;
+        let http = address(&plain)?;
         kubeconfig::write(&options.kubeconfig, https, &certs)?;
         runtime.spawn(listener::serve_tls(tls, Arc::new(certs), pool.clone()));
         runtime.spawn(listener::serve_plain(plain, options.address.is_loopback(), pool));

@@ -27,7 +27,8 @@ fn script(dir: &Path, cluster: &str) -> String {
     files.shared_sort();
     let mut script = format!("cluster {cluster}\nnodes 3 cpu=8 memory=32Gi\n");
     for file in files {
-        let (name, text) = (file.file_name().unwrap(), fs::read_to_string(&file).unwrap());
+        let name = file.file_name().unwrap();
+        let text = fs::read_to_string(&file).unwrap();
         script += &format!("file app/{} <<EOF\n{}\nEOF\n", name.display(), text.trim_end());
     }
     script

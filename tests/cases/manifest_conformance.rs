@@ -27,7 +27,8 @@ fn validation_and_defaulting_match_the_recordings(dir: &Path) {
         fs::read_to_string(dir.join(name)).unwrap_or_else(|error| panic!("{name}: {error}"))
     };
     let table = |name: &str| parse_json(&read(name)).expect("recordings are JSON");
-    let (verdicts, defaulted) = (table("verdicts.json"), table("defaulted.json"));
+    let verdicts = table("verdicts.json");
+    let defaulted = table("defaulted.json");
     let mut manifests = Manifests::default();
     let mut found = Differences::new();
     for (name, verdict) in verdicts.as_map().into_iter().flat_map(Fields::iter) {

@@ -162,7 +162,8 @@ fn decode_errors_match_the_api_server(dir: &Path) {
 /// documents.
 fn check_case(case: &Path) -> usize {
     let text = std::fs::read_to_string(case).unwrap();
-    let (mut files, mut rejected) = (BTreeMap::new(), 0);
+    let mut files = BTreeMap::new();
+    let mut rejected = 0;
     let mut rest = text.as_str();
     while let Some((line, after)) = rest.split_once('\n') {
         rest = after;
@@ -178,7 +179,8 @@ fn check_case(case: &Path) -> usize {
         let errors = documents.iter().filter_map(|document| decode_error(&document.value));
         let mut all_known = true;
         for document in documents {
-            let (version, kind) = (document.value.at("apiVersion"), document.value.at("kind"));
+            let version = document.value.at("apiVersion");
+            let kind = document.value.at("kind");
             all_known &= Resource::of_kind(version.text(), kind.text()).is_some();
         }
         let mut matched = 0;
@@ -203,7 +205,8 @@ fn decoding_keeps_defaulted_manifests(dir: &Path) {
             let is_list = value.at("kind").text() == "List";
             let one = std::slice::from_ref(&value);
             for value in if is_list { value.at("items").items() } else { one } {
-                let (api_version, kind) = (value.at("apiVersion").text(), value.at("kind").text());
+                let api_version = value.at("apiVersion").text();
+                let kind = value.at("kind").text();
                 let Some(resource) = Resource::of_kind(api_version, kind) else { continue };
                 let decoded = decode(resource, value).unwrap();
                 assert_eq!(decoded.unknown, [], "{name}");

@@ -56,7 +56,8 @@ fn graph() -> BTreeMap<String, Names> {
 }
 
 fn reaches(graph: &BTreeMap<String, Names>, from: &str, to: &str) -> bool {
-    let (mut seen, mut open) = (Names::new(), vec![from]);
+    let mut seen = Names::new();
+    let mut open = vec![from];
     while let Some(name) = open.pop() {
         let used = graph.get(name).into_iter().flatten();
         open.extend(used.filter(|it| seen.insert((*it).clone())).map(String::as_str));
@@ -66,7 +67,8 @@ fn reaches(graph: &BTreeMap<String, Names>, from: &str, to: &str) -> bool {
 
 #[test]
 fn the_diagram_shows_the_dependencies_of_the_crates() {
-    let (graph, mut diagram) = (graph(), String::from("flowchart TD\n"));
+    let graph = graph();
+    let mut diagram = String::from("flowchart TD\n");
     for (name, used) in &graph {
         let direct = used.iter().filter(|to| !used.iter().any(|via| reaches(&graph, via, to)));
         let direct: Vec<&str> = direct.map(String::as_str).collect();

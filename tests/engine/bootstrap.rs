@@ -92,12 +92,13 @@ fn differences(recorded: &Value) -> Vec<(String, String, String)> {
             .iter()
             .map(|object| serde_json::from_str(&object.to_value().to_json()).expect("JSON"))
             .collect();
-        let (recorded, ours) = (fields(recorded.as_array().expect("objects")), fields(&ours));
+        let recorded = fields(recorded.as_array().expect("objects"));
+        let ours = fields(&ours);
         let all: BTreeSet<_> = recorded.keys().chain(ours.keys()).collect();
         let none = "nothing".to_owned();
         for at in all {
-            let (expected, actual) =
-                (recorded.get(at).unwrap_or(&none), ours.get(at).unwrap_or(&none));
+            let expected = recorded.get(at).unwrap_or(&none);
+            let actual = ours.get(at).unwrap_or(&none);
             if expected != actual {
                 let description = format!("{expected} was recorded, ours is {actual}");
                 found.push((format!("{plural}/{}", at.0), at.1.clone(), description));

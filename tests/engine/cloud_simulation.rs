@@ -39,7 +39,9 @@ fn start() -> Session {
 fn disks_and_load_balancers_survive_cloud_faults() {
     let start = start();
     for seed in seeds("CLOUD", 6) {
-        let (mut session, mut rng, mut written) = (start.clone(), Rng::new(seed), Vec::new());
+        let mut session = start.clone();
+        let mut rng = Rng::new(seed);
+        let mut written = Vec::new();
         let mut history = format!("ORRERY_CLOUD_SEED={seed}");
         for round in 0..12 {
             let write = format!(

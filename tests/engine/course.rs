@@ -23,7 +23,8 @@ pub(crate) fn entries(path: Path) -> Vec<ExampleView> {
 
 /// Returns the number of choices and the position of the right one, for each question in a report.
 fn right_positions(report: &str) -> Vec<(usize, usize)> {
-    let (mut steps, mut found) = (Vec::new(), Vec::new());
+    let mut steps = Vec::new();
+    let mut found = Vec::new();
     for line in report.lines() {
         if let Some(path) = line.strip_prefix("ok ") {
             let read = |path: &str| std::fs::read_to_string(path).ok();
@@ -31,7 +32,8 @@ fn right_positions(report: &str) -> Vec<(usize, usize)> {
         } else if let Some((number, answer)) = line.split_once(" answers ") {
             let number: usize = number.trim_start_matches("  line ").parse().unwrap();
             let step = steps.iter().find(|step| step.line == number).unwrap();
-            let (question, choices) = (step.question.as_ref(), &step.words[0].exercise.choices);
+            let question = step.question.as_ref();
+            let choices = &step.words[0].exercise.choices;
             let answer = answer.trim_matches('"');
             let right = choices.iter().position(|it| question.unwrap().accepts(&it.0, answer));
             found.extend(right.map(|at| (choices.len(), at)));
@@ -130,8 +132,8 @@ fn the_glossary_has_each_term_in_both_languages_and_each_form_once() {
 
 #[test]
 fn every_line_of_the_curricula_has_a_lesson_or_a_reason() {
-    let (text, library) =
-        (std::fs::read_to_string(checkout().join("docs/reference/curricula.md")), built_in());
+    let text = std::fs::read_to_string(checkout().join("docs/reference/curricula.md"));
+    let library = built_in();
     let text = text.unwrap();
     let mut counts = Vec::new();
     for section in text.split("\n## ").skip(1) {

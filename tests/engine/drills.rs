@@ -42,7 +42,8 @@ fn every_drill_is_traced_to_its_line_and_can_be_undone() {
     assert_eq!(expected.len(), DRILLS.len());
     let start = run_script("cluster drill");
     for (drill, (problem, text)) in DRILLS.iter().zip(expected) {
-        let (mut session, name) = (start.clone(), drill.name);
+        let mut session = start.clone();
+        let name = drill.name;
         session.execute(Command::Drill { deed: name.parse().unwrap() });
         advance(&mut session, 100);
         let cluster = session.cluster();
@@ -70,7 +71,8 @@ fn every_drill_is_traced_to_its_line_and_can_be_undone() {
 fn simulation_recovers_after_a_corrupted_file_is_restored() {
     let start = run_script("cluster drill\n$ ssh master-1 true; ssh worker-1 true");
     for seed in seeds("MACHINES", 24) {
-        let (mut session, mut rng) = (start.clone(), Rng::new(seed));
+        let mut session = start.clone();
+        let mut rng = Rng::new(seed);
         let host = HostId(u16::from(rng.below(3) == 0));
         let machine = session.cluster().topology().name(host).clone();
         let files = session.cluster().terminal().host(host).unwrap().files.all();

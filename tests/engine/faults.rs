@@ -116,7 +116,8 @@ fn faults_serialize_and_replay_deterministically() {
         advance(&mut session, Duration::from_millis(1500));
     }
     let cluster = session.cluster();
-    let (hash, state) = (cluster.record_hash(), cluster.state_hash());
+    let hash = cluster.record_hash();
+    let state = cluster.state_hash();
     session.seek_position(1000);
     session.seek_head();
     while !session.seek_on(100_000) {}

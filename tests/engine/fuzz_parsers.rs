@@ -74,7 +74,8 @@ fn fuzz(samples: &[&str], mutations: usize, mut parse: impl FnMut(&str)) {
         assert!(result.is_ok(), "panic on {:?}", text.chars().take(300).collect::<String>());
     };
     for sample in samples {
-        let (plain, mut rng) = (unmarked(sample), Rng::new(1).split(sample));
+        let plain = unmarked(sample);
+        let mut rng = Rng::new(1).split(sample);
         check(&plain);
         (0..mutations).for_each(|_| check(&mutate(&plain, &mut rng)));
         for (at, mark) in sample.match_indices('«') {

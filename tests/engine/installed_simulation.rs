@@ -94,7 +94,8 @@ impl Simulation {
         for object in services.into_iter().flat_map(|all| all.iter()) {
             let Some(service) = object.get::<Service>() else { continue };
             for ingress in service.status.load_balancer.ingress.iter() {
-                let (ip, name) = (ingress.at("ip").text().to_owned(), object.key().to_string());
+                let ip = ingress.at("ip").text().to_owned();
+                let name = object.key().to_string();
                 if let Some(other) = assigned_ips.insert(ip.clone(), name.clone()) {
                     return Err(format!("{other} and {name} both have {ip}"));
                 }

@@ -24,10 +24,8 @@ fn kubeadm_output_and_files_match_the_recordings() {
             .filter(|line| line.contains(' ') && !line.starts_with("[kubelet-finalize]"));
         lines.map(cut).collect()
     };
-    let (mut one, mut three) = (
-        run_script("cluster empty\nmaster master-1"),
-        run_script("cluster empty cni=yes\nmasters 3"),
-    );
+    let mut one = run_script("cluster empty\nmaster master-1");
+    let mut three = run_script("cluster empty cni=yes\nmasters 3");
     assert_eq!(
         normalize(&run(&mut one, "ssh master-1 kubeadm init --pod-network-cidr 10.244.0.0/16")),
         normalize(&recorded("one/kubeadm-init.txt"))

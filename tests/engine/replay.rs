@@ -84,7 +84,8 @@ fn simulate(config: &Config) -> (Session, Vec<Checkpoint>) {
 #[test]
 fn same_commands_produce_the_same_history() {
     for config in configs() {
-        let ((first, checkpoints), (second, again)) = (simulate(&config), simulate(&config));
+        let (first, checkpoints) = simulate(&config);
+        let (second, again) = simulate(&config);
         assert_eq!(checkpoints, again);
         assert_eq!(checkpoint(&first), checkpoint(&second));
         let (other, _) = simulate(&Config { seed: config.seed + 1, ..config });
@@ -129,7 +130,8 @@ fn seeking_restores_the_original_state() {
 fn a_branch_matches_a_fresh_run() {
     for config in configs() {
         let (mut session, checkpoints) = simulate(&config);
-        let (target, head) = (checkpoints[15], checkpoint(&session));
+        let target = checkpoints[15];
+        let head = checkpoint(&session);
         let other = Command::Type { line: "kubectl delete deployment web --wait=false".to_owned() };
         session.seek_position(target.position);
         session.execute(other.clone());

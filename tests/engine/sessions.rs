@@ -63,7 +63,8 @@ fn component() -> impl Strategy<Value = Component> {
 fn request() -> impl Strategy<Value = Command> {
     (awkward_text(), awkward_text(), awkward_text(), any::<(u8, u32)>()).prop_map(
         |(path, value, body, n)| {
-            let (line, number) = (n.0.into(), n.1);
+            let line = n.0.into();
+            let number = n.1;
             let request = HttpRequest {
                 headers: vec![("accept".into(), value.as_str().into())],
                 clock: Clock::of((i64::from(n.1) - 5, n.0.into())),
@@ -109,7 +110,8 @@ fn command() -> impl Strategy<Value = Command> {
         1 => (host(), host()).prop_map(|(a, b)| Command::Cut { a, b }),
         1 => (host(), host()).prop_map(|(from, to)| Command::CutOneWay { from, to }),
         1 => (host(), host(), 0..1_000_000_u32, 0..999_999_u64).prop_map(|(a, b, loss, micros)| {
-            let (delay_micros, jitter_micros) = (micros, micros / 3);
+            let delay_micros = micros;
+            let jitter_micros = micros / 3;
             Command::Worsen { a, b, loss_per_million: loss, delay_micros, jitter_micros }
         }),
         1 => groups.prop_map(|groups| Command::Partition { groups }),
@@ -202,7 +204,8 @@ pub(crate) fn check_round_trip(session: &Session) -> String {
     let parsed = Workspace { titles: script.titles, beats: script.beats, ..script.desk };
     assert_eq!(parsed, workspace);
     let opened = open(&text);
-    let (original, reopened) = (session.cluster(), opened.cluster());
+    let original = session.cluster();
+    let reopened = opened.cluster();
     assert_eq!(reopened.moment(), original.moment(), "{text}");
     assert_eq!(reopened.record_hash(), original.record_hash(), "{text}");
     assert_eq!(reopened.state_hash(), original.state_hash(), "{text}");

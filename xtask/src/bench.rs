@@ -34,7 +34,8 @@ pub fn run_benchmarks(args: &[String]) -> Result<()> {
 
 /// Runs `cargo xtask bench --instructions`.
 fn count_instructions(args: &[String]) -> Result<()> {
-    let (mut base, mut names) = (instructions::DEFAULT_BASE, Vec::new());
+    let mut base = instructions::DEFAULT_BASE;
+    let mut names = Vec::new();
     let mut args = args.iter().map(String::as_str);
     while let Some(arg) = args.next() {
         match arg {

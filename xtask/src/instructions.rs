@@ -124,7 +124,8 @@ fn total(profile: &str) -> Option<f64> {
 
 /// Runs the builds in turn, and returns the median result of each, with the unit.
 fn time(builds: &[PathBuf; 2], name: &str) -> Result<([f64; 2], String)> {
-    let (mut results, mut unit) = ([Vec::new(), Vec::new()], String::new());
+    let mut results = [Vec::new(), Vec::new()];
+    let mut unit = String::new();
     for _ in 0..WALL_RUNS {
         for (program, results) in builds.iter().zip(&mut results) {
             let printed = capture(Command::new(program).args(["bench", name]))?;

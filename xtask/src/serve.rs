@@ -53,7 +53,9 @@ struct Rebuilds {
 
 /// Runs `cargo xtask serve`.
 pub fn serve(args: &[String]) -> Result<()> {
-    let (mut port, mut may_open, mut profile) = (None, true, Profile::Dev);
+    let mut port = None;
+    let mut may_open = true;
+    let mut profile = Profile::Dev;
     let mut args = args.iter();
     while let Some(arg) = args.next() {
         match arg.as_str() {
@@ -77,7 +79,8 @@ pub fn serve(args: &[String]) -> Result<()> {
         open_browser(&url);
     }
     let rebuilds = Arc::new(Rebuilds::default());
-    let (server_rebuilds, server_dir) = (rebuilds.clone(), dir.clone());
+    let server_rebuilds = rebuilds.clone();
+    let server_dir = dir.clone();
     thread::spawn(move || accept(&listener, &server_dir, &server_rebuilds));
     let mut manual_seen = BTreeMap::new();
     loop {
@@ -127,7 +130,8 @@ fn modified_times(names: &[&str]) -> Result<BTreeMap<PathBuf, SystemTime>> {
 /// Accepts connections, with one thread each: a browser opens only a few.
 fn accept(listener: &TcpListener, dir: &Path, rebuilds: &Arc<Rebuilds>) {
     for stream in listener.incoming().flatten() {
-        let (dir, rebuilds) = (dir.to_owned(), rebuilds.clone());
+        let dir = dir.to_owned();
+        let rebuilds = rebuilds.clone();
         thread::spawn(move || {
             // A browser that disconnects early is not an error.
             let _ = handle_request(&stream, &dir, &rebuilds);

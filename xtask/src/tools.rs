@@ -119,8 +119,8 @@ pub fn bindgen(which: Bindgen) -> Result<PathBuf> {
         Bindgen::Plain => ("bindgen", ""),
         Bindgen::TestRunner => ("wasm-bindgen-test-runner", "test-runner"),
     };
-    let (version, source_digest) =
-        (locked_version("wasm-bindgen")?, digest(BINDGEN_SOURCE.as_bytes()));
+    let version = locked_version("wasm-bindgen")?;
+    let source_digest = digest(BINDGEN_SOURCE.as_bytes());
     let home = cache_dir()?.join(format!("wasm-bindgen-{version}-{source_digest}"));
     let file = home.join("bin").join(executable(program));
     if !file.is_file() {

@@ -89,6 +89,7 @@ fn secret(key: &Key) -> Call {
         ("type", Value::from("Opaque")),
         ("data", Value::map(data)),
     ]);
-    let (resource, namespace) = (Resource::SECRETS, Str::from(key.namespace()));
+    let resource = Resource::SECRETS;
+    let namespace = Str::from(key.namespace());
     Call::Create { resource, namespace, body: Payload::Text(body) }
 }

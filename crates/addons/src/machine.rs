@@ -280,7 +280,8 @@ impl Addons {
         request: HttpRequest,
         out: &mut Out,
     ) {
-        let (number, pod) = (FIRST_PROXY_REQUEST | self.next_fetch, exchange.ctx.pod.key());
+        let number = FIRST_PROXY_REQUEST | self.next_fetch;
+        let pod = exchange.ctx.pod.key();
         self.next_fetch = (self.next_fetch + 1) % FIRST_PROXY_REQUEST;
         exchange.tried.push(to.address());
         exchange.backend = Some((to.clone(), request.clone()));

@@ -291,13 +291,15 @@ impl<'a> ReconcileContext<'a> {
 
     /// Records a Normal event for an object.
     pub fn normal(&mut self, object: &Object, reason: &'static str, message: impl Into<Str>) {
-        let (object, message) = (object.reference(), message.into());
+        let object = object.reference();
+        let message = message.into();
         self.events.push(EventSpec { object, is_warning: false, reason, message });
     }
 
     /// Records a Warning event for an object.
     pub fn warning(&mut self, object: &Object, reason: &'static str, message: impl Into<Str>) {
-        let (object, message) = (object.reference(), message.into());
+        let object = object.reference();
+        let message = message.into();
         self.events.push(EventSpec { object, is_warning: true, reason, message });
     }
 

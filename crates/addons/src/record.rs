@@ -69,7 +69,8 @@ impl RecordKind {
         };
         let time = MicroTime::at(now).to_string();
         if source == "nginx-ingress-controller" {
-            let (letter, part) = (if is_error { 'E' } else { 'I' }, |from, to| time.get(from..to));
+            let letter = if is_error { 'E' } else { 'I' };
+            let part = |from, to| time.get(from..to);
             let [month, day, clock] =
                 [part(5, 7), part(8, 10), part(11, 26)].map(Option::unwrap_or_default);
             return format!("{letter}{month}{day} {clock}       7 controller] {self}\n").into();

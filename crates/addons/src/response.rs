@@ -90,11 +90,9 @@ impl AccessLog {
     /// Formats the line. `backend` is the address that the request was proxied to.
     pub(crate) fn line(&self, response: &HttpResponse, backend: Option<&str>, now: Time) -> Str {
         let Self { client: (client, user), request_line, agent, request_bytes, .. } = self;
-        let (time, code, bytes) = (
-            Timestamp::at(now).common_log(),
-            response.code,
-            orrery_api::bytes::len(&response.body),
-        );
+        let time = Timestamp::at(now).common_log();
+        let code = response.code;
+        let bytes = orrery_api::bytes::len(&response.body);
         let line = format!("{client} - {user} [{time}] \"{request_line}\" {code} {bytes} {agent}");
         let Some((names, id)) = &self.upstream else { return format!("{line}\n").into() };
         let millis = now.since(self.since).as_millis() as u64;

@@ -87,7 +87,8 @@ impl ProgramRunner {
     ) -> Self {
         let source = program.program().source();
         let identity = Identity { user: ctx.user_name(), agent: source.clone() };
-        let (component, host) = (source, Str::default());
+        let component = source;
+        let host = Str::default();
         Self {
             caches: Caches::new(program.program().watches()),
             program,
@@ -159,7 +160,9 @@ impl ProgramRunner {
         request: &HttpRequest,
         out: &mut Out,
     ) -> (HttpReply, ResponseFilter) {
-        let (now, caches, filter) = (out.now(), &self.caches, ResponseFilter::default());
+        let now = out.now();
+        let caches = &self.caches;
+        let filter = ResponseFilter::default();
         let mut ctx = ServeContext { now, peer: client, client, port, caches, filter };
         let reply = match self.has_synced {
             true => self.program.program_mut().serve(request, &mut ctx),

@@ -80,7 +80,8 @@ impl SecondScheduler {
         let (documents, _) =
             orrery_manifest::read(ctx.pod.meta().annotation(CONFIG_FILE).unwrap_or(""));
         let config = documents.first().map_or(Value::null(), |document| &document.value);
-        let (profiles, election) = (config.at("profiles").items(), config.at("leaderElection"));
+        let profiles = config.at("profiles").items();
+        let election = config.at("leaderElection");
         let elects = match ctx.flag("--leader-elect=") {
             Some(flag) => flag != "false",
             None => election.at("leaderElect").as_bool() != Some(false),
@@ -128,7 +129,8 @@ impl SecondScheduler {
 
     /// Runs one scheduling cycle, and binds the pod or reports why it cannot.
     fn schedule(&mut self, pod: &PodInfo, work: &mut ReconcileContext<'_>) {
-        let (caches, object) = (work.caches, pod.object().object());
+        let caches = work.caches;
+        let object = pod.object().object();
         let listers = Listers {
             namespaces: caches.all(Resource::NAMESPACES),
             services: caches.all(Resource::SERVICES),
@@ -158,7 +160,8 @@ impl SecondScheduler {
         }
         if let Verdict::Unfit(Some(preemption)) = outcome.verdict {
             for key in preemption.victims {
-                let (resource, options) = (Resource::PODS, DeleteOptions::default());
+                let resource = Resource::PODS;
+                let options = DeleteOptions::default();
                 work.request(Call::Delete { resource, key, options });
             }
         }
@@ -179,7 +182,8 @@ fn report_unschedulable(pod: &Typed<Pod>, message: Str, work: &mut ReconcileCont
     status.set_condition(condition, Timestamp::at(work.now));
     if status != *pod.status {
         let patch = Patch::Status(pod.with(|pod| pod.status = status.into()).into());
-        let (resource, key) = (Resource::PODS, pod.key());
+        let resource = Resource::PODS;
+        let key = pod.key();
         work.request(Call::Patch { resource, key, part: Part::Status, patch });
         work.warning(pod.object(), "FailedScheduling", message);
     }

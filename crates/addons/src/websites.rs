@@ -123,7 +123,9 @@ fn set_finalizer(site: &Object, is_set: bool, work: &mut ReconcileContext<'_>) {
     let all: Vec<Value> = others.chain(is_set.then_some(FINALIZER)).map(Value::from).collect();
     let mut value = site.to_value();
     *value.entry("metadata").entry("finalizers") = all.into();
-    let (resource, key, body) = (site.resource(), site.key(), Payload::Text(value));
+    let resource = site.resource();
+    let key = site.key();
+    let body = Payload::Text(value);
     work.request(Call::Update { resource, key, part: Part::Main, body });
     match is_set {
         true => work.normal(site, "AddingFinalizer", format!("Adding the finalizer {FINALIZER}")),

@@ -11,7 +11,8 @@ const UNKNOWN: &str = "<unknown>";
 
 /// Formats a duration given in whole seconds, rounding down. Models HumanDuration.
 pub fn human(seconds: i64) -> String {
-    let (minutes, hours) = (seconds / 60, seconds / 3_600);
+    let minutes = seconds / 60;
+    let hours = seconds / 3_600;
     let days = hours / 24;
     // One second of clock skew between machines is tolerated; more is invalid.
     if seconds < -1 {

@@ -19,7 +19,8 @@ pub fn decode(text: &str) -> Result<Vec<u8>, Base64Error> {
     let mut bytes = Vec::with_capacity(text.len() / 4 * 3);
     let mut significant = text.bytes().enumerate().filter(|(_, b)| !matches!(b, b'\n' | b'\r'));
     loop {
-        let (mut group, mut digits) = (0u32, 0);
+        let mut group = 0u32;
+        let mut digits = 0;
         while digits < 4 {
             let Some((at, byte)) = significant.next() else {
                 // For an incomplete final group, Go reports the offset of its start.

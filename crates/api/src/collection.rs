@@ -132,7 +132,8 @@ impl Collection {
 
     /// Does what [`Collection::follow`] does, and returns the object that was replaced or removed.
     pub fn apply(&mut self, change: &Change) -> Option<Object> {
-        let (from, mut objects) = (self.version, std::mem::take(self));
+        let from = self.version;
+        let mut objects = std::mem::take(self);
         let (objects, before) =
             change.memo.follow(from, followers(change.object().resource()), || {
                 let before = match &change.after {
@@ -176,7 +177,8 @@ mod tests {
     use crate::types::{ConfigMap, ObjectMeta};
 
     fn object(namespace: &str, name: &str, revision: u64) -> Object {
-        let (namespace, name) = (namespace.into(), name.into());
+        let namespace = namespace.into();
+        let name = name.into();
         let meta = ObjectMeta { namespace, name, ..ObjectMeta::default() };
         Object::new(meta, ConfigMap::default()).at_revision(revision)
     }

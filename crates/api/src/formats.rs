@@ -151,7 +151,9 @@ pub fn dns1123_subdomain_with_underscore(text: &str) -> Messages {
 pub fn qualified_name(text: &str) -> Messages {
     let mut messages = Messages::new();
     let mut parts = text.split('/');
-    let (first, second, third) = (parts.next().unwrap_or(""), parts.next(), parts.next());
+    let first = parts.next().unwrap_or("");
+    let second = parts.next();
+    let third = parts.next();
     if third.is_some() {
         const KEY: &str = alphanumerics!("a valid label key ");
         let hint = " with an optional DNS subdomain prefix and '/' (e.g. 'example.com/MyName')";

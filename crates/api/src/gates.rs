@@ -23,7 +23,8 @@ struct Gate {
 fn all() -> impl Iterator<Item = Gate> {
     TABLE.lines().filter(|line| !line.starts_with('#')).flat_map(|line| {
         let mut tokens = line.split(' ');
-        let (default, stage) = (tokens.next() == Some("on"), tokens.next().unwrap_or_default());
+        let default = tokens.next() == Some("on");
+        let stage = tokens.next().unwrap_or_default();
         tokens.map(move |token| {
             let (name, dependencies) = token.split_once('>').unwrap_or((token, ""));
             Gate { name, default, stage, dependencies }
@@ -84,7 +85,8 @@ impl Gates {
         all().filter(|gate| !gate.dependencies.is_empty() && is_on(gate)).find_map(|gate| {
             let is_off = |name: &&str| all().any(|it| it.name == *name && !is_on(&it));
             let off: Vec<&str> = gate.dependencies.split('>').filter(is_off).collect();
-            let (name, list) = (gate.name, off.join(" "));
+            let name = gate.name;
+            let list = off.join(" ");
             (!off.is_empty()).then(|| {
                 format!("{name} is enabled, but depends on features that are disabled: [{list}]")
             })

@@ -115,7 +115,8 @@ fn close(out: &mut String, bracket: char, depth: Option<usize>) {
 /// Writes `text` as a JSON string. Like Go, it also escapes HTML special characters.
 fn write_string(out: &mut String, text: &str) {
     static IS_PLAIN: [bool; 256] = {
-        let (mut table, mut byte) = ([false; 256], b' ');
+        let mut table = [false; 256];
+        let mut byte = b' ';
         while byte <= b'~' {
             table[byte as usize] = !matches!(byte, b'"' | b'\\' | b'<' | b'>' | b'&');
             byte += 1;

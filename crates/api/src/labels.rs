@@ -227,7 +227,8 @@ struct FieldTerm {
 impl fmt::Display for FieldSelector {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         for (at, FieldTerm { path, value, equal }) in self.terms.iter().enumerate() {
-            let (comma, not) = (if at == 0 { "" } else { "," }, if *equal { "" } else { "!" });
+            let comma = if at == 0 { "" } else { "," };
+            let not = if *equal { "" } else { "!" };
             write!(f, "{comma}{path}{not}={value}")?;
         }
         Ok(())

@@ -421,7 +421,8 @@ impl<K: Kind> From<K> for Body {
 /// Compares everything except the revision.
 impl PartialEq for Object {
     fn eq(&self, other: &Self) -> bool {
-        let (a, b) = (&*self.data, &*other.data);
+        let a = &*self.data;
+        let b = &*other.data;
         let has_equal_meta = || self.shares_meta_with(other) || a.head.meta == b.head.meta;
         self.same(other) || (has_equal_meta() && a.body == b.body)
     }

@@ -239,7 +239,8 @@ impl fmt::Display for Quantity {
             }
             return write!(f, "{value}{suffix}");
         }
-        let (mut value, mut power) = (self.nanos, -9);
+        let mut value = self.nanos;
+        let mut power = -9;
         while value % 1000 == 0 && power < 18 {
             (value, power) = (value / 1000, power + 3);
         }

@@ -92,7 +92,8 @@ fn pod_usage<'a>(
     now: Time,
 ) -> Vec<Quantity> {
     let is_charged = is_charged(object, now);
-    let (requests, limits) = (pod_requests(&pod.spec), pod_limits(&pod.spec));
+    let requests = pod_requests(&pod.spec);
+    let limits = pod_limits(&pod.spec);
     let amount = |name: &str| match (name.strip_prefix("limits."), name.strip_prefix("requests.")) {
         _ if name.starts_with("count/") => ONE,
         _ if !is_charged => Quantity::default(),

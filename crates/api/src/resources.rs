@@ -53,7 +53,8 @@ fn override_with_pod_level(sum: &mut Sum, pod_level: Option<&ResourceList>) {
 fn aggregate(spec: &PodSpec, resources_of: impl Fn(&Container) -> &ResourceList) -> Sum {
     let mut sum = Sum::new();
     spec.containers.iter().for_each(|container| add(&mut sum, resources_of(container)));
-    let (mut sidecars, mut peak) = (Sum::new(), Sum::new());
+    let mut sidecars = Sum::new();
+    let mut peak = Sum::new();
     for container in spec.init_containers.iter() {
         let mut while_running = sidecars.clone();
         add(&mut while_running, resources_of(container));

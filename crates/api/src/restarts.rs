@@ -67,7 +67,8 @@ mod tests {
             spec.containers = [container].into();
             restarts_after(&spec, &spec.containers[0], code)
         };
-        let (in_rule, not_in_rule) = (Some(("In", "Restart")), Some(("NotIn", "Restart")));
+        let in_rule = Some(("In", "Restart"));
+        let not_in_rule = Some(("NotIn", "Restart"));
         assert!(
             !restarts("", None, 3) && !restarts("", in_rule, 3),
             "rules need a container policy"

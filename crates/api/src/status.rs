@@ -130,7 +130,8 @@ impl Status {
             };
             let status = Self::new(code, reason, value.at("message").text());
             let causes = details.at("causes").items().iter().map(cause).collect();
-            let (kind, name) = (text(details, "kind"), text(details, "name"));
+            let kind = text(details, "kind");
+            let name = text(details, "name");
             return Self { kind, name, causes, ..status };
         }
         let (reason, text) = match code {
@@ -158,7 +159,8 @@ impl Status {
 
     /// Returns a 409 for a stale object or another conflict.
     pub fn conflict(resource: Resource, name: &str, detail: &str) -> Self {
-        let (resource_name, name_quoted) = (resource.qualified(), quote(name));
+        let resource_name = resource.qualified();
+        let name_quoted = quote(name);
         let message =
             format!("Operation cannot be fulfilled on {resource_name} {name_quoted}: {detail}");
         Self::new(409, Reason::Conflict, message).about(resource, name)

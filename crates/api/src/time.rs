@@ -42,7 +42,9 @@ impl Timestamp {
     /// Formats as `02/Jan/2006:15:04:05 +0000`, like web server access logs.
     pub fn common_log(self) -> impl fmt::Display {
         let Civil { year, month, day, second_of_day: s, .. } = Civil::from_unix(self.0);
-        let (month, hour, minute) = (MONTHS[month as usize - 1], s / 3600, s / 60 % 60);
+        let month = MONTHS[month as usize - 1];
+        let hour = s / 3600;
+        let minute = s / 60 % 60;
         fmt::from_fn(move |f| {
             // Servers log every request, and padding through `write!` is slow.
             let mut text = *b"dd/Mmm/yyyy:hh:mm:ss +0000";
@@ -142,8 +144,12 @@ pub fn parse_rfc3339(text: &str) -> Option<i64> {
     if !separators.iter().all(|&(at, separator)| text.as_bytes().get(at) == Some(&separator)) {
         return None;
     }
-    let (year, month, day) = (digits(0..4)?, digits(5..7)?, digits(8..10)?);
-    let (hour, minute, second) = (digits(11..13)?, digits(14..16)?, digits(17..19)?);
+    let year = digits(0..4)?;
+    let month = digits(5..7)?;
+    let day = digits(8..10)?;
+    let hour = digits(11..13)?;
+    let minute = digits(14..16)?;
+    let second = digits(17..19)?;
     let in_range = (1..=12).contains(&month)
         && (1..=days_in_month(year, month)).contains(&day)
         && hour < 24
@@ -184,7 +190,8 @@ fn offset_secs(zone: &str) -> Option<i64> {
     if hours.len() != 2 || minutes.len() != 2 {
         return None;
     }
-    let (hours, minutes): (i64, i64) = (hours.parse().ok()?, minutes.parse().ok()?);
+    let hours: i64 = hours.parse().ok()?;
+    let minutes: i64 = minutes.parse().ok()?;
     (hours < 24 && minutes < 60).then_some(sign * (hours * 3600 + minutes * 60))
 }
 

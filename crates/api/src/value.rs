@@ -204,7 +204,8 @@ mod tests {
             let deep = Value::map([("c", vec![Value::from("d")].into())]);
             Value::map([("name", name.into()), ("b", vec![deep, name.into()].into())])
         };
-        let (one, mut other) = (pod("one"), pod("other"));
+        let one = pod("one");
+        let mut other = pod("other");
         other.share_with(&one);
         assert_eq!(other, pod("other"));
         let inner = |pod: &Value| match &pod.at("b").items()[0] {

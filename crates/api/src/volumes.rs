@@ -138,7 +138,8 @@ pub fn claim_of(pod: &str, volume: &Value) -> Option<Str> {
 pub fn not_made_for(pod: &Object, claim: &Object) -> Option<String> {
     let is_owner = claim.meta().controller().is_some_and(|owner| owner.uid == pod.uid());
     (!is_owner).then(|| {
-        let (claim, pod) = (claim.key(), pod.key());
+        let claim = claim.key();
+        let pod = pod.key();
         format!("PVC {claim} was not created for pod {pod} (pod is not owner)")
     })
 }
@@ -299,7 +300,8 @@ pub fn binding_hash(volume: &Object) -> u64 {
 
 /// Returns whether two volumes have the same capacity and access modes.
 fn offers_the_same(a: &Object, b: &Object) -> bool {
-    let (a, b) = (a.part("spec"), b.part("spec"));
+    let a = a.part("spec");
+    let b = b.part("spec");
     ["capacity", "accessModes"].iter().all(|field| a.at(field) == b.at(field))
 }
 

@@ -122,7 +122,8 @@ pub(crate) fn impersonate(
     let target_groups = groups.iter().map(|group| ("groups", "", group.as_str()));
     for (resource, namespace, name) in [target].into_iter().chain(target_groups) {
         if !authorization::can_impersonate(cache, request, (resource, namespace, name)) {
-            let (caller, name) = (quote(&request.user), quote(name));
+            let caller = quote(&request.user);
+            let name = quote(name);
             let scope = match namespace {
                 "" => "at the cluster scope".to_owned(),
                 namespace => format!("in the namespace {}", quote(namespace)),
@@ -134,6 +135,7 @@ pub(crate) fn impersonate(
             return Err(Status::new(403, Reason::Forbidden, text));
         }
     }
-    let (user, groups) = (user.clone(), groups.clone());
+    let user = user.clone();
+    let groups = groups.clone();
     Ok(Arc::new(Request { user, groups, ..(**request).clone() }))
 }

@@ -37,7 +37,8 @@ pub(crate) struct AuthzCache(Set<(Str, &'static str, Resource, &'static str, Opt
 impl AuthzCache {
     /// Returns the same result as [`authorize`], using the cached decisions for components.
     pub(crate) fn denial(&mut self, cache: &WatchCache, request: &Request) -> Option<Status> {
-        let (call, user) = (&request.call, &request.user);
+        let call = &request.call;
+        let user = &request.user;
         let is_component = user.starts_with("system:kube-")
             || user.starts_with("system:serviceaccount:kube-system:");
         // Components send no groups; the same user name with groups has different permissions.
@@ -148,10 +149,13 @@ fn authorize_review(cache: &WatchCache, subject: &Subject, review: &Review) -> O
         Review::Token(_) => (AUTHENTICATION, "tokenreviews"),
         Review::Who(_) => (AUTHENTICATION, "selfsubjectreviews"),
     };
-    let (verb, group, resource) = ("create".into(), group.into(), resource.into());
+    let verb = "create".into();
+    let group = group.into();
+    let resource = resource.into();
     let access = Access { verb, group, resource, ..Access::default() };
     let reason = run_authorizers(cache, subject, &access, None).err()?;
-    let (resource, group) = (&access.resource, &access.group);
+    let resource = &access.resource;
+    let group = &access.group;
     let text = format!(
         "{resource}.{group} is forbidden: {}",
         forbidden_message(&subject.user, &access, &reason)
@@ -164,7 +168,8 @@ pub(crate) fn subject(request: &Request) -> Subject {
     /// The groups of a kubelet, which sends most requests of an idle cluster.
     static OF_NODES: LazyLock<List<Str>> =
         LazyLock::new(|| [node_authorizer::GROUP, AUTHENTICATED].map(Str::new_static).into());
-    let (user, groups) = (request.user.clone(), &request.groups);
+    let user = request.user.clone();
+    let groups = &request.groups;
     // A kubelet's certificate includes the group; an impersonator must pass it explicitly.
     if groups.is_empty()
         && request.acts_as.is_none()
@@ -179,7 +184,8 @@ pub(crate) fn subject(request: &Request) -> Subject {
 /// apiserver/pkg/endpoints/request/requestinfo.go.
 pub(crate) fn access(call: &Call) -> Access {
     if let Call::Http(http) = call {
-        let (verb, path) = (Str::new_static(call.verb()), http.path.clone());
+        let verb = Str::new_static(call.verb());
+        let path = http.path.clone();
         return Access { verb, path, ..Access::default() };
     }
     let resource = call.resource();
@@ -232,7 +238,8 @@ fn field_selector(call: &Call) -> Option<&FieldSelector> {
 /// Builds the 403 status for a denied request. Models responsewriters.Forbidden.
 fn forbidden(user: &str, resource: Resource, access: &Access, reason: &str) -> Status {
     if !access.path.is_empty() {
-        let (user, verb) = (quote(user), &access.verb);
+        let user = quote(user);
+        let verb = &access.verb;
         let text = format!("forbidden: User {user} cannot {verb} path {}", quote(&access.path));
         return Status::new(403, Reason::Forbidden, text);
     }
@@ -241,7 +248,8 @@ fn forbidden(user: &str, resource: Resource, access: &Access, reason: &str) -> S
 
 /// Formats the `User … cannot …` message.
 fn forbidden_message(user: &str, access: &Access, reason: &str) -> String {
-    let (user, verb) = (quote(user), &access.verb);
+    let user = quote(user);
+    let verb = &access.verb;
     let subresource = match access.subresource.as_str() {
         "" => String::new(),
         subresource => format!("/{subresource}"),

@@ -136,7 +136,8 @@ impl WatchCache {
                 && resource == Resource::PODS
             {
                 let entry = |object: &Option<Object>| object.as_ref().and_then(node_index_entry);
-                let (before, after) = (entry(&change.before), entry(&change.after));
+                let before = entry(&change.before);
+                let after = entry(&change.after);
                 if before != after {
                     before.into_iter().for_each(|entry| _ = pods_by_node.remove(&entry));
                     after.into_iter().for_each(|entry| _ = pods_by_node.add(entry));

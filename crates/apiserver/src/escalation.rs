@@ -34,7 +34,8 @@ pub(crate) fn check(
         return Ok(());
     }
     let meta = value.at("metadata");
-    let (name, namespace) = (meta.at("name").text(), meta.at("namespace").text());
+    let name = meta.at("name").text();
+    let namespace = meta.at("namespace").text();
     let (role_resource, key) = match is_role {
         true => (resource, Key::new(namespace, name)),
         false => rbac::resolve_role_ref(value.at("roleRef"), namespace),

@@ -23,7 +23,8 @@ impl LastWritten {
             object.meta().labels.iter().for_each(|(_, value)| hash.str(value));
             variant = 1 + hash.finish() % BOUND_PODS;
         }
-        let (all, key) = (self.0.get_or_default(call.resource()), (creates, variant, call.verb()));
+        let all = self.0.get_or_default(call.resource());
+        let key = (creates, variant, call.verb());
         let Some(last) = all.get_mut(&key) else {
             all.insert(key, object.clone());
             return;

@@ -367,7 +367,8 @@ impl std::fmt::Display for ContinueToken {
     /// Models EncodeContinue.
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         let revision = self.revision.and_then(|revision| i64::try_from(revision).ok());
-        let (revision, start) = (revision.unwrap_or(-1), Value::Str(self.start.clone()));
+        let revision = revision.unwrap_or(-1);
+        let start = Value::Str(self.start.clone());
         let start = start.to_json();
         let json = format!(r#"{{"v":"meta.k8s.io/v1","rv":{revision},"start":{start}}}"#);
         f.write_str(&base64::encode_url(json.as_bytes()))

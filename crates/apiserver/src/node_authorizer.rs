@@ -164,7 +164,8 @@ impl NodeAccess<'_> {
 
     /// Models authorizeNode. NodeRestriction admission checks which node is written.
     fn authorize_node(&self) -> Result<(), String> {
-        let (node, name) = (self.node, self.access.name.as_str());
+        let node = self.node;
+        let name = self.access.name.as_str();
         match (self.access.subresource.as_str(), self.access.verb.as_str()) {
             ("", "create" | "update" | "patch") | ("status", "update" | "patch") => Ok(()),
             ("", "get" | "list" | "watch") if name == node => Ok(()),
@@ -218,7 +219,8 @@ impl NodeAccess<'_> {
 
     /// Returns whether the object is bound to the node or referenced by one of its pods.
     fn is_related(&self) -> bool {
-        let (cache, name) = (self.cache, self.access.name.as_str());
+        let cache = self.cache;
+        let name = self.access.name.as_str();
         let key = Key::new(&self.access.namespace, name);
         let names_node = |resource: Resource| {
             let node = cache.get(resource, &key).and_then(|it| it.field("spec.nodeName"));
@@ -238,7 +240,8 @@ impl NodeAccess<'_> {
 
 /// Returns whether a pod references an object, directly or through its volumes.
 fn pod_references(cache: &WatchCache, pod: &Object, resource: &str, key: &Key) -> bool {
-    let (name, namespace) = (key.name(), pod.namespace());
+    let name = key.name();
+    let namespace = pod.namespace();
     let is_same_namespace = key.namespace() == namespace;
     let part = |name: &str| pod.body_value().at(name).clone();
     match resource {
@@ -248,7 +251,8 @@ fn pod_references(cache: &WatchCache, pod: &Object, resource: &str, key: &Key) -
         "persistentvolumeclaims" => claims_of(pod).any(|claim| claim == *key),
         "persistentvolumes" => volumes(cache, pod).any(|volume| volume.name() == name),
         "resourceclaims" => {
-            let (spec, status) = (part("spec"), part("status"));
+            let spec = part("spec");
+            let status = part("status");
             let statuses = status.at("resourceClaimStatuses").items();
             let claims = spec.at("resourceClaims").items().iter().chain(statuses);
             is_same_namespace

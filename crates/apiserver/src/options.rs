@@ -121,7 +121,8 @@ impl Range {
     /// Parses a CIDR such as `10.96.0.0/12`. A range has at least four addresses.
     pub fn parse(text: &str) -> Option<Self> {
         let range = Prefix::parse(text)?.to_ipv4()?;
-        let (first, prefix) = (range.address().into(), range.prefix_len().into());
+        let first = range.address().into();
+        let prefix = range.prefix_len().into();
         (1..=30).contains(&prefix).then_some(Self { first, prefix })
     }
 

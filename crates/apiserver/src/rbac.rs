@@ -167,7 +167,8 @@ pub(crate) fn allow_reason(binding: &Object, user: &Subject) -> String {
 /// Describes the binding that allowed a request. Models clusterRoleBindingDescriber and
 /// roleBindingDescriber.
 fn describe(binding: &Object, user: &Subject) -> String {
-    let (name, namespace) = (binding.name(), binding.namespace());
+    let name = binding.name();
+    let namespace = binding.namespace();
     let suffix = if namespace.is_empty() { String::new() } else { format!("/{namespace}") };
     let role = binding.part("roleRef");
     let applies = |subject: &&Value| {
@@ -179,7 +180,8 @@ fn describe(binding: &Object, user: &Subject) -> String {
     };
     let subject = binding.part("subjects").items().iter().find(applies);
     let subject = subject.map_or_else(String::new, |subject| {
-        let (kind, name) = (subject.at("kind").text(), subject.at("name").text());
+        let kind = subject.at("kind").text();
+        let name = subject.at("name").text();
         let value = subject.at("namespace").text();
         match kind {
             "ServiceAccount" => {
@@ -222,7 +224,8 @@ pub(crate) fn rule_allows(rule: &Value, access: &Access) -> bool {
 
 /// Models ResourceMatches.
 fn resource_matches(rule: &Value, access: &Access) -> bool {
-    let (resource, subresource) = (access.resource.as_str(), access.subresource.as_str());
+    let resource = access.resource.as_str();
+    let subresource = access.subresource.as_str();
     rule.at("resources").items().iter().any(|item| match item.text().split_once('/') {
         None => item.text() == "*" || subresource.is_empty() && item.text() == resource,
         Some((parent, named)) => {

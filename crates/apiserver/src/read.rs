@@ -99,8 +99,8 @@ pub(crate) fn scale_of(cache: &WatchCache, object: &Object) -> Option<Value> {
     let paths = scale_paths(cache, object.resource())?;
     let value = object.to_value();
     let number = |path: &[Str]| at_path(&value, path).as_int();
-    let (desired, actual) =
-        (number(&paths.spec_replicas), number(&paths.status_replicas).unwrap_or(0));
+    let desired = number(&paths.spec_replicas);
+    let actual = number(&paths.status_replicas).unwrap_or(0);
     let selector = at_path(&value, &paths.selector);
     let selector = match object.resource() {
         custom if custom.is_custom() => selector.text().into(),

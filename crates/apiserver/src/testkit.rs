@@ -144,7 +144,8 @@ impl TestServer {
     /// Builds the create request for a YAML manifest.
     pub(crate) fn create_request(&self, text: &str) -> Request {
         let value = orrery_testkit::document(text);
-        let (version, kind) = (value.at("apiVersion").text(), value.at("kind").text());
+        let version = value.at("apiVersion").text();
+        let kind = value.at("kind").text();
         let built_in = Resource::of_kind(version, kind);
         let resource = built_in.or_else(|| self.served(version, kind)).expect("the kind is served");
         let namespace = match value.at_path(&["metadata", "namespace"]).text() {

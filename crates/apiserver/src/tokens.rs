@@ -60,7 +60,8 @@ fn bound_object<'a>(
             return Err(Status::new(400, Reason::BadRequest, text));
         }
     };
-    let (name, uid) = (bound.at("name").text(), bound.at("uid").text());
+    let name = bound.at("name").text();
+    let uid = bound.at("uid").text();
     let object = cache.get(resource, &Key::new(namespace, name));
     let object = object.ok_or_else(|| Status::not_found(resource, name))?;
     if object.get::<Pod>().is_some_and(|pod| pod.spec.service_account_name != account.name()) {
@@ -74,7 +75,8 @@ fn bound_object<'a>(
     if uid.is_empty() || object.uid().to_string() == uid {
         return Ok(Some(object));
     }
-    let (kind, name) = (resource.info().kind, quote(name));
+    let kind = resource.info().kind;
+    let name = quote(name);
     let text = format!(
         "Operation cannot be fulfilled on {kind} {name}: the UID in the bound object reference \
          ({uid}) does not match the UID in record. The object might have been deleted and then \
@@ -162,7 +164,8 @@ fn claims(
     id: Uid,
 ) -> Value {
     let account_ref = reference(account);
-    let (namespace, name) = (account.namespace(), account.name());
+    let namespace = account.namespace();
+    let name = account.name();
     Value::map([
         ("aud", audiences.clone()),
         ("exp", expires.0.into()),
@@ -186,7 +189,8 @@ fn validate<'a>(
     now: Time,
 ) -> Result<(Value, &'a Object), String> {
     let claims = token::read(token).and_then(|json| manifest::parse_json(&json).ok());
-    let (claims, horizon) = (claims.ok_or("")?, Timestamp::at(now).0 - LEEWAY_SECS);
+    let claims = claims.ok_or("")?;
+    let horizon = Timestamp::at(now).0 - LEEWAY_SECS;
     if claims.at("exp").as_int().unwrap_or(0) < horizon {
         return Err("service account token has expired".to_owned());
     }
@@ -218,7 +222,8 @@ fn validate<'a>(
     let host = if claim(Resource::PODS).is_null() { Resource::NODES } else { Resource::PODS };
     for resource in [Resource::SECRETS, host].into_iter().filter(|it| !claim(*it).is_null()) {
         const INVALIDATED: &str = "service account token has been invalidated";
-        let (object, kind) = (find(resource).ok_or(INVALIDATED)?, resource.info().singular);
+        let object = find(resource).ok_or(INVALIDATED)?;
+        let kind = resource.info().singular;
         if let Some(uid) = other_uid(object) {
             return Err(format!(
                 "{kind} UID ({}) does not match service account {kind} ref claim ({uid})",
@@ -268,7 +273,8 @@ pub(crate) fn review(cache: &WatchCache, token: &str, now: Time) -> Value {
 /// Narrows the result of [`review`] to the `wanted` audiences, by default the apiserver's.
 pub(crate) fn for_audiences(mut status: Value, wanted: &[Value]) -> Value {
     let own = [ISSUER.into()];
-    let (wanted, given) = (if wanted.is_empty() { &own } else { wanted }, status.at("audiences"));
+    let wanted = if wanted.is_empty() { &own } else { wanted };
+    let given = status.at("audiences");
     let common: Value = wanted.iter().filter(|it| given.items().contains(it)).cloned().collect();
     if given.is_null() {
         return status;
@@ -325,7 +331,8 @@ mod tests {
 
     #[test]
     fn token_authenticates_its_account_until_it_expires() {
-        let (account, now) = (account(), Time::from_secs(1_000));
+        let account = account();
+        let now = Time::from_secs(1_000);
         let mut cache = WatchCache::default();
         cache.insert(account.clone());
         let request = Value::map([("spec", Value::map([("expirationSeconds", Value::Int(600))]))]);

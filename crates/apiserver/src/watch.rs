@@ -114,7 +114,8 @@ impl Apiserver {
         let Call::Watch { selection, from, bookmarks } = &job.call else { return };
         let Some(id) = job.client else { return };
         let form = job.form().cloned();
-        let (now, resource) = (self.cache.revision(), selection.resource);
+        let now = self.cache.revision();
+        let resource = selection.resource;
         let sends_initial_events =
             form.as_ref().map_or(*from == 0, |form| form.sends_initial_events());
         let after = if *from == 0 { now } else { *from };
@@ -134,7 +135,8 @@ impl Apiserver {
         let after = if resource.is_custom() { after.max(now) } else { after };
         self.audit(job, (200, None), out.now());
         self.reply(id, encode_response(form.as_deref(), watch_opened()), out);
-        let (selection, bookmarks) = (selection.clone(), *bookmarks);
+        let selection = selection.clone();
+        let bookmarks = *bookmarks;
         self.watchers.add(id, Watch { selection, bookmarks, after, form: form.clone() });
         self.send_events(id, events, out);
         if let Some(form) = form.as_ref().filter(|form| form.sends_initial_bookmark()) {
@@ -230,7 +232,8 @@ impl Apiserver {
         self.phase = CachePhase::Watching;
         // Watching all keys, not only `/registry/`, lets the cache see every revision and track
         // etcd's progress.
-        let (from, options) = (self.cache.revision() + 1, etcd::WatchOptions::default());
+        let from = self.cache.revision() + 1;
+        let options = etcd::WatchOptions::default();
         let request = etcd::Request::Watch { range: KeyRange::prefix(""), from, options };
         self.send_to_etcd(WATCH, request, Duration::ZERO, out);
     }
@@ -279,7 +282,8 @@ impl Apiserver {
 
     /// Encodes a watch event in the client's format.
     fn frame(&self, form: &ResponseFormat, name: &str, object: &Object, out: &Out) -> String {
-        let (now, clock) = (out.now(), form.clock);
+        let now = out.now();
+        let clock = form.clock;
         let table = form.is_table().then(|| self.table(object.resource(), [object], now, clock));
         form.watch_event(name, &clock.object(object), table)
     }
@@ -303,7 +307,8 @@ impl Apiserver {
             let status =
                 Arc::new(Status::expired("The resourceVersion for the provided watch is too old."));
             if let Some(form) = form {
-                let (none, frame) = (List::default(), form.watch_error(&status));
+                let none = List::default();
+                let frame = form.watch_error(&status);
                 self.send_frames(id, none, frame, out);
             }
             out.send(id.0, Message::Client(ToClient::WatchClosed(id.1, Some(status))));

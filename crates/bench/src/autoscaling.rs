@@ -26,7 +26,8 @@ pub(crate) fn speed(meter: Meter) -> f64 {
     for step in &script.steps {
         runner.play(step);
     }
-    let (mut session, span) = (runner.session().clone(), Duration::from_secs(180));
+    let mut session = runner.session().clone();
+    let span = Duration::from_secs(180);
     let ((), seconds) = meter.time(|| play(&mut session, span));
     assert!(all_pods_running(session.cluster(), 10 + 1 + 3), "the autoscaler did not scale up");
     span.as_secs_f64() / seconds

@@ -49,7 +49,8 @@ pub(crate) fn ratios(meter: Meter, only: Option<&str>) -> Vec<Figure> {
         // Ten usual runs around the large one take as long as it does, and so meet similar noise.
         // All sessions stay alive, or only the large run would pay for touching new memory.
         let runs = [1, 1, 1, 1, 1, 10, 1, 1, 1, 1, 1].map(run);
-        let (large, total) = (runs[5].0, runs.iter().map(|(seconds, _)| seconds).sum::<f64>());
+        let large = runs[5].0;
+        let total = runs.iter().map(|(seconds, _)| seconds).sum::<f64>();
         Figure { name, value: 10.0 * large / (total - large), unit: "x" }
     };
     LOADS

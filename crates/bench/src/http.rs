@@ -71,7 +71,8 @@ impl HttpBench {
         for batch in requests.chunks(CONCURRENCY) {
             for (line, request) in (0..).zip(batch) {
                 let request = Arc::new(request.clone());
-                let (number, user) = (1, "kubernetes-admin".to_owned());
+                let number = 1;
+                let user = "kubernetes-admin".to_owned();
                 let command = Command::Http { line, number, user, request };
                 self.cluster.execute(&Arc::new(command), &mut ());
             }

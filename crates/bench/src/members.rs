@@ -76,7 +76,8 @@ impl EtcdCluster {
         let initial_members: Arc<[_]> = (0..count).map(member_info).collect();
         let member = |info: &Arc<MemberInfo>| {
             let identity = Identity { name: info.name.clone(), client_urls: Vec::new() };
-            let (settings, rng) = (Settings::default(), Rng::new(info.id));
+            let settings = Settings::default();
+            let rng = Rng::new(info.id);
             Member::new((info.id, identity), settings, initial_members.clone(), Disk::new(), rng)
         };
         let mut members = Self {

@@ -52,7 +52,8 @@ impl KubectlBench {
     /// Writes a manifest of new objects and returns its file name.
     fn write_manifest(&mut self) -> String {
         self.manifests += 1;
-        let (n, mut text) = (self.manifests, String::new());
+        let n = self.manifests;
+        let mut text = String::new();
         for at in 0..OBJECTS {
             let _ = write!(
                 text,

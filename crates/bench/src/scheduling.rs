@@ -28,7 +28,8 @@ pub(crate) fn pods_per_second(meter: Meter) -> f64 {
         for (n, line) in (0..PODS).zip((0..BATCH_SIZE).cycle()) {
             let pod = format!(r#"{{"metadata": {{"name": "pod-{n:05}"}}, "spec": {SPEC}}}"#);
             let request = Arc::new(HttpRequest::post("/api/v1/namespaces/default/pods", pod));
-            let (number, user) = (n as u32, "kubernetes-admin".to_owned());
+            let number = n as u32;
+            let user = "kubernetes-admin".to_owned();
             session.execute(Command::Http { line, number, user, request });
             if line + 1 == BATCH_SIZE {
                 play(&mut session, PAUSE);

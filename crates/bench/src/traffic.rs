@@ -56,7 +56,8 @@ impl TrafficBench {
             (seconds, session.cluster().steady_traffic().streams.first().map(|it| it.counts()))
         };
         let ratio = |_| {
-            let ((idle, _), (busy, counts)) = (seconds("true"), seconds("traffic start web"));
+            let (idle, _) = seconds("true");
+            let (busy, counts) = seconds("traffic start web");
             assert!(
                 matches!(counts, Some([14_999..=15_001, 0])),
                 "answered and failed: {counts:?}"

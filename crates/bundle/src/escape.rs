@@ -75,7 +75,8 @@ pub fn add_line(text: &mut String, line: &str) {
 
 /// Formats a time in seconds, with microsecond precision.
 pub fn time(micros: u64) -> String {
-    let (seconds, micros) = (micros / 1_000_000, micros % 1_000_000);
+    let seconds = micros / 1_000_000;
+    let micros = micros % 1_000_000;
     match micros {
         0 => format!("{seconds}s"),
         _ => format!("{seconds}.{}s", format!("{micros:06}").trim_end_matches('0')),

@@ -12,7 +12,8 @@ const LANGUAGE: &str = "orrery";
 /// directive keeps its line number.
 pub fn from_markdown(name: &str, markdown: &str) -> Option<String> {
     let markdown = markdown.trim_start_matches('\u{feff}');
-    let (mut script, mut text) = (Vec::<&str>::new(), String::new());
+    let mut script = Vec::<&str>::new();
+    let mut text = String::new();
     let mut fences = Fences::default();
     let mut has_script = false;
     // The line of the last heading.
@@ -40,7 +41,8 @@ pub fn from_markdown(name: &str, markdown: &str) -> Option<String> {
         return None;
     }
     let language = if text.contains(|c| ('가'..='힣').contains(&c)) { "ko" } else { "en" };
-    let (name, text) = (escape::escape_token(name), escape::text(&text));
+    let name = escape::escape_token(name);
+    let text = escape::text(&text);
     Some(format!("{}\ntext {language} {name} {text}\n", script.join("\n")))
 }
 

@@ -21,7 +21,9 @@ pub enum Inline<'a> {
 pub fn inlines(line: &str) -> Vec<(Inline<'_>, bool)> {
     let marks: usize = line.split('`').step_by(2).map(|text| text.matches(BOLD).count()).sum();
     // A mark without a partner stays text.
-    let (mut found, mut marks_left, mut is_bold) = (Vec::new(), marks - marks % 2, false);
+    let mut found = Vec::new();
+    let mut marks_left = marks - marks % 2;
+    let mut is_bold = false;
     for (at, part) in line.split('`').enumerate() {
         if at % 2 == 1 {
             found.push((Inline::Code(part), is_bold));
@@ -53,7 +55,8 @@ fn split_link(text: &str) -> Option<(&str, Inline<'_>, &str)> {
 
 /// Returns the cells of a table's row; `None` for any other line.
 pub fn cells(line: &str) -> Option<Vec<&str>> {
-    let (mut is_code, row) = (false, line.strip_prefix('|')?.strip_suffix('|')?);
+    let mut is_code = false;
+    let row = line.strip_prefix('|')?.strip_suffix('|')?;
     let is_border = |c: char| {
         is_code ^= c == '`';
         c == '|' && !is_code
@@ -68,7 +71,8 @@ pub fn is_rule(cells: &[&str]) -> bool {
 
 /// Names the Markdown in a line outside code blocks that a lesson shows as plain text.
 pub fn unsupported(line: &str) -> Option<&'static str> {
-    let (words, parts) = (line.trim(), inlines(line));
+    let words = line.trim();
+    let parts = inlines(line);
     let texts = parts.iter().filter_map(|(part, _)| match part {
         Inline::Text(text) => Some(*text),
         _ => None,

@@ -28,7 +28,8 @@ pub fn with_translations(
         });
         if let Some((name, text)) = found {
             let break_before = if out.ends_with('\n') { "" } else { "\n" };
-            let (name, text) = (escape::escape_token(&name[dir_len..]), escape::text(&text));
+            let name = escape::escape_token(&name[dir_len..]);
+            let text = escape::text(&text);
             out += &format!("{break_before}text {language} {name} {text}\n");
         }
     }

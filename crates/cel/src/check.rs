@@ -151,7 +151,8 @@ pub(crate) fn check<'a>(expr: &'a Expr, env: &mut Variables<'a>) -> CheckResult<
             Ok(if *is_optional { Unknown } else { found })
         }
         Node::Index(list, index, is_optional) => {
-            let (list, index) = (check(list, env)?, check(index, env)?);
+            let list = check(list, env)?;
+            let index = check(index, env)?;
             match list {
                 _ if *is_optional => Ok(Unknown),
                 List(item) | Map(item) => Ok(*item),

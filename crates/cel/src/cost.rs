@@ -32,12 +32,14 @@ impl SizeEstimate {
     }
 
     fn plus(self, other: Self) -> Self {
-        let (min, max) = (self.min.saturating_add(other.min), self.max.saturating_add(other.max));
+        let min = self.min.saturating_add(other.min);
+        let max = self.max.saturating_add(other.max);
         Self { min, max }
     }
 
     fn times(self, other: Self) -> Self {
-        let (min, max) = (self.min.saturating_mul(other.min), self.max.saturating_mul(other.max));
+        let min = self.min.saturating_mul(other.min);
+        let max = self.max.saturating_mul(other.max);
         Self { min, max }
     }
 
@@ -144,7 +146,8 @@ impl<'a> Coster<'a> {
                 (cost.saturating_add(current), self.child(&inner, Some(name)))
             }
             Node::Index(inner, index, _) => {
-                let ((a, inner), (b, _)) = (self.cost(inner), self.cost(index));
+                let (a, inner) = self.cost(inner);
+                let (b, _) = self.cost(index);
                 let found = ValueInfo { size: inner.item_size, ..self.child(&inner, None) };
                 (a.saturating_add(b).saturating_add(1), found)
             }
@@ -153,7 +156,8 @@ impl<'a> Coster<'a> {
                 (self.cost(inner).0.saturating_add(1), ValueInfo::computed(ValueKind::Scalar, None))
             }
             Node::Binary(operator, a, b) => {
-                let (a, b) = (self.cost(a), self.cost(b));
+                let a = self.cost(a);
+                let b = self.cost(b);
                 binary(operator, a, b)
             }
             Node::Conditional(parts) => {
@@ -346,7 +350,8 @@ fn literal(kind: &Token) -> ValueInfo<'static> {
 }
 
 fn binary<'a>(operator: &str, (a, left): Cost<'a>, (b, right): Cost<'a>) -> Cost<'a> {
-    let (both, scalar) = (a.saturating_add(b), ValueInfo::computed(ValueKind::Scalar, None));
+    let both = a.saturating_add(b);
+    let scalar = ValueInfo::computed(ValueKind::Scalar, None);
     let is_text = left.kind == ValueKind::Text || right.kind == ValueKind::Text;
     let smaller = left.size().max.min(right.size().max);
     match operator {

@@ -14,7 +14,8 @@ pub(crate) fn unescape(name: &str) -> String {
         return keyword.to_owned();
     }
     // A single left-to-right pass ensures that unescaped output is not unescaped again.
-    let (mut out, mut rest) = (String::new(), name);
+    let mut out = String::new();
+    let mut rest = name;
     while let Some(at) = rest.find("__") {
         out.push_str(&rest[..at]);
         rest = &rest[at..];

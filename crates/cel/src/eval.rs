@@ -57,7 +57,8 @@ impl Evaluator<'_, '_> {
                 field(&inner, name, *is_optional)
             }
             Node::Index(inner, index, is_optional) => {
-                let (inner, index) = (self.eval(inner)?, self.eval(index)?);
+                let inner = self.eval(inner)?;
+                let index = self.eval(index)?;
                 select_index(&inner, &index, *is_optional)
             }
             Node::Unary(operator, inner) => match (*operator, self.eval(inner)?) {
@@ -76,7 +77,8 @@ impl Evaluator<'_, '_> {
             Node::Binary("&&", a, b) => self.eval_logical(false, a, b),
             Node::Binary("||", a, b) => self.eval_logical(true, a, b),
             Node::Binary(operator, a, b) => {
-                let (a, b) = (self.eval(a)?, self.eval(b)?);
+                let a = self.eval(a)?;
+                let b = self.eval(b)?;
                 self.charge_for_size(&a, 0)?;
                 self.charge_for_size(&b, 0)?;
                 binary(operator, &a, &b)
@@ -249,7 +251,8 @@ impl Evaluator<'_, '_> {
         }
         // These functions compare every pair of items.
         if library.as_deref() == Some("sets") || name == "distinct" {
-            let (a, b) = (sizes.first().copied().unwrap_or(0), sizes.last().copied().unwrap_or(0));
+            let a = sizes.first().copied().unwrap_or(0);
+            let b = sizes.last().copied().unwrap_or(0);
             self.charge(a.saturating_mul(b))?;
         }
         let is_method = target.is_some() && library.is_none();

@@ -24,7 +24,9 @@ pub(crate) fn find_all(
     text: &str,
     mut charge: impl FnMut(u64) -> Result<(), String>,
 ) -> EvalResult {
-    let (lookahead, mut from, mut all) = (Lookahead::new(pattern, false), 0, Vec::new());
+    let lookahead = Lookahead::new(pattern, false);
+    let mut from = 0;
+    let mut all = Vec::new();
     for found in compile_regex(pattern)?.find_iter(text) {
         charge(lookahead.steps(text, std::mem::replace(&mut from, found.end()), &found.range()))?;
         all.push(Val::text(found.as_str()));
@@ -101,7 +103,8 @@ fn substring(text: &str, from: i64, to: i64) -> EvalResult {
     if from < 0 || to > count || from > to {
         return Err(format!("index out of range: {}", if to > count { to } else { from }));
     }
-    let (from, length) = (from as usize, (to - from) as usize);
+    let length = (to - from) as usize;
+    let from = from as usize;
     Ok(Val::text(text.chars().skip(from).take(length).collect::<String>()))
 }
 

@@ -119,7 +119,8 @@ fn prefix(text: &str) -> Option<(&str, &str)> {
 fn quoted(text: &str) -> Result<(Kind, usize), String> {
     let Some((letters, quote)) = prefix(text) else { return Err("not a string literal".into()) };
     let letters_lower = letters.to_ascii_lowercase();
-    let (is_raw, is_bytes) = (letters_lower.contains('r'), letters_lower.contains('b'));
+    let is_raw = letters_lower.contains('r');
+    let is_bytes = letters_lower.contains('b');
     let start = letters.len() + quote.len();
     let mut out = String::new();
     let mut characters = text[start..].char_indices();

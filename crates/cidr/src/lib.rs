@@ -24,7 +24,8 @@ impl Prefix {
     /// Parses `ADDRESS/LENGTH` for a program with rules of its own for the address.
     pub fn parse_with(text: &str, parse_address: fn(&str) -> Option<IpAddr>) -> Option<Self> {
         let (address, length) = text.split_once('/')?;
-        let (address, is_signed) = (parse_address(address)?, length.starts_with('+'));
+        let address = parse_address(address)?;
+        let is_signed = length.starts_with('+');
         let length = length.parse().ok().filter(|it| !is_signed && *it <= width(address))?;
         Some(Self { address, length })
     }

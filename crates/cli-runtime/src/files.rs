@@ -84,8 +84,10 @@ impl Files {
         cwd: &'static str,
         owner: u32,
     ) -> Self {
-        let (cwd, now) = (Str::new_static(cwd), Time::default());
-        let (entries, capacity) = (Map::new(), u64::MAX);
+        let cwd = Str::new_static(cwd);
+        let now = Time::default();
+        let entries = Map::new();
+        let capacity = u64::MAX;
         let mut files = Self {
             entries,
             virtual_files: None,
@@ -192,12 +194,15 @@ impl Files {
     /// Fails with the path of a link that leads nowhere, or into a loop.
     pub fn read_through_links(&self, name: &str) -> Result<Vec<(String, Str)>, String> {
         const LINKS_MAX: usize = 40;
-        let (root, mut all) = (self.path(name), Vec::new());
-        let (mut dirs, mut links) = (vec![String::new()], 0);
+        let root = self.path(name);
+        let mut all = Vec::new();
+        let mut dirs = vec![String::new()];
+        let mut links = 0;
         while let Some(dir) = dirs.pop() {
             let resolved = self.resolve_links(format!("{root}/{dir}").trim_end_matches('/'));
             for (path, entry) in walk(self, &resolved.unwrap_or_default()) {
-                let (path, full) = (format!("{dir}{path}"), format!("{root}/{dir}{path}"));
+                let full = format!("{root}/{dir}{path}");
+                let path = format!("{dir}{path}");
                 match (entry.kind, self.get(&full)) {
                     (_, Some(text)) => all.push((path, text.clone())),
                     (FileKind::Link(_), _) if links < LINKS_MAX && self.is_dir(&full) => {

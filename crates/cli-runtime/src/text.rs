@@ -79,8 +79,10 @@ impl Text {
 
     /// Links the text from byte `start` to the end, which must end with the name of `object`.
     pub fn link_since(&mut self, start: usize, object: &Object) {
-        let (start, end) = (start as u32, self.text.len() as u32);
-        let (resource, namespace) = (object.resource(), object.meta().namespace.clone());
+        let start = start as u32;
+        let end = self.text.len() as u32;
+        let resource = object.resource();
+        let namespace = object.meta().namespace.clone();
         self.links.push(Link { start, end, resource, namespace });
     }
 
@@ -117,7 +119,8 @@ impl Text {
 
     /// Returns a substring with the links that lie entirely within it.
     pub fn slice(&self, range: Range<usize>) -> Self {
-        let (start, end) = (range.start as u32, range.end as u32);
+        let start = range.start as u32;
+        let end = range.end as u32;
         let first = self.links.partition_point(|link| link.start < start);
         let inside = self.links[first..].iter().take_while(|link| link.end <= end);
         let links = inside.map(|link| Link {
@@ -140,7 +143,8 @@ pub struct TextCursor {
 impl TextCursor {
     /// Appends the remaining text up to byte `end`, with its links, to `out`.
     pub fn move_to(&mut self, end: usize, out: &mut Text) {
-        let (start, at) = (std::mem::replace(&mut self.start, end), out.text.len());
+        let start = std::mem::replace(&mut self.start, end);
+        let at = out.text.len();
         out.text.push_str(&self.text[start..end]);
         while let Some(mut link) = self.links.next_if(|link| link.end as usize <= end) {
             let moved = |offset: u32| (offset as usize - start + at) as u32;

@@ -176,7 +176,8 @@ impl<T: Clone> Client<T> {
     /// Handles a connection loss at `now` and returns the tokens of the lost requests and watches,
     /// in request order. Requests still held by the rate limiter go out on the next connection.
     pub fn disconnected(&mut self, now: Time) -> Vec<T> {
-        let (mut lost, kept) = (Vec::new(), &mut self.lost);
+        let mut lost = Vec::new();
+        let kept = &mut self.lost;
         self.open.retain(|_, open| {
             let is_throttled = open.send_at > now;
             if !is_throttled {
@@ -206,7 +207,9 @@ impl<T: Clone> Client<T> {
         out: &mut Outbox<M, Tm, R>,
         predicate: impl Fn(&T) -> bool,
     ) {
-        let (server, now, open) = (self.server, out.now(), &mut self.open);
+        let server = self.server;
+        let now = out.now();
+        let open = &mut self.open;
         open.retain(|&id, open| {
             let is_abandoned = predicate(&open.token);
             if is_abandoned && (open.watching || open.send_at > now) {
@@ -273,7 +276,8 @@ mod tests {
     fn lost_requests_are_resent_when_enabled() {
         let identity = Identity::component("c");
         let mut client = Client::new(Address::default(), identity, (10, 9), 0).with_resend();
-        let (mut out, list) = (Out::new(), || Call::List(Selection::all(Resource::PODS)));
+        let mut out = Out::new();
+        let list = || Call::List(Selection::all(Resource::PODS));
         open(&mut out, 0);
         ["a", "b", "c"].into_iter().for_each(|token| client.call(&mut out, list(), token));
         assert_eq!(sent(&mut out).len(), 3);
@@ -288,7 +292,8 @@ mod tests {
     #[test]
     fn throttled_requests_survive_a_disconnect_but_not_abandon() {
         let mut client = Client::new(Address::default(), Identity::component("c"), (10, 2), 0);
-        let (mut out, list) = (Out::new(), || Call::List(Selection::all(Resource::PODS)));
+        let mut out = Out::new();
+        let list = || Call::List(Selection::all(Resource::PODS));
         open(&mut out, 0);
         ["a", "b", "c", "d"].into_iter().for_each(|token| client.call(&mut out, list(), token));
         let waits = [("ask", 0, None), ("ask", 1, None), ("ask", 2, Some(100))];

@@ -209,7 +209,8 @@ impl Elector {
             lease_transitions: Some(0),
             ..LeaseSpec::default()
         };
-        let (namespace, name) = (Str::from(self.key.namespace()), Str::from(self.key.name()));
+        let namespace = Str::from(self.key.namespace());
+        let name = Str::from(self.key.name());
         let meta = ObjectMeta { name, namespace: namespace.clone(), ..ObjectMeta::default() };
         let body = Payload::Object(Object::new(meta, Lease { spec: spec.into() }));
         self.written_renew_time = Some(now);
@@ -222,7 +223,8 @@ impl Elector {
         out: &mut Outbox<ToServer, Tm, R>,
         token: T,
     ) {
-        let (resource, key) = (Resource::LEASES, self.key.clone());
+        let resource = Resource::LEASES;
+        let key = self.key.clone();
         client.call(out, Call::Get { resource, key, part: Part::Main }, token);
     }
 
@@ -234,7 +236,8 @@ impl Elector {
         token: T,
     ) {
         self.written_renew_time = lease.spec.renew_time;
-        let (resource, key) = (Resource::LEASES, self.key.clone());
+        let resource = Resource::LEASES;
+        let key = self.key.clone();
         let body = Payload::Object(lease.into());
         client.call(out, Call::Update { resource, key, part: Part::Main, body }, token);
     }

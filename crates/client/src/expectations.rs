@@ -82,7 +82,8 @@ mod tests {
 
     #[test]
     fn expectations_are_satisfied_when_observed_or_expired() {
-        let (owner, pod) = (Key::new("d", "rs"), Key::new("d", "pod"));
+        let owner = Key::new("d", "rs");
+        let pod = Key::new("d", "pod");
         let now = Time::from_secs(1000);
         let mut expectations = Expectations::default();
         assert!(expectations.satisfied(&owner, now));

@@ -287,7 +287,8 @@ impl Informer {
         token: T,
     ) {
         self.state = ReflectorState::Watching;
-        let (selection, from) = (self.selection.clone(), self.revision);
+        let selection = self.selection.clone();
+        let from = self.revision;
         client.call(out, Call::Watch { selection, from, bookmarks: true }, token);
     }
 
@@ -334,7 +335,8 @@ impl Informer {
             }
             let values =
                 |object: Option<&Object>| object.map_or_else(Vec::new, |o| index.by.values(o));
-            let (old, new) = (values(before), values(after));
+            let old = values(before);
+            let new = values(after);
             if old == new {
                 continue;
             }

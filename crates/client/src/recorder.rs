@@ -188,7 +188,8 @@ impl Recorder {
                     return;
                 }
                 let patch = count_patch(&self.source, stored, &entry);
-                let (resource, key) = (Resource::EVENTS, stored.key.clone());
+                let resource = Resource::EVENTS;
+                let key = stored.key.clone();
                 let patch = Patch::Merge(patch);
                 client.call(out, Call::Patch { resource, key, part: Part::Main, patch }, token);
             }

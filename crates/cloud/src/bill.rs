@@ -80,7 +80,8 @@ impl Cloud {
 
 /// Returns the bill as a table: a heading, each resource, deleted resources, and the total.
 pub(crate) fn rows(cloud: &Cloud, now: Time) -> Vec<Vec<String>> {
-    let (mut all, (price, cost)) = (cloud.items(now), cloud.total(now));
+    let mut all = cloud.items(now);
+    let (price, cost) = cloud.total(now);
     all.push(("total".to_owned(), price, cost));
     let heading = ["ITEM", "PER HOUR", "SO FAR"].map(str::to_owned).to_vec();
     let row = |(item, price, cost): (String, Money, Money)| {

@@ -229,7 +229,8 @@ impl Cloud {
             return Err(error.clone());
         }
         let others = self.disks.iter().filter(|(other, _)| **other != name);
-        let (gib, used) = (bytes.div_ceil(1 << 30), others.map(|(_, disk)| disk.gib).sum::<u64>());
+        let gib = bytes.div_ceil(1 << 30);
+        let used = others.map(|(_, disk)| disk.gib).sum::<u64>();
         if used + gib > disk::QUOTA {
             return Err(format!(
                 "quota exceeded: {used} of {} GiB are in use; ask for less, or delete a claim",

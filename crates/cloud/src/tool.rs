@@ -172,7 +172,8 @@ mod tests {
             now,
         );
         let port = Port { protocol: "TCP".into(), port: 80, node_port: 30080 };
-        let (service, nodes) = ("default/shop".into(), vec!["node-1".into(), "node-2".into()]);
+        let service = "default/shop".into();
+        let nodes = vec!["node-1".into(), "node-2".into()];
         let spec = BalancerSpec { service, ports: vec![port], nodes, health_port: None };
         let response = cloud.handle(CloudRequest::EnsureLoadBalancer(Uid(1), spec), now).unwrap();
         assert_eq!(response, CloudReply::Balancer(Some([203, 0, 113, 10].into())));

@@ -92,7 +92,8 @@ impl Cluster {
         let mut rng = self.rng.split("switching on");
         let mut jittered =
             |millis: u64| Duration::from_millis(millis) + rng.up_to(Duration::from_millis(300));
-        let (topology, config) = (self.topology.clone(), self.config.clone());
+        let topology = self.topology.clone();
+        let config = self.config.clone();
         let start = self.sim.now;
         let mut schedule =
             |component, after| _ = self.sim.queue.push(start + after, Event::Start(component));

@@ -142,7 +142,8 @@ impl Cluster {
 
     /// Updates the power state of a host's cloud instance, whatever caused the change.
     pub(super) fn set_instance_power(&mut self, host: HostId, on: bool) {
-        let (name, now) = (self.topology.name(host).clone(), self.sim.now);
+        let name = self.topology.name(host).clone();
+        let now = self.sim.now;
         if let Some(cloud_state) = &mut self.cloud_state {
             Arc::make_mut(cloud_state).cloud.set_running(&name, on, now);
         }
@@ -156,7 +157,8 @@ impl Cluster {
         record: RecordId,
         sink: &mut AnySink,
     ) {
-        let (now, at) = (self.sim.now, self.sim.now + request.latency());
+        let now = self.sim.now;
+        let at = self.sim.now + request.latency();
         let result = match (&mut self.cloud_state, &request) {
             (Some(cloud_state), _) => Arc::make_mut(cloud_state).cloud.handle(request.clone(), now),
             // A storage driver manages its own disks, so it needs no cloud.
@@ -310,7 +312,9 @@ impl Cluster {
         if host.is_some_and(|host| self.is_there(host)) {
             return Err(format!("there is a machine \"{name}\" already"));
         }
-        let (config, topology, now) = (self.config.clone(), self.topology.clone(), self.sim.now);
+        let config = self.config.clone();
+        let topology = self.topology.clone();
+        let now = self.sim.now;
         let Some((host, cloud_state)) = host.zip(self.cloud_state.as_mut().map(Arc::make_mut))
         else {
             let free = self.cloud_state.iter().flat_map(|cloud_state| &cloud_state.absent);
@@ -342,7 +346,8 @@ impl Cluster {
     /// Terminates an instance and discards all its data.
     fn terminate_instance(&mut self, host: HostId, record: RecordId, sink: &mut AnySink) {
         self.power_off(host, record, sink);
-        let (name, now) = (self.topology.name(host), self.sim.now);
+        let name = self.topology.name(host);
+        let now = self.sim.now;
         if let Some(cloud_state) = &mut self.cloud_state {
             let cloud_state = Arc::make_mut(cloud_state);
             cloud_state.cloud.terminate(name, now);
@@ -367,7 +372,8 @@ impl Cluster {
         } else {
             cloud_state.managed_programs.remove(program)
         };
-        let (host, ctx) = (self.topology.master(0), managed_context(program));
+        let host = self.topology.master(0);
+        let ctx = managed_context(program);
         match on {
             _ if !changed => {}
             false => self.run_addons(

@@ -200,7 +200,9 @@ impl Config {
 
     /// Returns the cluster on which the troubleshooting drills were recorded.
     pub fn drill(seed: u64) -> Self {
-        let (cpu, memory, ip) = ("2".into(), "24Gi".into(), "192.168.1.21".into());
+        let cpu = "2".into();
+        let memory = "24Gi".into();
+        let ip = "192.168.1.21".into();
         let worker = Machine { cpu, memory, ip, ..Machine::new("worker-1") };
         Self {
             named: vec!["master-1".into()],
@@ -217,7 +219,8 @@ impl Config {
     pub fn new(seed: u64, masters: u8, style: Style) -> Self {
         // 2026-01-05T09:00:00Z, a Monday morning.
         let start = Time::from_secs(1_767_603_600);
-        let (workers, costs) = (Vec::new(), Costs::default());
+        let workers = Vec::new();
+        let costs = Costs::default();
         Self {
             seed,
             start,

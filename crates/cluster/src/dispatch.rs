@@ -67,7 +67,8 @@ impl Cluster {
                 if self.serve_metrics(&packet, record, sink) {
                     return;
                 }
-                let (from, to) = (packet.from, packet.to);
+                let from = packet.from;
+                let to = packet.to;
                 let Some(component) = self.topology.component(to) else { return };
                 match (component, self.sim.packets.unpack(packet)) {
                     // Most packets are Raft's, and should not pay for the others.
@@ -99,7 +100,9 @@ impl Cluster {
         cause: RecordId,
         sink: &mut AnySink,
     ) {
-        let (sent, via, payload) = (self.sim.now, Transport::Stream, Payload::Probed(true));
+        let sent = self.sim.now;
+        let via = Transport::Stream;
+        let payload = Payload::Probed(true);
         let response = Packet { from, to, via, through: None, sent, cause, payload };
         self.transmit(sent, response, sink);
     }

@@ -33,7 +33,8 @@ impl Cluster {
     pub(super) fn switch_data_dir(&mut self, at: u8) -> Result<bool, Failure> {
         let host = self.topology.master(at);
         let Some((launch, files)) = self.launch(host, "etcd") else { return Ok(false) };
-        let (n, dir) = (usize::from(at), data_dir(&launch.pod, files));
+        let n = usize::from(at);
+        let dir = data_dir(&launch.pod, files);
         let found = dir.as_ref().map_or(DataDirState::Empty, |dir| data_dir_state(dir, files));
         let before = self.masters[n].etcd_host.database;
         if found == DataDirState::Database(before) {

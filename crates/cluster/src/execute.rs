@@ -33,7 +33,8 @@ impl Cluster {
                 if let Some(host) = name.split_once(":/").and_then(|it| self.topology.host(it.0)) {
                     self.init_host_files(host);
                 }
-                let (name, text) = (name.as_str().into(), text.as_str().into());
+                let name = name.as_str().into();
+                let text = text.as_str().into();
                 self.run_terminal(terminal::Input::File { name, text }, record, sink);
             }
             Command::Download { url, outcome } => {

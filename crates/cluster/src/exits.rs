@@ -112,7 +112,8 @@ impl Cluster {
     ) {
         let Some(name) = component.static_pod() else { return };
         let host = self.topology.address(component).host;
-        let (name, failure) = (Str::new_static(name), Arc::new(failure));
+        let name = Str::new_static(name);
+        let failure = Arc::new(failure);
         self.run_kubelet(host, kubelet::Input::Failure { name, failure }, record, sink);
         self.stop(component, record, sink);
     }

@@ -123,7 +123,9 @@ impl Cluster {
             self.sim.network.open(from);
         }
         let payload = Payload::ToServer(message);
-        let (to, via, through) = (self.sim.balancer_address, Transport::Stream, None);
+        let to = self.sim.balancer_address;
+        let via = Transport::Stream;
+        let through = None;
         let packet = Packet { from, to, via, through, sent: self.sim.now, cause, payload };
         self.transmit(self.sim.now, packet, sink);
     }

@@ -38,7 +38,8 @@ impl Cluster {
         let Some(at) = u8::try_from(host.0).ok().filter(|_| self.topology.is_master(host)) else {
             return;
         };
-        let (n, component) = (usize::from(at), Component::Etcd(at));
+        let n = usize::from(at);
+        let component = Component::Etcd(at);
         let fault = match action {
             MemberAction::Pause => etcd::Fault::Pause,
             MemberAction::Resume => etcd::Fault::Resume,

@@ -33,7 +33,8 @@ impl Cluster {
     /// Returns a control-plane program's launch specification from its machine's possibly edited
     /// files, along with those files.
     pub(super) fn launch(&self, host: HostId, name: &str) -> Option<(LaunchConfig, &Files)> {
-        let (files, state) = (&self.terminal.host(host)?.files, self.hosts.state(host)?);
+        let files = &self.terminal.host(host)?.files;
+        let state = self.hosts.state(host)?;
         Some((LaunchConfig::find(name, state.manifest_dir(), &state.units, files)?, files))
     }
 
@@ -42,7 +43,8 @@ impl Cluster {
         let host = self.topology.master(at);
         let Some((launch, files)) = self.launch(host, "kube-apiserver") else { return };
         let visible = ContainerFs { pod: &launch.pod, files };
-        let (authorizers, mut log) = (vec!["AlwaysAllow".into()], None);
+        let authorizers = vec!["AlwaysAllow".into()];
+        let mut log = None;
         let mut options = Options { authorizers, enabled: Vec::new(), ..Options::default() };
         for Flag { name, value } in launch.flags() {
             let list = value.split(',').map(Str::from);

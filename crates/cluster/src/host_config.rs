@@ -207,8 +207,8 @@ impl Cluster {
         record: RecordId,
         sink: &mut AnySink,
     ) -> Result<(), Failure> {
-        let (host, name) =
-            (self.topology.address(component).host, component.static_pod().unwrap_or_default());
+        let host = self.topology.address(component).host;
+        let name = component.static_pod().unwrap_or_default();
         self.create_host_paths(host, name);
         self.startup_failure(host, name).map_or(Ok(()), Err)?;
         let mut data_changed = false;

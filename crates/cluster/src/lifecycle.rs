@@ -133,7 +133,8 @@ impl Cluster {
             Some(stopped) => Arc::unwrap_or_clone(stopped.kubelet).stop(),
             None => {
                 let mut runtime = bootstrap::runtime(&config, &self.config);
-                let (config, topology) = (self.config.clone(), self.topology.clone());
+                let config = self.config.clone();
+                let topology = self.topology.clone();
                 runtime.engine = bootstrap::engine(&config, &topology, host);
                 if topology.is_master(host) && !bootstrap::has_joined(&config, &topology, host) {
                     PROCESSES

@@ -40,7 +40,9 @@ impl Cluster {
             return false;
         };
         let payload = Payload::FromNode(FromNode::Answer(*id, page.into()));
-        let (from, to, sent) = (packet.to, packet.from, self.sim.now);
+        let from = packet.to;
+        let to = packet.from;
+        let sent = self.sim.now;
         self.transmit(
             sent,
             Packet { from, to, via: Transport::Stream, through: None, sent, cause, payload },
@@ -51,8 +53,8 @@ impl Cluster {
 
     /// Returns the metrics of the component on a host's port, if it is running.
     fn metrics(&self, host: HostId, port: u16) -> Option<HttpResponse> {
-        let (master, mut page) =
-            (u8::try_from(host.0).ok().filter(|_| self.topology.is_master(host)), Page::default());
+        let master = u8::try_from(host.0).ok().filter(|_| self.topology.is_master(host));
+        let mut page = Page::default();
         match port {
             ETCD_METRICS_PORT => {
                 let member = self.etcd(master?)?;

@@ -87,7 +87,8 @@ impl Cluster {
 
     /// Returns the status of a machine's services.
     pub(super) fn services(&self, host: HostId, info: &MachineInfo) -> Vec<Service> {
-        let (installed, state) = (info.installed_at, self.hosts.state(host));
+        let installed = info.installed_at;
+        let state = self.hosts.state(host);
         let failure = |unit| state.and_then(|state| state.failures.get(&unit)).cloned();
         if info.is_manual_master() {
             let service = |component| {

@@ -98,7 +98,8 @@ fn availability(caches: &Caches, service: &Value) -> (&'static str, &'static str
     if service.is_null() {
         return ("True", "Local", "Local APIServices are always available".to_owned());
     }
-    let (namespace, name) = (service.at("namespace").text(), service.at("name").text());
+    let namespace = service.at("namespace").text();
+    let name = service.at("name").text();
     let key = Key::new(namespace, name);
     let Some(found) = caches.of(Resource::SERVICES).get(&key).map(Object::to_value) else {
         let message = format!("service/{name} in \"{namespace}\" is not present");

@@ -149,7 +149,8 @@ impl Controller for AttachDetach {
 /// Returns the scheduled, non-terminal pods that use a volume, grouped by node.
 fn pods_by_node(caches: &Caches, volume: &Value) -> VecMap<Str, Vec<Object>> {
     let claim = volume.at_path(&["spec", "claimRef"]);
-    let (namespace, name) = (claim.at("namespace").text(), claim.at("name").text());
+    let namespace = claim.at("namespace").text();
+    let name = claim.at("name").text();
     let mut all: VecMap<Str, Vec<Object>> = VecMap::new();
     if name.is_empty() {
         return all;
@@ -281,7 +282,8 @@ impl AttachDetach {
                 .since(ctx.now)
                 .max(Duration::from_secs(1));
         }
-        let (name, driver) = (volume.name(), csi.at("driver").text());
+        let name = volume.name();
+        let driver = csi.at("driver").text();
         let handle = csi.at("volumeHandle").text();
         for pod in pods {
             let message = format!(

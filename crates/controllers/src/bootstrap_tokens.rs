@@ -82,7 +82,8 @@ impl Controller for BootstrapSigner {
     }
 
     fn on_change(&mut self, delta: &Delta, _caches: &Caches, queue: &mut Keys<'_, Key>) {
-        let (object, info) = (delta.object(), Key::new(CLUSTER_INFO.0, CLUSTER_INFO.1));
+        let object = delta.object();
+        let info = Key::new(CLUSTER_INFO.0, CLUSTER_INFO.1);
         let is_info = object.resource() == CONFIG_MAPS && object.key() == info;
         if is_info || object.resource() == SECRETS && is_token(object) {
             queue.add(info);
@@ -119,7 +120,9 @@ impl Controller for BootstrapSigner {
             return Next::Done;
         }
         let body = Payload::Object(Object::load(CONFIG_MAPS, &value).at_revision(map.revision));
-        let (resource, key, part) = (CONFIG_MAPS, key.clone(), Part::Main);
+        let resource = CONFIG_MAPS;
+        let key = key.clone();
+        let part = Part::Main;
         Next::Call(vec![Call::Update { resource, key, part, body }], WriteInFlight)
     }
 
@@ -163,7 +166,9 @@ impl Controller for TokenCleaner {
         if expiration > ctx.now {
             return Next::Requeue(expiration.since(ctx.now));
         }
-        let (resource, key, options) = (SECRETS, key.clone(), DeleteOptions::default());
+        let resource = SECRETS;
+        let key = key.clone();
+        let options = DeleteOptions::default();
         Next::Call(vec![Call::Delete { resource, key, options }], WriteInFlight)
     }
 

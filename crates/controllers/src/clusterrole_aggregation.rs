@@ -63,7 +63,8 @@ impl Controller for RoleAggregation {
         let mut value = role.to_value();
         *value.entry("rules") = aggregated_rules.into();
         let body = Payload::Object(Object::load(ROLES, &value).at_revision(role.revision));
-        let (key, part) = (key.clone(), Part::Main);
+        let key = key.clone();
+        let part = Part::Main;
         Next::Call(vec![Call::Update { resource: ROLES, key, part, body }], UpdatingRules)
     }
 

@@ -76,7 +76,9 @@ pub struct Profile {
 impl Profile {
     /// Returns the default profile: five workers, the default rate limit and unlimited retries.
     pub const fn named(name: &'static str) -> Self {
-        let (rate, retries_max, delays) = ((20, 30), u32::MAX, DELAYS);
+        let rate = (20, 30);
+        let retries_max = u32::MAX;
+        let delays = DELAYS;
         Self { name, source: name, workers: 5, rate, retries_max, delays, awaits: &[] }
     }
 }

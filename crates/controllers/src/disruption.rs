@@ -98,7 +98,9 @@ impl Controller for Disruption {
             DisruptionKey::MultipleBudgets(key) => {
                 let Some(pod) = ctx.caches.of(Resource::PODS).get(key) else { return Next::Done };
                 if let [chosen, _, ..] = budgets_of(ctx.caches, pod).as_slice() {
-                    let (namespace, name, chosen) = (key.namespace(), key.name(), chosen.name());
+                    let namespace = key.namespace();
+                    let name = key.name();
+                    let chosen = chosen.name();
                     let message = format!(
                         "Pod \"{namespace}\"/\"{name}\" matches multiple PodDisruptionBudgets.  \
                          Chose \"{chosen}\" arbitrarily."
@@ -177,7 +179,8 @@ fn disrupted_pods(
 ) -> (Fields, Option<Time>) {
     let (budget, value) = budget;
     let recorded = value.at_path(&["status", "disruptedPods"]);
-    let (mut disrupted_pods, mut recheck_at) = (Fields::default(), None);
+    let mut disrupted_pods = Fields::default();
+    let mut recheck_at = None;
     for pod in pods.iter().filter(|pod| !pod.meta().is_deleting()) {
         let Some(since) = recorded.as_map().and_then(|recorded| recorded.get(pod.name())) else {
             continue;
@@ -203,7 +206,8 @@ fn status(
     budget: &Object,
     value: &Value,
 ) -> (Value, Option<Duration>) {
-    let (selector, caches) = (budget::selector(value), ctx.caches);
+    let selector = budget::selector(value);
+    let caches = ctx.caches;
     let pods = caches.of(Resource::PODS).objects().in_namespace(budget.namespace());
     let pods: Vec<&Object> = pods.filter(|pod| selector.matches(&pod.meta().labels)).collect();
     if pods.is_empty() {
@@ -270,7 +274,8 @@ pub(super) fn go_selector(selector: &Value) -> String {
     let labels: String = labels.map(|(key, value)| format!("{key}: {},", value.text())).collect();
     let format_requirement = |rule: &Value| {
         let values: Vec<&str> = rule.at("values").items().iter().map(Value::text).collect();
-        let (key, operator) = (rule.at("key").text(), rule.at("operator").text());
+        let key = rule.at("key").text();
+        let operator = rule.at("operator").text();
         let values = values.join(" ");
         format!("LabelSelectorRequirement{{Key:{key},Operator:{operator},Values:[{values}],}},")
     };
@@ -298,7 +303,8 @@ fn pod_counts(caches: &Caches, spec: &Value, pods: &[&Object]) -> Result<PodCoun
         let amount = IntOrString::load(value).scaled(of as i32, true);
         i64::from(amount.unwrap_or(0))
     };
-    let (min, max) = (spec.at("minAvailable"), spec.at("maxUnavailable"));
+    let min = spec.at("minAvailable");
+    let max = spec.at("maxUnavailable");
     if let Some(desired_healthy) = min.as_int() {
         return Ok(PodCounts { expected: pods.len() as i64, desired_healthy, unmanaged: false });
     }
@@ -318,7 +324,8 @@ fn pod_counts(caches: &Caches, spec: &Value, pods: &[&Object]) -> Result<PodCoun
 fn expected_scale(caches: &Caches, pods: &[&Object]) -> Result<(i64, bool), String> {
     const SCALED: [Resource; 3] =
         [Resource::REPLICASETS, Resource::REPLICATIONCONTROLLERS, Resource::STATEFULSETS];
-    let (mut owners, mut unmanaged): (Vec<(Uid, i64)>, bool) = (Vec::new(), false);
+    let mut owners: Vec<(Uid, i64)> = Vec::new();
+    let mut unmanaged: bool = false;
     for pod in pods {
         let Some(owner) = pod.meta().controller() else {
             unmanaged = true;
@@ -334,7 +341,8 @@ fn expected_scale(caches: &Caches, pods: &[&Object]) -> Result<(i64, bool), Stri
                 }
                 (Some(_), None) => format!("found no controllers for pod \"{}\"", pod.name()),
                 (None, None) => {
-                    let (kind, version) = (&owner.kind, &owner.api_version);
+                    let kind = &owner.kind;
+                    let version = &owner.api_version;
                     format!("no matches for kind \"{kind}\" in version \"{version}\"")
                 }
             });

@@ -81,7 +81,8 @@ impl Controller for EndpointsController {
         let Some(service) = ctx.caches.get::<Service>(key) else {
             self.trigger_times.forget(key);
             return existing.map_or(Next::Done, |_| {
-                let (resource, key) = (Resource::ENDPOINTS, key.clone());
+                let resource = Resource::ENDPOINTS;
+                let key = key.clone();
                 let options = DeleteOptions::default();
                 let call = Call::Delete { resource, key, options };
                 Next::Call(vec![call], EndpointsWrite::Deleting)
@@ -141,7 +142,8 @@ fn write(
     let key = key.clone();
     match existing {
         None => {
-            let (namespace, body) = (key.namespace().into(), Payload::Object(endpoints));
+            let namespace = key.namespace().into();
+            let body = Payload::Object(endpoints);
             Next::Call(vec![Call::Create { resource, namespace, body }], EndpointsWrite::Creating)
         }
         Some(existing) => {

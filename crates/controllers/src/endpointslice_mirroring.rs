@@ -262,7 +262,8 @@ mod tests {
     #[test]
     fn creates_updates_and_deletes_slices() {
         let verbs = |existing: Vec<EndpointSliceBody>, desired: Vec<EndpointSliceBody>| {
-            let (key, endpoints) = (Key::new("d", "db"), endpoints("[]"));
+            let key = Key::new("d", "db");
+            let endpoints = endpoints("[]");
             let slice = |body: EndpointSliceBody| {
                 Typed::new(mirror_meta(&key, &endpoints), EndpointSlice { body: body.into() })
             };

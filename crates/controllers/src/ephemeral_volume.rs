@@ -70,7 +70,8 @@ impl Controller for EphemeralVolumes {
             let claim = format!("{}-{name}", pod.name());
             return failed(ctx, &pod, name, &format!("create PVC {claim}: {}", status.message));
         }
-        let (mut names, mut calls) = (Vec::new(), Vec::new());
+        let mut names = Vec::new();
+        let mut calls = Vec::new();
         for volume in ephemeral_volumes(&pod) {
             let name = Str::from(volume.at("name").text());
             let claim = volumes::claim_of(pod.name(), volume).unwrap_or_default();
@@ -112,7 +113,8 @@ fn create_claim(pod: &Object, name: &str, volume: &Value) -> Call {
     }
     *metadata.entry("ownerReferences") = vec![controller_ref(pod).dump()].into();
     let claim = Value::map([("metadata", metadata), ("spec", template.at("spec").clone())]);
-    let (namespace, body) = (pod.namespace().into(), Payload::Object(Object::load(CLAIMS, &claim)));
+    let namespace = pod.namespace().into();
+    let body = Payload::Object(Object::load(CLAIMS, &claim));
     Call::Create { resource: CLAIMS, namespace, body }
 }
 

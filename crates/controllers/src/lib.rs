@@ -106,7 +106,8 @@ macro_rules! controllers {
             /// Returns each watched resource with the controllers that watch it, sorted by
             /// resource.
             fn watches() -> Vec<(Resource, Vec<Name>)> {
-                let (mut names, mut watches) = (Name::all(), Vec::new());
+                let mut names = Name::all();
+                let mut watches = Vec::new();
                 $(
                     let name = names.next().expect("a controller has a name");
                     add_watcher(name, <$controller>::watches(), &mut watches);

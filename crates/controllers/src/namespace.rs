@@ -204,8 +204,11 @@ impl DeletionAttempt {
             Resource::PODS if self.grace_secs > 0 => self.grace_secs,
             _ if has_finalizers => FINALIZER_ESTIMATE_SECS,
             _ => {
-                let (namespace, info) = (self.namespace.name(), resource.info());
-                let (group, version, plural) = (info.group, info.version, info.plural);
+                let namespace = self.namespace.name();
+                let info = resource.info();
+                let group = info.group;
+                let version = info.version;
+                let plural = info.plural;
                 let text = format!(
                     "unexpected items still remain in namespace: {namespace} for gvr: \
                      {group}/{version}, Resource={plural}"
@@ -260,7 +263,8 @@ impl DeletionAttempt {
                 Some((reason, text)) => ("True", reason, Str::from(text)),
                 None => ("False", ok_reason, Str::new_static(text)),
             };
-            let (status, reason) = (Str::new_static(status), Str::new_static(reason));
+            let status = Str::new_static(status);
+            let reason = Str::new_static(reason);
             let last_transition_time = Some(Timestamp::at(now));
             let desired = Condition { status, reason, message, ..Condition::default() };
             match conditions.iter_mut().find(|condition| condition.kind == kind) {
@@ -328,7 +332,8 @@ fn partial_discovery_error(stale: &[Str]) -> Str {
     let describe = |api: &Str| format!("{api}: stale GroupVersion discovery: {api}");
     let mut all: Vec<String> = stale.iter().map(describe).collect();
     all.shared_sort();
-    let (count, all) = (all.len(), all.join(", "));
+    let count = all.len();
+    let all = all.join(", ");
     format!(
         "Discovery failed for some groups, {count} failing: unable to retrieve the complete list \
          of server APIs: {all}"
@@ -469,7 +474,8 @@ fn with_status(
 }
 
 fn write(namespace: Typed<Namespace>, part: Part) -> Call {
-    let (resource, key) = (Namespace::RESOURCE, namespace.key());
+    let resource = Namespace::RESOURCE;
+    let key = namespace.key();
     Call::Update { resource, key, part, body: Payload::Object(namespace.into()) }
 }
 

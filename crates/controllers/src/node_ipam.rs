@@ -71,7 +71,8 @@ impl Controller for NodeIpam {
             return;
         }
         let range = |node: &Object| self.range_of(node);
-        let (before, after) = (delta.before.as_ref(), delta.after.as_ref());
+        let before = delta.before.as_ref();
+        let after = delta.after.as_ref();
         match (before.and_then(range), after) {
             (Some(range), None) => _ = self.allocated.remove(&range),
             (before, Some(node)) => match self.range_of(node) {

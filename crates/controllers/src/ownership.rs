@@ -105,9 +105,11 @@ pub(super) fn can_adopt(owner: &Object, replies: &Replies) -> Result<(), Str> {
         Ok(None) => return Err(Str::new_static("no object in the answer")),
         Err(status) => return Err(status.message.clone()),
     };
-    let (kind, key) = (owner.resource().info().kind, owner.key());
+    let kind = owner.resource().info().kind;
+    let key = owner.key();
     if live.uid() != owner.uid() {
-        let (got, wanted) = (live.uid(), owner.uid());
+        let got = live.uid();
+        let wanted = owner.uid();
         let error = format!("original {kind} {key} is gone: got uid {got}, wanted {wanted}");
         return Err(error.into());
     }

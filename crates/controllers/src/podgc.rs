@@ -305,7 +305,8 @@ mod tests {
     fn pod(name: &str, node: &str, phase: &str) -> Object {
         let spec = PodSpec { node_name: node.into(), ..PodSpec::default() };
         let status = PodStatus { phase: phase.into(), ..PodStatus::default() };
-        let (name, namespace) = (name.into(), "default".into());
+        let name = name.into();
+        let namespace = "default".into();
         let meta = ObjectMeta { name, namespace, ..ObjectMeta::default() };
         Object::new(meta, Pod { spec: spec.into(), status: status.into() })
     }

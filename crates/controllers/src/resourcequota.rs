@@ -91,7 +91,8 @@ impl Controller for ResourceQuotas {
             quota.status = status.into();
         });
         let body = Payload::Object(quota.into());
-        let (resource, part) = (Resource::RESOURCEQUOTAS, Part::Status);
+        let resource = Resource::RESOURCEQUOTAS;
+        let part = Part::Status;
         Next::Call(
             vec![Call::Update { resource, key: key.clone(), part, body }],
             UpdatingQuotaStatus,

@@ -155,7 +155,8 @@ impl<K: Ord + Clone> Runner<K> {
         };
         let agent = Str::new_static("kube-controller-manager");
         let identity = Identity { user: user.into(), agent };
-        let (factor, (qps, burst)) = (config.costs.rate_factor, profile.rate);
+        let factor = config.costs.rate_factor;
+        let (qps, burst) = profile.rate;
         let rate = (qps.saturating_mul(factor), burst.saturating_mul(factor));
         let client = Client::new(server, identity, rate, space);
         Self::with_client(name, controller, client)
@@ -367,7 +368,8 @@ impl<K: Ord + Clone> DynRunner for Runner<K> {
 
 impl EventBroadcaster {
     fn new(source: &'static str) -> Self {
-        let (component, host) = (Str::new_static(source), Str::default());
+        let component = Str::new_static(source);
+        let host = Str::default();
         let recorder = Recorder::new(Source { component, host, series: false });
         Self { recorder, queued: VecDeque::new(), busy: false }
     }

@@ -119,7 +119,9 @@ fn update_ready(
     ]);
     let mut value = cidr.to_value();
     *value.entry("status") = Value::map([("conditions", vec![condition].into())]);
-    let (resource, key, part) = (SERVICE_CIDRS, cidr.key(), Part::Status);
+    let resource = SERVICE_CIDRS;
+    let key = cidr.key();
+    let part = Part::Status;
     let body = Payload::Object(Object::load(SERVICE_CIDRS, &value));
     Some(Call::Update { resource, key, part, body })
 }

@@ -77,7 +77,8 @@ impl Controller for TaintEviction {
         caches: &Caches,
         queue: &mut Keys<'_, TaintEvictionKey>,
     ) {
-        let (before, after) = (delta.before.as_ref(), delta.after.as_ref());
+        let before = delta.before.as_ref();
+        let after = delta.after.as_ref();
         if delta.object().resource() == Resource::NODES {
             let taints = |node: Option<&Object>| node.map(no_execute).unwrap_or_default();
             if after.is_some() && taints(before) != taints(after) {
@@ -203,7 +204,8 @@ impl TaintEviction {
         while let Some(((at, key), ())) = self.due.first()
             && *at <= ctx.now
         {
-            let (at, key) = (*at, key.clone());
+            let at = *at;
+            let key = key.clone();
             self.due.remove(&(at, key.clone()));
             self.evictions.insert(key.clone(), Eviction::Fired);
             ctx.add(TaintEvictionKey::Evict(key));

@@ -181,7 +181,8 @@ impl World {
     pub(super) fn renew(&mut self, name: &str) {
         let renew_time = Some(orrery_api::MicroTime::at(self.now));
         let spec = LeaseSpec { renew_time, ..LeaseSpec::default() };
-        let (name, namespace) = (name.into(), "kube-node-lease".into());
+        let name = name.into();
+        let namespace = "kube-node-lease".into();
         let meta = ObjectMeta { name, namespace, ..ObjectMeta::default() };
         self.create(Object::new(meta, Lease { spec: spec.into() }));
     }
@@ -289,7 +290,8 @@ impl World {
     }
 
     fn with_system_fields(&mut self, object: &Object) -> Object {
-        let (high, low) = (self.rng.next_u64(), self.rng.next_u64());
+        let high = self.rng.next_u64();
+        let low = self.rng.next_u64();
         object.with_meta(|meta| {
             if meta.name.is_empty() {
                 meta.name = format!("{}{:05}", meta.generate_name, low % 100_000).into();

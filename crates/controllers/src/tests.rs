@@ -37,7 +37,8 @@ fn standby_reads_only_the_lease() {
         renew_time: Some(MicroTime::at(world.now)),
         ..LeaseSpec::default()
     };
-    let (name, namespace) = ("kube-controller-manager".into(), "kube-system".into());
+    let name = "kube-controller-manager".into();
+    let namespace = "kube-system".into();
     let meta = ObjectMeta { name, namespace, ..ObjectMeta::default() };
     world.create(Object::new(meta, Lease { spec: spec.into() }));
     world.run(14_000);

@@ -84,7 +84,8 @@ impl Controller for TokenSecrets {
             }
             Some((Progress::GettingAccount, replies)) => match replies.object() {
                 Err(status) if status.is_not_found() => {
-                    let (resource, key) = (SECRETS, key.clone());
+                    let resource = SECRETS;
+                    let key = key.clone();
                     let options = DeleteOptions::default();
                     Next::Call(
                         vec![Call::Delete { resource, key, options }],
@@ -124,7 +125,8 @@ impl TokenSecrets {
             *value.entry_path(&["data", name]) = base64::encode(text.as_bytes()).into();
         }
         let body = Payload::Object(Object::load(SECRETS, &value).at_revision(secret.revision));
-        let (key, part) = (secret.key(), Part::Main);
+        let key = secret.key();
+        let part = Part::Main;
         Next::Call(
             vec![Call::Update { resource: SECRETS, key, part, body }],
             Progress::WritingSecret,

@@ -62,7 +62,8 @@ impl Controller for TtlAfterFinished {
         let Some((job, expiry)) = job.and_then(|job| Some((job, expires_at(job)?))) else {
             return Next::Done;
         };
-        let (resource, key) = (JOBS, key.clone());
+        let resource = JOBS;
+        let key = key.clone();
         if expiry > ctx.now {
             return Next::Requeue(expiry.since(ctx.now));
         }

@@ -100,7 +100,8 @@ impl Schedule {
         };
         let fields: Vec<&str> = fields.split_whitespace().collect();
         let &[minute, hour, day, month, weekday] = fields.as_slice() else {
-            let (count, fields) = (fields.len(), fields.join(" "));
+            let count = fields.len();
+            let fields = fields.join(" ");
             return Err(format!("expected exactly 5 fields, found {count}: [{fields}]"));
         };
         Ok(Self::Fields(Fields {
@@ -167,8 +168,8 @@ impl Fields {
         match unit {
             Unit::Month => has(self.month, local_time.month),
             Unit::Day => {
-                let (by_date, by_weekday) =
-                    (has(self.day, local_time.day), has(self.weekday, local_time.weekday()));
+                let by_date = has(self.day, local_time.day);
+                let by_weekday = has(self.weekday, local_time.weekday());
                 match (self.day | self.weekday) & STAR {
                     0 => by_date || by_weekday,
                     _ => by_date && by_weekday,

@@ -56,7 +56,8 @@ impl Zone {
         let mut tokens = TABLE.lines().find(is_named)?.split(' ');
         let mut rule = tokens.next()?.split(',');
         let mut rule_offset = || rule.next()?.parse::<i64>().ok().map(|minutes| minutes * 60);
-        let (standard_offset, dst) = (rule_offset()?, rule_offset());
+        let standard_offset = rule_offset()?;
+        let dst = rule_offset();
         let dst = dst.and_then(|rule_offset| {
             Some(Dst {
                 offset: rule_offset,
@@ -79,8 +80,8 @@ impl Zone {
         }
         let Some(Dst { offset, begins, ends }) = &self.dst else { return self.standard_offset };
         let year = Civil::from_unix(at + self.standard_offset).year;
-        let (begins, ends) =
-            (begins.in_year(year) - self.standard_offset, ends.in_year(year) - offset);
+        let begins = begins.in_year(year) - self.standard_offset;
+        let ends = ends.in_year(year) - offset;
         let is_dst = match begins < ends {
             true => (begins..ends).contains(&at),
             false => !(ends..begins).contains(&at),
@@ -97,7 +98,8 @@ impl Zone {
     /// over. A skipped or repeated local time resolves with one of the two offsets. Models
     /// time.Date.
     pub(super) fn unix_time(&self, (year, month, day): (i64, i64, i64), second: i64) -> i64 {
-        let (year, month) = (year + (month - 1) / 12, (month - 1) % 12 + 1);
+        let year = year + (month - 1) / 12;
+        let month = (month - 1) % 12 + 1;
         let local = (days_from_civil(year, month, 1) + day - 1) * DAY + second;
         local - self.offset(local - self.offset(local))
     }
@@ -107,7 +109,8 @@ impl Zone {
         let offset = self.offset(at.0);
         let mut text = Timestamp(at.0 + offset).to_string();
         if offset != 0 {
-            let (sign, minutes) = (if offset < 0 { '-' } else { '+' }, offset.abs() / 60);
+            let sign = if offset < 0 { '-' } else { '+' };
+            let minutes = offset.abs() / 60;
             text.pop();
             text += &format!("{sign}{:02}:{:02}", minutes / 60, minutes % 60);
         }

@@ -12,7 +12,8 @@ pub(crate) const NO_PROVISIONER: &str = "kubernetes.io/no-provisioner";
 const BINDING_SECONDS: i64 = 20;
 
 pub(crate) fn diagnose(ctx: Context<'_>, claim: &Object) -> Option<Diagnosis> {
-    let (value, name) = (claim.to_value(), claim.name());
+    let value = claim.to_value();
+    let name = claim.name();
     let volume = value.at("spec").at("volumeName").text();
     match value.at("status").at("phase").text() {
         "Bound" => return None,

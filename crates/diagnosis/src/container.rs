@@ -81,7 +81,8 @@ fn profile_note(
 pub(crate) fn diagnose(ctx: Context<'_>, object: &Object, pod: &Pod) -> Option<Diagnosis> {
     let init = pod.spec.init_containers.iter().map(|it| (it, it.restart_policy.is_none()));
     let all = init.chain(pod.spec.containers.iter().map(|it| (it, false)));
-    let (init, regular) = (&pod.status.init_container_statuses, &pod.status.container_statuses);
+    let init = &pod.status.init_container_statuses;
+    let regular = &pod.status.container_statuses;
     let found = all.filter_map(|(spec, is_init)| {
         let status = init.iter().chain(regular.iter()).find(|it| it.name == spec.name)?;
         of_container(ctx, PodContainer { object, pod, spec, status, is_init })
@@ -90,7 +91,8 @@ pub(crate) fn diagnose(ctx: Context<'_>, object: &Object, pod: &Pod) -> Option<D
 }
 
 fn of_container(ctx: Context<'_>, it: PodContainer<'_>) -> Option<Diagnosis> {
-    let (state, last) = (&it.status.state, it.status.last_state.terminated.as_ref());
+    let state = &it.status.state;
+    let last = it.status.last_state.terminated.as_ref();
     if let Some(ended) = &state.terminated {
         let is_done =
             ended.exit_code == 0 && (it.is_init || it.pod.spec.restart_policy != "Always");
@@ -152,7 +154,9 @@ fn was_replaced(ctx: Context<'_>, it: PodContainer<'_>, ended: &ContainerStateTe
 
 /// Diagnoses a container that waits for `reason`.
 fn not_started(ctx: Context<'_>, it: PodContainer<'_>, reason: &str, message: &str) -> Diagnosis {
-    let (noun, name, image) = (it.noun(ctx), it.spec.name.as_str(), it.spec.image.as_str());
+    let noun = it.noun(ctx);
+    let name = it.spec.name.as_str();
+    let image = it.spec.image.as_str();
     let found = match reason {
         "ErrImagePull" | "ImagePullBackOff" | "ErrImageNeverPull"
             if local_image::is_loaded(ctx, it) =>
@@ -218,7 +222,8 @@ fn start_error(ctx: Context<'_>, it: PodContainer<'_>, message: &str) -> Diagnos
 
 /// Diagnoses a container by how its last run ended.
 fn exit(ctx: Context<'_>, it: PodContainer<'_>, ended: &ContainerStateTerminated) -> Diagnosis {
-    let (noun, name) = (it.noun(ctx), it.spec.name.as_str());
+    let noun = it.noun(ctx);
+    let name = it.spec.name.as_str();
     let hook = || ctx.last_event(it.object, &["FailedPostStartHook"]);
     let found = match ended.reason.as_str() {
         "OOMKilled" => {

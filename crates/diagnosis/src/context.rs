@@ -86,7 +86,8 @@ impl<'a> Context<'a> {
         resource: Resource,
         owner: &Object,
     ) -> impl Iterator<Item = &'a Object> + use<'a> {
-        let (uid, prefix) = (owner.uid(), format!("{:.NAME_PREFIX_MAX$}", owner.name()));
+        let uid = owner.uid();
+        let prefix = format!("{:.NAME_PREFIX_MAX$}", owner.name());
         let named = self.scan(resource, owner.namespace(), &prefix).map(|(_, object)| object);
         named.filter(move |object| object.meta().controller().is_some_and(|it| it.uid == uid))
     }

@@ -20,7 +20,8 @@ static PRESSURES: [(&str, NodeFault); 3] = [
 ];
 
 pub(crate) fn diagnose(ctx: Context<'_>, object: &Object) -> Option<Diagnosis> {
-    let (name, node) = (object.name(), object.get::<Node>()?);
+    let name = object.name();
+    let node = object.get::<Node>()?;
     let pressure = || {
         PRESSURES.iter().find_map(|(kind, text)| {
             let mut conditions = node.status.conditions.iter();
@@ -80,10 +81,12 @@ pub(crate) fn machine_fault(ctx: Context<'_>, name: &str, pod: Option<&str>) -> 
 
 /// Returns the fault that keeps a control plane component from working on every master.
 pub(crate) fn control_plane(ctx: Context<'_>, component: fn(u8) -> Component) -> Option<Diagnosis> {
-    let (cluster, masters) = (ctx.cluster, ctx.cluster.topology().masters());
+    let cluster = ctx.cluster;
+    let masters = ctx.cluster.topology().masters();
     let works = |it: &Component| cluster.is_running(*it) && !cluster.is_paused(*it);
     let running = |of: fn(u8) -> Component| (0..masters).map(of).filter(works).count();
-    let (members, founders) = (running(Component::Etcd), usize::from(cluster.config().founders()));
+    let members = running(Component::Etcd);
+    let founders = usize::from(cluster.config().founders());
     let found = if 2 * members <= founders {
         ctx.diagnosis(texts::no_quorum(members, founders))
     } else if running(Component::Apiserver) == 0 {
@@ -102,7 +105,8 @@ pub(crate) fn control_plane(ctx: Context<'_>, component: fn(u8) -> Component) ->
 
 /// Returns whether cut links leave a worker without a route to any master and back.
 pub fn is_cut_off(ctx: Context<'_>, host: HostId) -> bool {
-    let (topology, network) = (ctx.cluster.topology(), ctx.cluster.network());
+    let topology = ctx.cluster.topology();
+    let network = ctx.cluster.network();
     let connects = |a, b| network.passes(a, b) && network.passes(b, a);
     let mut masters = (0..topology.masters()).map(|at| topology.master(at));
     if topology.is_master(host) {

@@ -78,7 +78,8 @@ fn of_control_plane(ctx: Context<'_>) -> Option<Outlook> {
 
 /// Returns what happens next to a silent node with these pods.
 fn countdown(ctx: Context<'_>, name: &str, pods: &[&Object]) -> Option<Outlook> {
-    let (cluster, node) = (ctx.cluster, ctx.get(Resource::NODES, "", name)?.get::<Node>()?);
+    let cluster = ctx.cluster;
+    let node = ctx.get(Resource::NODES, "", name)?.get::<Node>()?;
     let timed = |text: fn(&str, &str) -> Message, left: Duration, slack: Duration| {
         let seconds = left.as_secs().max(1);
         let left_text = format!("{}:{:02}", seconds / 60, seconds % 60);

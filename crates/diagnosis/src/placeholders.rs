@@ -127,7 +127,8 @@ impl<'a> Placeholders<'a> {
     /// Adds everything that an object in `namespace` refers to.
     pub(crate) fn add_needs_of(&mut self, object: &Value, namespace: &str) {
         self.add_empty(Resource::NAMESPACES, "", namespace);
-        let (name, spec) = (object.at("metadata").at("name").text(), object.at("spec"));
+        let name = object.at("metadata").at("name").text();
+        let spec = object.at("spec");
         match object.at("kind").text() {
             "PersistentVolumeClaim" => self.add_storage(object, namespace, name),
             _ => self.add_pod_needs(pod_spec(object), namespace),
@@ -206,7 +207,8 @@ impl<'a> Placeholders<'a> {
         let ctx = self.ctx;
         let live = ctx.get(Resource::PERSISTENTVOLUMECLAIMS, namespace, name).map(Object::to_value);
         let claim = live.as_ref().unwrap_or(claim);
-        let (spec, class) = (claim.at("spec"), volumes::class_of(claim));
+        let spec = claim.at("spec");
+        let class = volumes::class_of(claim);
         let is_default = |class: &Value| {
             let annotations = class.at("metadata").at("annotations");
             volumes::DEFAULT_CLASS.iter().any(|key| annotations.at(key).text() == "true")
@@ -282,7 +284,8 @@ impl<'a> Placeholders<'a> {
                 known.extend(keys);
             }
             (None, content) if !is_full => {
-                let (namespace, name) = (namespace.to_owned(), name.to_owned());
+                let namespace = namespace.to_owned();
+                let name = name.to_owned();
                 self.missing.push(Missing { resource, namespace, name, content });
             }
             _ => {}
@@ -308,7 +311,8 @@ impl<'a> Placeholders<'a> {
     }
 
     fn command(&self, Missing { resource, namespace, name, content }: &Missing) -> String {
-        let (info, is_secret) = (resource.info(), *resource == Resource::SECRETS);
+        let info = resource.info();
+        let is_secret = *resource == Resource::SECRETS;
         let target = format!("{}{}", word(name), namespace_flag(namespace));
         match content {
             Content::Keys(keys) => {

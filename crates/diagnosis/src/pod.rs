@@ -45,7 +45,8 @@ fn terminating(ctx: Context<'_>, object: &Object, pod: &Pod) -> Diagnosis {
 
 /// Diagnoses a pod in the phase Failed, whose containers never restart.
 fn failed(ctx: Context<'_>, object: &Object, pod: &Pod) -> Option<Diagnosis> {
-    let (reason, message) = (pod.status.reason.as_str(), &pod.status.message);
+    let reason = pod.status.reason.as_str();
+    let message = &pod.status.message;
     let node = pod.spec.node_name.as_str();
     let found = match reason {
         "" => return container::diagnose(ctx, object, pod),

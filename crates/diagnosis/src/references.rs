@@ -31,7 +31,8 @@ fn would_create(ctx: Context<'_>, job: &Object, name: &str) -> bool {
 pub(crate) fn diagnose(ctx: Context<'_>, pod: &Object, message: &str) -> Diagnosis {
     let value = pod.to_value();
     let missing = required_config(value.at("spec")).into_iter().filter_map(|it| {
-        let (kind, namespace) = (it.resource.info().kind, pod.namespace());
+        let kind = it.resource.info().kind;
+        let namespace = pod.namespace();
         let Some(object) = ctx.get(it.resource, namespace, it.name) else {
             let is_reported = message.contains(&format!("\"{}\" not found", it.name));
             let job =

@@ -51,7 +51,8 @@ pub fn near_matches(ctx: Context<'_>, namespace: &str, name: &str) -> Vec<LabelC
 
 /// Diagnoses the pods behind a Service.
 pub(super) fn backends(ctx: Context<'_>, object: &Object, service: &Service) -> Option<Diagnosis> {
-    let (labels, namespace) = (&service.spec.selector, object.namespace());
+    let labels = &service.spec.selector;
+    let namespace = object.namespace();
     if labels.is_empty() {
         let is_its_slice = |slice: &Object| {
             let owner = slice.meta().labels.get("kubernetes.io/service-name");
@@ -188,7 +189,8 @@ fn target_ports(ctx: Context<'_>, ports: &[ServicePort], object: &Object) -> Opt
         };
         targets.extend(u16::try_from(number).ok().filter(|_| port.protocol == "TCP"));
     }
-    let (first, ready_since) = (targets.first()?, pod.condition("Ready")?.last_transition_time);
+    let first = targets.first()?;
+    let ready_since = pod.condition("Ready")?.last_transition_time;
     // An add-on serves its ports outside the pod's processes.
     let is_addon = containers().any(|container| orrery_addons::is_known(&container.image));
     if is_addon || ctx.seconds_since(ready_since) < STARTUP_SECONDS {
@@ -197,7 +199,8 @@ fn target_ports(ctx: Context<'_>, ports: &[ServicePort], object: &Object) -> Opt
     // Looking for a listener starts the pod's interpreter, so it is done on a copy.
     let host = ctx.cluster.topology().host(&pod.spec.node_name)?;
     let mut kubelet = ctx.cluster.kubelet(host)?.clone();
-    let (key, now) = (object.key(), ctx.cluster.now());
+    let key = object.key();
+    let now = ctx.cluster.now();
     let is_local = kubelet.is_loopback_only(&key, *first, now);
     let mut is_open = |port: &u16| kubelet.is_open(&key, *port, now);
     if targets.iter().any(&mut is_open) {

@@ -28,10 +28,12 @@ pub fn unified(old: &str, new: &str) -> String {
 
 /// Formats a unified diff with `context` unchanged lines around each change.
 pub fn unified_with_context(old: &str, new: &str, context: usize) -> String {
-    let (old, new): (Vec<_>, Vec<_>) = (old.split('\n').collect(), new.split('\n').collect());
+    let old: Vec<_> = old.split('\n').collect();
+    let new: Vec<_> = new.split('\n').collect();
     let mut out = String::new();
     for hunk in hunks(&blocks(&old, &new), context) {
-        let (first, last) = (&hunk[0], &hunk[hunk.len() - 1]);
+        let first = &hunk[0];
+        let last = &hunk[hunk.len() - 1];
         let range_old = header(first.old.start..last.old.end);
         let range_new = header(first.new.start..last.new.end);
         _ = writeln!(out, "@@ -{range_old} +{range_new} @@");
@@ -69,7 +71,8 @@ fn header(range: Range<usize>) -> String {
 
 /// Groups the stretches so that far-apart changes are apart, each with its context.
 pub fn hunks(parts: &[Block], context: usize) -> Vec<Vec<Block>> {
-    let (mut hunks, mut hunk) = (Vec::new(), Vec::new());
+    let mut hunks = Vec::new();
+    let mut hunk = Vec::new();
     for (at, part) in parts.iter().enumerate() {
         if !part.same {
             hunk.push(part.clone());
@@ -122,7 +125,9 @@ pub fn blocks(old: &[&str], new: &[&str]) -> Vec<Block> {
         matches.push(found);
     }
     matches.shared_sort();
-    let (mut parts, mut i, mut j): (Vec<Block>, _, _) = (Vec::new(), 0, 0);
+    let mut parts: Vec<Block> = Vec::new();
+    let mut i = 0;
+    let mut j = 0;
     for (start_old, start_new, count) in matches.into_iter().chain([(old.len(), new.len(), 0)]) {
         if i < start_old || j < start_new {
             parts.push(Block { same: false, old: i..start_old, new: j..start_new });

@@ -225,7 +225,8 @@ impl Parser<'_> {
 
     /// Reads the tokens of a snippet up to its closing brace.
     fn snippet(&mut self, name: &str) -> Result<(), String> {
-        let (mut tokens, mut depth) = (Vec::new(), 1);
+        let mut tokens = Vec::new();
+        let mut depth = 1;
         loop {
             let token = self.tokens.pop().ok_or_else(|| self.error("Unexpected EOF"))?;
             depth += i32::from(token.text == "{") - i32::from(token.text == "}");
@@ -239,7 +240,8 @@ impl Parser<'_> {
 
     /// Parses a server block, whose keys are such as `.:53` or `example.org`.
     fn block(&mut self, mut token: Str, default_port: u16) -> Result<(), String> {
-        let (first, mut block) = (token.clone(), Block::default());
+        let first = token.clone();
+        let mut block = Block::default();
         while token != "{" {
             for key in token.split(',').filter(|key| !key.is_empty()) {
                 let (scheme, key) = key.split_once("://").unwrap_or(("dns", key));
@@ -296,7 +298,8 @@ fn tokenize(path: &str, text: &str) -> Vec<Token> {
     let mut tokens = Vec::new();
     for (index, line) in text.lines().enumerate() {
         let position = Str::from(format!("{path}:{}", index + 1));
-        let (mut rest, mut starts_line) = (line.trim_start(), true);
+        let mut rest = line.trim_start();
+        let mut starts_line = true;
         while !rest.is_empty() && !rest.starts_with('#') && tokens.len() <= TOKENS_MAX {
             let (text, after) = match rest.strip_prefix('"') {
                 Some(quoted) => {

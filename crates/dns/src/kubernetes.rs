@@ -100,9 +100,13 @@ impl<'a> Kubernetes<'a> {
     /// Returns the SOA record of `zone`.
     pub(crate) fn soa(&self, zone: &str) -> Record {
         let of = |host: &str| Str::from(format!("{host}.{zone}").replace("..", "."));
-        let (server, mail) = (of("ns.dns"), of("hostmaster"));
-        let (refresh, retry, expire) = (7200, 1800, 86_400);
-        let (serial, least) = (self.view.serial, self.ttl);
+        let server = of("ns.dns");
+        let mail = of("hostmaster");
+        let refresh = 7200;
+        let retry = 1800;
+        let expire = 86_400;
+        let serial = self.view.serial;
+        let least = self.ttl;
         let data = Data::Soa { server, mail, serial, refresh, retry, expire, least };
         Record { name: zone.into(), ttl: self.ttl.min(300), data }
     }
@@ -125,7 +129,9 @@ impl<'a> Kubernetes<'a> {
         upstream: &mut dyn FnMut(&Question) -> Vec<Record>,
         depth: usize,
     ) -> Result<Vec<Record>, NameError> {
-        let (name, mut seen, mut records) = (&question.name, VecSet::new(), Vec::new());
+        let name = &question.name;
+        let mut seen = VecSet::new();
+        let mut records = Vec::new();
         for target in self.targets(name, zone)? {
             let host = match target.host {
                 RecordTarget::Ip(ip) if question.kind == Kind::A && seen.insert(ip) => {
@@ -161,7 +167,8 @@ impl<'a> Kubernetes<'a> {
         });
         let targets: Vec<_> = targets.collect();
         let weight = (100.0 / (100 * targets.len()) as f64 * 100.0).floor().max(1.0) as u16;
-        let (mut records, mut extra) = (Vec::new(), Vec::new());
+        let mut records = Vec::new();
+        let mut extra = Vec::new();
         for (ip, port, target) in targets {
             let Some(port) = port else { continue };
             let address = self.record(&target, Data::A(ip));
@@ -221,7 +228,8 @@ impl<'a> Kubernetes<'a> {
     /// Returns the zone's NS records and their glue: the Services that select this CoreDNS
     /// instance.
     fn ns_records(&self, name: &str, zone: &str) -> [Vec<Record>; 2] {
-        let (mut records, mut extra) = (Vec::new(), Vec::new());
+        let mut records = Vec::new();
+        let mut extra = Vec::new();
         for (server, ip) in self.ns_addresses(zone) {
             let server = Str::from(server);
             extra.push(self.record(&server, Data::A(ip)));

@@ -37,7 +37,9 @@ impl<'a> Rule<'a> {
 
     /// Returns the rewritten question, if the rule matches.
     fn apply(&self, question: &Question) -> Option<Question> {
-        let (name, from, to) = (&question.name, fqdn(self.from), fqdn(self.to));
+        let name = &question.name;
+        let from = fqdn(self.from);
+        let to = fqdn(self.to);
         let name = match (self.field, self.match_type) {
             ("type", _) if Kind::parse(self.from) == Some(question.kind) => {
                 return Some(Question { name: name.clone(), kind: Kind::parse(self.to)? });
@@ -55,7 +57,8 @@ impl<'a> Rule<'a> {
 
 /// Returns `to` with each `{N}` replaced by that group, if `pattern` matches `name`.
 fn substitute(pattern: &str, to: &str, name: &str) -> Option<String> {
-    let (groups, mut text) = (Regex::new(pattern).ok()?.captures(name)?, to.to_owned());
+    let groups = Regex::new(pattern).ok()?.captures(name)?;
+    let mut text = to.to_owned();
     for (index, group) in groups.iter().enumerate() {
         if text.len() <= NAME_MAX {
             text = text.replace(&format!("{{{index}}}"), group.map_or("", |it| it.as_str()));
@@ -99,10 +102,12 @@ pub(crate) fn respond(
     original: &Question,
     next: &mut dyn FnMut(&Question) -> DnsResponse,
 ) -> DnsResponse {
-    let (mut question, mut applied) = (original.clone(), Vec::new());
+    let mut question = original.clone();
+    let mut applied = Vec::new();
     for rule in block.plugins("rewrite").filter_map(|plugin| Rule::parse(&plugin.args)) {
         let Some(rewritten) = rule.apply(&question) else { continue };
-        let (before, goes_on) = (std::mem::replace(&mut question, rewritten), rule.goes_on);
+        let before = std::mem::replace(&mut question, rewritten);
+        let goes_on = rule.goes_on;
         applied.push((rule, before.name, question.name.clone()));
         if !goes_on || question.name.len() > NAME_MAX {
             break;

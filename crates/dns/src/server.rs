@@ -131,7 +131,9 @@ impl Server {
         let forward = &mut |to: SocketAddrV4, _, question: &Question| {
             is_outside_resolver(*to.ip()).then(|| outside(question)).ok_or(ForwardError::TimedOut)
         };
-        let (pods, client, log) = (&Collection::default(), view.own, String::new());
+        let pods = &Collection::default();
+        let client = view.own;
+        let log = String::new();
         let mut exchange = Exchange { view, pods, client, port: 53, is_tcp: false, forward, log };
         self.serve(question, &mut exchange)
     }
@@ -158,7 +160,8 @@ fn upstreams(forward: &Plugin) -> impl Iterator<Item = SocketAddrV4> {
 
 impl Chain<'_, '_> {
     fn run(&mut self, question: &Question) -> DnsResponse {
-        let (name, port) = (&question.name, self.exchange.port);
+        let name = &question.name;
+        let port = self.exchange.port;
         let blocks = self.server.corefile.servers.iter();
         let keys = blocks.flat_map(|block| block.keys.iter().map(move |key| (key, block)));
         let keys = keys.filter(|(key, _)| key.1 == port && is_within(name, &key.0));
@@ -200,7 +203,8 @@ impl Chain<'_, '_> {
     /// Runs the `kubernetes` plugin; `None` passes the query to the next plugin.
     fn run_kubernetes(&mut self, plugin: &Plugin, question: &Question) -> Option<DnsResponse> {
         let zone = plugin.zone(&question.name)?;
-        let (mut view, no_slices) = (self.exchange.view, Collection::default());
+        let mut view = self.exchange.view;
+        let no_slices = Collection::default();
         if plugin.option("noendpoints").is_some() {
             view.slices = &no_slices;
         }
@@ -233,7 +237,8 @@ impl Chain<'_, '_> {
                     Err(ForwardError::Refused) => "read: connection refused",
                     Err(ForwardError::TimedOut) => "i/o timeout",
                 };
-                let (own, port) = (self.exchange.view.own, self.ephemeral_port(question));
+                let own = self.exchange.view.own;
+                let port = self.ephemeral_port(question);
                 error = format!("read {} {own}:{port}->{to}: {reason}", protocol(is_tcp));
             }
         }
@@ -261,7 +266,8 @@ impl Chain<'_, '_> {
 
     /// Runs the `log` plugin.
     fn log_query(&mut self, block: &Block, question: &Question, response: &DnsResponse) {
-        let (Question { name, kind }, code) = (question, response.code);
+        let Question { name, kind } = question;
+        let code = response.code;
         let class = match code {
             Code::ServFail | Code::Refused => "error",
             _ if response.answer.is_empty() => "denial",
@@ -275,7 +281,8 @@ impl Chain<'_, '_> {
         if !is_logged {
             return;
         }
-        let (client, port) = (self.exchange.client, self.ephemeral_port(question));
+        let client = self.exchange.client;
+        let port = self.ephemeral_port(question);
         let id = (port * 7 + *kind as u32) % 65_536;
         // A header, a name and its type and class; a record adds its TTL, length and data.
         let size = 17 + name.len();

@@ -82,7 +82,8 @@ fn configure(
     read: ReadFn,
     warn: &mut dyn FnMut(&str),
 ) -> Result<(), String> {
-    let (name, args) = (plugin.name.clone(), plugin.args.clone());
+    let name = plugin.name.clone();
+    let args = plugin.args.clone();
     if SINGLE.contains(&name.as_str()) && block.plugins.iter().any(|other| other.name == name) {
         return Err("this plugin can only be used once per Server Block".to_owned());
     }

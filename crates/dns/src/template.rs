@@ -36,7 +36,8 @@ fn parse_record(text: &str) -> Option<Record> {
     let mut words = text.split_whitespace().filter(|word| *word != "IN").peekable();
     let name = fqdn(words.next()?);
     let ttl = words.next_if(|word| word.parse::<u32>().is_ok()).unwrap_or("3600").parse().ok()?;
-    let (kind, value) = (Kind::parse(words.next()?)?, words.collect::<Vec<_>>().join(" "));
+    let kind = Kind::parse(words.next()?)?;
+    let value = words.collect::<Vec<_>>().join(" ");
     let data = match kind {
         Kind::A => Data::A(value.parse().ok()?),
         Kind::Aaaa => Data::Aaaa(value.parse().ok()?),
@@ -74,7 +75,8 @@ pub(crate) fn respond(
     question: &Question,
     upstream: &mut dyn FnMut(&Question) -> Vec<Record>,
 ) -> Option<DnsResponse> {
-    let (Question { name, kind }, wanted) = (question, Kind::parse(&plugin.args[1])?);
+    let Question { name, kind } = question;
+    let wanted = Kind::parse(&plugin.args[1])?;
     plugin.zone(name).filter(|_| wanted == *kind || wanted == Kind::Any || *kind == Kind::Any)?;
     let groups = values(plugin, "match").find_map(|it| Regex::new(it).ok()?.captures(name));
     let failure = DnsResponse::empty(Code::ServFail);

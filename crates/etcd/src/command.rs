@@ -265,7 +265,8 @@ impl<V: StoredValue> EntryData for Proposal<V> {
 
     fn quote(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         // The high half is the process start count, the low half that process's sequence number.
-        let (start, number) = (self.0.number >> 32, self.0.number as u32);
+        let start = self.0.number >> 32;
+        let number = self.0.number as u32;
         write!(f, "\"{}/{start}.{number}\"", self.0.member)
     }
 

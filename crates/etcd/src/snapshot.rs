@@ -110,7 +110,8 @@ impl fmt::Display for BackupError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::HashMismatch { expected, found } => {
-                let (expected, found) = (digest(*expected), digest(*found));
+                let expected = digest(*expected);
+                let found = digest(*found);
                 write!(f, "expected sha256 [{expected}], got [{found}]")
             }
         }

@@ -140,7 +140,8 @@ impl Watcher {
         let events = match collected {
             Some(Ok(events)) => Ok(Events { events, revision: next - 1 }),
             Some(Err(error)) => {
-                let (error, compacted) = (Error::Range(error), store.compacted());
+                let error = Error::Range(error);
+                let compacted = store.compacted();
                 Err(Cancelled { error, compacted })
             }
             None => {
@@ -226,7 +227,8 @@ mod tests {
 
     #[test]
     fn watch_honors_start_revision_and_filters() {
-        let (mut store, all) = (store(4), WatchOptions::default());
+        let mut store = store(4);
+        let all = WatchOptions::default();
         assert_eq!(watch(&store, 0, all), None);
         assert_eq!(watch(&store, 4, all), Some(Ok(vec![4, 5, 6])));
         assert_eq!(watch(&store, 9, all), None, "a future revision has no events yet");
@@ -247,7 +249,9 @@ mod tests {
 
     #[test]
     fn idle_watchers_get_progress_notifications() {
-        let (mut hub, store, now) = (WatchHub::default(), store(1), Time::from_secs(1));
+        let mut hub = WatchHub::default();
+        let store = store(1);
+        let now = Time::from_secs(1);
         let notify = WatchOptions { progress_notify: true, ..WatchOptions::default() };
         for (id, options) in [(1, notify), (2, WatchOptions::default())] {
             hub.add((CLIENT, id), (KeyRange::prefix("b"), options), 0, (now, &store));

@@ -13,7 +13,8 @@ pub const COMMAND: Subcommand =
 fn step(ctx: &mut StepContext<'_>) -> Flow<Next> {
     let mut code = 0;
     for endpoint in target_endpoints(ctx)? {
-        let (name, since) = (endpoint.name.clone(), ctx.now());
+        let name = endpoint.name.clone();
+        let since = ctx.now();
         let took = |ctx: &StepContext<'_>| format::duration(ctx.now().since(since));
         match ctx.request_at(&endpoint, Request::Defragment)? {
             Ok(_) => {

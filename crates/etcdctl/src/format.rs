@@ -13,7 +13,8 @@ pub(crate) fn duration(duration: Duration) -> String {
         1_000..1_000_000 => (1_000, 3, "ms"),
         _ => (1_000_000, 6, "s"),
     };
-    let (whole, rest) = (micros / unit, micros % unit);
+    let whole = micros / unit;
+    let rest = micros % unit;
     let fraction = format!("{rest:0digits$}");
     match fraction.trim_end_matches('0') {
         "" => format!("{whole}{name}"),
@@ -24,7 +25,8 @@ pub(crate) fn duration(duration: Duration) -> String {
 /// Formats a human-readable size: `25 kB`.
 pub(crate) fn bytes(bytes: u64) -> String {
     const UNITS: [&str; 7] = ["B", "kB", "MB", "GB", "TB", "PB", "EB"];
-    let (mut unit, mut at) = (1, 0);
+    let mut unit = 1;
+    let mut at = 0;
     while bytes / unit >= 1000 {
         unit *= 1000;
         at += 1;
@@ -35,7 +37,8 @@ pub(crate) fn bytes(bytes: u64) -> String {
         0..100 => format!("{}.{} {}", tenths / 10, tenths % 10, UNITS[at]),
         // Go rounds half to even.
         _ => {
-            let (whole, rest) = (tenths / 10, tenths % 10);
+            let whole = tenths / 10;
+            let rest = tenths % 10;
             let rounded = whole + u64::from(rest > 5 || rest == 5 && whole % 2 == 1);
             format!("{rounded} {}", UNITS[at])
         }
@@ -54,7 +57,8 @@ pub(crate) fn table(heading: &[&str], rows: &[Vec<String>]) -> String {
     let mut text = rule.clone();
     for (cell, width) in heading.iter().zip(&widths) {
         let gap = width - cell.chars().count();
-        let (before, after) = (" ".repeat(gap / 2), " ".repeat(gap - gap / 2));
+        let before = " ".repeat(gap / 2);
+        let after = " ".repeat(gap - gap / 2);
         text.push_str(&format!("| {before}{}{after} ", cell.to_uppercase()));
     }
     text.push_str("|\n");

@@ -34,7 +34,8 @@ pub const COMMAND: Subcommand = Subcommand {
 fn step(ctx: &mut StepContext<'_>) -> Flow<Next> {
     let flags = &ctx.env.flags;
     let range = parse_range(&ctx.env.args, flags, "get")?;
-    let (keys_only, count_only) = (flags.is_on("keys-only"), flags.is_on("count-only"));
+    let keys_only = flags.is_on("keys-only");
+    let count_only = flags.is_on("count-only");
     if keys_only && count_only {
         let text = "`--keys-only` and `--count-only` cannot be set at the same time, choose one";
         return bad_args(text);
@@ -48,7 +49,8 @@ fn step(ctx: &mut StepContext<'_>) -> Flow<Next> {
         }
     };
     let order = SortOrder::from_flags(flags)?;
-    let (revision, limit) = (flags.int("rev").max(0) as u64, flags.int("limit").max(0) as usize);
+    let revision = flags.int("rev").max(0) as u64;
+    let limit = flags.int("limit").max(0) as usize;
     // Sorting must precede the limit, so a sorted read fetches every key.
     let request_limit = if order.is_default() { limit } else { 0 };
     let request = Request::Range { range, revision, limit: request_limit, serializable };
@@ -73,7 +75,8 @@ pub fn parse_range(args: &[String], flags: &Flags, command: &str) -> Flow<KeyRan
             "{command} command needs one argument as key and an optional argument as range_end"
         ));
     };
-    let (prefix, from_key) = (flags.is_on("prefix"), flags.is_on("from-key"));
+    let prefix = flags.is_on("prefix");
+    let from_key = flags.is_on("from-key");
     if prefix && from_key {
         let text = "`--prefix` and `--from-key` cannot be set at the same time, choose one";
         return bad_args(text);
@@ -143,7 +146,8 @@ impl SortOrder {
         let bad = |what: &str, given: &str| {
             Err(Stop::Failed(format!("bad sort {what} {given}"), exit::BAD_FEATURE))
         };
-        let (order, target) = (flags.text("order"), flags.text("sort-by"));
+        let order = flags.text("order");
+        let target = flags.text("sort-by");
         let descends = match order.to_uppercase().as_str() {
             "" | "ASCEND" => false,
             "DESCEND" => true,

@@ -46,7 +46,10 @@ impl<'a> HelpEntry<'a> {
                 (Some(("-", rest)), Some(entry)) => {
                     let mut fields = fields(rest);
                     let mut next = || fields.next().unwrap_or_default();
-                    let (name, letter, scope, default) = (next(), next(), next(), next());
+                    let name = next();
+                    let letter = next();
+                    let scope = next();
+                    let default = next();
                     let is_persistent = scope == "p";
                     entry.flags.push(HelpFlag {
                         name,
@@ -61,7 +64,9 @@ impl<'a> HelpEntry<'a> {
                 _ => {
                     let mut fields = fields(line);
                     let mut next = || fields.next().unwrap_or_default();
-                    let (path, arguments, about) = (next(), next(), next());
+                    let path = next();
+                    let arguments = next();
+                    let about = next();
                     all.push(Self { path, arguments, about, ..Self::default() });
                 }
             }

@@ -99,8 +99,8 @@ pub(crate) fn kv(kv: &KeyValue<Stored>, keys_only: bool) -> String {
 /// Encodes a member.
 pub(crate) fn member(member: &MemberInfo) -> String {
     let urls = |urls: &[orrery_etcd::rpc::Text]| urls.iter().map(|url| string(url)).collect();
-    let (peers, clients): (Vec<String>, Vec<String>) =
-        (urls(&member.peer_urls), urls(&member.client_urls));
+    let peers: Vec<String> = urls(&member.peer_urls);
+    let clients: Vec<String> = urls(&member.client_urls);
     Json::new()
         .nonzero("ID", member.id)
         .text("name", &member.name)

@@ -272,7 +272,8 @@ impl Process {
 
     /// Sends unsent requests over open connections, and dials where there is none.
     fn send_pending(&mut self, now: Time, out: &mut Out) {
-        let (links, next) = (&mut self.connections, &mut self.next_request);
+        let links = &mut self.connections;
+        let next = &mut self.next_request;
         let mut deadline = None;
         let mut is_dialing = false;
         match &mut self.waiting {
@@ -288,8 +289,10 @@ impl Process {
                         continue;
                     };
                     if matches!(**request, Request::Watch { .. }) {
-                        let (request, endpoints) = (request.clone(), endpoints.clone());
-                        let (number, target) = (*number, Some(member));
+                        let request = request.clone();
+                        let endpoints = endpoints.clone();
+                        let number = *number;
+                        let target = Some(member);
                         self.watch = Some(OpenWatch { number, member: target, endpoints, request });
                     }
                     out.send(member, Message::Request(*number, request.clone()));
@@ -406,7 +409,8 @@ impl Process {
                 let first = self.next_request;
                 self.next_request += endpoint_sets.len() as u32;
                 let new_request = |(index, endpoints): (usize, Arc<[Endpoint]>)| {
-                    let (request, number) = (request.clone(), first + index as u32);
+                    let request = request.clone();
+                    let number = first + index as u32;
                     InflightRequest { index, request, endpoints, member: None, number }
                 };
                 let inflight = endpoint_sets.into_iter().enumerate().map(new_request).collect();

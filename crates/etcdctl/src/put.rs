@@ -49,7 +49,8 @@ fn step(ctx: &mut StepContext<'_>) -> Flow<Next> {
 
 /// Builds the put operation from the arguments, flags and stdin.
 pub fn parse_op(args: &[String], flags: &Flags, stdin: Option<&str>) -> Flow<Op<Stored>> {
-    let (keep_value, keep_lease) = (flags.is_on("ignore-value"), flags.is_on("ignore-lease"));
+    let keep_value = flags.is_on("ignore-value");
+    let keep_lease = flags.is_on("ignore-lease");
     let Some(key) = args.first() else {
         return bad_args("put command needs 1 argument and input from stdin or 2 arguments");
     };
@@ -68,7 +69,8 @@ pub fn parse_op(args: &[String], flags: &Flags, stdin: Option<&str>) -> Flow<Op<
     let Ok(id) = i64::from_str_radix(id, 16) else {
         return bad_args(lease::bad_id("lease ID", id));
     };
-    let (key, value) = (key.as_str().into(), Stored::Text(value.into()));
+    let key = key.as_str().into();
+    let value = Stored::Text(value.into());
     Ok(match keep_value || keep_lease {
         false => Op::Put { key, value, lease: id },
         true => Op::Rewrite {

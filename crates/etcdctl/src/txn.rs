@@ -188,7 +188,8 @@ fn parse_request(line: &str) -> Flow<(Op<Stored>, KvOptions)> {
 
 /// Splits a line into arguments, keeping spaces inside quotes. Models Argify.
 fn tokens(line: &str) -> Vec<String> {
-    let (mut tokens, mut rest) = (Vec::new(), line.trim_start());
+    let mut tokens = Vec::new();
+    let mut rest = line.trim_start();
     while !rest.is_empty() {
         if let Some((token, after)) = parse_quoted(rest) {
             tokens.push(token);

@@ -118,8 +118,8 @@ fn check_dependencies(all: &[Value]) -> Result<(), String> {
 impl Chart {
     pub(crate) fn load(all: ChartFiles, budget: &mut Budget) -> Result<Self, String> {
         budget.step(SUBCHART_STEPS).map_err(|limit| limit.to_string())?;
-        let (mut chart, mut inner) =
-            (Self::default(), std::collections::BTreeMap::<String, ChartFiles>::new());
+        let mut chart = Self::default();
+        let mut inner = std::collections::BTreeMap::<String, ChartFiles>::new();
         for (path, text) in all {
             let Some(below) = path.strip_prefix("charts/") else {
                 chart.files.push((path, text));
@@ -263,8 +263,8 @@ impl Chart {
         tags: &Value,
         budget: &mut Budget,
     ) -> Result<(), String> {
-        let (declared, present) =
-            (self.dependencies().to_vec(), std::mem::take(&mut self.subcharts));
+        let declared = self.dependencies().to_vec();
+        let present = std::mem::take(&mut self.subcharts);
         let is_for = |dependency: &Value, chart: &Self| {
             dependency.at("name").text() == chart.name()
                 && semver::is_compatible(

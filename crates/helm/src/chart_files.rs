@@ -29,7 +29,8 @@ pub(crate) fn read_dir(files: &Files, dir: &str) -> Result<ChartFiles, String> {
     }
     let is_ignored = |path: &str, is_dir: bool| {
         rules.iter().any(|rule| {
-            let (is_negated, rule) = (rule.starts_with('!'), rule.trim_start_matches('!'));
+            let is_negated = rule.starts_with('!');
+            let rule = rule.trim_start_matches('!');
             let pattern = rule.trim_end_matches('/');
             let name =
                 if pattern.contains('/') { path } else { path.rsplit('/').next().unwrap_or(path) };

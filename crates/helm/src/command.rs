@@ -50,7 +50,8 @@ fn subcommands(path: &str) -> Option<Table> {
 impl Invocation {
     pub(crate) fn parse(args: &[String], variables: VecMap<Str, Str>) -> Result<Self, String> {
         let mut rest: Vec<&str> = args.iter().map(String::as_str).collect();
-        let (mut path, mut at) = (String::from("helm"), 0);
+        let mut path = String::from("helm");
+        let mut at = 0;
         while let (Some(table), Some(word)) = (subcommands(&path), rest.get(at).copied()) {
             if word.starts_with('-') {
                 let flag = Table::of(SUPPORT, "helm").get(word.trim_start_matches('-'));
@@ -67,7 +68,8 @@ impl Invocation {
                     rest.remove(at);
                 }
                 None => {
-                    let (word, name) = (quote(word), quote(&path));
+                    let word = quote(word);
+                    let name = quote(&path);
                     return Err(format!(
                         "unknown command {word} for {name}\nRun '{path} --help' for usage."
                     ));
@@ -97,7 +99,8 @@ impl Invocation {
 
     fn check_operands(&self) -> Result<(), String> {
         let mut bounds = self.line("# usage").split(' ').map(|it| it.parse().unwrap_or(usize::MAX));
-        let (least, most) = (bounds.next().unwrap_or(0), bounds.next().unwrap_or(0));
+        let least = bounds.next().unwrap_or(0);
+        let most = bounds.next().unwrap_or(0);
         let plural = |count| format!("{count} argument{}", if count == 1 { "" } else { "s" });
         let problem = match self.args.len() {
             count if (least..=most).contains(&count) => return Ok(()),
@@ -163,7 +166,8 @@ impl Invocation {
             |table: Table| table.entries().filter(|it| it.support != Support::NotSimulated);
         if let Some(table) = subcommands(&self.path) {
             let names: Vec<&str> = usable(table).map(|entry| entry.name()).collect();
-            let (path, names) = (&self.path, names.join("\n  "));
+            let path = &self.path;
+            let names = names.join("\n  ");
             return format!("Usage:  {path} [command]\n\nAvailable Commands:\n  {names}\n");
         }
         let mut text = format!("{}\n\n{}\n\nFlags:\n", self.line("about"), self.usage());

@@ -113,7 +113,8 @@ fn new_release(
         ("apply_method", "ssa".into()),
     ]);
     value.make_map().retain(|_, value| !value.is_empty());
-    let (mut release, now) = (Release { value, labels }, Timestamp::at(ctx.now()).to_string());
+    let mut release = Release { value, labels };
+    let now = Timestamp::at(ctx.now()).to_string();
     let (status, description) = match render.is_upgrade {
         true => ("pending-upgrade", "Preparing upgrade"),
         false => ("pending-install", "Initial install underway"),
@@ -228,7 +229,8 @@ fn upgrade(
     (mut chart, mut given): (Chart, Value),
     history: &[Release],
 ) -> Flow<()> {
-    let (invocation, name) = (plan.invocation.clone(), quote(render.name));
+    let invocation = plan.invocation.clone();
+    let name = quote(render.name);
     let none_deployed = || format!("{name} has no deployed releases");
     let last = history.last().ok_or_else(none_deployed)?;
     if last.status().starts_with("pending") {

@@ -148,7 +148,8 @@ fn get_metadata(invocation: &Invocation, release: &Release) -> String {
         ("DEPLOYED_AT", "deployedAt", release.text("info.last_deployed").into()),
         ("APPLY_METHOD", "applyMethod", release.text("apply_method").into()),
     ];
-    let (mut all, mut table) = (values::empty(), String::new());
+    let mut all = values::empty();
+    let mut table = String::new();
     for (label, key, value) in fields {
         let pairs = values::entries(&value).map(|(key, it)| format!("{key}={}", it.text()));
         let names = value.items().iter().map(|it| it.at("name").text().to_owned());
@@ -175,8 +176,8 @@ fn resources(ctx: &mut Ctx<'_>, server: &Server, release: &Release) -> Flow<Stri
         )];
         let labels = target.value.at_path(&["spec", "selector", "matchLabels"]);
         if !labels.is_empty() && !target.value.at_path(&["spec", "template"]).is_null() {
-            let (namespace, labels) =
-                (target.key.namespace().into(), Selector::from_map(&StrMap::load(labels)));
+            let namespace = target.key.namespace().into();
+            let labels = Selector::from_map(&StrMap::load(labels));
             calls.push((
                 "v1/Pod(related)".into(),
                 Call::List(Selection { namespace, labels, ..Selection::all(Resource::PODS) }),
@@ -207,8 +208,10 @@ fn resources(ctx: &mut Ctx<'_>, server: &Server, release: &Release) -> Flow<Stri
 
 /// Formats a release. Models statusPrinter.
 fn status(release: &Release, resources: &str, is_verbose: bool, has_notes: bool) -> String {
-    let (name, namespace, status, revision) =
-        (release.name(), release.text("namespace"), release.status(), release.revision());
+    let name = release.name();
+    let namespace = release.text("namespace");
+    let status = release.status();
+    let revision = release.revision();
     let time = stored_time(release.value.at_path(&["info", "last_deployed"]), ANSIC);
     let description = release.text("info.description");
     let mut text = format!(
@@ -219,7 +222,8 @@ fn status(release: &Release, resources: &str, is_verbose: bool, has_notes: bool)
         text += "TEST SUITE: None\n";
     }
     for test in tests(release).filter(|it| has_run(it)) {
-        let (name, run) = (test.at("name").text(), test.at("last_run"));
+        let name = test.at("name").text();
+        let run = test.at("last_run");
         let [started, completed] =
             ["started_at", "completed_at"].map(|it| stored_time(run.at(it), ANSIC));
         let phase = run.at("phase").text();

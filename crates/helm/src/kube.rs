@@ -96,7 +96,8 @@ impl Server {
                 let resource =
                     self.resource(value.at("apiVersion").text(), value.at("kind").text());
                 let resource = resource.map_err(|error| {
-                    let (name, own) = (quote(name), quote(own));
+                    let name = quote(name);
+                    let own = quote(own);
                     format!("resource mapping not found for name: {name} namespace: {own} from \"\": {error}\nensure CRDs are installed first")
                 })?;
                 let namespace = if own.is_empty() { namespace } else { own };
@@ -198,7 +199,8 @@ impl Target {
         let Some((release, namespace)) = owner else { return Ok(true) };
         let mut problems = Vec::new();
         for [section, key, wanted] in ownership(release, namespace) {
-            let (found, key) = (live.at_path(&["metadata", section, key]).as_str(), quote(key));
+            let found = live.at_path(&["metadata", section, key]).as_str();
+            let key = quote(key);
             let problem = match found {
                 Some(found) if found == wanted => continue,
                 Some(found) => format!(
@@ -219,7 +221,9 @@ impl Target {
 
     /// Applies the object on the server, and returns its name.
     pub(crate) fn apply(&self, ctx: &mut Ctx<'_>, forces_conflicts: bool) -> Flow<Key> {
-        let (resource, key, value) = (self.resource, self.key.clone(), self.value.clone());
+        let resource = self.resource;
+        let key = self.key.clone();
+        let value = self.value.clone();
         let call = match key.name() {
             "" => Call::Create {
                 resource,
@@ -239,7 +243,9 @@ impl Target {
             } else {
                 "server-side apply failed for"
             };
-            let (info, namespace, name) = (resource.info(), self.key.namespace(), self.key.name());
+            let info = resource.info();
+            let namespace = self.key.namespace();
+            let name = self.key.name();
             format!(
                 "{verb} object {namespace}/{name} {}/{}, Kind={}: {}",
                 info.group,
@@ -256,7 +262,9 @@ impl Target {
     pub(crate) fn prune(&self, ctx: &mut Ctx<'_>) -> Flow<()> {
         match self.get(ctx) {
             Ok(Some(live)) if resource_policy(&live) != Some("keep") => {
-                let (namespace, name, kind) = (self.key.namespace(), self.key.name(), self.kind());
+                let namespace = self.key.namespace();
+                let name = self.key.name();
+                let kind = self.kind();
                 let what = format!(
                     "failed to delete resource namespace={namespace}, name={name}, kind={kind}"
                 );

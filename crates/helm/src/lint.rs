@@ -24,8 +24,10 @@ impl Report {
 }
 
 pub(crate) fn run(ctx: &mut Ctx<'_>, invocation: &Invocation) -> Flow<String> {
-    let (given, files) = (values::of_flags(invocation, ctx.env())?, &ctx.env().files);
-    let (mut failed, mut is_quiet) = (0, invocation.is_on("quiet"));
+    let given = values::of_flags(invocation, ctx.env())?;
+    let files = &ctx.env().files;
+    let mut failed = 0;
+    let mut is_quiet = invocation.is_on("quiet");
     for dir in &invocation.args {
         let mut report = Report::default();
         match files.get(&format!("{dir}/Chart.yaml")) {
@@ -125,8 +127,8 @@ fn check_chart(
             return report.add("ERROR", "", &format!("unable to load chart\n\t{error}"));
         }
     };
-    let (missing, own) =
-        (chart.missing_dependencies().join(","), Chart { subcharts: Vec::new(), ..chart.clone() });
+    let missing = chart.missing_dependencies().join(",");
+    let own = Chart { subcharts: Vec::new(), ..chart.clone() };
     let checked = values::coalesce(&own, given, false)
         .and_then(|all| schema::validate(&own, &all, &mut String::new()));
     if let (Err(error), false) = (checked, invocation.is_on("skip-schema-validation")) {
@@ -189,7 +191,8 @@ fn check_template(report: &mut Report, path: &str, text: &str) {
                 return report.add("ERROR", path, &format!("unable to parse YAML: {error}"));
             }
         };
-        let (version, kind) = (object.at("apiVersion").text(), object.at("kind").text());
+        let version = object.at("apiVersion").text();
+        let kind = object.at("kind").text();
         let name = object.at_path(&["metadata", "name"]).text();
         let problems = match kind {
             "Service" => formats::dns1035_label(name),

@@ -26,7 +26,8 @@ pub(crate) fn build() -> Value {
 }
 
 pub(crate) fn run(ctx: &mut Ctx<'_>, plan: &mut Plan, verb: &str, noun: &str) -> Flow<String> {
-    let (invocation, files) = (plan.invocation.clone(), &ctx.env().files);
+    let invocation = plan.invocation.clone();
+    let files = &ctx.env().files;
     let first = invocation.args.first().map_or(".", String::as_str);
     Ok(match verb {
         "create" => {

@@ -36,7 +36,8 @@ pub(crate) fn hooks_text(hooks: &[Value]) -> String {
 
 /// Splits a text at the lines that start with `---`. Models SplitManifests.
 pub(crate) fn split(text: &str) -> Vec<&str> {
-    let (mut all, mut rest) = (Vec::new(), text.trim_start());
+    let mut all = Vec::new();
+    let mut rest = text.trim_start();
     rest = rest.strip_prefix("---").unwrap_or(rest).trim_start();
     while let Some((document, after)) = rest.split_once("\n---") {
         all.push(document.trim_end());

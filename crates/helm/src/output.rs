@@ -18,7 +18,8 @@ fn in_full(short: &str) -> &str {
 
 /// Formats a time in UTC by a Go layout.
 pub(crate) fn format_time(time: Timestamp, layout: &str) -> String {
-    let (iso, named) = (time.to_string(), time.rfc1123());
+    let iso = time.to_string();
+    let named = time.rfc1123();
     let part = |from, to| iso.get(from..to).unwrap_or_default();
     let bare = |from, to| part(from, to).strip_prefix('0').unwrap_or(part(from, to));
     let padded_day = format!("{:>2}", bare(8, 10));
@@ -48,7 +49,8 @@ pub(crate) fn format_time(time: Timestamp, layout: &str) -> String {
         ("2", bare(8, 10)),
         ("3", hour12.trim_start_matches('0')),
     ];
-    let (mut out, mut rest) = (String::new(), layout);
+    let mut out = String::new();
+    let mut rest = layout;
     while let Some(c) = rest.chars().next() {
         let literal = &rest[..c.len_utf8()];
         let found = elements.iter().find(|(element, _)| rest.starts_with(element));

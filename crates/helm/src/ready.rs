@@ -24,7 +24,9 @@ pub(crate) fn pending(object: Option<&Value>, goal: Goal) -> Option<Pending> {
     let Some(object) = object else {
         return (goal != Goal::Deleted).then(|| ("NotFound", "Resource not found".into()));
     };
-    let (kind, spec, status) = (object.at("kind").text(), object.at("spec"), object.at("status"));
+    let kind = object.at("kind").text();
+    let spec = object.at("spec");
+    let status = object.at("status");
     let count = |field: &str| status.at(field).as_int().unwrap_or(0);
     let condition = |name: &str| {
         let mut all = status.at("conditions").items().iter();
@@ -33,7 +35,8 @@ pub(crate) fn pending(object: Option<&Value>, goal: Goal) -> Option<Pending> {
     let holds = |name| condition(name).at("status").text() == "True";
     let unless =
         |is_done: bool, message: &str| (!is_done).then(|| ("InProgress", message.to_owned()));
-    let (phase, name) = (status.at("phase").text(), object.at_path(&["metadata", "name"]).text());
+    let phase = status.at("phase").text();
+    let name = object.at_path(&["metadata", "name"]).text();
     if !object.at_path(&["metadata", "deletionTimestamp"]).is_null() {
         return Some(("Terminating", "Resource scheduled for deletion".into()));
     }

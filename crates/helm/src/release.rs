@@ -76,7 +76,9 @@ impl Release {
 
     /// Writes the release's Secret.
     pub(crate) fn store(&self, ctx: &mut Ctx<'_>, is_new: bool) -> Flow<()> {
-        let (resource, key, mut labels) = (Resource::SECRETS, self.key(), self.custom_labels());
+        let resource = Resource::SECRETS;
+        let key = self.key();
+        let mut labels = self.custom_labels();
         for (name, value) in [
             ("name", self.name()),
             ("owner", "helm"),
@@ -130,7 +132,8 @@ impl Release {
 /// Returns the revisions in a namespace, or in all if it is empty, whose Secrets match `selector`,
 /// by name and revision. As in Helm, a Secret that cannot be decoded is skipped.
 pub(crate) fn query(ctx: &mut Ctx<'_>, namespace: &str, selector: &str) -> Flow<Vec<Release>> {
-    let (namespace, labels) = (namespace.into(), Selector::parse(selector)?);
+    let namespace = namespace.into();
+    let labels = Selector::parse(selector)?;
     let (secrets, _) =
         ctx.list(Selection { namespace, labels, ..Selection::all(Resource::SECRETS) })??;
     let mut all: Vec<Release> =

@@ -94,8 +94,11 @@ pub(crate) fn fetch(
 }
 
 pub(crate) fn run(ctx: &mut Ctx<'_>, plan: &mut Plan, verb: &str, noun: &str) -> Flow<String> {
-    let (invocation, files) = (plan.invocation.clone(), &ctx.env().files);
-    let (args, mut all, mut text) = (&invocation.args, added(&invocation, files)?, String::new());
+    let invocation = plan.invocation.clone();
+    let files = &ctx.env().files;
+    let args = &invocation.args;
+    let mut all = added(&invocation, files)?;
+    let mut text = String::new();
     let position =
         |all: &[Value], name: &str| all.iter().position(|it| it.at("name").text() == name);
     match (verb, noun) {

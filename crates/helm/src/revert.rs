@@ -15,7 +15,8 @@ use orrery_sim::SharedSort;
 
 pub(crate) fn start(ctx: &mut Ctx<'_>, plan: &mut Plan, verb: &str) -> Flow<()> {
     plan.server = Server::connect(ctx)?.into();
-    let (args, mut ops) = (plan.invocation.args.clone(), Vec::new());
+    let args = plan.invocation.args.clone();
+    let mut ops = Vec::new();
     match verb {
         "rollback" => {
             let text = args.get(1).map_or("0", String::as_str);
@@ -45,14 +46,16 @@ pub(crate) fn start(ctx: &mut Ctx<'_>, plan: &mut Plan, verb: &str) -> Flow<()> 
 
 /// Returns whether the `--filter` of `helm test` selects a hook.
 pub(crate) fn is_selected(invocation: &Invocation, hook: &Value) -> bool {
-    let (filters, own) = (invocation.list("filter"), format!("name={}", hook.at("name").text()));
+    let filters = invocation.list("filter");
+    let own = format!("name={}", hook.at("name").text());
     let is_included =
         filters.contains(&own.as_str()) || !filters.iter().any(|it| it.starts_with("name="));
     is_included && !filters.contains(&format!("!{own}").as_str())
 }
 
 pub(crate) fn rollback(ctx: &mut Ctx<'_>, plan: &mut Plan, name: &str, revision: i64) -> Flow<()> {
-    let (invocation, history) = (plan.invocation.clone(), release::history(ctx, name)?);
+    let invocation = plan.invocation.clone();
+    let history = release::history(ctx, name)?;
     let current = history.last().ok_or(NOT_FOUND)?;
     if revision < 0 {
         return Err("invalid release revision".into());
@@ -89,12 +92,14 @@ pub(crate) fn rollback(ctx: &mut Ctx<'_>, plan: &mut Plan, name: &str, revision:
 }
 
 pub(crate) fn uninstall(ctx: &mut Ctx<'_>, plan: &mut Plan, name: &str) -> Flow<()> {
-    let (invocation, history) = (plan.invocation.clone(), release::history(ctx, name)?);
+    let invocation = plan.invocation.clone();
+    let history = release::history(ctx, name)?;
     let Some((last, earlier)) = history.split_last() else {
         let error = format!("uninstall: Release not loaded: {name}: {NOT_FOUND}");
         return if invocation.is_on("ignore-not-found") { Ok(()) } else { Err(error.into()) };
     };
-    let (keeps_history, mut ops) = (invocation.is_on("keep-history"), Vec::new());
+    let keeps_history = invocation.is_on("keep-history");
+    let mut ops = Vec::new();
     if invocation.is_on("dry-run") {
         return Ok(());
     }

@@ -48,12 +48,14 @@ pub(crate) fn satisfies(version: &Version, constraint: &str) -> Result<bool, Str
             Some((low, high)) => format!(">={low} <={high}"),
             None => group.to_owned(),
         };
-        let (mut rest, mut all_hold) = (group.trim(), true);
+        let mut rest = group.trim();
+        let mut all_hold = true;
         // A prerelease only satisfies a group that names one.
         let mut allows_prerelease = false;
         loop {
             let after = rest.trim_start_matches(['<', '>', '=', '!', '~', '^']);
-            let (operator, after) = (&rest[..rest.len() - after.len()], after.trim_start());
+            let operator = &rest[..rest.len() - after.len()];
+            let after = after.trim_start();
             let (bound, after) = after.split_once([' ', ',']).unwrap_or((after, ""));
             let improper = || format!("improper constraint: {constraint}");
             let bound = Version::pattern(bound).ok_or_else(improper)?;

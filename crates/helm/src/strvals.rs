@@ -12,7 +12,8 @@ type Read<'a> = &'a dyn Fn(&str) -> Result<Str, String>;
 
 /// Consumes text up to the first unescaped one of `stops`, and returns the text and that character.
 fn until(rest: &mut &str, stops: &str) -> (String, Option<char>) {
-    let (mut text, mut chars) = (String::new(), rest.chars());
+    let mut text = String::new();
+    let mut chars = rest.chars();
     let stop = loop {
         match chars.next() {
             Some('\\') => text.extend(chars.next()),
@@ -31,7 +32,8 @@ pub(crate) fn parse_into(
     text: &str,
     read: Read<'_>,
 ) -> Result<(), String> {
-    let (mut rest, mut budget) = (text, Budget::default());
+    let mut rest = text;
+    let mut budget = Budget::default();
     while !rest.is_empty() {
         let place = place(all, &mut rest, &mut budget)?;
         let typed = |text: String| match flag {
@@ -101,7 +103,9 @@ fn place<'a>(
 
 /// Consumes one JSON value and the comma after it.
 fn json(rest: &mut &str) -> Result<Value, String> {
-    let (mut depth, mut is_quoted, mut is_escaped) = (0, false, false);
+    let mut depth = 0;
+    let mut is_quoted = false;
+    let mut is_escaped = false;
     let ends = |c: char| {
         match c {
             _ if std::mem::take(&mut is_escaped) => {}

@@ -136,8 +136,11 @@ pub(crate) fn render(
     chart: &Chart,
     given: &Value,
 ) -> Flow<Rendered> {
-    let (invocation, now, mut log) = (&plan.invocation, ctx.now(), String::new());
-    let (is_lint, all) = (invocation.path == "helm lint", values::coalesce(chart, given, false)?);
+    let invocation = &plan.invocation;
+    let now = ctx.now();
+    let mut log = String::new();
+    let is_lint = invocation.path == "helm lint";
+    let all = values::coalesce(chart, given, false)?;
     if !invocation.is_on("skip-schema-validation") {
         schema::validate(chart, &all, &mut log).map_err(|report| {
             format!("values don't meet the specifications of the schema(s) in the following chart(s):\n{report}")
@@ -172,7 +175,8 @@ pub(crate) fn render(
         return Err(Halt::Waiting);
     }
     log.lines().for_each(|line| ctx.eprintln(line));
-    let (mut files, mut notes) = (files?, Vec::new());
+    let mut files = files?;
+    let mut notes = Vec::new();
     let own = format!("{}/templates/NOTES.txt", chart.name());
     files.retain(|path, text| {
         let is_notes = path.ends_with("NOTES.txt");
@@ -254,7 +258,8 @@ fn show_only(invocation: &Invocation, text: String) -> Flow<String> {
 
 /// Writes each document to its template's path below `dir`, and returns the report.
 fn write(plan: &mut Plan, dir: &str, text: &str) -> String {
-    let (mut files, mut report) = (VecMap::<String, String>::new(), String::new());
+    let mut files = VecMap::<String, String>::new();
+    let mut report = String::new();
     for (path, document) in text.split("---\n# Source: ").filter_map(|it| it.split_once('\n')) {
         if !path.is_empty() {
             report += &format!("wrote {dir}/{path}\n");

@@ -83,9 +83,13 @@ fn check_counts(requests: u32, concurrency: u32) -> Result<(), ProgramState> {
 impl ApacheBench {
     /// Parses the arguments. The error is the program's immediate exit.
     pub fn parse(args: &[&str], now: Time) -> Result<Self, ProgramState> {
-        let (mut url, mut switches, mut args) = (None, String::new(), args.iter());
+        let mut url = None;
+        let mut switches = String::new();
+        let mut args = args.iter();
         let mut options = vec!["-T", TIMEOUT_SECS];
-        let (mut requests, mut concurrency, mut time_limit) = (1, 1, None);
+        let mut requests = 1;
+        let mut concurrency = 1;
+        let mut time_limit = None;
         while let Some(arg) = args.next() {
             let Some(flag) = arg.strip_prefix('-') else {
                 url = Some(*arg);
@@ -256,7 +260,8 @@ impl ApacheBench {
         let mut latencies: Vec<f64> =
             self.latencies.iter().map(|micros| f64::from(*micros) / 1000.0).collect();
         latencies.shared_sort_by(f64::total_cmp);
-        let (count, seconds) = (latencies.len() as f64, now.since(self.started).as_secs_f64());
+        let count = latencies.len() as f64;
+        let seconds = now.since(self.started).as_secs_f64();
         let mean = latencies.iter().sum::<f64>() / count;
         let spread =
             latencies.iter().map(|it| (it - mean).powi(2)).sum::<f64>() / (count - 1.0).max(1.0);
@@ -280,7 +285,8 @@ impl ApacheBench {
             self.length_mismatches + self.socket_errors,
         );
         if self.length_mismatches + self.socket_errors > 0 {
-            let (receive, length) = (self.socket_errors, self.length_mismatches);
+            let receive = self.socket_errors;
+            let length = self.length_mismatches;
             _ = writeln!(
                 text,
                 "   (Connect: 0, Receive: {receive}, Length: {length}, Exceptions: 0)"
@@ -304,7 +310,8 @@ impl ApacheBench {
             seconds * 1000.0 / count,
             per_second(self.bytes.0 as f64 / 1024.0),
         );
-        let (min, max) = (latencies[0].round(), latencies[latencies.len() - 1].round());
+        let min = latencies[0].round();
+        let max = latencies[latencies.len() - 1].round();
         let row = |name: &str, (min, mean, spread, median, max): (f64, f64, f64, f64, f64)| {
             format!("{name:<12}{min:>5} {:>4} {spread:>5.1} {median:>6} {max:>7}\n", mean.round())
         };

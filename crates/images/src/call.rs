@@ -51,7 +51,8 @@ impl Call {
         ip: Option<Ipv4Addr>,
         from: Ipv4Addr,
     ) -> Self {
-        let (seat, number) = (view.attachment, *view.version);
+        let seat = view.attachment;
+        let number = *view.version;
         Self { process, seat, number, want, ip, from, period: None, repeats: 0 }
     }
 }

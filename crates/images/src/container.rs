@@ -128,7 +128,8 @@ pub struct ContainerInstance {
 impl ContainerInstance {
     /// Creates a container that has not started its main process yet.
     pub(super) fn new(attempt: u32, config: ContainerConfig, previous: Option<Self>) -> Self {
-        let (overrides, started) = (config.overrides.clone(), config.started);
+        let overrides = config.overrides.clone();
+        let started = config.started;
         let needs_calls =
             overrides.described.as_ref().is_some_and(|it| it.startup_needs_calls.is_some());
         let mut container = Self {

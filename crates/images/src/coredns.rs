@@ -56,7 +56,8 @@ fn read_files(view: &View<'_>, pattern: &str) -> Vec<(Str, Str, Time)> {
 
 /// Loads a Corefile. Returns the result, the text of all files read, and their last change.
 fn load(view: &View<'_>, path: &str, port: u16) -> (Result<Server, String>, String, Time) {
-    let (mut all, mut changed) = (String::new(), Time::default());
+    let mut all = String::new();
+    let mut changed = Time::default();
     let mut read = |pattern: &str| {
         let files = read_files(view, pattern).into_iter().map(|(path, text, modified)| {
             all.push_str(if all.len() < BYTES_MAX { &text } else { "" });
@@ -74,7 +75,8 @@ fn load(view: &View<'_>, path: &str, port: u16) -> (Result<Server, String>, Stri
 
 /// Replaces each `{$NAME}` with the value of that environment variable.
 fn with_variables(view: &View<'_>, text: &str) -> Str {
-    let (env, mut parts) = (&view.container().config.env, text.split("{$"));
+    let env = &view.container().config.env;
+    let mut parts = text.split("{$");
     let mut out = parts.next().unwrap_or_default().to_owned();
     for (name, rest) in parts.map(|part| part.split_once('}').unwrap_or((part, ""))) {
         let value = env.iter().find(|(known, _)| known == name && out.len() < BYTES_MAX);
@@ -121,7 +123,8 @@ pub(crate) fn start(view: &mut View<'_>, args: &[&str]) -> ProgramState {
         log += if server.reloads() { RELOAD_LINE } else { "" };
         log += "CoreDNS-1.13.1\nlinux/amd64, go1.25.2\n";
     }
-    let (now, fatal) = (view.now, loop_error(view, &server));
+    let now = view.now;
+    let fatal = loop_error(view, &server);
     view.container_mut().log(now + LOG_DELAY, Stream::Out, &(log + fatal.as_deref().unwrap_or("")));
     if fatal.is_some() {
         return ProgramState::Running { end: Some((READY_DELAY, 1)), on_term: None };
@@ -151,7 +154,8 @@ pub fn server(view: &mut View<'_>) -> Option<Arc<Server>> {
 /// Applies a change of the Corefile, or sets a timer if the `reload` plugin has yet to notice it.
 pub(crate) fn reload(view: &mut View<'_>) -> Option<()> {
     let seen_version = attach(view)?.seen_version;
-    let (version, now) = (view.version(), view.now);
+    let version = view.version();
+    let now = view.now;
     let mut state = attach(view).filter(|_| seen_version != version)?.clone();
     let interval = state.server.reload_interval()?;
     let (loaded, text, changed) = load(view, &state.path, state.default_port);
@@ -169,7 +173,8 @@ pub(crate) fn reload(view: &mut View<'_>) -> Option<()> {
                     view.container_mut().exit = Some((now, status));
                 }
                 state.server = Arc::new(server);
-                let (warnings, fatal) = (state.server.warnings(), fatal.unwrap_or_default());
+                let warnings = state.server.warnings();
+                let fatal = fatal.unwrap_or_default();
                 format!("{warnings}[INFO] Reloading complete\n{fatal}")
             }
             Err(error) => format!(

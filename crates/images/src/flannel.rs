@@ -80,7 +80,8 @@ pub(crate) fn start_flanneld(view: &mut View<'_>, args: &[&str]) -> ProgramState
         ("main.go:481", "Wrote subnet file to /run/flannel/subnet.env"),
         ("main.go:488", "Running backend."),
     ] {
-        let (line, now) = (log(view, 'I', source, text), view.now);
+        let line = log(view, 'I', source, text);
+        let now = view.now;
         view.container_mut().log(now, Stream::Err, &line);
     }
     let port = args.iter().find_map(|arg| arg.strip_prefix("--healthz-port="));
@@ -98,7 +99,8 @@ pub(crate) fn start_flanneld(view: &mut View<'_>, args: &[&str]) -> ProgramState
 /// Returns the error if the node has no pod CIDR, or one outside flannel's `network`.
 fn lease_error(view: &View<'_>, network: &str) -> Option<String> {
     let config = &view.container().config;
-    let (node, [a, b, c]) = (&config.place.hostname, config.pods);
+    let node = &config.place.hostname;
+    let [a, b, c] = config.pods;
     if config.lacks_pod_cidr {
         return Some(format!("node \"{node}\" pod cidr not assigned"));
     }

@@ -128,9 +128,11 @@ pub fn serve_repeats(
     if !is_stateless || request.method != "GET" || is_changed {
         return false;
     }
-    let (now, log_end) = (view.now, view.container().log.end());
+    let now = view.now;
+    let log_end = view.container().log.end();
     let container = view.container_mut();
-    let (cpu_time, rate) = (container.request_cpu() * count, container.cpu_rate());
+    let cpu_time = container.request_cpu() * count;
+    let rate = container.cpu_rate();
     container.record_usage(now);
     if container.requests.is_hung(now) || !container.meter.absorb(cpu_time, rate, now) {
         return false;
@@ -277,11 +279,15 @@ pub(crate) fn log_access(
     }
     let now = view.now;
     let time = Timestamp::at(now).common_log();
-    let (method, path, agent) = (&request.method, &request.path, request.header("user-agent"));
+    let method = &request.method;
+    let path = &request.path;
+    let agent = request.header("user-agent");
     let agent = if agent.is_empty() { "-" } else { agent };
-    let (code, len) = (response.code, orrery_api::bytes::len(&response.body));
+    let code = response.code;
+    let len = orrery_api::bytes::len(&response.body);
     let mut line = String::with_capacity(128);
-    let (mark, query) = (if request.query.is_empty() { "" } else { "?" }, &request.query);
+    let mark = if request.query.is_empty() { "" } else { "?" };
+    let query = &request.query;
     // This runs for every request, and `write!` is slow for each argument.
     line.push_str(client);
     _ = write!(line, " - - [{time}] \"");

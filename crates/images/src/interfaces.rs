@@ -102,7 +102,8 @@ pub(crate) fn ifconfig(view: &View<'_>, args: &[&str]) -> ProgramState {
 pub(crate) fn route(view: &View<'_>, args: &[&str]) -> ProgramState {
     let Interface { net, pod_network, .. } = Interface::of(view);
     let (all, none) = if has_flag(args, 'n') { ("0.0.0.0", "0.0.0.0") } else { ("default", "*") };
-    let (gateway, link_route) = (format!("{net}.1"), format!("{net}.0"));
+    let gateway = format!("{net}.1");
+    let link_route = format!("{net}.0");
     let mut out = "Kernel IP routing table\nDestination     Gateway         Genmask         Flags \
                    Metric Ref    Use Iface\n"
         .to_owned();

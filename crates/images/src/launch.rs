@@ -147,7 +147,8 @@ pub(crate) fn start(
     if let Some(client) = DatabaseClient::product(view, name, &args, shell) {
         return client.start(view, id, input);
     }
-    let (known, rest) = (config.image.known(), &argv[1..]);
+    let known = config.image.known();
+    let rest = &argv[1..];
     let like = known.map_or("", |image| image.like());
     match name {
         "docker-entrypoint.sh" if config.image.base().is_some() && !rest.is_empty() => {
@@ -216,8 +217,10 @@ pub(crate) fn start(
 /// Starts a program that has no implementation of its own: a server of the catalog, or an unknown
 /// program whose behavior is assumed.
 pub(super) fn start_unknown(view: &mut View<'_>, argv: &[Str]) -> ProgramState {
-    let (name, config) = (base_name(&argv[0]), view.container().config.clone());
-    let (known, is_main) = (config.image.known(), view.attachment.channel == 0);
+    let name = base_name(&argv[0]);
+    let config = view.container().config.clone();
+    let known = config.image.known();
+    let is_main = view.attachment.channel == 0;
     if let Some(image) = known.filter(|image| image.is_own_program(name))
         && let Some(timing) = image.server()
         // In an init container, a configurable program is given a setup task.

@@ -127,7 +127,8 @@ fn argv_with(
 
 /// Expands `$(NAME)` references. Models third_party/forked/golang/expansion Expand.
 pub fn expanded(text: &str, vars: &[(Str, Str)]) -> String {
-    let (mut out, mut rest) = (String::new(), text);
+    let mut out = String::new();
+    let mut rest = text;
     while let Some(at) = rest.find('$') {
         out.push_str(&rest[..at]);
         rest = &rest[at + 1..];

@@ -76,7 +76,8 @@ impl Options {
             false => [("n", "200"), ("c", "50"), ("q", "0"), ("z", "0")],
         };
         let count = |(name, default)| value(args, name, default, |it| it.parse::<u32>().ok());
-        let (requests, workers) = (count(requests)?, count(workers)?);
+        let requests = count(requests)?;
+        let workers = count(workers)?;
         let time = value(args, time, default_time, |it| parse_duration(it).ok())?;
         let rate = value(args, rate, default_rate, |it| {
             it.parse::<f64>().ok().filter(|it| it.is_finite())
@@ -224,9 +225,10 @@ impl LoadTest {
         let at = |percent: usize| {
             f64::from(sorted[(sorted.len() * percent / 100).min(sorted.len() - 1)]) / 1e6
         };
-        let (count, seconds) = (sorted.len() as f64, now.since(self.started).as_secs_f64());
-        let (mean, rate) =
-            (sorted.iter().map(|it| f64::from(*it)).sum::<f64>() / 1e6 / count, count / seconds);
+        let count = sorted.len() as f64;
+        let seconds = now.since(self.started).as_secs_f64();
+        let mean = sorted.iter().map(|it| f64::from(*it)).sum::<f64>() / 1e6 / count;
+        let rate = count / seconds;
         let mut text = String::new();
         if self.options.is_fortio {
             _ = writeln!(text, "Ended after {seconds:.6}s : {count} calls. qps={rate:.4}");

@@ -45,7 +45,8 @@ pub(crate) fn listen(view: &mut View<'_>, args: &[&str], input: Option<&str>) ->
         return ProgramState::Exec(shell.iter().chain(program).copied().map(Str::from).collect());
     }
     // It listens while it waits for its input.
-    let (now, listeners) = (view.now, &mut view.container_mut().listeners);
+    let now = view.now;
+    let listeners = &mut view.container_mut().listeners;
     let waiting = listeners
         .iter()
         .position(|it| it.handler == Handler::Netcat(None) && port.parse() == Ok(it.port));

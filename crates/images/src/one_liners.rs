@@ -72,7 +72,8 @@ fn to_shell(interpreter: &str, code: &str, variable: Variables<'_>) -> Option<St
     let is_number = |text: &&str| {
         text.parse::<u32>().is_ok() || text.replacen('.', "", 1).parse::<u32>().is_ok()
     };
-    let (mut script, mut imported) = (String::new(), vec!["console", "process"]);
+    let mut script = String::new();
+    let mut imported = vec!["console", "process"];
     for statement in code.split([';', '\n']).map(str::trim).filter(|it| !it.is_empty()) {
         if let Some(modules) = statement.strip_prefix("import ").filter(|_| !sleep.is_empty()) {
             for module in modules.split(',').map(str::trim) {
@@ -104,7 +105,9 @@ fn pi(digits: usize) -> String {
     const HELD_MAX: usize = 20;
     let len = (digits + HELD_MAX) * 10 / 3 + 2;
     let mut remainders = vec![2_u64; len];
-    let (mut out, mut nines, mut held): (String, usize, Option<u64>) = (String::new(), 0, None);
+    let mut out: String = String::new();
+    let mut nines: usize = 0;
+    let mut held: Option<u64> = None;
     for _ in 0..digits + HELD_MAX {
         let mut carry = 0;
         for at in (1..len).rev() {

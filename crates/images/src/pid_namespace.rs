@@ -7,8 +7,8 @@ use super::capabilities::KILL;
 use super::container::ContainerInstance;
 use super::container_config::PidNamespace;
 use super::listeners::Handler;
+use super::nginx;
 use super::view::View;
-use super::{nginx, usage};
 use orrery_api::Str;
 use orrery_sim::declined;
 use orrery_userland::{Attachment, ProcessEntry, ProcessStatus};
@@ -92,7 +92,8 @@ impl View<'_> {
     pub(crate) fn status_of(&self, pid: u32) -> ProcessStatus {
         if let Some((_, name, memory)) = self.outer_processes().iter().find(|it| it.0 == pid) {
             let owner = Some(if *name == "/pause" { PAUSE_OWNER } else { (0, 0) });
-            let (parent, memory) = (u32::from(pid != 1), memory << 20);
+            let parent = u32::from(pid != 1);
+            let memory = memory << 20;
             return ProcessStatus { parent, owner, memory, ..ProcessStatus::default() };
         }
         let found = self.processes.iter().find(|it| self.pid_of(it.id) == pid);
@@ -100,7 +101,8 @@ impl View<'_> {
         else {
             return ProcessStatus::default();
         };
-        let (config, is_main) = (&container.config, process.id == container.main_pid);
+        let config = &container.config;
+        let is_main = process.id == container.main_pid;
         let busy = container.meter.busy();
         let cpu_time = container.meter.spent(container.cpu_rate(), self.now) / busy.max(1);
         let is_parent_alive = self.processes.iter().any(|it| it.id == process.parent);

@@ -58,7 +58,9 @@ impl Reference {
             return Err(malformed());
         }
         let tag = tag.or(digest.is_none().then_some(DEFAULT_TAG));
-        let (domain, tag, digest) = (domain.into(), tag.map(Str::from), digest.map(Str::from));
+        let domain = domain.into();
+        let tag = tag.map(Str::from);
+        let digest = digest.map(Str::from);
         Ok(Self { domain, path, tag, digest })
     }
 

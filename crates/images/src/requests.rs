@@ -159,7 +159,8 @@ impl View<'_> {
         let listener = listener.clone();
         let now = self.now;
         let container = self.containers[at].as_mut().ok_or(Refusal::NoListener)?;
-        let (server, cpu_time) = (container.id(), container.request_cpu());
+        let server = container.id();
+        let cpu_time = container.request_cpu();
         if container.requests.is_hung(now) {
             container.requests.is_stuck = true;
             let (duration, lacks_cpu, delays_probes) = Default::default();
@@ -179,7 +180,8 @@ impl View<'_> {
         let on_cpu = container.meter.enqueue(cpu_time, container.cpu_rate(), now);
         let idle = container.overrides.0.request_time
             + test_servers::delay(&container.config.image, request);
-        let (duration, requests) = (on_cpu + idle, &mut container.requests);
+        let duration = on_cpu + idle;
+        let requests = &mut container.requests;
         requests.last_response = requests.last_response.max(now + duration);
         let delays_probes = on_cpu >= PROBE_TIMEOUT_MIN && now >= requests.backlog_reported_until;
         if delays_probes {

@@ -47,7 +47,8 @@ pub(crate) fn start(
     timing: ServerTiming,
     args: &[Str],
 ) -> ProgramState {
-    let (name, config) = (image.like(), view.container().config.clone());
+    let name = image.like();
+    let config = view.container().config.clone();
     if let Some(user) = image.text("switches-to")
         && config.place.uid == 0
         && !config.is_capable(SETGID_SETUID)

@@ -49,7 +49,8 @@ pub(crate) fn begin(
     process: u32,
     (after, code): (Duration, i32),
 ) -> Option<Duration> {
-    let (now, is_main) = (view.now, view.attachment.channel == 0);
+    let now = view.now;
+    let is_main = view.attachment.channel == 0;
     let container = view.container_mut();
     let overridden = container.overrides.0.on_sigterm;
     let own = container.config.image.known().and_then(|image| image.server()?.on_sigterm);
@@ -64,7 +65,8 @@ pub(crate) fn begin(
         Some(OnSigterm::Ignore) => {}
         Some(OnSigterm::Drain(delay)) => {
             let (after, code) = if overridden.is_some() { (delay, 0) } else { (after, code) };
-            let (closes_at, exits_at) = (Some(now + delay), now + after.max(delay));
+            let closes_at = Some(now + delay);
+            let exits_at = now + after.max(delay);
             container.drain.get_or_insert(Drain { process, code, closes_at, exits_at });
         }
     }

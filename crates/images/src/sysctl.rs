@@ -35,7 +35,8 @@ pub(crate) fn sysctl(view: &mut View<'_>, args: &[&str]) -> ProgramState {
     if settings.is_empty() || flags.contains(|c| !"-enqw".contains(c)) {
         return failed(1, declined!("sysctl: only reading and writing single keys is simulated\n"));
     }
-    let (mut text, mut has_written) = (String::new(), false);
+    let mut text = String::new();
+    let mut has_written = false;
     for setting in settings {
         let (key, new) = setting.split_once('=').map_or((setting, None), |it| (it.0, Some(it.1)));
         has_written |= new.is_some();

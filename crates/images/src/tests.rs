@@ -33,7 +33,8 @@ impl Fixture {
 
     fn exec(&mut self, name: &str, script: &str) -> (String, i32) {
         let argv = ["sh", "-c", script].map(Str::from);
-        let (pod, disks) = (&mut self.pod, &mut self.disks);
+        let pod = &mut self.pod;
+        let disks = &mut self.disks;
         let channel = pod.exec(name, &argv, (&Input::Null, false), disks).expect("sh is there");
         let output = pod.take_output(channel).into_iter().map(|chunk| chunk.text.to_string());
         (output.collect(), pod.end_of(channel).expect("it takes no time"))
@@ -140,7 +141,8 @@ fn externally_modified_table_is_readable() {
     fixture.start("c", "busybox", &["sleep", "1000"], 0).unwrap();
     let run = |fixture: &mut Fixture, text: &str| {
         let mut view = fixture.pod.any_view(&mut fixture.disks).expect("a container runs");
-        let (database, dialect) = ("shop".to_owned(), sql::Dialect::Postgres);
+        let database = "shop".to_owned();
+        let dialect = sql::Dialect::Postgres;
         sql::Session { files: &mut view, root: "/data", database, dialect }.run(text)
     };
     let (_, error) = run(&mut fixture, "create database shop; create table t (a int, b int)");

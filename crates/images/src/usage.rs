@@ -163,7 +163,8 @@ impl Stress {
             args.windows(2).find(|pair| names.contains(&pair[0])).map(|pair| pair[1])
         };
         let count = |names| value(names).and_then(|it| it.parse::<u16>().ok()).map_or(0, u32::from);
-        let (cpu, vm) = (count(&["--cpu", "-c", "-cpus"]), count(&["--vm", "-m"]));
+        let cpu = count(&["--cpu", "-c", "-cpus"]);
+        let vm = count(&["--vm", "-m"]);
         let each =
             value(&["--vm-bytes"]).and_then(orrery_userland::parse_size).unwrap_or(256 << 20);
         let busy = if args.contains(&"--vm-hang") { cpu } else { cpu + vm };
@@ -229,7 +230,8 @@ mod tests {
     #[test]
     fn requests_beyond_the_limit_wait_for_the_cpu() {
         let run = |millis| {
-            let (mut meter, start) = (Meter::default(), Time::from_secs(1));
+            let mut meter = Meter::default();
+            let start = Time::from_secs(1);
             let mut last = Duration::ZERO;
             for n in 0..1000 {
                 let now = start + Duration::from_millis(10) * n;

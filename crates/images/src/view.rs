@@ -247,7 +247,8 @@ impl View<'_> {
                     None => disk.remove(&path),
                 };
                 if disk.is_memory {
-                    let (after, now) = (disk.bytes(), self.now);
+                    let after = disk.bytes();
+                    let now = self.now;
                     self.container_mut().charge_tmpfs((before, after), now);
                 }
                 result
@@ -406,7 +407,8 @@ impl Files for View<'_> {
 
     fn set_owner(&mut self, path: &str, owner: u32, group: u32) -> Result<(), FsError> {
         let path = &self.resolve(path)?;
-        let (entry, user) = (self.entry(path)?, self.container().config.place.uid);
+        let entry = self.entry(path)?;
+        let user = self.container().config.place.uid;
         if !self.container().config.is_capable(CHOWN) && (entry.owner, owner) != (user, user) {
             return Err(FsError::NotPermitted);
         }

@@ -25,7 +25,8 @@ impl World for View<'_> {
     }
 
     fn print(&mut self, stream: Stream, text: &str) {
-        let (now, channel) = (self.now, self.attachment.channel);
+        let now = self.now;
+        let channel = self.attachment.channel;
         match channel {
             0 => self.container_mut().log(now, stream, text),
             _ => {

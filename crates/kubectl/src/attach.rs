@@ -68,7 +68,8 @@ fn start(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
         [name] => logs::target(name, env)?,
         [kind, name] => logs::target(&format!("{kind}/{name}"), env)?,
         args => {
-            let (count, args) = (args.len(), args.join(" "));
+            let count = args.len();
+            let args = args.join(" ");
             return Err(Error::plain(format!(
                 "expected POD, TYPE/NAME, or TYPE NAME, (at most 2 arguments) saw {count}: [{args}]"
             )));
@@ -93,7 +94,8 @@ impl Attach {
             return session.print_next_output(ctx);
         }
         let pod = super::pod_choice::to_attach(ctx, self.resource, &self.key, self.pod_wait)?;
-        let (key, value) = (pod.key(), pod.to_value());
+        let key = pod.key();
+        let value = pod.to_value();
         let phase = value.at_path(&["status", "phase"]).text();
         if matches!(phase, "Succeeded" | "Failed") {
             return Err(Error::plain(format!(
@@ -120,7 +122,8 @@ impl AttachOptions {
         pod: &Object,
         container: Str,
     ) -> Flow<Result<AttachSession, Error>> {
-        let (key, value) = (pod.key(), pod.to_value());
+        let key = pod.key();
+        let value = pod.to_value();
         let find = |list: &str| {
             let mut all = value.at_path(&["spec", list]).items().iter();
             all.find(|it| it.at("name").text() == container.as_str())
@@ -158,7 +161,8 @@ impl AttachOptions {
 
 /// Builds the hint on how to resume a session. Models reattachMessage.
 fn reattach_message(pod: &Key, container: &str, is_ephemeral: bool) -> Str {
-    let (name, namespace) = (pod.name(), pod.namespace());
+    let name = pod.name();
+    let namespace = pod.namespace();
     let command = format!("'kubectl attach {name} -c {container} -n {namespace} -i -t'");
     let text = match is_ephemeral {
         true => format!(

@@ -64,7 +64,8 @@ pub struct Autoscale {
 
 fn start(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
     let flags = &invocation.flags;
-    let (min, max) = (flags.int("min"), flags.int("max"));
+    let min = flags.int("min");
+    let max = flags.int("max");
     if max < 1 {
         let text = format!("--max=MAXPODS is required and must be at least 1, max: {max}");
         return Err(Error::plain(text));
@@ -171,7 +172,8 @@ impl Autoscale {
             if self.save_config {
                 value = annotated(&value);
             }
-            let (namespace, body) = (key.namespace().into(), Payload::Text(value));
+            let namespace = key.namespace().into();
+            let body = Payload::Text(value);
             let call = Call::Create { resource: hpa_resource, namespace, body };
             let response = ctx.request(call, self.dry_run.request_options())?;
             value = match response.and_then(|response| step::response_value(&response)) {

@@ -238,7 +238,8 @@ impl Change {
                 }
             }
             Some(change) => {
-                let (part, patch) = (self.part, change);
+                let part = self.part;
+                let patch = change;
                 let call = Call::Patch { resource, key: key.clone(), part, patch };
                 let response = ctx.request(call, self.dry_run.request_options())?;
                 match response.and_then(|response| step::response_value(&response)) {
@@ -281,7 +282,8 @@ impl Change {
     fn print_list(&self, ctx: &mut Ctx<'_>, object: &Value, edited: &EditResult) {
         let indent = if self.walk.targets.single { "" } else { " " };
         if let Some(map_name) = edited.listed.filter(|_| !self.walk.targets.single) {
-            let (kind, version) = (object.at("kind").text(), object.at("apiVersion").text());
+            let kind = object.at("kind").text();
+            let version = object.at("apiVersion").text();
             let group = version.split_once('/').map_or("", |(group, _)| group);
             let name = object.at_path(&["metadata", "name"]).text();
             ctx.println(format!("Listing {map_name} for {kind}.{group}/{name}:"));

@@ -40,7 +40,8 @@ pub struct Cordon {
 
 fn start(invocation: &Invocation, env: &CommandEnv, unschedulable: bool) -> Result<Task, Error> {
     let targets = nodes(invocation, env)?;
-    let (edit, dry_run) = (Edit::Cordon(Cordon { unschedulable }), DryRun::of(&invocation.flags)?);
+    let edit = Edit::Cordon(Cordon { unschedulable });
+    let dry_run = DryRun::of(&invocation.flags)?;
     Ok(Change::new(targets, edit, Format::Human, dry_run).task())
 }
 

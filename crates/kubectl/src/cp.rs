@@ -66,7 +66,8 @@ fn start(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
         return Err(Error::plain("source and destination are required"));
     };
     let namespace = &env.globals.namespace;
-    let (from, to) = (FileSpec::parse(from, namespace)?, FileSpec::parse(to, namespace)?);
+    let from = FileSpec::parse(from, namespace)?;
+    let to = FileSpec::parse(to, namespace)?;
     if from.path.is_empty() || to.path.is_empty() {
         return Err(Error::plain("filepath can not be empty"));
     }
@@ -74,7 +75,8 @@ fn start(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
         "" => String::new(),
         name => format!("-c {}", shell_quote(name)),
     };
-    let (source, target) = (shell_quote(from.path), shell_quote(to.path));
+    let source = shell_quote(from.path);
+    let target = shell_quote(to.path);
     let script = match (from.pod, to.pod) {
         (None, None) => {
             let message = "one of src or dest must be a remote file specification";

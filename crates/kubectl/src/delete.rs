@@ -83,7 +83,8 @@ fn start(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
     let all = flags.is_on("all");
     let mut warnings = Vec::new();
     let propagation = parse_cascade(flags.text("cascade"), &mut warnings)?;
-    let (now, force) = (flags.is_on("now"), flags.is_on("force"));
+    let now = flags.is_on("now");
+    let force = flags.is_on("force");
     let mut grace = flags.int("grace-period");
     if now && grace != -1 {
         return Err(Error::plain("--now and --grace-period cannot be specified together"));
@@ -228,7 +229,8 @@ impl Delete {
                 self.pending.push((resource, key, String::new()));
             }
             Ok(Target::File(manifest)) => {
-                let (key, source) = (manifest.key.clone(), manifest.source.to_string());
+                let key = manifest.key.clone();
+                let source = manifest.source.to_string();
                 self.pending.push((manifest.resource, key, source));
             }
             Ok(Target::Selected(selection)) => {
@@ -281,8 +283,11 @@ impl Delete {
             ctx.println(output::name_link(resource, key));
             return;
         }
-        let (info, suffix, verb) = (resource.info(), self.dry_run.suffix(), self.verb);
-        let (kind, name) = (info.with_group(info.singular), quote(key.name()));
+        let info = resource.info();
+        let suffix = self.dry_run.suffix();
+        let verb = self.verb;
+        let kind = info.with_group(info.singular);
+        let name = quote(key.name());
         let from = namespace_suffix(key);
         ctx.println(format!("{kind} {name} {verb}{from}{suffix}"));
     }
@@ -300,7 +305,8 @@ impl Delete {
         Ok(match until::wait(ctx, resource, key, until, &is_gone)? {
             Ok(Some(_)) => Ok(()),
             Ok(None) => {
-                let (plural, name) = (resource.info().plural, key.name());
+                let plural = resource.info().plural;
+                let name = key.name();
                 Err(Error::plain(format!("timed out waiting for the condition on {plural}/{name}")))
             }
             // A user without permission to read the object cannot confirm the deletion, so it is

@@ -84,7 +84,8 @@ impl Diff {
                 Err(error) => return Err(error.into()),
             };
             let merged = self.merged(ctx, &manifest, live.as_ref())?;
-            let (mut old, mut new) = (live.unwrap_or_default(), merged);
+            let mut old = live.unwrap_or_default();
+            let mut new = merged;
             if !self.show_managed_fields {
                 (old, new) = (without_managed_fields(&old), output::without_managed_fields(&new));
             }
@@ -104,7 +105,8 @@ impl Diff {
 
     /// Returns the object as it would be after apply, using a server-side dry run.
     fn merged(&self, ctx: &mut Ctx<'_>, manifest: &Manifest, live: Option<&Value>) -> Flow<Value> {
-        let (resource, key) = (manifest.resource, manifest.key.clone());
+        let resource = manifest.resource;
+        let key = manifest.key.clone();
         let call = match (self.server_side, live) {
             (Some(forced), _) => {
                 let patch = Patch::Apply(manifest.value.clone(), forced);
@@ -144,8 +146,11 @@ fn without_managed_fields(value: &Value) -> Value {
 fn file_name(manifest: &Manifest) -> String {
     let info = manifest.resource.info();
     let dot = if info.group.is_empty() { "" } else { "." };
-    let (group, version, kind) = (info.group, info.version, info.kind);
-    let (namespace, name) = (manifest.key.namespace(), manifest.key.name());
+    let group = info.group;
+    let version = info.version;
+    let kind = info.kind;
+    let namespace = manifest.key.namespace();
+    let name = manifest.key.name();
     format!("{group}{dot}{version}.{kind}.{namespace}.{name}")
 }
 
@@ -155,7 +160,8 @@ fn format_diff(name: &str, old: &str, new: &str, ctx: &Ctx<'_>) -> String {
         return String::new();
     }
     let time = Timestamp::at(ctx.now()).to_string().replace('T', " ").replace('Z', "");
-    let (old_name, new_name) = (format!("/tmp/LIVE-0/{name}"), format!("/tmp/MERGED-0/{name}"));
+    let old_name = format!("/tmp/LIVE-0/{name}");
+    let new_name = format!("/tmp/MERGED-0/{name}");
     let hunks = match (old, new) {
         ("", new) => {
             let lines: String = new.lines().map(|line| format!("+{line}\n")).collect();

@@ -122,7 +122,8 @@ impl Drain {
                 );
             }
             Err(error) => {
-                let (name, reason) = (quote(node.name()), error.message());
+                let name = quote(node.name());
+                let reason = error.message();
                 ctx.eprintln(format!(
                     "error: unable to drain node {name} due to error: {reason}, continuing command..."
                 ));
@@ -152,11 +153,13 @@ impl Drain {
         let object = ctx.get(Resource::NODES, node)??.to_value();
         let edited = Cordon::UNSCHEDULABLE.edit(&object)?;
         if let Some(patch) = edited.patch.filter(|_| self.dry_run != DryRun::Client) {
-            let (resource, key) = (Resource::NODES, node.clone());
+            let resource = Resource::NODES;
+            let key = node.clone();
             let call = Call::Patch { resource, key, part: Part::Main, patch };
             ctx.request(call, self.dry_run.request_options())??;
         }
-        let (verb, suffix) = (edited.verb, self.dry_run.suffix());
+        let verb = edited.verb;
+        let suffix = self.dry_run.suffix();
         ctx.println(output::name_link(Resource::NODES, node).with(format!(" {verb}{suffix}")));
         Ok(())
     }
@@ -208,7 +211,8 @@ impl Drain {
         let pending =
             self.get_pods_for_deletion(ctx, node)?.map(pods_to_delete).unwrap_or_default();
         if !pending.is_empty() {
-            let (node, reason) = (quote(node.name()), error.message());
+            let node = quote(node.name());
+            let reason = error.message();
             ctx.eprintln(format!(
                 "There are pending pods in node {node} when an error occurred: {reason}"
             ));
@@ -225,7 +229,8 @@ impl Drain {
         mut pod_selector: Vec<Object>,
     ) -> Flow<Vec<Error>> {
         let end = ctx.now() + self.timeout;
-        let (mut terminating, mut errors) = (Vec::new(), Vec::new());
+        let mut terminating = Vec::new();
+        let mut errors = Vec::new();
         // Of goroutines started together, Go runs the last one first.
         let mut last =
             pod_selector.len().saturating_sub(usize::from(self.dry_run != DryRun::Client));
@@ -271,7 +276,8 @@ impl Drain {
         pod: &Object,
         timed_out: bool,
     ) -> Flow<Result<bool, Error>> {
-        let (name, namespace) = (quote(pod.name()), quote(pod.namespace()));
+        let name = quote(pod.name());
+        let namespace = quote(pod.namespace());
         let prefix = format!("error when evicting pods/{name} -n {namespace}");
         if timed_out {
             let timeout = self.timeout.as_secs();
@@ -315,7 +321,8 @@ impl Drain {
     }
 
     fn wait_error(&self, pod: &Object, reason: &str) -> Error {
-        let (name, namespace) = (quote(pod.name()), quote(pod.namespace()));
+        let name = quote(pod.name());
+        let namespace = quote(pod.namespace());
         Error::plain(match self.evicts {
             true => format!(
                 "error when waiting for pod {name} in namespace {namespace} to terminate: {reason}"

@@ -288,7 +288,8 @@ mod tests {
     use orrery_api::Resource;
 
     fn cause(field: &str) -> Cause {
-        let (reason, message) = ("FieldValueRequired".into(), "Required value".into());
+        let reason = "FieldValueRequired".into();
+        let message = "Required value".into();
         Cause { reason, message, field: field.into() }
     }
 
@@ -333,7 +334,8 @@ mod tests {
             vec![Error::plain("a"), Error::Many(vec![Error::plain("b"), Error::plain("c")])];
         check(Error::aggregate(twice).unwrap(), "a\n[b, c]\n");
         let unreachable = |timed_out| {
-            let (url, host) = ("https://h:1/api".to_owned(), "h:1".to_owned());
+            let url = "https://h:1/api".to_owned();
+            let host = "h:1".to_owned();
             Error::Unreachable(Box::new(Unreachable {
                 verb: "Get",
                 url,

@@ -55,7 +55,8 @@ const ETCD_PROGRAMS: [&str; 2] = ["etcdctl", "etcdutl"];
 
 fn start(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
     let flags = &invocation.flags;
-    let (args, before) = (&invocation.args, invocation.args_before_dash);
+    let args = &invocation.args;
+    let before = invocation.args_before_dash;
     let command_start = before.unwrap_or(args.len());
     if before.is_none() && args.len() > 1 {
         let text = "exec [POD] [COMMAND] is not supported anymore. Use exec [POD] -- [COMMAND] \
@@ -77,7 +78,8 @@ fn start(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
         return Err(Error::plain(text));
     }
     let (resource, key) = logs::target(pod, env)?;
-    let (stdin, tty) = (flags.is_on("stdin"), flags.is_on("tty"));
+    let stdin = flags.is_on("stdin");
+    let tty = flags.is_on("tty");
     let container = flags.text("container").to_owned();
     let pod_wait = flags.duration("pod-running-timeout");
     Ok(Task::from(ExecTask {
@@ -105,7 +107,8 @@ impl ExecTask {
             return stream_output(ctx);
         }
         let pod = super::pod_choice::to_attach(ctx, self.resource, &self.key, self.pod_wait)?;
-        let (key, value) = (pod.key(), pod.to_value());
+        let key = pod.key();
+        let value = pod.to_value();
         let name = logs::container(ctx, &value, &key, &self.container)?;
         let program = self.command[0].rsplit('/').next().unwrap_or_default();
         if name == "etcd" && ETCD_PROGRAMS.contains(&program) {

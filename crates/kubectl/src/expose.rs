@@ -298,7 +298,8 @@ fn selector(resource: Resource, object: &Value) -> Result<Value, String> {
     let is_workload = matches!(resource, Resource::DEPLOYMENTS | Resource::REPLICASETS);
     if is_workload && !expressions.is_empty() {
         let one = |expression: &Value| {
-            let (key, operator) = (expression.at("key").text(), expression.at("operator").text());
+            let key = expression.at("key").text();
+            let operator = expression.at("operator").text();
             let values: Vec<&str> =
                 expression.at("values").items().iter().map(Value::text).collect();
             format!("{{Key:{key} Operator:{operator} Values:[{}]}}", values.join(" "))

@@ -201,7 +201,8 @@ impl Get {
                 Call::Get { resource: *resource, key: key.clone(), part: self.part }
             }
             Target::File(manifest) => {
-                let (resource, key) = (manifest.resource, manifest.key.clone());
+                let resource = manifest.resource;
+                let key = manifest.key.clone();
                 Call::Get { resource, key, part: self.part }
             }
         };

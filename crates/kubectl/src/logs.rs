@@ -124,7 +124,8 @@ fn options_of(invocation: &Invocation, container: &str) -> Result<LogOptions, Er
         since_text => {
             Some(parse_rfc3339(since_text).map(|micros| Timestamp(micros.div_euclid(1_000_000))))
                 .map(|time| {
-                    let (layout, quoted) = (quote("2006-01-02T15:04:05Z07:00"), quote(since_text));
+                    let layout = quote("2006-01-02T15:04:05Z07:00");
+                    let quoted = quote(since_text);
                     let text = format!("parsing time {quoted} as {layout}: cannot parse it");
                     time.ok_or_else(|| Error::plain(text))
                 })
@@ -238,7 +239,8 @@ impl Logs {
                     _ => pod_choice::for_logs(ctx, &object, self.pod_wait)?,
                 };
                 if pods.len() > 1 && !self.all_pods {
-                    let (count, first) = (pods.len(), pods[0].name());
+                    let count = pods.len();
+                    let first = pods[0].name();
                     ctx.eprintln(format!("Found {count} pods, using pod/{first}"));
                     pods.truncate(1);
                 }
@@ -282,7 +284,8 @@ fn not_found_error(error: Error, key: &Key) -> Error {
     if !error.is_not_found() {
         return error;
     }
-    let (message, namespace) = (error.message(), quote(key.namespace()));
+    let message = error.message();
+    let namespace = quote(key.namespace());
     Error::plain(format!("error from server (NotFound): {message} in namespace {namespace}"))
 }
 

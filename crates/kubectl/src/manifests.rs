@@ -66,7 +66,8 @@ pub fn read(
     if !dir.is_empty() {
         return read_kustomization(dir, flags, env, read_options);
     }
-    let (mut sources, mut errors) = (Vec::new(), Vec::new());
+    let mut sources = Vec::new();
+    let mut errors = Vec::new();
     for name in flags.list("filename") {
         match expand_path(name, env, flags.is_on("recursive")) {
             Ok(found) => sources.extend(found),
@@ -229,7 +230,8 @@ fn read_object(
     if let Err(error) = validate(value, source, read_options.validation) {
         return objects.push(Err(error));
     }
-    let (api_version, kind) = (value.at("apiVersion").text(), value.at("kind").text());
+    let api_version = value.at("apiVersion").text();
+    let kind = value.at("kind").text();
     if matches!(value.at("items"), Value::List(_)) && depth < MAX_LIST_DEPTH {
         for item in value.at("items").items() {
             let item = typed_item(item, api_version, kind);
@@ -238,7 +240,8 @@ fn read_object(
         return;
     }
     let meta = value.at("metadata");
-    let (name, namespace) = (meta.at("name").text(), meta.at("namespace").text());
+    let name = meta.at("name").text();
+    let namespace = meta.at("namespace").text();
     // Without a server, nothing needs the real resource of a kind.
     let unmapped = || {
         let api = api_version.split_once('/').unwrap_or(("", api_version));
@@ -248,7 +251,8 @@ fn read_object(
     let Some(resource) = resource.or_else(|| read_options.is_local.then(unmapped)) else {
         let unknown = Unknown::Kind { api_version: api_version.into(), kind: kind.into() };
         if depth > 0 {
-            let (kind, version) = (quote(kind), quote(api_version));
+            let kind = quote(kind);
+            let version = quote(api_version);
             return objects.push(Err(env.needs_discovery(unknown.error(format!(
                 "unable to recognize no matches for kind {kind} in version {version}"
             )))));
@@ -261,7 +265,8 @@ fn read_object(
         )))));
     };
     if read_options.selector.matches(&StrMap::load(meta.at("labels"))) {
-        let (key, value) = (Key::new(namespace, name), value.clone());
+        let key = Key::new(namespace, name);
+        let value = value.clone();
         objects.push(Ok(Manifest { resource, key, value, source: source.into() }));
     }
 }
@@ -396,8 +401,10 @@ impl Manifest {
         let version = self.resource.api_version();
         let group_version =
             if info.group.is_empty() { format!("/{}", info.version) } else { version };
-        let (plural, kind) = (info.plural, info.kind);
-        let (name, namespace) = (quote(self.key.name()), quote(self.key.namespace()));
+        let plural = info.plural;
+        let kind = info.kind;
+        let name = quote(self.key.name());
+        let namespace = quote(self.key.namespace());
         format!(
             "Resource: \"{group_version}, Resource={plural}\", GroupVersionKind: \
              \"{group_version}, Kind={kind}\"\nName: {name}, Namespace: {namespace}"

@@ -57,7 +57,8 @@ pub fn inline_template_file(
         return Ok(Some(format!("{inline_format}={text}")));
     }
     let mut lines = text.lines().map(|line| line.split_whitespace().collect::<Vec<_>>());
-    let (headers, paths) = (lines.next().unwrap_or_default(), lines.next().unwrap_or_default());
+    let headers = lines.next().unwrap_or_default();
+    let paths = lines.next().unwrap_or_default();
     if headers.len() != paths.len() || headers.is_empty() {
         return Err(Error::plain(format!(
             "number of headers ({}) and field specifications ({}) don't match",

@@ -47,7 +47,8 @@ pub struct PatchEdit {
 
 fn start(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
     let flags = &invocation.flags;
-    let (text, file) = (flags.text("patch"), flags.text("patch-file"));
+    let text = flags.text("patch");
+    let file = flags.text("patch-file");
     if text.is_empty() == file.is_empty() {
         return Err(Error::plain(match text.is_empty() {
             true => "must specify --patch or --patch-file containing the contents of the patch",
@@ -140,7 +141,8 @@ fn parse_patch(text: &str, patch_flag: &str) -> Result<Value, Error> {
             Err(Status::bad_request(reason).into())
         }
         (Some(error), _) => {
-            let (text, message) = (quote(patch_flag), &error.message);
+            let text = quote(patch_flag);
+            let message = &error.message;
             let message = message.strip_prefix(YAML_ERROR_PREFIX).unwrap_or(message);
             Err(Error::plain(format!("unable to parse {text}: {message}")))
         }

@@ -47,7 +47,8 @@ pub(crate) fn to_attach(
     }
     let mut pods = selected(ctx, &object, ("attach to", wait))?;
     pods.shared_sort_by_key(|object| {
-        let (state, meta) = (State::of(object), object.meta());
+        let state = State::of(object);
+        let meta = object.meta();
         let phase = ["Running", "Unknown"].iter().position(|it| *it == state.phase).unwrap_or(2);
         let readiness = (state.ready_since.is_none(), meta.deletion_timestamp.map(Reverse));
         (

@@ -98,7 +98,8 @@ impl PortForward {
         }
         let object = ctx.get(self.resource, &self.key)??;
         let pod = super::pod_choice::to_attach(ctx, self.resource, &self.key, self.pod_wait)?;
-        let (key, pod) = (pod.key(), pod.to_value());
+        let key = pod.key();
+        let pod = pod.to_value();
         let phase = pod.at_path(&["status", "phase"]).text();
         if phase != "Running" {
             return Err(Error::plain(format!(

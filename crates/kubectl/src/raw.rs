@@ -95,7 +95,8 @@ impl Raw {
 /// Prints a response according to the `curl` flags.
 fn print_as_curl(fetch: &Fetch, response: Arc<HttpResponse>, ctx: &mut Ctx<'_>) -> Next {
     let mut files = ctx.env().files.clone();
-    let (result, before) = (NetResult::Response(Ipv4Addr::LOCALHOST, response), files.version());
+    let result = NetResult::Response(Ipv4Addr::LOCALHOST, response);
+    let before = files.version();
     let (output, next) = fetch.advance(&result, ctx.now(), &mut files);
     let net::Next::Exit(code) = next else {
         ctx.eprintln(declined!("curl: a second request is not simulated for kubectl proxy"));

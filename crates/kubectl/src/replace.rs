@@ -78,7 +78,8 @@ fn start(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
     let force = flags.is_on("force");
     let mut warnings = Vec::new();
     let propagation = delete::parse_cascade(flags.text("cascade"), &mut warnings)?;
-    let (grace, timeout) = (flags.int("grace-period"), flags.duration("timeout"));
+    let grace = flags.int("grace-period");
+    let timeout = flags.duration("timeout");
     let checks = [
         (
             !flags.text("raw").is_empty() && flags.list("filename").len() != 1,
@@ -164,7 +165,8 @@ impl Replace {
 
     fn replace(&self, ctx: &mut Ctx<'_>, manifest: &Manifest) -> Flow<Result<(), Error>> {
         let mut value = self.body(manifest);
-        let (resource, key) = (manifest.resource, manifest.key.clone());
+        let resource = manifest.resource;
+        let key = manifest.key.clone();
         if self.dry_run != DryRun::Client {
             // Without a `resourceVersion` in the file, the current version is replaced. A missing
             // object is left for the server to report, because it checks the request body first.
@@ -197,12 +199,15 @@ impl Replace {
         manifest: &Manifest,
         options: DeleteOptions,
     ) -> Flow<Result<(), Error>> {
-        let (resource, key) = (manifest.resource, manifest.key.clone());
+        let resource = manifest.resource;
+        let key = manifest.key.clone();
         let call = Call::Delete { resource, key: key.clone(), options };
         match ctx.request(call, RequestOptions::default())? {
             Ok(_) => {
-                let (info, from) = (resource.info(), delete::namespace_suffix(&key));
-                let (kind, name) = (info.with_group(info.singular), quote(key.name()));
+                let info = resource.info();
+                let from = delete::namespace_suffix(&key);
+                let kind = info.with_group(info.singular);
+                let name = quote(key.name());
                 ctx.println(format!("{kind} {name} deleted{from}"));
             }
             Err(error) if error.is_not_found() => {}
@@ -213,7 +218,8 @@ impl Replace {
     }
 
     fn create(&self, ctx: &mut Ctx<'_>, manifest: &Manifest) -> Flow<Result<(), Error>> {
-        let (resource, namespace) = (manifest.resource, manifest.key.namespace().into());
+        let resource = manifest.resource;
+        let namespace = manifest.key.namespace().into();
         let body = create_body(self.body(manifest));
         let call = Call::Create { resource, namespace, body };
         let request_options =

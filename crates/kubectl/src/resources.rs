@@ -147,7 +147,8 @@ fn file_targets(
         let labels = quote(labels);
         Error::plain(format!("the provided selector {labels} is not valid: {error}"))
     })?;
-    let (validation, is_local) = (find_options.validation, find_options.is_local);
+    let validation = find_options.validation;
+    let is_local = find_options.is_local;
     let reading = ReadOptions { validation, is_local, selector: &selector };
     let (objects, single) = manifests::read(&invocation.flags, env, reading)?;
     require_discovery(&objects)?;
@@ -321,7 +322,8 @@ fn select(
     namespace: &str,
     raw_selectors: &(Str, Str),
 ) -> Vec<Result<Target, Error>> {
-    let (labels, fields) = (Selector::parse(&raw_selectors.0), field_selector(&raw_selectors.1));
+    let labels = Selector::parse(&raw_selectors.0);
+    let fields = field_selector(&raw_selectors.1);
     let to_target = |resource: &Resource| match (&labels, &fields) {
         (Ok(labels), Ok(fields)) => {
             let namespaced = resource.info().namespaced;
@@ -358,7 +360,8 @@ pub fn enhance_list_error(error: Error, resource: Resource, raw_selectors: &(Str
     };
     let gvr = quote(&format!("{group_version}, Resource={}", info.plural));
     let message = &status.message;
-    let (labels, fields) = (quote(&raw_selectors.0), quote(&raw_selectors.1));
+    let labels = quote(&raw_selectors.0);
+    let fields = quote(&raw_selectors.1);
     status.message = if raw_selectors.0.is_empty() && raw_selectors.1.is_empty() {
         format!("Unable to list {gvr}: {message}").into()
     } else {

@@ -32,7 +32,8 @@ pub fn compacted(rules: &[Value]) -> Vec<CompactRule> {
         for group in strings("apiGroups") {
             for resource in strings("resources") {
                 for name in strings_or_none("resourceNames") {
-                    let (group, resource) = (Some(group.clone()), Some(resource.clone()));
+                    let group = Some(group.clone());
+                    let resource = Some(resource.clone());
                     add(
                         &mut all,
                         CompactRule { group, resource, name, ..CompactRule::default() },

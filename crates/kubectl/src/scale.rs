@@ -143,7 +143,9 @@ impl Scale {
         }
         let mut change = Value::default();
         record_change_cause(&mut change, self.cause.as_ref());
-        let (key, part, patch) = (key.clone(), Part::Main, Patch::Merge(change));
+        let key = key.clone();
+        let part = Part::Main;
+        let patch = Patch::Merge(change);
         ctx.request(Call::Patch { resource, key, part, patch }, self.dry_run.request_options())??;
         Ok(())
     }
@@ -181,7 +183,8 @@ impl Scale {
             return Ok(Err(Error::plain(text)));
         }
         *scale.entry_path(&["spec", "replicas"]) = Value::Int(self.replicas);
-        let (key, body) = (key.clone(), Payload::Text(scale));
+        let key = key.clone();
+        let body = Payload::Text(scale);
         let call = Call::Update { resource, key, part: Part::Scale, body };
         Ok(ctx.request(call, self.dry_run.request_options())?.map(drop))
     }

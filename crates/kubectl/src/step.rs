@@ -377,7 +377,8 @@ impl<'a> Ctx<'a> {
             return Err(Error::plain(reason.as_str()).into());
         }
         let unreachable = |timed_out| {
-            let (verb, url) = (url::verb(&call), url::of(&globals.server, &call));
+            let verb = url::verb(&call);
+            let url = url::of(&globals.server, &call);
             let host = url::host(&globals.server);
             let tls_error = globals.tls_error.clone();
             Error::Unreachable(Box::new(Unreachable { verb, url, host, timed_out, tls_error }))
@@ -396,7 +397,8 @@ impl<'a> Ctx<'a> {
             field_validation: options.validation,
             as_table: options.as_table,
         };
-        let (request, sent) = (Arc::new(request), self.now);
+        let request = Arc::new(request);
+        let sent = self.now;
         let reply = self.next_reply(WaitFor::ApiResponse(request.clone()))?;
         if globals.verbosity >= verbosity::REQUESTS {
             let response = if let Reply::ApiResponse(it) = &reply { Some(&**it) } else { None };
@@ -431,7 +433,8 @@ impl<'a> Ctx<'a> {
         if !error.is_not_found() || matches!(namespace, "" | "default") {
             return Ok(error);
         }
-        let (resource, key) = (Resource::NAMESPACES, Key::new("", namespace));
+        let resource = Resource::NAMESPACES;
+        let key = Key::new("", namespace);
         let call = Call::Get { resource, key, part: Part::Main };
         Ok(match self.request(call, RequestOptions::default())? {
             Err(not_found) if not_found.is_not_found() => not_found,

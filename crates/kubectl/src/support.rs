@@ -15,7 +15,8 @@ const REFUSED: &str = "accept-paths api-prefix edit interactive password prune p
 
 /// Returns the notes about an invocation's flags, or the error for one that fails the command.
 pub(crate) fn check(invocation: &Invocation) -> Result<Vec<String>, Error> {
-    let (path, given) = (invocation.path(), &invocation.flags);
+    let path = invocation.path();
+    let given = &invocation.flags;
     let mut notes = Vec::new();
     for flag in flags::all(invocation.command.flags) {
         // `config set-credentials --username` is not the global flag of that name.

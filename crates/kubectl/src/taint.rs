@@ -200,8 +200,8 @@ impl TaintSpec {
 impl std::fmt::Display for TaintSpec {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         let Self { key, value, effect } = self;
-        let (equals, colon) =
-            (if value.is_empty() { "" } else { "=" }, if effect.is_empty() { "" } else { ":" });
+        let equals = if value.is_empty() { "" } else { "=" };
+        let colon = if effect.is_empty() { "" } else { ":" };
         write!(f, "{key}{equals}{value}{colon}{effect}")
     }
 }
@@ -246,7 +246,8 @@ impl TaintEdit {
         };
         let taints = if new.is_empty() { Value::Null } else { new.into() };
         let patch = Value::map([("spec", Value::map([("taints", taints)]))]);
-        let (patch, verb) = (Some(Patch::Merge(patch)), verb.to_owned());
+        let patch = Some(Patch::Merge(patch));
+        let verb = verb.to_owned();
         Ok(EditResult { patch, verb, ..EditResult::default() })
     }
 }

@@ -224,7 +224,8 @@ impl Local {
 
     /// Returns a task that prints a line and saves a new kubeconfig.
     pub fn save_config(line: impl Into<Text>, config: KubeConfig) -> Task {
-        let (text, config) = (line.into().with("\n"), Some(config));
+        let text = line.into().with("\n");
+        let config = Some(config);
         Task::Local(Self { text, config, ..Self::empty(Ok(Next::Exit(0))) })
     }
 
@@ -234,7 +235,8 @@ impl Local {
         line: impl Into<Text>,
         config: KubeConfig,
     ) -> Task {
-        let (text, config) = (line.into().with("\n"), Some(config));
+        let text = line.into().with("\n");
+        let config = Some(config);
         let stderr = warning.into();
         Task::Local(Self { text, stderr, config, ..Self::empty(Ok(Next::Exit(0))) })
     }

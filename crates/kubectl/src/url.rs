@@ -39,7 +39,8 @@ mod tests {
 
     #[test]
     fn builds_request_urls() {
-        let (resource, key) = (Resource::DEPLOYMENTS, Key::new("default", "web"));
+        let resource = Resource::DEPLOYMENTS;
+        let key = Key::new("default", "web");
         let get = Call::Get { resource, key, part: Part::Scale };
         let expected = "https://h:1/apis/apps/v1/namespaces/default/deployments/web/scale";
         assert_eq!(of("https://h:1", &get), expected);

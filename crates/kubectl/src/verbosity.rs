@@ -38,7 +38,8 @@ pub(crate) fn response_line(
     (request, sent): (&Request, Time),
     (response, now): (Option<&Response>, Time),
 ) -> String {
-    let (call, mut url) = (&request.call, url::of(server, &request.call));
+    let call = &request.call;
+    let mut url = url::of(server, &request.call);
     if matches!(call, Call::Create { .. } | Call::Update { .. } | Call::Patch { .. }) {
         let dry_run = if request.dry_run { "dryRun=All&" } else { "" };
         url += &format!("?{dry_run}fieldManager={}", request.manager);
@@ -59,7 +60,8 @@ pub(crate) fn response_line(
         };
         format!("{code} {}", reason_phrase(code))
     });
-    let (url, milliseconds) = (quote(&url), now.since(sent).as_millis());
+    let url = quote(&url);
+    let milliseconds = now.since(sent).as_millis();
     let text = format!(
         "\"Response\" verb=\"{verb}\" url={url} status=\"{status}\" milliseconds={milliseconds}"
     );

@@ -122,7 +122,8 @@ impl WatchPrinter {
             ctx.print(format.print(&[object.to_value()])?);
             return Ok(());
         }
-        let (resource, key) = (object.resource(), object.key());
+        let resource = object.resource();
+        let key = object.key();
         let is_deleted = matches!(event, WatchEvent::Deleted(_));
         let response = match is_deleted {
             true => None,

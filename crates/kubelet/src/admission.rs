@@ -94,7 +94,8 @@ fn fits(pod: &PodSpec, allocatable: &ResourceList, others: &[&PodSpec]) -> Resul
             list.get(name).map_or(0, |it| if name == "cpu" { it.milli_value() } else { it.value() })
         };
         let used = taken.iter().map(amount).fold(0, i64::saturating_add);
-        let (wanted, capacity) = (amount(&wanted), amount(allocatable));
+        let wanted = amount(&wanted);
+        let capacity = amount(allocatable);
         if wanted > 0 && wanted > capacity.saturating_sub(used) {
             return reject(name, wanted, used, capacity);
         }

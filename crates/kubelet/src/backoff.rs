@@ -90,7 +90,9 @@ mod tests {
     /// Checks the delay before each start of a container that exits immediately.
     #[test]
     fn the_first_restart_is_immediate_and_later_ones_wait_twice_as_long() {
-        let (mut backoff, mut now, mut waits) = (Backoff::default(), at(0), Vec::new());
+        let mut backoff = Backoff::default();
+        let mut now = at(0);
+        let mut waits = Vec::new();
         for _ in 0..8 {
             let ended = now;
             if let Some((until, wait)) = backoff.in_backoff_since(ended, now) {

@@ -246,7 +246,8 @@ impl ObjectCache {
 
 /// Returns the ConfigMaps and Secrets that a pod references.
 pub(crate) fn references(pod: &Typed<Pod>) -> Vec<ObjectRef> {
-    let (mut all, namespace) = (Vec::new(), pod.key().namespace().to_owned());
+    let mut all = Vec::new();
+    let namespace = pod.key().namespace().to_owned();
     let mut add_ref = |resource, name: &Value| {
         let object_ref = (resource, Key::new(&namespace, name.text()));
         let is_new =
@@ -255,7 +256,8 @@ pub(crate) fn references(pod: &Typed<Pod>) -> Vec<ObjectRef> {
             all.push(object_ref);
         }
     };
-    let (maps, secrets) = (Resource::CONFIGMAPS, Resource::SECRETS);
+    let maps = Resource::CONFIGMAPS;
+    let secrets = Resource::SECRETS;
     for container in super::container::all_containers(&pod.spec) {
         for from in items(container, "env").iter().map(|entry| entry.at("valueFrom")) {
             add_ref(maps, from.at_path(&["configMapKeyRef", "name"]));
@@ -347,7 +349,8 @@ pub(crate) fn missing_in_env(
     for from in items(container, "env").iter().map(|entry| entry.at("valueFrom")) {
         for (field, (_, kind, resource)) in ["configMapKeyRef", "secretKeyRef"].iter().zip(KINDS) {
             let source = from.at(field);
-            let (name, key) = (source.at("name").text(), source.at("key").text());
+            let name = source.at("name").text();
+            let key = source.at("key").text();
             match get_required(objects, (resource, namespace, name), source)? {
                 Err(error) => return Ok(Some(error)),
                 Ok(Some(object)) if !has_key(object, key) => {

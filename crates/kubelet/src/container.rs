@@ -104,7 +104,8 @@ pub(crate) fn status_fields(pod: &PodSpec, spec: &Container) -> Rest {
 /// Returns the pod-level resource fields of the status. Models generateAPIPodStatus and
 /// convertToAPIPodLevelResourcesStatus.
 pub(crate) fn pod_resource_status(spec: &PodSpec) -> Rest {
-    let (all_requests, all_limits) = (pod_requests(spec), pod_limits(spec));
+    let all_requests = pod_requests(spec);
+    let all_limits = pod_limits(spec);
     let is_reported = |name: &Str| matches!(name.as_str(), "cpu" | "memory");
     let is_limited = |name: &Str| {
         let pod_level = spec.resources.as_ref().is_some_and(|item| item.limits.get(name).is_some());

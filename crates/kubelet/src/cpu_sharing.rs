@@ -51,7 +51,8 @@ impl Kubelet {
             return;
         }
         let millicores = |amount: Quantity| amount.milli_value().unsigned_abs().min(1 << 30);
-        let (mut containers, mut claims) = (Vec::new(), Vec::new());
+        let mut containers = Vec::new();
+        let mut claims = Vec::new();
         for worker in runtime.entered().filter_map(|pod| self.workers.get(&pod)) {
             let Some(inside) = runtime.pod(worker.uid()).and_then(|pod| pod.inside()) else {
                 continue;

@@ -20,7 +20,9 @@ pub(crate) fn go_duration(duration: Duration) -> String {
         1000..1_000_000 => format!("{}{}ms", micros / 1000, fraction(micros, 1000)),
         _ => {
             let secs = micros / 1_000_000;
-            let (hours, minutes, secs) = (secs / 3600, secs / 60 % 60, secs % 60);
+            let hours = secs / 3600;
+            let minutes = secs / 60 % 60;
+            let secs = secs % 60;
             let fraction = fraction(micros, 1_000_000);
             match (hours, minutes) {
                 (0, 0) => format!("{secs}{fraction}s"),

@@ -62,7 +62,8 @@ impl PodWorker {
                 self.run_http_hook((at, hook.at("httpGet")), host, now),
             );
         }
-        let (name, args) = (&self.about.containers[at], images::listed(exec));
+        let name = &self.about.containers[at];
+        let args = images::listed(exec);
         match host.runtime.exec(self.uid(), name, &args, (now, limit)) {
             Ok((Foreseen::Ends(Outcome { takes: duration, code, .. }), _)) => {
                 HookResult::Completes(duration, code == 0)
@@ -104,7 +105,8 @@ impl PodWorker {
         if succeeded {
             return;
         }
-        let (object, message) = (self.container_reference(at), "PostStartHook failed");
+        let object = self.container_reference(at);
+        let message = "PostStartHook failed";
         host.warning(out, &object, "FailedPostStartHook", message);
         self.set_waiting(at, "PostStartHookError", message.into(), Retry::Later, out);
         let grace = grace(self.pod.spec.termination_grace_period_seconds);

@@ -25,7 +25,8 @@ impl PodWorker {
             if image.is_null() || !is_mounted(volume) {
                 continue;
             }
-            let (name, images) = (image.at("reference").text(), &mut host.runtime.images);
+            let name = image.at("reference").text();
+            let images = &mut host.runtime.images;
             let reference = Reference::parse(name)
                 .map_err(|error| ("InvalidImageName", error.to_string().into()))?;
             if images.get(&reference).is_none() {

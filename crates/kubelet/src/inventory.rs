@@ -119,7 +119,8 @@ impl Kubelet {
     /// Handles containerd starting or stopping. The node status follows after a delay, since the
     /// kubelet polls.
     pub(super) fn on_containerd(&mut self, runs: bool, out: &mut Out) {
-        let (down_delay, up_delay) = (Duration::from_secs(30), Duration::from_secs(8));
+        let down_delay = Duration::from_secs(30);
+        let up_delay = Duration::from_secs(8);
         self.set_containerd(runs, out.now());
         out.timer(if runs { up_delay } else { down_delay }, Timer::Network);
     }

@@ -54,7 +54,8 @@ impl Kubelet {
     /// Handles a change of the manifest directory. Changed and removed pods are stopped; a
     /// replacement starts once its predecessor is gone.
     pub(super) fn on_manifests(&mut self, manifests: &[Typed<Pod>], out: &mut Out) {
-        let (name, now) = (self.host.config.name.clone(), out.now());
+        let name = self.host.config.name.clone();
+        let now = out.now();
         let pods = manifests.iter().map(|it| static_pods::from_manifest(it, &name, now));
         let pods: Vec<Typed<Pod>> = pods.collect();
         let is_removed = |uid: &Uid| !pods.iter().any(|pod| pod.uid() == *uid);
@@ -128,7 +129,8 @@ impl Kubelet {
             uid: Some(mirror.uid()),
             ..DeleteOptions::default()
         };
-        let (resource, key) = (Resource::PODS, mirror.key());
+        let resource = Resource::PODS;
+        let key = mirror.key();
         self.host.client.call(out, Call::Delete { resource, key, options }, Token::Event);
     }
 
@@ -173,7 +175,8 @@ impl Kubelet {
             }
             *is_creating = true;
             let object = static_pods::mirror(&worker.pod, &self.host.config.name, node_uid);
-            let (resource, namespace) = (Resource::PODS, Str::from(object.namespace()));
+            let resource = Resource::PODS;
+            let namespace = Str::from(object.namespace());
             let body = Payload::Object(object);
             let call = Call::Create { resource, namespace, body };
             self.host.client.call(out, call, Token::Mirror(*uid));

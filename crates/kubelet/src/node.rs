@@ -144,7 +144,9 @@ impl NodeAgent {
         trace(host, out, NodeRecord::Registering);
         self.registration = Registration::Creating;
         let (node, _) = node_status::initial_node(&host.config, &host.runtime, out.now());
-        let (resource, namespace, body) = (Resource::NODES, Str::default(), Payload::Object(node));
+        let resource = Resource::NODES;
+        let namespace = Str::default();
+        let body = Payload::Object(node);
         host.client.call(out, Call::Create { resource, namespace, body }, Token::Register);
     }
 
@@ -326,9 +328,12 @@ impl NodeAgent {
             trace(host, out, NodeRecord::NotReady);
         }
         emit_transitions(&transitions, host, out);
-        let (spec, status) = (node.spec.clone(), self.reporting.insert(status.into()).clone());
+        let spec = node.spec.clone();
+        let status = self.reporting.insert(status.into()).clone();
         let object = Object::from(node).with_body(Node { spec, status });
-        let (resource, key, part) = (Resource::NODES, object.key(), Part::Status);
+        let resource = Resource::NODES;
+        let key = object.key();
+        let part = Part::Status;
         let patch = Patch::Status(object);
         let call = Call::Patch { resource, key, part, patch };
         self.heartbeat.call(out, call, Token::NodeStatus);
@@ -344,7 +349,8 @@ impl NodeAgent {
         let now = Some(MicroTime::at(out.now()));
         let call = match self.lease.take() {
             Some(lease) => {
-                let (resource, key) = (Resource::LEASES, lease.key());
+                let resource = Resource::LEASES;
+                let key = lease.key();
                 let body = Payload::Object(self.renewed(lease, host, now).into());
                 Call::Update { resource, key, part: Part::Main, body }
             }
@@ -413,7 +419,9 @@ impl NodeAgent {
         let labels = wanted.iter().fold(node.meta().labels.clone(), |l, (k, v)| l.with(&**k, &**v));
         let from = node.meta().clone();
         let to = ObjectMeta { labels, ..from.clone() }.into();
-        let (resource, key, part) = (Resource::NODES, node.key(), Part::Main);
+        let resource = Resource::NODES;
+        let key = node.key();
+        let part = Part::Main;
         let patch = Patch::Metadata { from: from.into(), to };
         host.client.call(out, Call::Patch { resource, key, part, patch }, Token::Event);
     }

@@ -24,8 +24,8 @@ pub(crate) fn oom_score_adj(pod: &Pod, container: &Container, config: &Config) -
         "BestEffort" => 1000,
         _ => {
             let amount = |list: &ResourceList| list.get("memory").map_or(0, |it| it.value());
-            let (request, capacity) =
-                (amount(&container.resources.requests), amount(&config.capacity));
+            let request = amount(&container.resources.requests);
+            let capacity = amount(&config.capacity);
             (1000 - request.saturating_mul(1000) / capacity.max(1)).clamp(3, 999)
         }
     }

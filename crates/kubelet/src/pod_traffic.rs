@@ -119,7 +119,8 @@ impl Kubelet {
         });
         listening.map(|(object, _)| (object.key(), port)).or_else(|| {
             pods().find_map(|(object, pod)| {
-                let (mut containers, spec) = (pod.spec.containers.iter(), &pod.spec);
+                let mut containers = pod.spec.containers.iter();
+                let spec = &pod.spec;
                 let inner = match spec.host_network {
                     true => containers
                         .any(|it| Expectations::ports(it, spec).contains(&port))
@@ -160,7 +161,8 @@ impl Kubelet {
                 calls.pending.remove(&number);
                 continue;
             };
-            let (pod, call) = (worker.about.pod.clone(), pending.call.clone());
+            let pod = worker.about.pod.clone();
+            let call = pending.call.clone();
             let containers = super::container::all_containers(&worker.pod.spec);
             let image = containers.map(|it| it.image.clone()).nth(call.seat.env_id.into());
             taken.push(Call { number, pod, image: image.unwrap_or_default(), call });

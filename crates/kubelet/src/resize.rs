@@ -255,7 +255,8 @@ fn with_resources_of(spec: &PodSpec, old: &PodSpec) -> PodSpec {
 fn summary(spec: &PodSpec, generation: i64, error: &str) -> String {
     let list = |containers: &[Container]| {
         let one = |container: &Container| {
-            let (name, resources) = (&container.name, container.resources.dump().to_json());
+            let name = &container.name;
+            let resources = container.resources.dump().to_json();
             format!(
                 "{{\"name\":{},\"resources\":{resources}}}",
                 Value::from(name.as_str()).to_json()

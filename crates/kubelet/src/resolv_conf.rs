@@ -66,7 +66,8 @@ fn resolv_conf(pod: &Typed<Pod>, of_node: &str, kubelet: &Options) -> String {
     search.extend(configured("searches"));
     servers.extend(configured("nameservers"));
     for option in config.at("options").items() {
-        let (name, value) = (option.at("name").text(), option.at("value").text());
+        let name = option.at("name").text();
+        let value = option.at("value").text();
         options.retain(|known| known.split(':').next() != Some(name));
         options.push(if value.is_empty() { name.into() } else { format!("{name}:{value}") });
     }

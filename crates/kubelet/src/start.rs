@@ -207,7 +207,8 @@ impl PodWorker {
     /// Models doBackOff.
     fn must_back_off(&mut self, at: usize, host: &mut NodeContext, out: &mut Out) -> bool {
         let name = self.about.containers[at].clone();
-        let (now, began) = (out.now(), self.sync_state.began);
+        let now = out.now();
+        let began = self.sync_state.began;
         // This sync does not yet see the exits that it caused, so a container killed by a probe can
         // restart without back-off more than once.
         let runs = host.runtime.pod(self.uid()).map_or(&[][..], |runtime| runtime.containers());
@@ -219,7 +220,8 @@ impl PodWorker {
             self.caches[at].restart_backoff.record_failure(ending.at, now, host.config.restarts);
             return false;
         };
-        let (namespace, pod) = (self.about.pod.namespace(), self.about.pod.name());
+        let namespace = self.about.pod.namespace();
+        let pod = self.about.pod.name();
         let full = format!("{pod}_{namespace}({})", self.about.uid);
         let message = format!("Back-off restarting failed container {name} in pod {full}");
         host.warning(out, &self.container_reference(at), "BackOff", message);

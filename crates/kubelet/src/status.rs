@@ -70,7 +70,8 @@ pub(crate) struct PodStatusInputs<'a> {
 pub(crate) fn generate(inputs: PodStatusInputs<'_>, now: Time) -> PodStatus {
     let spec = &*inputs.pod.spec;
     let mut status = PodStatus { rest: inputs.resource_status.clone(), ..inputs.old.clone() };
-    let (apps, ephemeral) = (spec.init_containers.len(), first_ephemeral(spec));
+    let apps = spec.init_containers.len();
+    let ephemeral = first_ephemeral(spec);
     let old = inputs.old;
     status.init_container_statuses =
         container_statuses(inputs, (0, &spec.init_containers), &old.init_container_statuses);
@@ -81,7 +82,8 @@ pub(crate) fn generate(inputs: PodStatusInputs<'_>, now: Time) -> PodStatus {
         (ephemeral, &spec.ephemeral_containers),
         &old.ephemeral_container_statuses,
     );
-    let (inits, apps) = (&status.init_container_statuses, &status.container_statuses);
+    let inits = &status.init_container_statuses;
+    let apps = &status.container_statuses;
     let mut phase = phase(spec, inits, apps, inputs.is_terminating && !inputs.is_static);
     if let Some((reason, message)) = inputs.failure {
         (phase, status.reason, status.message) = ("Failed", (*reason).into(), message.clone());
@@ -337,7 +339,8 @@ pub(crate) fn state_terminated(terminated: ContainerStateTerminated) -> Containe
 
 /// Returns whether a container is running or has run.
 pub(crate) fn has_started(status: &ContainerStatus) -> bool {
-    let (state, last) = (&status.state, &status.last_state);
+    let state = &status.state;
+    let last = &status.last_state;
     state.running.is_some() || state.terminated.is_some() || last.terminated.is_some()
 }
 

@@ -112,11 +112,13 @@ impl PodWorker {
         }
         let Some(target) = self.status_target() else { return };
         let status = Arc::new(status::merge(&target.status, self.status_tracker.status()));
-        let (spec, sent) = (target.spec.clone(), status.clone());
+        let spec = target.spec.clone();
+        let sent = status.clone();
         let object = Object::from(target.clone()).with_body(Pod { spec, status });
         // Keeping the same `Arc` lets a pointer comparison recognize the watch's echo.
         self.status_tracker.status = sent;
-        let (resource, key) = (Resource::PODS, object.key());
+        let resource = Resource::PODS;
+        let key = object.key();
         let patch = Patch::Status(object);
         let call = Call::Patch { resource, key, part: Part::Status, patch };
         host.client.call(out, call, Token::Status(self.uid()));
@@ -180,7 +182,8 @@ impl PodWorker {
         }
         self.trace(out, PodRecord::Deleted);
         self.status_tracker.is_deleting = true;
-        let (resource, key) = (Resource::PODS, self.pod.key());
+        let resource = Resource::PODS;
+        let key = self.pod.key();
         let options = DeleteOptions {
             grace_period_seconds: Some(0),
             uid: Some(self.uid()),

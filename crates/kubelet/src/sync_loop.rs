@@ -317,7 +317,8 @@ impl Kubelet {
         for delta in deltas {
             let typed =
                 |object: Option<_>| object.and_then(|o: orrery_api::Object| o.typed::<Pod>());
-            let (before, after) = (typed(delta.before), typed(delta.after));
+            let before = typed(delta.before);
+            let after = typed(delta.after);
             let is_mirror = before
                 .as_ref()
                 .or(after.as_ref())

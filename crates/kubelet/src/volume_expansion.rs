@@ -24,7 +24,8 @@ impl Kubelet {
         let workers: Vec<_> = self.workers.values().filter(uses_disks).cloned().collect();
         let since = time_before(out.now(), MAX_AGE);
         for worker in workers {
-            let (pod, namespace) = (&worker.pod, worker.pod.namespace());
+            let pod = &worker.pod;
+            let namespace = worker.pod.namespace();
             for volume in pod.spec.volumes.iter() {
                 let Some(claim) = volumes::claim_of(&pod.meta().name, volume) else { continue };
                 let claim_ref = (CLAIMS, Key::new(namespace, &claim));

@@ -72,11 +72,14 @@ impl UnmanagedContainer {
             },
             ..ContainerConfig::default()
         };
-        let (mut processes, mut disks) = (PodProcesses::default(), Disks::default());
+        let mut processes = PodProcesses::default();
+        let mut disks = Disks::default();
         processes.begin(0, scene, &argv, &Input::Null, &mut disks).map_err(|reason| {
             format!("OCI runtime create failed: runc create failed: unable to start container process: {reason}")
         })?;
-        let (namespace, id, name) = (namespace.to_owned(), id.to_owned(), name.into());
+        let namespace = namespace.to_owned();
+        let id = id.to_owned();
+        let name = name.into();
         let state = Arc::new((processes, disks));
         Ok(Self {
             namespace,

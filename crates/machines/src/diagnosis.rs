@@ -107,7 +107,8 @@ impl Diagnoser<'_, '_> {
                 .map(|it| it.trim_start_matches("https://").to_owned())
                 .collect()
         };
-        let (quoted, mut best) = (tokenize(message), (0, None));
+        let quoted = tokenize(message);
+        let mut best = (0, None);
         for path in files {
             let before = match self.installed.get(*path).map(|entry| &entry.kind) {
                 Some(FileKind::Text(text)) => text.as_str(),
@@ -216,7 +217,8 @@ impl Diagnoser<'_, '_> {
     }
 
     fn check_environment(&mut self) {
-        let (ctx, info) = (self.ctx, self.ctx.info);
+        let ctx = self.ctx;
+        let info = self.ctx.info;
         for (name, path) in KUBECONFIGS {
             let Some((host, port)) = kubelet::server_address(path, ctx.files) else { continue };
             let url = format!("https://{host}:{port}");

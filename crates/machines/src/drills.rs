@@ -117,8 +117,8 @@ impl Drill {
                 service(Unit::Kubelet).and(edit(path, from, to, Unit::Kubelet))
             }
             FaultSpec::Move(path) => {
-                let (entry, destination) =
-                    (ctx.files.entry(path).ok()?, format!("/root/{}", path.rsplit('/').next()?));
+                let entry = ctx.files.entry(path).ok()?;
+                let destination = format!("/root/{}", path.rsplit('/').next()?);
                 let moved = |from: &str, to: &str| {
                     vec![Effect::Remove(from.into()), Effect::Put(to.into(), entry.clone())]
                 };

@@ -61,7 +61,8 @@ impl LaunchConfig {
     /// Returns the file's text with a flag set. A new flag's line is formatted like the first
     /// flag's.
     pub fn with_flag(&self, name: &str, value: &str, files: &dyn Files) -> String {
-        let (text, flag) = (read_text(&self.file, files).unwrap_or_default(), format!("--{name}="));
+        let text = read_text(&self.file, files).unwrap_or_default();
+        let flag = format!("--{name}=");
         let mut lines: Vec<String> = text.lines().map(str::to_owned).collect();
         let existing = lines.iter().position(|line| line.contains(&flag));
         if let Some(at) = existing.or_else(|| lines.iter().position(|line| line.contains(" --"))) {

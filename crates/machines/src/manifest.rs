@@ -61,7 +61,8 @@ pub fn parse(text: &str) -> Result<Typed<Pod>, String> {
 
 /// Returns the decode error if the document is not a v1 Pod.
 fn kind_error(value: &Value) -> Option<String> {
-    let (version, kind) = (value.at("apiVersion").text(), value.at("kind").text());
+    let version = value.at("apiVersion").text();
+    let kind = value.at("kind").text();
     match (version, kind) {
         ("v1", "Pod") => None,
         (_, "") => Some(format!("Object 'Kind' is missing in '{}'", value.to_json())),
@@ -84,7 +85,8 @@ fn type_error(value: &Value) -> Option<String> {
 /// Returns whether a pod is a control-plane component whose probes pass whenever it runs. They do
 /// not if it refuses anonymous requests, since the kubelet's probes have no credentials.
 fn reports_own_health(pod: &Value) -> bool {
-    let (meta, containers) = (pod.at("metadata"), pod.at_path(&["spec", "containers"]).items());
+    let meta = pod.at("metadata");
+    let containers = pod.at_path(&["spec", "containers"]).items();
     let mut command = containers.iter().flat_map(|container| container.at("command").items());
     meta.at("namespace").text() == "kube-system"
         && crate::launch::COMPONENTS.contains(&meta.at("name").text())
@@ -115,7 +117,8 @@ pub fn read_text_files(dir: &str, files: &dyn Files) -> Vec<(Str, Str, Time)> {
 /// Parses all manifests in `dir` into pods and invalid files. Of several files for one pod, such as
 /// a backup beside its original, the last by name counts.
 pub fn load_dir(dir: &str, files: &dyn Files) -> (Vec<Typed<Pod>>, Vec<BadManifest>) {
-    let (mut pods, mut invalid) = (Vec::new(), Vec::new());
+    let mut pods = Vec::new();
+    let mut invalid = Vec::new();
     for (name, text, since) in read_text_files(dir, files) {
         match parse(&text) {
             Ok(pod) => {

@@ -84,7 +84,8 @@ pub(super) fn install(info: &MachineInfo, disk: &mut DiskBuilder) {
         disk.text(info.runtime.socket(), 0o660, "");
     }
     if info.is_prepared {
-        let (version, minor) = (&info.package_version, minor_of(&info.package_version));
+        let version = &info.package_version;
+        let minor = minor_of(&info.package_version);
         let url = format!("{KUBERNETES_URL}{minor}/deb/");
         let source = format!("deb [signed-by={KEY}] {url} /\n");
         disk.text("/etc/apt/sources.list.d/kubernetes.list", 0o644, source);

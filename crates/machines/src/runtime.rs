@@ -89,7 +89,8 @@ fn connection_error(socket: &str, reason: &str) -> String {
 /// Parses TOML into keys and raw values. Catches common editing errors only; a full parser would
 /// add to the page's size for no benefit.
 fn parse_toml(text: &str) -> Result<Vec<(&str, String)>, String> {
-    let (mut settings, mut lines) = (Vec::new(), text.lines().map(without_comment).zip(1..));
+    let mut settings = Vec::new();
+    let mut lines = text.lines().map(without_comment).zip(1..);
     while let Some((line, number)) = lines.next() {
         let syntax_error = |reason: &str| format!("toml: line {number}: {reason}");
         if line.starts_with('[') && !line.ends_with(']') {

@@ -46,7 +46,8 @@ impl<'a> Invocation<'a> {
             args.operands = [*host].into_iter().chain(rest.operands).collect();
             args.flags.extend(rest.flags);
         }
-        let (mut port, mut timeout) = (args.value(if program == "scp" { "P" } else { "p" }), None);
+        let mut port = args.value(if program == "scp" { "P" } else { "p" });
+        let mut timeout = None;
         for option in args.values("o") {
             let (name, value) = option.split_once(['=', ' ']).unwrap_or((option, ""));
             match name.to_ascii_lowercase().as_str() {
@@ -93,7 +94,8 @@ pub fn read_tree(
     if root.is_dir() && !is_recursive {
         return Err("not a regular file".to_owned());
     }
-    let (mut tree, mut next) = (vec![(String::new(), root)], 0);
+    let mut tree = vec![(String::new(), root)];
+    let mut next = 0;
     while let Some((below, entry)) = tree.get(next).cloned() {
         let children = entry.is_dir().then(|| files.list(&format!("{path}{below}")).ok()).flatten();
         let children = children.into_iter().flatten();

@@ -44,7 +44,8 @@ pub(crate) fn install(info: &MachineInfo, disk: &mut DiskBuilder) {
         "/var/run",
         Entry { kind: FileKind::Link("../run".into()), ..Entry::text("") }.with_mode(0o777),
     );
-    let (name, ip) = (&info.name, &info.ip);
+    let name = &info.name;
+    let ip = &info.ip;
     let masters = info.masters.iter().filter(|(_, other)| other != ip);
     let masters: String = masters.map(|(name, ip)| format!("{ip}\t{name}\n")).collect();
     let hosts = format!("127.0.0.1\tlocalhost\n{ip}\t{name}\n{masters}");

@@ -58,7 +58,8 @@ impl UnitFiles {
 
     /// Returns the file with the effective `ExecStart`, and its arguments with variables expanded.
     pub fn command(&self, name: &str, files: &dyn Files) -> Option<(Str, Vec<Str>)> {
-        let (mut variables, mut start) = (VecMap::new(), None);
+        let mut variables = VecMap::new();
+        let mut start = None;
         let mut assign = |line: &str| {
             if let Some((name, value)) = line.trim().trim_matches('"').split_once('=') {
                 variables.insert(name.to_owned(), value.trim_matches(['"', '\'']).to_owned());

@@ -86,7 +86,8 @@ impl SpanTree {
     }
 
     fn walk(&self, path: &[Step]) -> (Span, &Self) {
-        let (mut key, mut span_tree) = (self.span, self);
+        let mut key = self.span;
+        let mut span_tree = self;
         for step in path {
             let next = match (step, &span_tree.children) {
                 (Step::Key(key), Children::Map(entries)) => {

@@ -124,7 +124,8 @@ impl Policies {
     ) -> Result<(), Refusal> {
         let Some(pod) = subject.pod.filter(|pod| uses_pod_network(pod)) else { return Ok(()) };
         let destination = if way == Way::Into { subject.pod } else { peer.pod };
-        let (namespace, labels) = (pod.namespace(), &pod.meta().labels);
+        let namespace = pod.namespace();
+        let labels = &pod.meta().labels;
         let allows = |rule: &Rule| {
             rule.matches_peer(namespace, peer, namespaces) && rule.matches_port(flow, destination)
         };
@@ -136,7 +137,8 @@ impl Policies {
         {
             return Ok(());
         }
-        let (mut policies, mut is_closed) = (Vec::new(), true);
+        let mut policies = Vec::new();
+        let mut is_closed = true;
         for (policy, rules) in isolating.filter(|(policy, _)| policy.pods.matches(labels)) {
             is_closed &= rules.is_empty();
             policies.push(policy.key.clone());
@@ -184,7 +186,8 @@ fn uses_pod_network(pod: &Object) -> bool {
 impl fmt::Display for Refusal {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let names: Vec<&str> = self.policies.iter().map(Key::name).collect();
-        let (names, pod) = (names.join(", "), self.pod.name());
+        let names = names.join(", ");
+        let pod = self.pod.name();
         let direction = if self.way == Way::Into { "ingress" } else { "egress" };
         write!(f, "NetworkPolicy {names} blocked the connection: ")?;
         match self.is_closed {

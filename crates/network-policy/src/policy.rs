@@ -91,7 +91,8 @@ impl Rule {
 
 impl Peer {
     fn parse(peer: &Value) -> Self {
-        let (block, namespaces) = (peer.at("ipBlock"), peer.at("namespaceSelector"));
+        let block = peer.at("ipBlock");
+        let namespaces = peer.at("namespaceSelector");
         if !block.is_null() {
             return Self::Block(block.clone());
         }

@@ -38,7 +38,8 @@ fn check(policies: &str, cases: &[(&str, &str, u16, &str)]) {
     let of = |resource| -> Collection {
         objects.iter().filter(|object| object.resource() == resource).cloned().collect()
     };
-    let (pods, namespaces) = (of(Resource::PODS), of(Resource::NAMESPACES));
+    let pods = of(Resource::PODS);
+    let namespaces = of(Resource::NAMESPACES);
     let policies = of(Resource::NETWORKPOLICIES);
     let view = View { policies: &policies, namespaces: &namespaces };
     let end = |name: &str| match name.parse() {
@@ -49,7 +50,8 @@ fn check(policies: &str, cases: &[(&str, &str, u16, &str)]) {
         }
     };
     for (from, to, port, expected) in cases {
-        let (from_end, to_end) = (end(from), end(to));
+        let from_end = end(from);
+        let to_end = end(to);
         let flow = Flow { from: from_end.ip, to: to_end.ip, protocol: Protocol::Tcp, port: *port };
         let verdict = view.evaluate(flow, (from_end, to_end), false);
         let message = verdict.map_or_else(|denial| denial.to_string(), |()| String::new());

@@ -113,7 +113,8 @@ impl<P> Network<P> {
     /// Creates a network without hosts.
     pub fn new(costs: Costs) -> Self {
         let costs = Arc::new(costs);
-        let (hosts, rules) = (Vec::new(), Vec::new());
+        let hosts = Vec::new();
+        let rules = Vec::new();
         Self { costs, hosts, rules, next_rule: 1, stuck: Vec::new(), half_open: Vec::new() }
     }
 
@@ -227,7 +228,9 @@ impl<P> Network<P> {
 
     /// Decides the outcome of sending `packet` at `depart`.
     pub fn send(&mut self, depart: Time, packet: &Packet<P>) -> Verdict {
-        let (from, to, through) = (packet.from, packet.to, packet.through);
+        let from = packet.from;
+        let to = packet.to;
+        let through = packet.through;
         let lossy = packet.via == Transport::Messages;
         let peer = &self.hosts[usize::from(to.host.0)];
         let port = peer.port(to.port);
@@ -267,7 +270,9 @@ impl<P> Network<P> {
     /// packet that does not arrive.
     #[inline(never)]
     fn route(&mut self, depart: Time, packet: &Packet<P>) -> Result<Duration, Verdict> {
-        let (from, to, through) = (packet.from, packet.to, packet.through);
+        let from = packet.from;
+        let to = packet.to;
+        let through = packet.through;
         let lossy = packet.via == Transport::Messages;
         if !self.is_reachable(from.host, through, to.host) {
             return Err(match lossy {
@@ -285,7 +290,8 @@ impl<P> Network<P> {
     /// Drops the receiver's half-open stream when the vanished sender reconnects with `packet`.
     /// Returns whether there was such a stream.
     pub fn supersede(&mut self, packet: &Packet<P>) -> bool {
-        let (end, sender) = (packet.to, packet.from);
+        let end = packet.to;
+        let sender = packet.from;
         let half_open = self.half_open.iter().position(|pair| *pair == (end, sender));
         // The packet may have been sent before its sender vanished.
         let is_new = |_: &usize| packet.via == Transport::Stream && self.is_open(sender);
@@ -298,7 +304,8 @@ impl<P> Network<P> {
 
     /// Decides the outcome of `packet` arriving at `now`.
     pub fn arrive(&mut self, now: Time, packet: &Packet<P>) -> Arrival {
-        let (from, to) = (packet.from, packet.to);
+        let from = packet.from;
+        let to = packet.to;
         if self.rules.is_empty() && self.is_open(to) {
             return Arrival::Accepted;
         }
@@ -498,7 +505,8 @@ mod tests {
     #[test]
     fn new_stream_replaces_half_open_stream() {
         let (mut network, a, b) = two_hosts();
-        let (forward, back) = (packet(a, b, Transport::Stream), packet(b, a, Transport::Stream));
+        let forward = packet(a, b, Transport::Stream);
+        let back = packet(b, a, Transport::Stream);
         network.send(Time::default(), &forward);
         network.set_up(b.host, false);
         network.close(Time::default(), b);

@@ -63,8 +63,12 @@ pub fn instant(text: &[u8]) -> Option<Time> {
     let century =
         if century.is_empty() { ["20", "19"][usize::from(text >= "50")] } else { century };
     let part = |at: usize| text.get(at..at + 2);
-    let (year, month, day) = (part(0)?, part(2)?, part(4)?);
-    let (hour, minute, second) = (part(6)?, part(8)?, part(10)?);
+    let year = part(0)?;
+    let month = part(2)?;
+    let day = part(4)?;
+    let hour = part(6)?;
+    let minute = part(8)?;
+    let second = part(10)?;
     let micros =
         parse_rfc3339(&format!("{century}{year}-{month}-{day}T{hour}:{minute}:{second}Z"))?;
     Some(Time::from_micros(micros.max(0).unsigned_abs()))

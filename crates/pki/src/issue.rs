@@ -156,7 +156,8 @@ impl Certificate {
         let days = if usage == CertUsage::Authority { 3650 } else { 365 };
         let not_before = now - Duration::from_secs(300);
         let not_after = now + Duration::from_secs(days * 86_400);
-        let (names, addresses) = (Vec::new(), Vec::new());
+        let names = Vec::new();
+        let addresses = Vec::new();
         Self { subject, issuer, not_before, not_after, usage, names, addresses }
     }
 

@@ -282,7 +282,8 @@ impl Player {
     }
 
     fn phase(&self) -> Phase {
-        let (step, record) = (self.step(), self.record());
+        let step = self.step();
+        let record = self.record();
         match (&step.task, record.end) {
             _ if self.playback.is_some() => Phase::Playing,
             (Some(_), _) if !record.is_over => Phase::Working,

@@ -51,7 +51,8 @@ impl Fields<'_> {
         let text = self.get(key)?;
         let numbers: Option<Vec<u64>> = text.split('/').map(|it| it.parse().ok()).collect();
         let [branch, micros, position, commands] = numbers?[..] else { return None };
-        let (start, branch) = (session.cluster().config().start, usize::try_from(branch).ok()?);
+        let start = session.cluster().config().start;
+        let branch = usize::try_from(branch).ok()?;
         let head = session.branches().get(branch)?.head();
         let time = start + Duration::from_micros(micros).min(head.time.since(start));
         Some(Position { branch, moment: Moment { position, time }, commands: commands as usize })
@@ -108,7 +109,8 @@ pub fn learner_line(name: &str) -> String {
 impl Player {
     /// Writes the lesson and the progress in it into a workspace that is being saved.
     pub fn write(&self, session: &Session, workspace: &mut Workspace) {
-        let (start, flag) = (session.cluster().config().start, |on: bool| on.then(String::new));
+        let start = session.cluster().config().start;
+        let flag = |on: bool| on.then(String::new);
         let Origin { id, is_challenge, source } = &self.origin;
         workspace.lesson.clone_from(source);
         let lesson = [

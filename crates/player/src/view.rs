@@ -57,7 +57,8 @@ impl Player {
         let is_free = matches!(self.phase(), Phase::Working | Phase::Done);
         let control = self.controls[self.current].as_ref().filter(|_| is_free)?;
         let stops = control.values.iter().map(|value| (value.clone(), control.command(value)));
-        let (name, value) = (control.name.clone(), self.control_value.clone());
+        let name = control.name.clone();
+        let value = self.control_value.clone();
         Some(ControlView { name, stops: stops.collect(), value })
     }
 
@@ -92,7 +93,9 @@ impl Player {
     }
 
     fn step_view(&self) -> PlayerStep {
-        let (step, record, phase) = (self.step(), self.record(), self.phase());
+        let step = self.step();
+        let record = self.record();
+        let phase = self.phase();
         let prediction = step.question.as_ref().filter(|_| phase == Phase::Done).map(|question| {
             let guess = record.guess.clone().unwrap_or_default();
             let answer = record.answer.clone().unwrap_or_default();
@@ -140,8 +143,10 @@ impl Player {
     }
 
     fn texts(&self, language: usize) -> StepTexts {
-        let (step, record) = (self.step(), self.record());
-        let (text, exercise) = (&step.words[language].text, &step.words[language].exercise);
+        let step = self.step();
+        let record = self.record();
+        let text = &step.words[language].text;
+        let exercise = &step.words[language].exercise;
         let once_done = |text: &str| match self.phase() {
             Phase::Done => text.replace(ANSWER, record.answer.as_deref().unwrap_or_default()),
             _ => String::new(),

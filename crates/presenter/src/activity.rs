@@ -159,7 +159,8 @@ mod tests {
         let mut records = Timeline::new(0);
         for position in 1..=10_000 {
             let payload = if position % 10 == 0 { &lasting } else { &passing }.clone();
-            let (time, causes) = (Time::default(), Causes::default());
+            let time = Time::default();
+            let causes = Causes::default();
             records.push(Entry { time, position, causes, payload });
         }
         let rows = (3..=10_000).step_by(3).map(RecordId).collect();

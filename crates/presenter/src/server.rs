@@ -42,7 +42,8 @@ pub struct Server {
 impl Server {
     /// Creates a server that reads real time from `clock`.
     pub fn new(clock: fn() -> Duration, benchmarks: Option<Box<dyn BenchmarkSuite>>) -> Self {
-        let (pace, snapshot) = (Default::default(), Snapshot::default());
+        let pace = Default::default();
+        let snapshot = Snapshot::default();
         let teaching = Teaching::default();
         Self { host: None, benchmarks, clock, pace, snapshot, stress: None, teaching }
     }
@@ -104,7 +105,8 @@ impl Server {
 
     /// Does in a worker what the page does with its own engine in a frame, or for each intent.
     fn handle_batch(&mut self, Batch { intents, queries }: Batch) -> BatchResult {
-        let (has_intents, mut changes) = (!intents.is_empty(), Vec::new());
+        let has_intents = !intents.is_empty();
+        let mut changes = Vec::new();
         for intent in intents {
             let is_save = matches!(intent, Intent::Save { .. });
             self.host().send(intent);
@@ -127,7 +129,8 @@ impl Server {
 
     /// Simulates the time that has passed since the last run.
     fn run(&mut self) -> Slice {
-        let (clock, start) = (self.clock, (self.clock)());
+        let clock = self.clock;
+        let start = (self.clock)();
         let (mut pace, last) = std::mem::take(&mut self.pace);
         pace.begin(start.saturating_sub(last), self.host().speed());
         let slice = pace.run(self.host(), &|_, _| clock() < start + BATCH_BUDGET);

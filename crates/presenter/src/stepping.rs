@@ -138,7 +138,8 @@ impl Skip {
         let Some(last) = session.cluster().moment().position.checked_sub(1) else { return };
         let mut searched = last;
         for events in SEARCHED_BACK {
-            let (start, mut stop) = (last.saturating_sub(events), None);
+            let start = last.saturating_sub(events);
+            let mut stop = None;
             session.seek_position(start);
             while session.cluster().moment().position < searched {
                 let remaining = session.head().time.since(session.cluster().now());

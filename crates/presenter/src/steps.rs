@@ -68,7 +68,8 @@ pub(crate) fn step(from: RecordId, step_size: StepSize, session: &Session) -> St
 /// Returns the index of the last command or event among `records`. Clearing all faults takes
 /// several commands, and counts as its first.
 fn latest_input<'a>(records: impl Iterator<Item = &'a Entry>) -> usize {
-    let (mut latest, mut is_repair) = (0, false);
+    let mut latest = 0;
+    let mut is_repair = false;
     for (at, record) in records.enumerate() {
         match &record.payload {
             Record::Command(it)

@@ -263,7 +263,8 @@ fn members_are_up(cluster: &Cluster) -> bool {
 }
 
 fn nodes_are_ready(cluster: &Cluster, keys: &Keys) -> bool {
-    let (topology, has_network) = (cluster.topology(), cluster.config().has_network);
+    let topology = cluster.topology();
+    let has_network = cluster.config().has_network;
     let machines =
         topology.hosts().filter(|host| *host < topology.balancer() && cluster.is_there(*host));
     // Masters without a kubelet do not register as nodes.

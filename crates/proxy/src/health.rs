@@ -16,7 +16,8 @@ pub(crate) fn respond(port: u16, portals: &[Portal]) -> Option<HttpResponse> {
     let endpoints = portals.iter().filter(uses_port).flat_map(|portal| &portal.endpoints);
     let local = endpoints.filter(|endpoint| endpoint.is_ready && endpoint.is_local);
     let count = local.map(|endpoint| endpoint.ip).collect::<VecSet<_>>().len();
-    let (namespace, name) = (service.namespace(), service.name());
+    let namespace = service.namespace();
+    let name = service.name();
     let body = format!(
         "{{\n\t\"service\": {{\n\t\t\"namespace\": \"{namespace}\",\n\t\t\"name\": \"{name}\"\n\t}},\n\
          \t\"localEndpoints\": {count},\n\t\"serviceProxyHealthy\": true\n}}"

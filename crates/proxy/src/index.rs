@@ -91,7 +91,8 @@ fn reindex<K: Ord + Clone + PartialEq>(
     old: impl IntoIterator<Item = K>,
     new: impl IntoIterator<Item = K>,
 ) {
-    let (old, new): (Vec<K>, Vec<K>) = (old.into_iter().collect(), new.into_iter().collect());
+    let old: Vec<K> = old.into_iter().collect();
+    let new: Vec<K> = new.into_iter().collect();
     if old == new {
         return;
     }

@@ -80,7 +80,8 @@ impl<D: EntryData> Display for Message<D> {
 
 impl<D: EntryData> Message<D> {
     fn describe(&self, indent: &str, f: &mut Formatter<'_>) -> fmt::Result {
-        let (from, to) = (Target(self.from), Target(self.to));
+        let from = Target(self.from);
+        let to = Target(self.to);
         write!(f, "{indent}{from}->{to} {} ", self.kind)?;
         write!(f, "Term:{} Log:{}/{}", self.term, self.log_term, self.index)?;
         if self.reject {

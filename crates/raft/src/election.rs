@@ -53,7 +53,8 @@ impl<D: EntryData> Raft<D> {
     }
 
     fn has_unapplied_conf_changes(&self) -> bool {
-        let (from, to) = (self.log.applied() + 1, self.log.committed + 1);
+        let from = self.log.applied() + 1;
+        let to = self.log.committed + 1;
         let mut unapplied = self.log.range(from, to);
         unapplied.any(|entry| entry.payload.is_conf_change())
     }
@@ -182,8 +183,10 @@ impl<D: EntryData> Raft<D> {
 
     fn on_lower_term(&mut self, message: &Message<D>) {
         use MessageType::*;
-        let (kind, from, message_term, term) =
-            (message.kind, message.from, message.term, self.term);
+        let kind = message.kind;
+        let from = message.from;
+        let message_term = message.term;
+        let term = self.term;
         let must_respond = self.config.check_quorum || self.config.pre_vote;
         match kind {
             // Other nodes ignore this node's vote requests while they have a leader in a lower

@@ -14,7 +14,9 @@ use super::read_only::{ReadOnlyOption, ReadState};
 impl<D: EntryData> Raft<D> {
     pub(crate) fn step_follower(&mut self, message: &Message<D>) -> Result<(), StepError> {
         use MessageType::*;
-        let (term, from, leader) = (self.term, message.from, self.lead);
+        let term = self.term;
+        let from = message.from;
+        let leader = self.lead;
         match message.kind {
             MsgProp => {
                 if leader == NONE {
@@ -65,7 +67,8 @@ impl<D: EntryData> Raft<D> {
             // The leader's lease relies on this follower not voting for another node.
             self.logger.log(Request::NotForgettingLeader);
         } else if self.lead != NONE {
-            let (leader, term) = (self.lead, self.term);
+            let leader = self.lead;
+            let term = self.term;
             self.logger.log(Request::ForgettingLeader { leader, term });
             self.lead = NONE;
         }

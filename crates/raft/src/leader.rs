@@ -123,7 +123,8 @@ impl<D: EntryData> Raft<D> {
     fn conf_change_refusal(&self, change: &ConfChangeV2<D>) -> Option<ChangeRefusalReason> {
         let is_joint = self.tracker.config.voters.is_joint();
         let leaves_joint = change.changes.is_empty();
-        let (index, applied) = (self.pending_conf_index, self.log.applied());
+        let index = self.pending_conf_index;
+        let applied = self.log.applied();
         if index > applied {
             Some(ChangeRefusalReason::Pending { index, applied })
         } else if is_joint && !leaves_joint {
@@ -223,7 +224,8 @@ impl<D: EntryData> Raft<D> {
     fn on_transfer(&mut self, to: u64) {
         let term = self.term;
         let progress = &self.tracker.progress[&to];
-        let (is_learner, matched) = (progress.is_learner, progress.matched);
+        let is_learner = progress.is_learner;
+        let matched = progress.matched;
         if is_learner {
             return self.logger.log(Request::TransferToLearner);
         }

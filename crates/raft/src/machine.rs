@@ -127,7 +127,8 @@ impl<D: EntryData> Raft<D> {
     }
 
     fn load_state(&mut self, state: HardState) -> Result<(), ConfigError> {
-        let (min, max) = (self.log.committed, self.log.last_index());
+        let min = self.log.committed;
+        let max = self.log.last_index();
         if !(min..=max).contains(&state.commit) {
             return Err(ConfigError::CommitOutOfRange {
                 id: self.config.id,
@@ -270,7 +271,8 @@ impl<D: EntryData> Raft<D> {
             return false;
         }
         self.uncommitted_size = total;
-        let (term, next) = (self.term, self.log.last_index() + 1);
+        let term = self.term;
+        let next = self.log.last_index() + 1;
         let entries = entries.map(|i, mut entry| {
             entry.term = term;
             entry.index = next + i as u64;

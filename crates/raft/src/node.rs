@@ -233,7 +233,8 @@ impl<D: EntryData> RawNode<D> {
         self.assert_advanced();
         let allow_unstable = self.applies_unstable();
         let raft = &mut self.raft;
-        let (soft_state, hard_state) = (raft.soft_state(), raft.hard_state());
+        let soft_state = raft.soft_state();
+        let hard_state = raft.hard_state();
         let entries = raft.log.next_unstable_entries();
         let before = self.hard_state;
         let mut ready = Ready {

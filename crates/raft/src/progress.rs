@@ -245,7 +245,8 @@ mod tests {
             let found = progress.maybe_decrease(rejected, hint);
             assert_eq!((found, progress.next), (updated, expected_next), "{rejected} {hint}");
         };
-        let (probe, replicate) = (ProgressState::Probe, ProgressState::Replicate);
+        let probe = ProgressState::Probe;
+        let replicate = ProgressState::Replicate;
         check(replicate, 5, 10, 5, 5, false, 10);
         check(replicate, 5, 10, 4, 4, false, 10);
         check(replicate, 5, 10, 9, 9, true, 6);

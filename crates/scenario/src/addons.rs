@@ -61,7 +61,8 @@ pub(crate) fn steps(name: Token<'_>, is_first: bool) -> Result<Vec<Action>, Scri
         steps.push(Action::Wait(Duration::from_secs(30)));
     }
     for (file, text) in *manifests {
-        let (name, text) = ((*file).to_owned(), (*text).to_owned());
+        let name = (*file).to_owned();
+        let text = (*text).to_owned();
         steps.push(Action::Do(Command::Write { name, text }));
         let line = format!("kubectl apply -f {file}");
         steps.push(Action::Run { line, expected: None, lines: String::new() });

@@ -50,7 +50,8 @@ impl Control {
     ) -> Result<Self, ScriptError> {
         let mut ahead = tokens.clone();
         let field = Goal::parse_kept(tokens, is_custom)?;
-        let (object, path) = (ahead.require("an object")?, ahead.require("a field")?);
+        let object = ahead.require("an object")?;
+        let path = ahead.require("a field")?;
         let mut values = Vec::new();
         let command = loop {
             match tokens.take_command() {

@@ -162,7 +162,8 @@ impl CommandParser<'_> {
     }
 
     fn cut(&self, tokens: &mut Tokens<'_>) -> Result<Command, ScriptError> {
-        let (a, b) = (self.host(tokens)?, self.host(tokens)?);
+        let a = self.host(tokens)?;
+        let b = self.host(tokens)?;
         match tokens.next() {
             None => Ok(Command::Cut { a, b }),
             Some(token) if token.text == "one-way" => Ok(Command::CutOneWay { from: a, to: b }),
@@ -171,8 +172,11 @@ impl CommandParser<'_> {
     }
 
     fn degrade(&self, tokens: &mut Tokens<'_>) -> Result<Command, ScriptError> {
-        let (a, b) = (self.host(tokens)?, self.host(tokens)?);
-        let (mut loss_per_million, mut delay_micros, mut jitter_micros) = (0, 0, 0);
+        let a = self.host(tokens)?;
+        let b = self.host(tokens)?;
+        let mut loss_per_million = 0;
+        let mut delay_micros = 0;
+        let mut jitter_micros = 0;
         while let Some(token) = tokens.next() {
             if let Some(loss) = token.strip_prefix("loss=") {
                 loss_per_million = match loss.text.strip_suffix("ppm") {

@@ -57,7 +57,8 @@ pub fn write_header(config: &Config) -> String {
 /// Returns the part of a session's script with the commands of every branch.
 pub fn write_log(session: &Session) -> String {
     let cluster = session.cluster();
-    let (start, topology) = (cluster.config().start, cluster.topology());
+    let start = cluster.config().start;
+    let topology = cluster.topology();
     let mut out = String::new();
     for branch in session.branches() {
         let mut last = Moment { position: 0, time: start };
@@ -195,8 +196,10 @@ pub(super) fn drafted(session: &Session, issued: &IssuedCommand) -> String {
 
 /// Returns the `here` directive for the opening position.
 pub fn write_position(session: &Session, position: OpenPosition) -> String {
-    let (cluster, active) = (session.cluster(), session.active());
-    let (start, branch) = (cluster.config().start, &session.branches()[active]);
+    let cluster = session.cluster();
+    let active = session.active();
+    let start = cluster.config().start;
+    let branch = &session.branches()[active];
     let first = branch.commands().first().filter(|_| position == OpenPosition::Start);
     if let Some(first) = first {
         let undone = undone(branch.issued_by(first.at), 0);

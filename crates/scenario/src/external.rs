@@ -56,7 +56,8 @@ pub(crate) fn input(tokens: &mut Tokens<'_>) -> Result<Command, ScriptError> {
 /// Serializes a request as an `http` directive with its heredoc.
 pub(crate) fn serialize((line, number): (u16, u32), user: &str, request: &HttpRequest) -> String {
     let HttpRequest { method, path, query, headers, body, clock } = request;
-    let (user, method) = (escape::escape_token(user), escape::escape_token(method));
+    let user = escape::escape_token(user);
+    let method = escape::escape_token(method);
     let mut target = escape::escape_token(path).replace('?', "%3F");
     if !query.is_empty() {
         target += &format!("?{}", escape::escape_token(query));

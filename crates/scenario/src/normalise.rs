@@ -16,7 +16,8 @@ const RANDOM_MARK: &str = "XXXXX";
 
 /// Returns how many expected lines the output contains, and the number of expected lines.
 pub fn common_lines(expected: &str, output: &str) -> (usize, usize) {
-    let (expected, output) = (masked(expected, Mask::Elapsed), masked(output, Mask::Elapsed));
+    let expected = masked(expected, Mask::Elapsed);
+    let output = masked(output, Mask::Elapsed);
     let mut found: Vec<&str> = output.lines().collect();
     let has = |line: &str| {
         let at = found.iter().position(|other| line_matches(line, other));
@@ -84,8 +85,10 @@ fn masked(output: &str, mask: Mask) -> String {
 pub fn first_difference(expected: &str, found: &str) -> Option<(Option<String>, Option<String>)> {
     let is_hint = |line: &str| line.starts_with(orrery_terminal::HINT_PREFIX);
     let has_hints = expected.lines().any(is_hint);
-    let (expected, found) = (masked(expected, Mask::Elapsed), masked(found, Mask::Elapsed));
-    let (mut a, mut b) = (expected.lines(), found.lines().filter(|it| has_hints || !is_hint(it)));
+    let expected = masked(expected, Mask::Elapsed);
+    let found = masked(found, Mask::Elapsed);
+    let mut a = expected.lines();
+    let mut b = found.lines().filter(|it| has_hints || !is_hint(it));
     loop {
         match (a.next(), b.next()) {
             (None, None) => return None,

@@ -89,7 +89,8 @@ impl<'a> Tokens<'a> {
 
     fn missing(&self, what: &str) -> ScriptError {
         let column = self.column(self.text.trim_end().len());
-        let (line, message) = (self.line, format!("{what} is missing here"));
+        let line = self.line;
+        let message = format!("{what} is missing here");
         ScriptError { file: String::new(), line, column, message }
     }
 

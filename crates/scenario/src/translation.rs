@@ -94,7 +94,8 @@ impl Translation {
             return self.error(self.first + at, "this is not UTF-8; save the file as UTF-8".into());
         }
         let sections = self.sections(has_parts, &mut titles[self.language]);
-        let (headings, beats) = (sections.len(), steps.len());
+        let headings = sections.len();
+        let beats = steps.len();
         if let Some(Section { line, heading, .. }) = sections.get(beats) {
             let heading = format!("## {heading}");
             return self
@@ -108,7 +109,8 @@ impl Translation {
         }
         for (step, section) in steps.iter_mut().zip(sections) {
             let exercise = self.exercise(step, &section)?;
-            let (heading, text) = (section.heading.to_owned(), paragraphs(&section.lines));
+            let heading = section.heading.to_owned();
+            let text = paragraphs(&section.lines);
             step.words[self.language] = LessonText { heading, text, exercise };
         }
         Ok(())
@@ -230,8 +232,8 @@ impl Translation {
                 }
             }
         }
-        let (named, checks) =
-            (found.goals.len(), step.task.as_ref().map_or(0, |it| it.checks.len()));
+        let named = found.goals.len();
+        let checks = step.task.as_ref().map_or(0, |it| it.checks.len());
         if named != checks {
             let message = format!("`### Goals` names {named} of the task's {checks} checks");
             return self.error(section.line, message);

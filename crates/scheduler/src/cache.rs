@@ -88,7 +88,8 @@ impl Cache {
 
     /// Returns the nodes in `slots`. Nodes that are evaluated in turn are mostly stored together.
     pub(crate) fn at_each(&self, slots: &[u32]) -> impl Iterator<Item = &NodeInfo> {
-        let (mut first, mut chunk): (u32, &[NodeInfo]) = (0, &[]);
+        let mut first: u32 = 0;
+        let mut chunk: &[NodeInfo] = &[];
         slots.iter().map(move |&slot| match chunk.get(slot.wrapping_sub(first) as usize) {
             Some(node) => node,
             None => {
@@ -143,7 +144,8 @@ impl Cache {
     }
 
     fn sets_in(&self, namespace: &Str) -> impl Iterator<Item = (LabelSetId, &LabelSet)> {
-        let (min, max) = (LabelSetId(0), LabelSetId(u64::MAX));
+        let min = LabelSetId(0);
+        let max = LabelSetId(u64::MAX);
         let bounds = (namespace.clone(), min)..=(namespace.clone(), max);
         self.label_sets.range(bounds).map(|((_, id), set)| (*id, set))
     }
@@ -244,7 +246,8 @@ impl Cache {
 
     /// Adds an assigned pod, which confirms it if it was assumed.
     pub fn add_pod(&mut self, pod: &Typed<Pod>) {
-        let (uid, node) = (pod.uid(), &pod.spec.node_name);
+        let uid = pod.uid();
+        let node = &pod.spec.node_name;
         if let Some(assumed) = self.assumed.remove(&uid)
             && assumed != *node
         {
@@ -318,7 +321,8 @@ impl Cache {
 
     /// Counts a pod, and shares its needs with the last pod that has the same labels.
     fn count(&mut self, pod: &mut Placed) {
-        let (namespace, id) = (Str::from(pod.key.namespace()), pod.needs.labels);
+        let namespace = Str::from(pod.key.namespace());
+        let id = pod.needs.labels;
         let labels = &pod.needs.label_values;
         let new = || {
             let filter = labels.iter().fold(0, |bits, (key, value)| bits | label_bits(key, value));
@@ -519,7 +523,8 @@ mod tests {
     fn equals_a_rebuilt_cache() {
         let mut rng = orrery_sim::Rng::new(5);
         let mut built = Cache::default();
-        let (mut nodes, mut pods) = (Map::new(), Map::new());
+        let mut nodes = Map::new();
+        let mut pods = Map::new();
         for _ in 0..3000 {
             let name = format!("n{}", rng.below(6));
             let pod = format!("p{}", rng.below(30));

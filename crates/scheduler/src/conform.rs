@@ -227,7 +227,8 @@ impl RecordedStep<'_> {
             }
             (None, Verdict::Chosen(ours)) => Some(format!("went nowhere, ours to {ours}")),
             (None, _) => {
-                let (theirs, ours) = (self.step.at("message").text(), outcome.diagnosis.message());
+                let theirs = self.step.at("message").text();
+                let ours = outcome.diagnosis.message();
                 (theirs != ours).then(|| format!("refused with\n  {theirs}\nours with\n  {ours}"))
             }
         };
@@ -245,7 +246,8 @@ impl RecordedStep<'_> {
                 .map(|(plugin, score)| (plugin.to_string(), score.as_int().unwrap_or_default()));
             (node.to_string(), (scores.collect(), total))
         });
-        let (theirs, ours): (ScoreTable, ScoreTable) = (theirs.collect(), score_table(outcome));
+        let theirs: ScoreTable = theirs.collect();
+        let ours: ScoreTable = score_table(outcome);
         if theirs == ours {
             tally.matched += 1;
             return Vec::new();
@@ -253,14 +255,17 @@ impl RecordedStep<'_> {
         let nodes: VecSet<_> = theirs.keys().chain(ours.keys()).collect();
         let differing = nodes.into_iter().filter(|node| theirs.get(*node) != ours.get(*node));
         let describe = |node: &String| {
-            let (name, theirs, ours) = (self.name, theirs.get(node), ours.get(node));
+            let name = self.name;
+            let theirs = theirs.get(node);
+            let ours = ours.get(node);
             format!("{name} on {node}: scored\n  {theirs:?}\nours\n  {ours:?}")
         };
         differing.take(1).map(describe).collect()
     }
 
     fn check_preemption(&self, outcome: &Outcome<'_>) -> Vec<String> {
-        let (theirs, ours) = (self.step.at("message").text(), outcome.diagnosis.message());
+        let theirs = self.step.at("message").text();
+        let ours = outcome.diagnosis.message();
         let node = self.step.at("nominatedNodeName").text();
         let victims: VecSet<_> = self.step.at("victims").items().iter().map(Value::text).collect();
         let problem = match &outcome.verdict {

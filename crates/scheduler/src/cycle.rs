@@ -79,7 +79,8 @@ impl Algorithm {
     ) -> Outcome<'a> {
         let mut diagnosis = Diagnosis::of(ctx.cache.len());
         if ctx.cache.is_empty() {
-            let (verdict, feasible) = (Verdict::NoNodes, Vec::new());
+            let verdict = Verdict::NoNodes;
+            let feasible = Vec::new();
             return Outcome { verdict, feasible, chosen: None, scores: None, diagnosis };
         }
         let search = Search { framework: self.framework, nominations };
@@ -240,7 +241,8 @@ impl Search<'_> {
 /// wins, which depends on thread timing and which upstream calls unintended (pull request 141024
 /// restores the random choice). The RNG here is seeded, so the random choice is kept.
 fn select_host(totals: &[i64], rng: &mut Rng) -> usize {
-    let (mut max, mut ties) = (i64::MIN, 0);
+    let mut max = i64::MIN;
+    let mut ties = 0;
     for &total in totals {
         if total > max {
             (max, ties) = (total, 0);

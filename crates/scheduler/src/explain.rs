@@ -258,7 +258,8 @@ fn scored(outcome: &Outcome<'_>, kept: usize, last: &mut List<PluginScore>) -> V
     let score = |at: usize, plugin: usize| {
         let index = plugin * nodes.len() + at;
         let to_i32 = |score: i64| score.clamp(i32::MIN.into(), i32::MAX.into()) as i32;
-        let (raw, normalized) = (scores.raw[index], scores.normalized[index]);
+        let raw = scores.raw[index];
+        let normalized = scores.normalized[index];
         PluginScore { raw: to_i32(raw), normalized: to_i32(normalized) }
     };
     let verdict = |at: usize| {

@@ -66,7 +66,8 @@ impl Work {
         }
         let pod = queued.pod.clone();
         if is_pending {
-            let (now, cause) = (env.out.now(), env.out.current());
+            let now = env.out.now();
+            let cause = env.out.current();
             self.queue.retry(queued, failure.rejectors, now, cause);
         } else {
             self.queue.done();
@@ -152,7 +153,8 @@ impl SchedulerEnv<'_> {
         };
         let now = Timestamp::at(self.out.now());
         self.patch_status(victim, |status| status.set_condition(condition, now));
-        let (resource, key) = (Resource::PODS, victim.key());
+        let resource = Resource::PODS;
+        let key = victim.key();
         let options = DeleteOptions { uid: Some(victim.uid()), ..DeleteOptions::default() };
         self.api.call(self.out, Call::Delete { resource, key, options }, Token::Ignored);
         let note = format!("Preempted by pod {} on node {node}", preemptor.uid());
@@ -168,7 +170,8 @@ impl SchedulerEnv<'_> {
             return;
         }
         let patch = Patch::Status(pod.with(|pod| pod.status = status.into()).into());
-        let (resource, key) = (Resource::PODS, pod.key());
+        let resource = Resource::PODS;
+        let key = pod.key();
         let call = Call::Patch { resource, key, part: Part::Status, patch };
         self.api.call(self.out, call, Token::Ignored);
     }

@@ -143,7 +143,8 @@ impl Work {
             }
             return;
         }
-        let (now, current) = (env.out.now(), env.out.current());
+        let now = env.out.now();
+        let current = env.out.current();
         if let Some(sub_queue) = self.queue.update(before, after, now, current) {
             env.record_move(after.key(), sub_queue, "UnscheduledPodUpdate");
         }

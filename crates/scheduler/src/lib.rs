@@ -260,7 +260,8 @@ impl Scheduler {
         // Each incarnation has its own request IDs, so late responses to an earlier one are
         // ignored.
         let id_space = (incarnation % INCARNATION_WRAP) as u8 * CLIENT_COUNT;
-        let (identity, rate) = (Identity::component("kube-scheduler"), config.costs.rate);
+        let identity = Identity::component("kube-scheduler");
+        let rate = config.costs.rate;
         let holder = format!("{}_{}", config.host, Uid::random(rng.next_u64(), rng.next_u64()));
         let holder = Str::from(holder);
         let source = Source {
@@ -429,7 +430,8 @@ impl Scheduler {
         self.api.abandon(out, |_| true);
         self.events.abandon(out, |()| true);
         self.leases.abandon(out, |()| true);
-        let (config, server) = (self.config.clone(), self.api.server());
+        let config = self.config.clone();
+        let server = self.api.server();
         let restart = config.costs.restart;
         *self = Self::with_incarnation(self.incarnation + 1, config, server, self.rng.clone());
         self.wake_after(restart, Wake::Restart, out);

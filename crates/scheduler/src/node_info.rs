@@ -361,10 +361,8 @@ mod tests {
         let web = "labels: {app: web}}, spec: {containers: [{resources: {requests: {cpu: '1'}},
             ports: [{hostPort: 80}]}], affinity: {podAntiAffinity:
             {requiredDuringSchedulingIgnoredDuringExecution: [{topologyKey: k}]}}}}";
-        let (a, b) = (
-            placed(&format!("{{metadata: {{name: a, {web}")),
-            placed(&format!("{{metadata: {{name: b, deletionTimestamp: x, {web}")),
-        );
+        let a = placed(&format!("{{metadata: {{name: a, {web}"));
+        let b = placed(&format!("{{metadata: {{name: b, deletionTimestamp: x, {web}"));
         assert!(node.put(a.clone()).is_none() && node.put(b.clone()).is_none());
         assert_eq!((node.requested.milli_cpu, node.used.milli_cpu), (2000, 2000));
         assert_eq!(node.by_labels(), [LabelCount { labels: a.needs.labels, pods: 2, staying: 1 }]);

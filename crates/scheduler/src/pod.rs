@@ -163,7 +163,8 @@ impl Needs {
 pub fn has_same_needs(before: &Typed<Pod>, after: &Typed<Pod>) -> bool {
     let same_labels = before.meta().labels.same(&after.meta().labels)
         || before.meta().labels == after.meta().labels;
-    let (a, b) = (&before.spec, &after.spec);
+    let a = &before.spec;
+    let b = &after.spec;
     let same_affinity = match (&a.affinity, &b.affinity) {
         (Some(a), Some(b)) => Arc::ptr_eq(a, b) || a == b,
         (a, b) => a.is_none() && b.is_none(),

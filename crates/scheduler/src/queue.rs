@@ -233,7 +233,8 @@ impl Queue {
         self.record_in_flight_event(event);
         let mut affected = VecSet::new();
         for plugin in self.framework.listeners(event).iter() {
-            let (start, end) = ((plugin, Key::default()), (plugin + 1, Key::default()));
+            let start = (plugin, Key::default());
+            let end = (plugin + 1, Key::default());
             affected.extend(self.by_rejector.range(start..end).map(|((_, key), ())| key.clone()));
         }
         let framework = self.framework;
@@ -477,7 +478,8 @@ mod tests {
         let mut queue = Queue::new(DEFAULT);
         queue.add(info("refused", ""), at(0), CAUSE);
         queue.add(info("failed", ""), at(1), CAUSE);
-        let (rejected, failed) = (queue.pop().unwrap(), queue.pop().unwrap());
+        let rejected = queue.pop().unwrap();
+        let failed = queue.pop().unwrap();
         queue.retry(failed, PluginSet::default(), at(2), CAUSE);
         queue.retry(rejected, names(&["NodeAffinity"]), at(2), CAUSE);
         queue.on_event(&Event::NodeAdded(&plain_node("n", "")), at(2), CAUSE);
@@ -498,7 +500,8 @@ mod tests {
             assert_eq!(moved, expected, "{plugin} {:?}", event.kind());
         };
         let node = plain_node("n", "");
-        let (added, deleted) = (Event::NodeAdded(&node), info("x", "nodeName: n"));
+        let added = Event::NodeAdded(&node);
+        let deleted = info("x", "nodeName: n");
         let deleted = Event::AssignedPodDeleted(deleted.object());
         let large = "containers: [{resources: {requests: {cpu: '5'}}}]";
         check("NodeResourcesFit", "", &added, true);

@@ -189,7 +189,8 @@ mod tests {
 
     fn check(spec: &str, requested: (i64, i64), used: (i64, i64)) {
         let spec = PodSpec::load(&yaml(spec));
-        let (actual, scored) = (Resources::requested_by(&spec), CpuMemory::used_by(&spec));
+        let actual = Resources::requested_by(&spec);
+        let scored = CpuMemory::used_by(&spec);
         assert_eq!((actual.milli_cpu, actual.memory >> 20), requested, "requested");
         assert_eq!((scored.milli_cpu, scored.memory >> 20), used, "used");
     }

@@ -153,7 +153,8 @@ impl Work {
         let mut rng = env.rng.shared().nth("tie 11", queued.pod.uid().0 as u64);
         let outcome = self.algorithm.schedule(ctx, &self.nominations, &mut rng);
         let message = message(&outcome);
-        let (attempt, recent) = (queued.attempts, &mut self.recent);
+        let attempt = queued.attempts;
+        let recent = &mut self.recent;
         let decision = Decision::of(&ctx, &outcome, attempt, message.as_ref(), recent);
         let framework = self.algorithm.framework;
         let plan = match outcome.verdict {

@@ -75,7 +75,8 @@ impl<T: Clone> Log<T> {
     /// Most reads are near the end, and can be inlined without this part.
     #[inline(never)]
     fn full_chunk_from(&self, index: u64) -> &[T] {
-        let (chunk, at) = ((index - self.base) / Self::CHUNK, (index - self.base) % Self::CHUNK);
+        let chunk = (index - self.base) / Self::CHUNK;
+        let at = (index - self.base) % Self::CHUNK;
         &self.blocks[(chunk / BLOCK) as usize][(chunk % BLOCK) as usize][at as usize..]
     }
 
@@ -114,7 +115,8 @@ impl<T: Clone> Log<T> {
 
     /// Does what [`Log::partition_point`] does, in fewer steps if the point is near the end.
     pub fn partition_point_near_end(&self, is_before: impl Fn(&T) -> bool) -> u64 {
-        let (mut range, mut step) = (self.end..self.end, 1);
+        let mut range = self.end..self.end;
+        let mut step = 1;
         while range.start > self.start && !self.get(range.start - 1).is_some_and(&is_before) {
             range = range.start.saturating_sub(step).max(self.start)..range.start - 1;
             step *= 4;
@@ -189,9 +191,11 @@ impl<T: Clone> Log<T> {
         }
         let full_before = self.full_chunks();
         self.end = index.max(self.start);
-        let (full, in_tail) = (self.full_chunks(), ((self.end - self.base) % Self::CHUNK) as usize);
+        let full = self.full_chunks();
+        let in_tail = ((self.end - self.base) % Self::CHUNK) as usize;
         if full < full_before {
-            let (block, chunk) = ((full / BLOCK) as usize, (full % BLOCK) as usize);
+            let block = (full / BLOCK) as usize;
+            let chunk = (full % BLOCK) as usize;
             let blocks = unshared(&mut self.blocks);
             self.tail = blocks[block][chunk].clone();
             blocks.truncate(block + usize::from(chunk > 0));
@@ -233,7 +237,8 @@ mod tests {
     fn check(odds: u64) {
         let mut rng = crate::Rng::new(odds);
         let mut log = Log::starting_at(5);
-        let (mut model, mut first) = (VecDeque::new(), 5);
+        let mut model = VecDeque::new();
+        let mut first = 5;
         let mut earlier = (log.clone(), model.clone());
         for step in 0..20_000u64 {
             match rng.below(2 * odds) {

@@ -147,14 +147,16 @@ impl<M, T, R> Outbox<M, T, R> {
 
     /// Sends `message` after a processing delay of `after`.
     pub fn send_after(&mut self, after: Duration, to: Address, message: M) {
-        let (cause, throttled) = (self.current, false);
+        let cause = self.current;
+        let throttled = false;
         self.effects.push(Effect::Send { to, after, throttled, message, cause });
     }
 
     /// Sends `message` after a throttling delay of `after`. The sender's other messages may
     /// overtake it.
     pub fn send_throttled(&mut self, after: Duration, to: Address, message: M) {
-        let (cause, throttled) = (self.current, true);
+        let cause = self.current;
+        let throttled = true;
         self.effects.push(Effect::Send { to, after, throttled, message, cause });
     }
 

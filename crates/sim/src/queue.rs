@@ -164,7 +164,8 @@ mod tests {
 
     #[test]
     fn near_and_far_events_keep_one_order() {
-        let (mut queue, mut rng) = (Queue::new(), crate::Rng::new(1));
+        let mut queue = Queue::new();
+        let mut rng = crate::Rng::new(1);
         let mut expected = Vec::new();
         for _ in 0..10 * NEAR_MAX {
             let time = Time::from_micros(10_000 * rng.below(30));

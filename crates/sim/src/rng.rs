@@ -95,7 +95,8 @@ mod tests {
 
     #[test]
     fn derived_generators_ignore_earlier_draws() {
-        let (mut quiet, mut busy) = (Rng::new(7).split("a"), Rng::new(7).split("a"));
+        let mut quiet = Rng::new(7).split("a");
+        let mut busy = Rng::new(7).split("a");
         busy.at(Time::from_secs(1)).next_u64();
         let first = |mut rng: Rng| rng.next_u64();
         assert_eq!(first(quiet.keyed("name", "web-")), first(busy.keyed("name", "web-")));

@@ -106,9 +106,10 @@ impl RunTable {
     }
 
     fn simulate(&self, number: usize) -> Option<Outcome> {
-        let (tested, at) = (&self.tested, number % self.starts.len());
-        let (disruption, seed) =
-            (tested.options.disruptions[number / self.starts.len()], at as u32 + 1);
+        let tested = &self.tested;
+        let at = number % self.starts.len();
+        let disruption = tested.options.disruptions[number / self.starts.len()];
+        let seed = at as u32 + 1;
         if let Some(change) = &self.change {
             return change.simulate(disruption, seed);
         }
@@ -130,7 +131,8 @@ impl RunTable {
 
     /// Returns the outcomes of a disruption by seed, or why it has none; `None` until they end.
     pub(crate) fn row(&self, disruption: Disruption) -> Option<Result<Vec<&Outcome>, Texts>> {
-        let (options, seeds) = (&self.tested.options, self.tested.options.seeds as usize);
+        let options = &self.tested.options;
+        let seeds = self.tested.options.seeds as usize;
         let first = options.disruptions.iter().position(|it| *it == disruption)? * seeds;
         let cells = self.outcomes[first..first + seeds].iter().map(OnceLock::get);
         let outcomes: Option<Vec<&Outcome>> =

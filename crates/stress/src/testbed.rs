@@ -74,8 +74,8 @@ impl Testbed {
     pub(crate) fn boot(&self, seed: u32) -> Driver {
         let boot = || {
             let named = vec![master_name(&self.workers).into()];
-            let (workers, base) =
-                (self.workers.clone(), Config::new(seed.into(), 1, Style::Kubeadm));
+            let workers = self.workers.clone();
+            let base = Config::new(seed.into(), 1, Style::Kubeadm);
             let mut driver = Driver::new(Config { workers, named, assumes_calls: false, ..base });
             driver.wait(BOOT);
             self.preparation.iter().for_each(|line| _ = driver.run(line.clone()));

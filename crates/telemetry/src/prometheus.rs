@@ -129,7 +129,9 @@ mod tests {
 
     #[test]
     fn buckets_count_all_values_up_to_their_bound() {
-        let (bounds, mut page, mut durations) = ([0.5, 2.0], Page::default(), Histogram::default());
+        let bounds = [0.5, 2.0];
+        let mut page = Page::default();
+        let mut durations = Histogram::default();
         [0.25, 0.5, 1.0, 7.0].into_iter().for_each(|value| durations.observe(&bounds, value));
         page.histogram("t", "").add_histogram(&[("a", "1")], &bounds, &durations);
         let expected = r#"# TYPE t histogram

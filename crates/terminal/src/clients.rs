@@ -282,7 +282,8 @@ impl Clients {
         world: &mut Workstation,
         out: &mut Out,
     ) -> bool {
-        let (requested, before) = (std::mem::take(&mut world.launches), self.all.len());
+        let requested = std::mem::take(&mut world.launches);
+        let before = self.all.len();
         let mut has_ended = false;
         for client in std::mem::take(&mut self.all) {
             let is_abandoned = !machine.is_external(client.id);
@@ -313,7 +314,8 @@ impl Clients {
         let is_busy = has_ended || !requested.is_empty() || self.all.len() != before;
         for requested in requested {
             let Some(shell) = machine.shell(requested.id).cloned() else { continue };
-            let (id, env_id) = (requested.id, requested.env_id);
+            let id = requested.id;
+            let env_id = requested.env_id;
             let program = self.start(requested, &shell, machine, world, out);
             self.all.push(Client {
                 id,
@@ -465,7 +467,8 @@ fn write_files(
 ) -> bool {
     let cwd = machine.shell(id).map(|shell| shell.cwd.clone()).unwrap_or_default();
     written.iter().all(|(name, text)| {
-        let (files, path) = (world.files_at_mut(machine.env_id(id)), absolute_path(&cwd, name));
+        let files = world.files_at_mut(machine.env_id(id));
+        let path = absolute_path(&cwd, name);
         let result = match name.ends_with('/') {
             true => files.insert_with_parents(&path, userland::files::Entry::dir()),
             false => files.put(&path, text.clone()),

@@ -44,7 +44,8 @@ impl Fixture {
         };
         let client_urls = vec!["https://10.0.0.1:2379".into()];
         let identity = Identity { name: "master".into(), client_urls };
-        let (known, disk) = ([Arc::new(founder)].into(), Disk::new());
+        let known = [Arc::new(founder)].into();
+        let disk = Disk::new();
         let member = Member::new((1, identity), Settings::default(), known, disk, Rng::new(1));
         let terminal = Terminal::new(Address::default(), hosts);
         let now = Time::from_secs(1_767_603_600);
@@ -186,7 +187,8 @@ fn keys_are_put_got_and_deleted() {
 fn write_out_selects_the_output_format() {
     let fixture = &mut Fixture::new();
     let header = |fixture: &Fixture, revision: u64| {
-        let (cluster, term) = (fixture.member.cluster(), fixture.member.node().term());
+        let cluster = fixture.member.cluster();
+        let term = fixture.member.node().term();
         format!(
             "{{\"header\":{{\"cluster_id\":{cluster},\"member_id\":1,\"revision\":{revision},\
              \"raft_term\":{term}}}"
@@ -201,7 +203,8 @@ fn write_out_selects_the_output_format() {
     let expected = header(fixture, 3) + ",\"deleted\":1}\n";
     check(fixture, "etcdctl del foo --write-out=json", &expected);
     check(fixture, "etcdctl put foo bar", "OK\n");
-    let (cluster, term) = (fixture.member.cluster(), fixture.member.node().term());
+    let cluster = fixture.member.cluster();
+    let term = fixture.member.node().term();
     let expected = format!(
         "\"ClusterID\" : {cluster}\n\"MemberID\" : 1\n\"Revision\" : 4\n\"RaftTerm\" : {term}\n\
          \"Key\" : \"foo\"\n\"CreateRevision\" : 4\n\"ModRevision\" : 4\n\"Version\" : 1\n\

@@ -78,7 +78,8 @@ impl Hints {
         if command.strip_prefix('$').is_some_and(|rest| rest.starts_with(char::is_whitespace)) {
             self.add(Hint::InCommand(1, Artifact::Prompt));
         }
-        let (mut quote, mut before) = (None, ' ');
+        let mut quote = None;
+        let mut before = ' ';
         let mut chars = line.chars().enumerate().peekable();
         while let Some((at, c)) = chars.next() {
             let after = chars.peek().map_or(' ', |(_, after)| *after);

@@ -114,7 +114,8 @@ impl Fixture {
 #[track_caller]
 fn check(line: &str, expected: &str) {
     let mut fixture = Fixture::new(StubServer::Gone);
-    let (name, text) = ("a.txt".into(), "one\ntwo\n".into());
+    let name = "a.txt".into();
+    let text = "one\ntwo\n".into();
     fixture.handle(Input::File { name, text });
     assert_eq!(fixture.output(line), expected, "{line}");
 }

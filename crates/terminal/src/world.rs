@@ -436,7 +436,8 @@ impl userland::World for Workstation {
         self.inflight.retain(|call| call.id != id);
         let done = |output, code| ProgramState::Exited { output: vec![output], code };
         let name = argv[0].rsplit('/').next().unwrap_or_default();
-        let (args, env) = (&argv[1..], ClientEnv::of(self, shell, input));
+        let args = &argv[1..];
+        let env = ClientEnv::of(self, shell, input);
         match name {
             _ if name != argv[0] && !argv[0].starts_with("/usr/") => return ProgramState::NotFound,
             _ if self.hosts.get(&self.current_env_id).is_some_and(|it| it.lacks_package(name)) => {

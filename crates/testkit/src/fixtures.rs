@@ -104,7 +104,8 @@ pub struct RecordedStep {
 
 /// Parses the commands of a recorded case.
 pub fn steps(text: &str) -> Vec<RecordedStep> {
-    let (mut steps, mut files) = (Vec::<RecordedStep>::new(), Vec::new());
+    let mut steps = Vec::<RecordedStep>::new();
+    let mut files = Vec::new();
     let mut lines = text.lines();
     while let Some(line) = lines.next() {
         if let Some(rest) = line.strip_prefix("file ") {
@@ -113,7 +114,8 @@ pub fn steps(text: &str) -> Vec<RecordedStep> {
             files.retain(|(other, _)| *other != name);
             files.push((name, body.join("\n")));
         } else if let Some(command) = line.strip_prefix("$ ") {
-            let (command, output) = (command.to_owned(), Some(String::new()));
+            let command = command.to_owned();
+            let output = Some(String::new());
             steps.push(RecordedStep { command, output, files: files.clone() });
         } else if let Some(step) = steps.last_mut() {
             if line.starts_with('~') {

@@ -38,7 +38,8 @@ fn compare(
     mut found: Differences,
     rewrite: bool,
 ) -> (Vec<String>, String) {
-    let (mut errors, mut updated) = (Vec::new(), String::new());
+    let mut errors = Vec::new();
+    let mut updated = String::new();
     let mut lines = text.split_inclusive('\n').peekable();
     while let Some(line) = lines.next() {
         let mut pinned: String =

@@ -140,7 +140,8 @@ impl<P: Payload> Timeline<P> {
 
     /// Iterates over the available records, starting at `from`.
     pub fn from(&self, from: RecordId) -> impl Iterator<Item = (RecordId, &Record<P>)> {
-        let (first, last) = (self.replayed.start(), self.replayed.end());
+        let first = self.replayed.start();
+        let last = self.replayed.end();
         let before = self.kept_between(from, first);
         let after = self.kept_between(from.max(last), self.recent.start());
         before.chain(self.replayed.from(from)).chain(after).chain(self.recent.from(from))
@@ -154,7 +155,8 @@ impl<P: Payload> Timeline<P> {
 
     /// Iterates backward over the available records, starting at `to` (inclusive).
     pub fn back_from(&self, to: RecordId) -> impl Iterator<Item = (RecordId, &Record<P>)> {
-        let (first, last) = (self.replayed.start(), self.replayed.end());
+        let first = self.replayed.start();
+        let last = self.replayed.end();
         let past = RecordId(to.0 + 1);
         let after = self.kept_between(last, past.min(self.recent.start())).rev();
         let before = self.kept_between(RecordId::NONE, past.min(first)).rev();
@@ -344,7 +346,8 @@ mod tests {
 
     #[test]
     fn a_branch_continues_from_where_it_was_cut() {
-        let (unbounded, half) = (filled(9000, usize::MAX), filled(5000, usize::MAX));
+        let unbounded = filled(9000, usize::MAX);
+        let half = filled(5000, usize::MAX);
         let mut branch = unbounded.clone();
         branch.cut(RecordId(5001));
         assert_eq!(branch.next_id(), half.next_id());

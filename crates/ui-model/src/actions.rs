@@ -224,7 +224,8 @@ pub fn component_action(
         ComponentState::NoPod | ComponentState::Hidden => return None,
         state => matches!(state, ComponentState::Stopped | ComponentState::Failed),
     };
-    let (name, location) = (components.name(part), Location::part(host, part));
+    let name = components.name(part);
+    let location = Location::part(host, part);
     let (label, verb, signal, fault) = match starts {
         true => {
             (stage::action_start(&name).plain(lang), "start", "CONT", Fault::StartPart(location))
@@ -330,7 +331,8 @@ fn link(picture: &Picture, one: &SmolStr, other: &SmolStr, lang: Lang) -> MenuIt
     let cut = picture.cuts.contains(&Cut::between(one, other));
     let verb = if cut { "-D" } else { "-I" };
     let command = format!("ssh {one} sudo iptables {verb} INPUT -s {other} -j DROP");
-    let (one, other) = (one.clone(), other.clone());
+    let one = one.clone();
+    let other = other.clone();
     if cut {
         let label = stage::action_heal(&one, &other).plain(lang);
         MenuItem::fault(label, command, Fault::HealLink(one, other))

@@ -113,8 +113,10 @@ impl Palette {
 
 /// Returns the meaning of each color and shape on the map, with its count.
 pub fn legend(overview: &Overview, lang: Lang) -> Vec<LegendEntry> {
-    let (palette, totals) = (Palette::of(overview), overview.totals());
-    let (mut entries, has_old) = (Vec::new(), totals.count(PodState::Old) > 0);
+    let palette = Palette::of(overview);
+    let totals = overview.totals();
+    let mut entries = Vec::new();
+    let has_old = totals.count(PodState::Old) > 0;
     let mut add =
         |shape, (color, opacity), text| entries.push(LegendEntry { shape, color, opacity, text });
     // A node that is off or NotReady is drawn as a shape, without its pods.
@@ -160,7 +162,8 @@ impl ZoneDrawing {
         let (width, height) = grid.cell();
         let is_rare = zone.cells.iter().filter(|cell| !cell.is_ready()).count() <= RARE_MAX;
         for &(index, x, y) in &placement.cells {
-            let (cell, mut bounds) = (&zone.cells[index], (x, y, width, height));
+            let cell = &zone.cells[index];
+            let mut bounds = (x, y, width, height);
             if width >= COUNT_MIN {
                 bounds = drawing.label(cell, bounds);
             }
@@ -247,7 +250,8 @@ impl ZoneDrawing {
                 self.rect(fill + state as usize, bounds)
             }
             (Some(_), _) => {
-                let (mut pods, pods_max) = (0, palette.pods_max.max(1));
+                let mut pods = 0;
+                let pods_max = palette.pods_max.max(1);
                 filled = 0;
                 for state in PodState::ALL {
                     pods += cell.count(state);
@@ -260,7 +264,8 @@ impl ZoneDrawing {
         self.rect(Ink::Empty as usize, (x, y, width, height - filled));
         if cell.count(PodState::Failing) > 0 {
             let side = height.min(GAUGE_MIN);
-            let (left, arm) = (x + width.saturating_sub(side), side.saturating_sub(2));
+            let left = x + width.saturating_sub(side);
+            let arm = side.saturating_sub(2);
             self.rect(Ink::Failing as usize, (left, y, side, side));
             let path = self.path(Ink::Cross as usize);
             _ = write!(path, "M{} {}l{arm} {arm}m0 -{arm}l-{arm} {arm}", left + 1, y + 1);
@@ -271,13 +276,15 @@ impl ZoneDrawing {
 
     /// Draws a node that is powered off but still counts as ready: an outline.
     fn off(&mut self, (x, y, width, height): Bounds) {
-        let (width, height) = (width.saturating_sub(1), height.saturating_sub(1));
+        let width = width.saturating_sub(1);
+        let height = height.saturating_sub(1);
         _ = write!(self.path(Ink::Outline as usize), "M{x}.5 {y}.5h{width}v{height}h-{width}z");
     }
 
     /// Draws a node that is not ready: a diamond, which is hollow once its pods are evicted.
     fn lost(&mut self, cell: &Cell, (x, y, width, height): Bounds, is_rare: bool) {
-        let (x, y) = (x + width / 2, y + height / 2);
+        let x = x + width / 2;
+        let y = y + height / 2;
         let mut radius = height.div_ceil(2);
         if is_rare && height < GAUGE_MIN {
             radius = 5;

@@ -343,7 +343,8 @@ pub fn walk(files: &dyn Files, dir: &str) -> Vec<(String, Entry)> {
         let children = files.list(dir).unwrap_or_default().into_iter().rev();
         children.map(|(name, entry)| (format!("{start}{name}"), entry)).collect::<Vec<_>>()
     };
-    let (mut found, mut stack) = (Vec::new(), entries(dir, ""));
+    let mut found = Vec::new();
+    let mut stack = entries(dir, "");
     while let Some((path, entry)) = stack.pop() {
         if entry.is_dir() {
             let root = dir.trim_end_matches('/');
@@ -361,7 +362,8 @@ mod tests {
 
     #[test]
     fn appending_keeps_few_pieces_and_shares_the_large_ones() {
-        let (mut kind, mut expected) = (FileKind::Text(Str::default()), String::new());
+        let mut kind = FileKind::Text(Str::default());
+        let mut expected = String::new();
         for line in (0..30_000).map(|at| format!("{at:099}\n")) {
             let next = kind.appended(&line).unwrap();
             if let Some(first) = kind.pieces().first().filter(|it| it.len() >= PIECE_BYTES) {

@@ -22,9 +22,10 @@ pub fn matches_text(pattern: &str, text: &str) -> bool {
 }
 
 fn glob_match(pattern: &str, name: &str, separator: Option<char>) -> bool {
-    let (pattern, name): (Vec<char>, Vec<char>) =
-        (pattern.chars().collect(), name.chars().collect());
-    let (mut p, mut n) = (0, 0);
+    let pattern: Vec<char> = pattern.chars().collect();
+    let name: Vec<char> = name.chars().collect();
+    let mut p = 0;
+    let mut n = 0;
     // Matching backtracks to this position if the part after the last `*` fails.
     let mut retry: Option<(usize, usize)> = None;
     while n < name.len() {
@@ -67,7 +68,8 @@ fn match_char(pattern: &[char], c: char, separator: Option<char>) -> Option<usiz
 
 /// Translates a glob to a regex. With `lazy`, `*` is non-greedy.
 pub fn to_regex(pattern: &str, lazy: bool) -> String {
-    let (mut out, mut rest) = (String::new(), pattern);
+    let mut out = String::new();
+    let mut rest = pattern;
     while let Some(c) = rest.chars().next() {
         let set = rest.strip_prefix('[').and_then(|inner| {
             let first = inner.chars().next()?;

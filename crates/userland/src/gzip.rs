@@ -33,7 +33,8 @@ pub fn decompress(mut file: &[u8]) -> Result<Vec<u8>, String> {
     if !file.starts_with(&MAGIC) && !file.is_empty() {
         return Err("not in gzip format".into());
     }
-    let (mut data, mut state) = (Vec::new(), InflateState::new_boxed(DataFormat::Raw));
+    let mut data = Vec::new();
+    let mut state = InflateState::new_boxed(DataFormat::Raw);
     loop {
         let start = data.len();
         state.reset(DataFormat::Raw);
@@ -77,7 +78,8 @@ fn skip_header(file: &[u8]) -> Option<&[u8]> {
     const EXTRA: u8 = 4;
     const NAME: u8 = 8;
     const COMMENT: u8 = 16;
-    let (flags, mut rest) = (*file.get(3)?, file.get(10..)?);
+    let flags = *file.get(3)?;
+    let mut rest = file.get(10..)?;
     if flags & EXTRA != 0 {
         rest = rest.get(2 + usize::from(u16::from_le_bytes(*rest.first_chunk()?))..)?;
     }

@@ -58,7 +58,8 @@ impl Pipes {
 
     /// Creates a pipe that `device` keeps full, and that is read by `reader`.
     pub(crate) fn open_device(&mut self, mut device: Device, reader: u32) -> u32 {
-        let (id, text) = (self.open(false), device.read(DEVICE_BYTES));
+        let id = self.open(false);
+        let text = device.read(DEVICE_BYTES);
         let pipe = Pipe { text, readers: vec![reader], device: Some(device), ..Pipe::default() };
         self.all.insert(id, pipe);
         id

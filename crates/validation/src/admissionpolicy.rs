@@ -26,7 +26,8 @@ fn policy(policy: &Field, errors: &mut Errors) {
     if spec.at("paramKind").is_set() {
         param_kind(&spec.at("paramKind"), errors);
     }
-    let (constraints, mutates) = (spec.at("matchConstraints"), is_mutating(policy));
+    let constraints = spec.at("matchConstraints");
+    let mutates = is_mutating(policy);
     match constraints.is_set() {
         true => {
             resources(&constraints, mutates, errors);
@@ -60,7 +61,8 @@ fn is_mutating(object: &Field) -> bool {
 
 /// Models validateParamKind.
 fn param_kind(param_kind: &Field, errors: &mut Errors) {
-    let (version, kind) = (param_kind.at("apiVersion"), param_kind.at("kind"));
+    let version = param_kind.at("apiVersion");
+    let kind = param_kind.at("kind");
     let text = version.text();
     match text.rsplit_once('/').unwrap_or(("", text)) {
         _ if text.is_empty() => errors.required(&version, ""),
@@ -126,7 +128,8 @@ fn names(names: &Field, errors: &mut Errors) {
 
 /// Models validateVariable.
 fn variable(variable: &Field, errors: &mut Errors) {
-    let (name, expression) = (variable.at("name"), variable.at("expression"));
+    let name = variable.at("name");
+    let expression = variable.at("expression");
     let is_identifier = |text: &str| {
         let starts = text.starts_with(|c: char| c.is_ascii_alphabetic() || c == '_');
         starts && text.bytes().all(|b| b.is_ascii_alphanumeric() || b == b'_')
@@ -145,7 +148,8 @@ fn variable(variable: &Field, errors: &mut Errors) {
 
 /// Validates `validations` and `auditAnnotations`; `policy_name` prefixes the annotation keys.
 fn validations(spec: &Field, policy_name: &str, errors: &mut Errors) {
-    let (validations, annotations) = (spec.at("validations"), spec.at("auditAnnotations"));
+    let validations = spec.at("validations");
+    let annotations = spec.at("auditAnnotations");
     if validations.is_empty() && annotations.is_empty() {
         let detail = "validations or auditAnnotations must contain at least one item";
         errors.required(&validations, detail);
@@ -158,7 +162,8 @@ fn validations(spec: &Field, policy_name: &str, errors: &mut Errors) {
     }
     let mut seen = VecSet::new();
     for annotation in annotations.items() {
-        let (key, value) = (annotation.at("key"), annotation.at("valueExpression"));
+        let key = annotation.at("key");
+        let value = annotation.at("valueExpression");
         let full_key = format!("{policy_name}/{}", key.text());
         match policy_name.is_empty() {
             true => errors.invalid(&key, key.text(), "requires metadata.name be non-empty"),
@@ -198,7 +203,8 @@ fn validation(validation: &Field, errors: &mut Errors) {
 
 /// Validates `mutations` and `reinvocationPolicy`. Models validateMutation.
 fn mutations(spec: &Field, errors: &mut Errors) {
-    let (mutations, reinvocation) = (spec.at("mutations"), spec.at("reinvocationPolicy"));
+    let mutations = spec.at("mutations");
+    let reinvocation = spec.at("reinvocationPolicy");
     if mutations.is_empty() {
         errors.required(&mutations, "mutations must contain at least one item");
     }
@@ -237,7 +243,8 @@ fn mutations(spec: &Field, errors: &mut Errors) {
 /// Models validateValidatingAdmissionPolicyBindingSpec and its mutating counterpart.
 fn binding(binding: &Field, errors: &mut Errors) {
     meta::create(&binding.at("metadata"), false, text::name_is_subdomain, errors);
-    let (spec, mutates) = (binding.at("spec"), is_mutating(binding));
+    let spec = binding.at("spec");
+    let mutates = is_mutating(binding);
     let policy = spec.at("policyName");
     match policy.is_empty() {
         true => errors.required(&policy, ""),
@@ -259,7 +266,8 @@ fn update_binding(binding: &Field, old: &Field, errors: &mut Errors) {
 
 /// Models validateParamRef.
 fn param_ref(param_ref: &Field, errors: &mut Errors) {
-    let (name, selector) = (param_ref.at("name"), param_ref.at("selector"));
+    let name = param_ref.at("name");
+    let selector = param_ref.at("selector");
     errors.each(&name, text::name_is_path_segment(name.text(), false));
     match (name.is_empty(), selector.is_set()) {
         (true, false) => {

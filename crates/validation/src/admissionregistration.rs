@@ -20,7 +20,8 @@ fn webhooks(configuration: &Field, errors: &mut Errors) {
     meta::create(&configuration.at("metadata"), false, text::name_is_subdomain, errors);
     let mut seen = VecSet::new();
     for webhook in configuration.at("webhooks").items() {
-        let (name, versions) = (webhook.at("name"), webhook.at("admissionReviewVersions"));
+        let name = webhook.at("name");
+        let versions = webhook.at("admissionReviewVersions");
         self::webhook(&webhook, errors);
         webhook::versions(&versions, "must specify one of v1, v1beta1", errors);
         if !name.is_empty() {
@@ -142,7 +143,8 @@ pub(super) fn conditions(conditions: &Field, errors: &mut Errors) {
     }
     let mut seen = VecSet::new();
     for condition in conditions.items() {
-        let (name, expression) = (condition.at("name"), condition.at("expression"));
+        let name = condition.at("name");
+        let expression = condition.at("expression");
         if expression.text().trim().is_empty() {
             errors.required(&expression, "");
         }

@@ -71,7 +71,8 @@ fn create(request: &Field, errors: &mut Errors) {
 /// Models validateCertificateSigningRequestUpdate. The spec cannot change, so it is not
 /// revalidated.
 fn update(request: &Field, old: &Field, errors: &mut Errors) {
-    let (new_status, before) = (request.at("status"), old.at("status"));
+    let new_status = request.at("status");
+    let before = old.at("status");
     status(&new_status, errors);
     let conditions = new_status.at("conditions");
     for kind in [APPROVED, DENIED, "Failed"] {
@@ -84,7 +85,8 @@ fn update(request: &Field, old: &Field, errors: &mut Errors) {
             errors.forbidden(&conditions, &detail);
         }
     }
-    let (certificate, before) = (new_status.at("certificate"), before.at("certificate"));
+    let certificate = new_status.at("certificate");
+    let before = before.at("certificate");
     if !before.is_empty() && certificate.text() != before.text() {
         let detail = "updates may not modify existing certificate content";
         errors.forbidden(&certificate, detail);
@@ -146,7 +148,8 @@ fn labels(signer: &Field, part: &str, check: fn(&str) -> Messages, errors: &mut 
 fn status(status: &Field, errors: &mut Errors) {
     let mut seen = VecSet::new();
     for condition in status.at("conditions").items() {
-        let (kind, condition_status) = (condition.at("type"), condition.at("status"));
+        let kind = condition.at("type");
+        let condition_status = condition.at("status");
         if kind.is_empty() {
             errors.required(&kind, "");
         }

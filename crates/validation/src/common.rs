@@ -43,7 +43,8 @@ pub(crate) fn path_segment(field: &Field, errors: &mut Errors) {
 /// Requires each named field to equal its value in `old`. Models ValidateImmutableField.
 pub(crate) fn require_immutable(parent: &Field, old: &Field, names: &[&str], errors: &mut Errors) {
     for name in names {
-        let (field, before) = (parent.at(name), old.at(name));
+        let field = parent.at(name);
+        let before = old.at(name);
         if !super::semantically_equal(field.value, before.value) {
             errors.invalid(&field, &field, super::meta::IMMUTABLE);
         }
@@ -89,7 +90,8 @@ pub(crate) fn require_immutable_struct(
     (name, go_type): (&str, &'static go::Struct),
     errors: &mut Errors,
 ) {
-    let (field, before) = (parent.at(name), old.at(name));
+    let field = parent.at(name);
+    let before = old.at(name);
     if !super::semantically_equal(field.value, before.value) {
         errors.invalid(&field, Json(go::compact(go_type, field.value)), super::meta::IMMUTABLE);
     }

@@ -10,7 +10,8 @@ const BYTES_MAX: usize = 1024 * 1024;
 
 fn create(map: &Field, errors: &mut Errors) {
     meta::create(&map.at("metadata"), true, text::name_is_subdomain, errors);
-    let (data, binary) = (map.at("data"), map.at("binaryData"));
+    let data = map.at("data");
+    let binary = map.at("binaryData");
     let mut bytes = 0;
     for (key, field) in data.entries() {
         errors.each_of(&field, key, text::config_map_key(key));

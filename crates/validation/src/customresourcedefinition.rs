@@ -25,7 +25,8 @@ const DEPRECATION_WARNING_MAX: usize = 256;
 fn create(definition: &Field, errors: &mut Errors) {
     let metadata = definition.at("metadata");
     meta::create(&metadata, false, text::name_is_subdomain, errors);
-    let (name, spec) = (metadata.at("name"), definition.value.at("spec"));
+    let name = metadata.at("name");
+    let spec = definition.value.at("spec");
     let required =
         format!("{}.{}", spec.at_path(&["names", "plural"]).text(), spec.at("group").text());
     if !name.is_empty() && name.text() != required {
@@ -38,9 +39,11 @@ fn create(definition: &Field, errors: &mut Errors) {
 /// Models ValidateCustomResourceDefinitionUpdate.
 fn update(definition: &Field, old: &Field, errors: &mut Errors) {
     meta::update(&definition.at("metadata"), &old.at("metadata"), errors);
-    let (spec, before) = (definition.at("spec"), old.at("spec"));
+    let spec = definition.at("spec");
+    let before = old.at("spec");
     self::spec(&definition.called("spec", &to_internal(spec.value)), errors);
-    let (names, names_before) = (spec.at("names"), before.at("names"));
+    let names = spec.at("names");
+    let names_before = before.at("names");
     let conditions = old.value.at_path(&["status", "conditions"]).items();
     let is_established = conditions.iter().any(|condition| {
         condition.at("type").text() == "Established" && condition.at("status").text() == "True"
@@ -281,7 +284,8 @@ fn names(names: &Field, errors: &mut Errors) {
             check_joined(&name, text::dns1035_label, errors);
         }
     }
-    let (kind, list) = (names.at("kind"), names.at("listKind"));
+    let kind = names.at("kind");
+    let list = names.at("listKind");
     for name in [&kind, &list].into_iter().filter(|name| !name.is_empty()) {
         kind_name(name, errors);
     }
@@ -298,7 +302,8 @@ fn column(column: &Field, errors: &mut Errors) {
     const FORMATS: [&str; 8] =
         ["byte", "date", "date-time", "double", "float", "int32", "int64", "password"];
     require_fields(column, &["name"], errors);
-    let (kind, format) = (column.at("type"), column.at("format"));
+    let kind = column.at("type");
+    let format = column.at("format");
     let detail = format!("must be one of {}", TYPES.join(","));
     if kind.is_empty() {
         errors.required(&kind, &detail);

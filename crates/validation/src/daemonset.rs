@@ -39,7 +39,8 @@ fn status(set: &Field, old: &Field, errors: &mut Errors) {
 
 /// Models ValidateDaemonSetSpec.
 fn spec(spec: &Field, errors: &mut Errors) {
-    let (selector, template) = (spec.at("selector"), spec.at("template"));
+    let selector = spec.at("selector");
+    let template = spec.at("template");
     let before = errors.len();
     selector::label_selector(&selector, errors);
     // An invalid selector gets no additional error for not matching the template.
@@ -70,7 +71,8 @@ fn strategy(strategy: &Field, errors: &mut Errors) {
 
 /// Models ValidateRollingUpdateDaemonSet.
 fn rolling_update(rolling: &Field, errors: &mut Errors) {
-    let (unavailable, surge) = (rolling.at("maxUnavailable"), rolling.at("maxSurge"));
+    let unavailable = rolling.at("maxUnavailable");
+    let surge = rolling.at("maxSurge");
     for field in [&unavailable, &surge] {
         int_or_percent(field, errors);
     }

@@ -94,7 +94,8 @@ fn strategy(strategy: &Field, errors: &mut Errors) {
 
 /// Models ValidateRollingUpdateDeployment.
 fn rolling_update(rolling: &Field, errors: &mut Errors) {
-    let (unavailable, surge) = (rolling.at("maxUnavailable"), rolling.at("maxSurge"));
+    let unavailable = rolling.at("maxUnavailable");
+    let surge = rolling.at("maxSurge");
     int_or_percent(&unavailable, errors);
     int_or_percent(&surge, errors);
     if int_or_percent_value(unavailable.value) == 0 && int_or_percent_value(surge.value) == 0 {

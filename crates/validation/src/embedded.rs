@@ -6,7 +6,8 @@ use orrery_api::formats as text;
 
 /// Validates the `apiVersion`, `kind` and `metadata` of an embedded resource of any kind.
 pub fn embedded(object: &Field, errors: &mut Errors) {
-    let (version, kind) = (object.at("apiVersion"), object.at("kind"));
+    let version = object.at("apiVersion");
+    let kind = object.at("kind");
     for field in [&version, &kind] {
         match field.value.as_str() {
             None if field.is_set() => errors.invalid(field, field, "must be a string"),

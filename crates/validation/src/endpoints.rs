@@ -35,7 +35,8 @@ fn address(address: &Field, errors: &mut Errors) {
     let ip = address.at("ip");
     ip::check(&ip, errors);
     ip::check_not_special(&ip, errors);
-    let (hostname, node) = (address.at("hostname"), address.at("nodeName"));
+    let hostname = address.at("hostname");
+    let node = address.at("nodeName");
     if !hostname.is_empty() {
         errors.each(&hostname, text::dns1123_label(hostname.text()));
     }
@@ -45,7 +46,8 @@ fn address(address: &Field, errors: &mut Errors) {
 }
 
 fn port(port: &Field, needs_name: bool, errors: &mut Errors) {
-    let (name, number) = (port.at("name"), port.at("port"));
+    let name = port.at("name");
+    let number = port.at("port");
     if needs_name && name.is_empty() {
         errors.required(&name, "");
     } else if !name.is_empty() {

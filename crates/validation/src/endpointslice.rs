@@ -35,7 +35,8 @@ fn contents(slice: &Field, address_type: &str, errors: &mut Errors) {
 
 fn update(slice: &Field, old: &Field, errors: &mut Errors) {
     meta::update(&slice.at("metadata"), &old.at("metadata"), errors);
-    let (kind, before) = (slice.at("addressType"), old.value.at("addressType").text());
+    let kind = slice.at("addressType");
+    let before = old.value.at("addressType").text();
     contents(slice, before, errors);
     if kind.text() != before {
         errors.invalid(&kind, kind.text(), meta::IMMUTABLE);

@@ -234,7 +234,8 @@ mod tests {
     fn messages_match_upstream() {
         let value = Value::map([("a", Value::from("x")), ("n", Value::Int(3))]);
         let root = Field::root(&value);
-        let (a, n) = (root.at("a"), root.at("n"));
+        let a = root.at("a");
+        let n = root.at("n");
         let mut errors = Errors::default();
         errors.required(&a, "");
         errors.required(&a, "say it");

@@ -13,7 +13,8 @@ const MESSAGE_BYTES_MAX: usize = 1024;
 
 /// Returns whether a new Event is valid, and has only a name and a namespace in its metadata.
 pub fn is_plain_valid_event(meta: &ObjectMeta, event: &EventBody) -> bool {
-    let (name, namespace) = (meta.name.clone(), meta.namespace.clone());
+    let name = meta.name.clone();
+    let namespace = meta.namespace.clone();
     let has_event_time = event.event_time.is_some();
     let has_valid_new_fields = || {
         let short = [&event.reporting_instance, &event.action, &event.reason];

@@ -29,7 +29,8 @@ const SUBJECTS: [(&str, &str); 3] =
 fn schema(schema: &Field, errors: &mut Errors) {
     let metadata = schema.at("metadata");
     meta::create(&metadata, false, text::name_is_subdomain, errors);
-    let (name, spec) = (metadata.at("name"), schema.at("spec"));
+    let name = metadata.at("name");
+    let spec = schema.at("spec");
     schema_spec(&spec, name.text(), errors);
     if mandatory_schema_spec(name.text())
         .is_some_and(|fixed| !semantically_equal(spec.value, &fixed))
@@ -82,7 +83,8 @@ fn rule(rule: &Field, errors: &mut Errors) {
         errors.required(&subjects, "subjects must contain at least one value");
     }
     subjects.items().for_each(|subject| self::subject(&subject, errors));
-    let (resources, non_resources) = (rule.at("resourceRules"), rule.at("nonResourceRules"));
+    let resources = rule.at("resourceRules");
+    let non_resources = rule.at("nonResourceRules");
     if resources.is_empty() && non_resources.is_empty() {
         let detail = "at least one of resourceRules and nonResourceRules has to be non-empty";
         errors.required(rule, detail);
@@ -117,7 +119,8 @@ fn subject(subject: &Field, errors: &mut Errors) {
 
 /// Models ValidateServiceAccountSubject.
 fn service_account(account: &Field, errors: &mut Errors) {
-    let (name, namespace) = (account.at("name"), account.at("namespace"));
+    let name = account.at("name");
+    let namespace = account.at("namespace");
     match name.text() {
         "" => errors.required(&name, ""),
         "*" => {}
@@ -203,7 +206,8 @@ fn verbs(verbs: &Field, errors: &mut Errors) {
 fn level(level: &Field, errors: &mut Errors) {
     let metadata = level.at("metadata");
     meta::create(&metadata, false, text::name_is_subdomain, errors);
-    let (name, spec) = (metadata.at("name"), level.at("spec"));
+    let name = metadata.at("name");
+    let spec = level.at("spec");
     level_spec(&spec, name.text(), errors);
     let (is_unchanged, exception) = match name.text() {
         "exempt" => {
@@ -227,7 +231,9 @@ fn update_level(level: &Field, old: &Field, errors: &mut Errors) {
 
 /// Models ValidatePriorityLevelConfigurationSpec.
 fn level_spec(spec: &Field, name: &str, errors: &mut Errors) {
-    let (kind, limited, exempt) = (spec.at("type"), spec.at("limited"), spec.at("exempt"));
+    let kind = spec.at("type");
+    let limited = spec.at("limited");
+    let exempt = spec.at("exempt");
     if (name == "exempt") != (kind.text() == "Exempt") {
         let detail = "must be 'Exempt' if and only if `name` is 'exempt'";
         errors.invalid(&kind, kind.text(), detail);
@@ -254,7 +260,8 @@ fn level_spec(spec: &Field, name: &str, errors: &mut Errors) {
 
 /// Validates `nominalConcurrencyShares` and `lendablePercent`.
 fn shares(level: &Field, errors: &mut Errors) {
-    let (shares, lendable) = (level.at("nominalConcurrencyShares"), level.at("lendablePercent"));
+    let shares = level.at("nominalConcurrencyShares");
+    let lendable = level.at("lendablePercent");
     if let Some(number) = shares.int().filter(|number| *number < 0) {
         errors.invalid(&shares, number, "must be a non-negative integer");
     }
@@ -271,7 +278,8 @@ fn limited(limited: &Field, errors: &mut Errors) {
         errors.invalid(&borrowing_limit, number, "if specified, must be a non-negative integer");
     }
     let response = limited.at("limitResponse");
-    let (kind, queuing) = (response.at("type"), response.at("queuing"));
+    let kind = response.at("type");
+    let queuing = response.at("queuing");
     match (kind.text(), queuing.is_set()) {
         ("Reject", true) => {
             let detail = "must be nil if limited.limitResponse.type is not Limited";
@@ -289,13 +297,15 @@ fn limited(limited: &Field, errors: &mut Errors) {
 /// Models ValidatePriorityLevelQueuingConfiguration.
 fn queues(queuing: &Field, errors: &mut Errors) {
     const POSITIVE: &str = "must be positive";
-    let (limit, queues, hand_size_field) =
-        (queuing.at("queueLengthLimit"), queuing.at("queues"), queuing.at("handSize"));
+    let limit = queuing.at("queueLengthLimit");
+    let queues = queuing.at("queues");
+    let hand_size_field = queuing.at("handSize");
     let number = |field: &Field| field.int().unwrap_or(0);
     if number(&limit) <= 0 {
         errors.invalid(&limit, number(&limit), POSITIVE);
     }
-    let (deck_size, hand_size) = (number(&queues), number(&hand_size_field));
+    let deck_size = number(&queues);
+    let hand_size = number(&hand_size_field);
     if deck_size <= 0 {
         errors.invalid(&queues, deck_size, POSITIVE);
     } else if deck_size > QUEUES_MAX {

@@ -43,7 +43,8 @@ fn status(autoscaler: &Field, old: &Field, errors: &mut Errors) {
 
 /// Models validateHorizontalPodAutoscalerSpec.
 fn spec(spec: &Field, errors: &mut Errors) {
-    let (min, max) = (spec.at("minReplicas"), spec.at("maxReplicas"));
+    let min = spec.at("minReplicas");
+    let max = spec.at("maxReplicas");
     let replicas_max = max.int().unwrap_or(0);
     if let Some(number) = min.int().filter(|number| *number < 1) {
         errors.invalid(&min, number, "must be greater than or equal to 1");
@@ -120,7 +121,8 @@ fn metric(metric: &Field, errors: &mut Errors) {
 /// Models validateObjectSource and the validators of the other metric sources.
 fn source(kind: &str, source: &Field, errors: &mut Errors) {
     let target = source.at("target");
-    let (value, average) = (target.at("value"), target.at("averageValue"));
+    let value = target.at("value");
+    let average = target.at("averageValue");
     let utilization = target.at("averageUtilization");
     if kind == "object" {
         reference(&source.at("describedObject"), false, errors);

@@ -38,7 +38,8 @@ fn status(ingress: &Field, old: &Field, errors: &mut Errors) {
     let status = ingress.at("status");
     let balancer = status.at("loadBalancer");
     for entry in balancer.at("ingress").items() {
-        let (address, name) = (entry.at("ip"), entry.at("hostname"));
+        let address = entry.at("ip");
+        let name = entry.at("hostname");
         if !address.is_empty() {
             ip::check(&address, errors);
         }
@@ -53,7 +54,8 @@ fn status(ingress: &Field, old: &Field, errors: &mut Errors) {
 fn metadata_and_spec(ingress: &Field, errors: &mut Errors) {
     meta::create(&ingress.at("metadata"), true, text::name_is_subdomain, errors);
     let spec = ingress.at("spec");
-    let (rules, default) = (spec.at("rules"), spec.at("defaultBackend"));
+    let rules = spec.at("rules");
+    let default = spec.at("defaultBackend");
     if rules.is_empty() && !default.is_set() {
         errors.invalid(&spec, rules.value, "either `defaultBackend` or `rules` must be specified");
     }
@@ -146,7 +148,8 @@ fn http_path(path: &Field, kind: &Field, errors: &mut Errors) {
 
 /// Models validateIngressBackend.
 fn backend(backend: &Field, errors: &mut Errors) {
-    let (resource, service) = (backend.at("resource"), backend.at("service"));
+    let resource = backend.at("resource");
+    let service = backend.at("service");
     match (resource.is_set(), service.is_set()) {
         (true, true) => {
             errors.invalid(backend, "", "cannot set both resource and service backends");
@@ -159,7 +162,8 @@ fn backend(backend: &Field, errors: &mut Errors) {
                 false => errors.each(&name, text::dns1123_label(name.text())),
             }
             let port = service.at("port");
-            let (name, number) = (port.at("name"), port.at("number"));
+            let name = port.at("name");
+            let number = port.at("number");
             match (name.is_empty(), number.int().unwrap_or(0)) {
                 (false, 1..) => {
                     errors.invalid(backend, "", "cannot set both port name & port number")
@@ -204,7 +208,8 @@ fn class(class: &Field, errors: &mut Errors) {
         return;
     }
     reference(&parameters, errors);
-    let (scope, namespace) = (parameters.at("scope"), parameters.at("namespace"));
+    let scope = parameters.at("scope");
+    let namespace = parameters.at("namespace");
     one_of(&scope, &["Cluster", "Namespace"], errors);
     match scope.text() {
         "Namespace" if !namespace.is_set() => {

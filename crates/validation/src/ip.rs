@@ -31,7 +31,8 @@ pub(crate) fn is_v6(text: &str) -> bool {
 /// Returns whether `texts` includes both IP families; any string that is not IPv6 counts as IPv4.
 /// Models IsDualStackIPStrings.
 pub(crate) fn is_dual_stack<'a>(texts: impl Iterator<Item = &'a str>) -> bool {
-    let (mut v4, mut v6) = (false, false);
+    let mut v4 = false;
+    let mut v6 = false;
     for text in texts {
         if is_v6(text) { v6 = true } else { v4 = true }
     }
@@ -143,7 +144,8 @@ pub(crate) fn check_not_special(field: &Field, errors: &mut Errors) {
 
 /// Returns whether `inner` is a strict subset of `outer`, or `None` if either is not a CIDR.
 pub(crate) fn is_strictly_within(inner: &str, outer: &str) -> Option<bool> {
-    let (inner, outer) = (parse_cidr(inner)?, parse_cidr(outer)?);
+    let inner = parse_cidr(inner)?;
+    let outer = parse_cidr(outer)?;
     Some(outer.contains(inner.address) && inner.length > outer.length)
 }
 

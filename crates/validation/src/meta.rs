@@ -66,7 +66,8 @@ pub(crate) fn update(meta: &Field, old: &Field, errors: &mut Errors) {
         "deletionGracePeriodSeconds",
     ];
     for (at, name) in IMMUTABLE_FIELDS.into_iter().enumerate() {
-        let (new, old) = (meta.at(name), old.at(name));
+        let new = meta.at(name);
+        let old = old.at(name);
         if new.value != old.value {
             // The first three fields are strings, so an unset value prints as `""`, not `null`.
             match at < 3 {
@@ -124,7 +125,8 @@ fn finalizer_names(finalizers: &Field, errors: &mut Errors) {
     for name in names.clone() {
         errors.each_of(finalizers, name, text::qualified_name(name));
     }
-    let (orphan, foreground) = ("orphan", "foregroundDeletion");
+    let orphan = "orphan";
+    let foreground = "foregroundDeletion";
     if names.clone().any(|name| name == orphan) && names.any(|name| name == foreground) {
         let detail = format!("finalizer {orphan} and {foreground} cannot be both set");
         errors.invalid(finalizers, finalizers, detail);
@@ -153,7 +155,8 @@ fn no_new_finalizers(new: &Field, old: &Field, errors: &mut Errors) {
     let names = |field: &Field| -> VecSet<_> {
         field.value.items().iter().map(|name| name.text().to_owned()).collect()
     };
-    let (new_names, old_names) = (names(new), names(old));
+    let new_names = names(new);
+    let old_names = names(old);
     let mut added = new_names.iter().filter(|name| !old_names.contains(*name)).peekable();
     if added.peek().is_some() {
         let names: Vec<_> = added.map(|name| orrery_api::quote(name)).collect();

@@ -89,10 +89,13 @@ fn update_runtime_class(class: &Field, old: &Field, errors: &mut Errors) {
 
 /// Models kube-aggregator/pkg/apis/apiregistration/validation/validation.go ValidateAPIService.
 fn api(api: &Field, errors: &mut Errors) {
-    let (metadata, spec) = (api.at("metadata"), api.at("spec"));
+    let metadata = api.at("metadata");
+    let spec = api.at("spec");
     meta::create(&metadata, false, text::name_is_path_segment, errors);
-    let (group, version) = (spec.at("group"), spec.at("version"));
-    let (name, required) = (metadata.at("name"), format!("{}.{}", version.text(), group.text()));
+    let group = spec.at("group");
+    let version = spec.at("version");
+    let name = metadata.at("name");
+    let required = format!("{}.{}", version.text(), group.text());
     let is_segment = text::name_is_path_segment(name.text(), false).is_empty();
     if !name.is_empty() && is_segment && name.text() != required {
         let detail = format!("must be `spec.version+\".\"+spec.group`: {}", quote(&required));
@@ -121,7 +124,8 @@ fn api(api: &Field, errors: &mut Errors) {
 /// Validates the backend of an APIService: either a Service with its TLS settings, or the apiserver
 /// itself, for which TLS settings are not allowed.
 fn api_backend(spec: &Field, errors: &mut Errors) {
-    let (service, bundle) = (spec.at("service"), spec.at("caBundle"));
+    let service = spec.at("service");
+    let bundle = spec.at("caBundle");
     let insecure = spec.at("insecureSkipTLSVerify");
     if service.is_set() {
         require_fields(&service, &["namespace", "name"], errors);

@@ -38,7 +38,8 @@ fn spec(spec: &Field, errors: &mut Errors) {
 /// Models ValidateNetworkPolicyPort.
 fn port(port: &Field, errors: &mut Errors) {
     one_of_if_set(&port.at("protocol"), &["TCP", "UDP", "SCTP"], errors);
-    let (first, last) = (port.at("port"), port.at("endPort"));
+    let first = port.at("port");
+    let last = port.at("endPort");
     let mut in_range = |field: &Field, number: i64| {
         text::port_number(number).into_iter().for_each(|text| errors.invalid(field, number, text));
     };

@@ -20,9 +20,11 @@ fn create(node: &Field, errors: &mut Errors) {
 fn update(node: &Field, old: &Field, errors: &mut Errors) {
     let metadata = node.at("metadata");
     meta::update(&metadata, &old.at("metadata"), errors);
-    let (spec, status) = (node.at("spec"), node.at("status"));
+    let spec = node.at("spec");
+    let status = node.at("status");
     resources(&status, errors);
-    let (addresses, mut seen) = (status.at("addresses"), VecSet::new());
+    let addresses = status.at("addresses");
+    let mut seen = VecSet::new();
     for (index, address) in addresses.value.items().iter().enumerate() {
         if !seen.insert((address.at("type").text(), address.at("address").text())) {
             let bad_value = Json(go::compact(&go::NODE_ADDRESS, address));
@@ -30,12 +32,14 @@ fn update(node: &Field, old: &Field, errors: &mut Errors) {
         }
     }
     let old_spec = old.value.at("spec");
-    let (cidrs, old_cidrs) = (spec.at("podCIDRs"), old_spec.at("podCIDRs").items());
+    let cidrs = spec.at("podCIDRs");
+    let old_cidrs = old_spec.at("podCIDRs").items();
     if !old_cidrs.is_empty() && cidrs.value.items() != old_cidrs {
         let detail = "node updates may not change podCIDR except from \"\" to valid";
         errors.forbidden(&cidrs, detail);
     }
-    let (provider, old_provider) = (spec.at("providerID"), old_spec.at("providerID"));
+    let provider = spec.at("providerID");
+    let old_provider = old_spec.at("providerID");
     if !old_provider.is_empty() && provider.value != old_provider {
         let detail = "node updates may not change providerID except from \"\" to valid";
         errors.forbidden(&provider, detail);
@@ -51,7 +55,9 @@ fn taints(taints: &Field, errors: &mut Errors) {
     let mut seen = VecSet::new();
     for (index, value) in taints.value.items().iter().enumerate() {
         let taint = taints.index(index);
-        let (key, taint_value, effect) = (taint.at("key"), taint.at("value"), taint.at("effect"));
+        let key = taint.at("key");
+        let taint_value = taint.at("value");
+        let effect = taint.at("effect");
         errors.each(&key, text::qualified_name(key.text()));
         let messages = text::label_value(taint_value.text());
         if !messages.is_empty() {

@@ -53,7 +53,8 @@ fn create(volume: &Field, errors: &mut Errors) {
 /// Models ValidatePersistentVolumeUpdate.
 fn update(volume: &Field, old: &Field, errors: &mut Errors) {
     create(volume, errors);
-    let (spec, old_spec) = (volume.at("spec"), old.at("spec"));
+    let spec = volume.at("spec");
+    let old_spec = old.at("spec");
     let is_source = |name: &str| SOURCES.iter().any(|(field, ..)| *field == name);
     let sources = |spec: &Value| {
         let fields = spec.as_map().into_iter().flat_map(Fields::iter);
@@ -68,7 +69,8 @@ fn update(volume: &Field, old: &Field, errors: &mut Errors) {
         errors.forbidden(&source, &format!("{reason}\n{diff}"));
     }
     super::common::require_immutable(&spec, &old_spec, &["volumeMode"], errors);
-    let (affinity, before) = (spec.at("nodeAffinity"), old_spec.at("nodeAffinity"));
+    let affinity = spec.at("nodeAffinity");
+    let before = old_spec.at("nodeAffinity");
     if before.is_set() && !semantically_equal(affinity.value, before.value) {
         let render = Json(go::compact(&go::VOLUME_NODE_AFFINITY, affinity.value));
         let detail = "field is immutable, except for updating from beta label to GA";
@@ -218,7 +220,8 @@ fn csi(source: &Field, errors: &mut Errors) {
     require_fields(source, &["volumeHandle"], errors);
     for secret in SECRETS.map(|name| source.at(name)).iter().filter(|secret| secret.is_set()) {
         require_fields(secret, &["name"], errors);
-        let (name, namespace) = (secret.at("name"), secret.at("namespace"));
+        let name = secret.at("name");
+        let namespace = secret.at("namespace");
         if !name.is_empty() {
             errors.each(&name, text::dns1123_subdomain(name.text()));
         }
@@ -245,7 +248,8 @@ fn create_claim(claim: &Field, errors: &mut Errors) {
 fn update_claim(claim: &Field, old: &Field, errors: &mut Errors) {
     meta::update(&claim.at("metadata"), &old.at("metadata"), errors);
     create_claim(claim, errors);
-    let (spec, old_spec) = (claim.at("spec"), old.at("spec").value);
+    let spec = claim.at("spec");
+    let old_spec = old.at("spec").value;
     let mut old_masked = old_spec.clone();
     let mut new_masked = spec.value.clone();
     // The binder may set `volumeName` once.
@@ -285,7 +289,8 @@ fn data_source(source: &Field, errors: &mut Errors) {
         return;
     }
     require_fields(source, &["name", "kind"], errors);
-    let (group, kind) = (source.at("apiGroup"), source.at("kind").text());
+    let group = source.at("apiGroup");
+    let kind = source.at("kind").text();
     match group.is_empty() {
         true if kind != "PersistentVolumeClaim" => {
             let detail = "must be 'PersistentVolumeClaim' when referencing the default apiGroup";
@@ -332,7 +337,8 @@ pub(super) fn claim_spec(spec: &Field, errors: &mut Errors) {
     }
     class_name(&spec.at("storageClassName"), errors);
     one_of_if_set(&spec.at("volumeMode"), &VOLUME_MODES, errors);
-    let (source, reference) = (spec.at("dataSource"), spec.at("dataSourceRef"));
+    let source = spec.at("dataSource");
+    let reference = spec.at("dataSourceRef");
     data_source(&source, errors);
     data_source(&reference, errors);
     let parts = ["apiGroup", "kind", "name"];

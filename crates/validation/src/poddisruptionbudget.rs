@@ -33,7 +33,8 @@ fn status(budget: &Field, old: &Field, errors: &mut Errors) {
 
 /// Models ValidatePodDisruptionBudgetSpec.
 fn spec(spec: &Field, errors: &mut Errors) {
-    let (min_available, max_unavailable) = (spec.at("minAvailable"), spec.at("maxUnavailable"));
+    let min_available = spec.at("minAvailable");
+    let max_unavailable = spec.at("maxUnavailable");
     if min_available.is_set() && max_unavailable.is_set() {
         let bad_value = Json(go::compact(&go::DISRUPTION_BUDGET, spec.value));
         errors.invalid(spec, bad_value, "minAvailable and maxUnavailable cannot be both set");

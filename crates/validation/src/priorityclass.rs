@@ -16,7 +16,8 @@ const VALUE_MAX: i64 = 1_000_000_000;
 fn create(class: &Field, errors: &mut Errors) {
     let metadata = class.at("metadata");
     meta::create(&metadata, false, text::name_is_subdomain, errors);
-    let (name, value) = (metadata.at("name"), class.at("value"));
+    let name = metadata.at("name");
+    let value = class.at("value");
     let number = value.int().unwrap_or(0);
     if name.text().starts_with("system-") {
         let known = SYSTEM.iter().find(|(known, _)| *known == name.text());

@@ -89,7 +89,9 @@ fn binding(binding: &Field, errors: &mut Errors) {
 
 /// Models ValidateRoleBindingSubject.
 fn subject(subject: &Field, namespaced: bool, errors: &mut Errors) {
-    let (name, kind, group) = (subject.at("name"), subject.at("kind"), subject.at("apiGroup"));
+    let name = subject.at("name");
+    let kind = subject.at("kind");
+    let group = subject.at("apiGroup");
     if name.is_empty() {
         errors.required(&name, "");
     }

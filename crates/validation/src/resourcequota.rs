@@ -106,7 +106,9 @@ fn scope_selector(selector: &Field, hard: &Value, scopes: &Field, errors: &mut E
     let mut names = Vec::new();
     for expression in list.value.items() {
         let part = |name| list.called(name, expression.at(name));
-        let (scope, operator, values) = (part("scopeName"), part("operator"), part("values"));
+        let scope = part("scopeName");
+        let operator = part("operator");
+        let values = part("values");
         if !SCOPES.contains(&scope.text()) {
             errors.invalid(&scope, scope.text(), "unsupported scope");
         }

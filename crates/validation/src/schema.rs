@@ -89,7 +89,8 @@ fn check_recursive(schema: &Field, ctx: SchemaContext, depth: usize, errors: &mu
         return;
     }
     keywords(schema, ctx, errors);
-    let (items, additional) = (schema.at("items"), schema.at("additionalProperties"));
+    let items = schema.at("items");
+    let additional = schema.at("additionalProperties");
     if schema.at("uniqueItems").is_true() {
         let detail = "uniqueItems cannot be set to true since the runtime complexity becomes \
                       quadratic";
@@ -124,7 +125,9 @@ fn check_recursive(schema: &Field, ctx: SchemaContext, depth: usize, errors: &mu
 
 /// Rejects unsupported JSON Schema keywords and values. Models specStandardValidatorV3 validate.
 fn keywords(schema: &Field, ctx: SchemaContext, errors: &mut Errors) {
-    let (kind, default, items) = (schema.at("type"), schema.at("default"), schema.at("items"));
+    let kind = schema.at("type");
+    let default = schema.at("default");
+    let items = schema.at("items");
     if !kind.is_empty() {
         one_of(&kind, &TYPES, errors);
     }
@@ -150,7 +153,8 @@ fn keywords(schema: &Field, ctx: SchemaContext, errors: &mut Errors) {
 /// Validates an `x-kubernetes-validations` rule. Its CEL expression is compiled by the code that
 /// evaluates it, not here.
 fn rule(rule: &Field, schema: &Value, errors: &mut Errors) {
-    let (expression, message) = (rule.at("rule"), rule.at("message"));
+    let expression = rule.at("rule");
+    let message = rule.at("message");
     let has_line_breaks = |text: &str| text.trim().contains(['\n', '\r']);
     if expression.text().trim().is_empty() {
         errors.required(&expression, "rule is not specified");
@@ -255,7 +259,9 @@ fn list_map(schema: &Field, keys: &Field, errors: &mut Errors) {
         return errors.invalid(&kind, kind.text(), detail);
     }
     let properties = items.at("properties");
-    let (mut seen, mut has_unknown, mut has_duplicate) = (VecSet::new(), false, false);
+    let mut seen = VecSet::new();
+    let mut has_unknown = false;
+    let mut has_duplicate = false;
     for key in keys.value.items().iter().map(Value::text) {
         let property = properties.key(key);
         has_unknown |= !property.is_set();
@@ -281,7 +287,8 @@ fn list_map_keys(items: &Field, keys: &Field, errors: &mut Errors) {
     let properties = items.at("properties");
     for key in keys.value.items().iter().map(Value::text) {
         let property = properties.key(key);
-        let (default, nullable) = (property.at("default"), property.at("nullable"));
+        let default = property.at("default");
+        let nullable = property.at("nullable");
         if property.is_set() && !required.contains(key) && !default.is_set() {
             let detail = "this property is in x-kubernetes-list-map-keys, so it must have a \
                           default or be a required property";

@@ -76,7 +76,8 @@ fn is_empty(selector: &Field) -> bool {
 
 /// Models ValidateLabelSelectorRequirement.
 fn requirement(requirement: &Field, errors: &mut Errors) {
-    let (operator, values) = (requirement.at("operator"), requirement.at("values"));
+    let operator = requirement.at("operator");
+    let values = requirement.at("values");
     match operator.text() {
         "In" | "NotIn" if values.is_empty() => {
             errors.required(&values, "must be specified when `operator` is 'In' or 'NotIn'");

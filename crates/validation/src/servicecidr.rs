@@ -52,7 +52,8 @@ fn update(range: &Field, old: &Field, errors: &mut Errors) {
     update_metadata(range, old, errors);
     create(range, errors);
     let spec = range.at("spec");
-    let (cidrs, before) = (spec.at("cidrs"), old.value.at_path(&["spec", "cidrs"]).items());
+    let cidrs = spec.at("cidrs");
+    let before = old.value.at_path(&["spec", "cidrs"]).items();
     let extended = before.len() == 1 && cidrs.len() == 2;
     if cidrs.len() != before.len() && !extended {
         return errors.invalid(&cidrs, &cidrs, IMMUTABLE);

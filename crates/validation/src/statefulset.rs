@@ -112,7 +112,8 @@ fn spec(spec: &Field, options: SpecOptions, errors: &mut Errors) {
     if options.is_create && !service.is_empty() {
         errors.each(&service, text::dns1123_label(service.text()));
     }
-    let (selector, template) = (spec.at("selector"), spec.at("template"));
+    let selector = spec.at("selector");
+    let template = spec.at("template");
     if !selector.is_set() {
         errors.required(&selector, "");
     }

@@ -42,7 +42,8 @@ fn driver(driver: &Field, errors: &mut Errors) {
 /// Models ValidateCSIDriverUpdate.
 fn update_driver(driver: &Field, old: &Field, errors: &mut Errors) {
     meta::update(&driver.at("metadata"), &old.at("metadata"), errors);
-    let (spec, old_spec) = (driver.at("spec"), old.at("spec"));
+    let spec = driver.at("spec");
+    let old_spec = old.at("spec");
     driver_spec(&spec, errors);
     let attach = spec.at("attachRequired");
     if !semantically_equal(attach.value, old_spec.value.at("attachRequired")) {
@@ -80,7 +81,8 @@ fn driver_spec(spec: &Field, errors: &mut Errors) {
 fn token_requests(requests: &Field, errors: &mut Errors) {
     let mut seen = VecSet::new();
     for request in requests.items() {
-        let (audience, seconds) = (request.at("audience"), request.at("expirationSeconds"));
+        let audience = request.at("audience");
+        let seconds = request.at("expirationSeconds");
         if !seen.insert(audience.text().to_owned()) {
             errors.duplicate(&audience, audience.text(), "");
             continue;
@@ -101,7 +103,8 @@ fn node(node: &Field, errors: &mut Errors) {
     meta::create(&node.at("metadata"), false, text::name_is_subdomain, errors);
     let mut seen = VecSet::new();
     for driver in node.at("spec").at("drivers").items() {
-        let (name, id) = (driver.at("name"), driver.at("nodeID"));
+        let name = driver.at("name");
+        let id = driver.at("nodeID");
         csi_driver_name(&name, errors);
         if id.is_empty() {
             errors.required(&id, "");
@@ -134,7 +137,8 @@ fn topology_keys(driver: &Field, errors: &mut Errors) {
 fn update_node(node: &Field, old: &Field, errors: &mut Errors) {
     meta::update(&node.at("metadata"), &old.at("metadata"), errors);
     self::node(node, errors);
-    let (spec, old_spec) = (node.at("spec"), old.value.at("spec"));
+    let spec = node.at("spec");
+    let old_spec = old.value.at("spec");
     let before = old_spec.at("drivers").items().iter();
     let before: VecMap<_, _> =
         before.map(|driver| (driver.at("name").text(), without_allocatable(driver))).collect();
@@ -192,7 +196,8 @@ fn attachment(attachment: &Field, errors: &mut Errors) {
 fn attachment_source(source: &Field, errors: &mut Errors) {
     const EXACTLY_ONE: &str =
         "must specify exactly one of inlineVolumeSpec and persistentVolumeName";
-    let (inline, name) = (source.at("inlineVolumeSpec"), source.at("persistentVolumeName"));
+    let inline = source.at("inlineVolumeSpec");
+    let name = source.at("persistentVolumeName");
     match (inline.is_set(), name.is_set()) {
         (false, false) => errors.required(source, EXACTLY_ONE),
         (true, true) => errors.forbidden(source, EXACTLY_ONE),
@@ -212,7 +217,8 @@ fn attachment_status(status: &Field, errors: &mut Errors) {
         errors.too_long(&metadata, ATTACHMENT_BYTES_MAX);
     }
     for failure in [status.at("attachError"), status.at("detachError")] {
-        let (message, code) = (failure.at("message"), failure.at("errorCode"));
+        let message = failure.at("message");
+        let code = failure.at("errorCode");
         if message.text().len() > MESSAGE_BYTES_MAX {
             errors.too_long(&message, MESSAGE_BYTES_MAX);
         }

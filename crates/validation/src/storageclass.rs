@@ -111,7 +111,8 @@ fn allowed_topologies(terms: &Field, errors: &mut Errors) {
 fn topology_term(term: &Field, errors: &mut Errors) -> VecMap<String, VecSet<String>> {
     let mut labels = VecMap::new();
     for requirement in term.at("matchLabelExpressions").items() {
-        let (key, values) = (requirement.at("key"), requirement.at("values"));
+        let key = requirement.at("key");
+        let values = requirement.at("values");
         if values.is_empty() {
             errors.required(&values, "");
         }

@@ -56,12 +56,14 @@ fn structural(schema: &Field, level: Level, depth: usize, errors: &mut Errors) {
     if depth > DEPTH_MAX || schema.value.as_map().is_none() {
         return;
     }
-    let (kind, items) = (schema.at("type"), schema.at("items"));
+    let kind = schema.at("type");
+    let items = schema.at("items");
     if kind.text() == "array" && !items.is_set() {
         errors.required(&items, "must be specified");
     }
     structural(&items, Level::Item, depth + 1, errors);
-    let (properties, additional) = (schema.at("properties"), schema.at("additionalProperties"));
+    let properties = schema.at("properties");
+    let additional = schema.at("additionalProperties");
     for (_, property) in properties.entries() {
         structural(&property, Level::Field, depth + 1, errors);
     }
@@ -91,7 +93,8 @@ fn structural(schema: &Field, level: Level, depth: usize, errors: &mut Errors) {
 
 /// Requires a `type`, unless the schema is int-or-string or preserves unknown fields.
 fn require_type(schema: &Field, level: Level, errors: &mut Errors) {
-    let (kind, is_enabled) = (schema.at("type"), |name| schema.at(name).is_true());
+    let kind = schema.at("type");
+    let is_enabled = |name| schema.at(name).is_true();
     if is_enabled(EMBEDDED) && kind.text() != "object" {
         let detail = format!("must be object if {EMBEDDED} is true");
         match kind.text() {

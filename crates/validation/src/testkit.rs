@@ -83,8 +83,8 @@ fn admit(pod: &mut Value) {
     for key in ["node.kubernetes.io/not-ready", "node.kubernetes.io/unreachable"] {
         let tolerations = spec.entry("tolerations").make_list();
         let tolerates = |toleration: &Value| {
-            let (toleration_key, effect) =
-                (toleration.at("key").text(), toleration.at("effect").text());
+            let toleration_key = toleration.at("key").text();
+            let effect = toleration.at("effect").text();
             (toleration_key == key || toleration_key.is_empty())
                 && (effect.is_empty() || effect == "NoExecute")
         };

@@ -11,7 +11,8 @@ const FORMAT_HINT: &str = "; desired format: https://host[/path]";
 
 /// Validates a `clientConfig`, which must have exactly one of `url` and `service`.
 pub(crate) fn client(client: &Field, errors: &mut Errors) {
-    let (url, service) = (client.at("url"), client.at("service"));
+    let url = client.at("url");
+    let service = client.at("service");
     match (url.is_set(), service.is_set()) {
         (true, false) => self::url(&url, errors),
         (false, true) => self::service(&service, errors),
@@ -46,7 +47,8 @@ fn service(service: &Field, errors: &mut Errors) {
             errors.required(&service.at(reported), "");
         }
     }
-    let (port, path) = (service.at("port"), service.at("path"));
+    let port = service.at("port");
+    let path = service.at("path");
     for message in port.int().map(text::port_number).unwrap_or_default() {
         errors.invalid(&port, &port, format!("port is not valid: {message}"));
     }

@@ -198,7 +198,8 @@ mod tests {
 
     #[test]
     fn a_pod_that_is_ready_on_one_branch_differs() {
-        let (here, mut there) = (sample::teaching(), sample::teaching());
+        let here = sample::teaching();
+        let mut there = sample::teaching();
         there.pods.values_mut().next().expect("there are pods").ready.0 = 0;
         let rows = Comparison::default().with([&here, &there]).rows;
         let status = |text: &str| Some(SubjectState::Status(text.into()));
@@ -208,7 +209,8 @@ mod tests {
 
     #[test]
     fn components_are_compared_unless_their_worker_is_off() {
-        let (here, mut there) = (sample::teaching(), sample::teaching());
+        let here = sample::teaching();
+        let mut there = sample::teaching();
         for worker in there.workers.values_mut().take(2) {
             worker.components.as_mut().expect("it has components").states[0] =
                 ComponentState::Stopped;
@@ -221,7 +223,8 @@ mod tests {
 
     #[test]
     fn differences_are_marked_on_the_maps_that_have_the_subject() {
-        let (here, mut there) = (sample::teaching(), sample::teaching());
+        let here = sample::teaching();
+        let mut there = sample::teaching();
         let (id, _) = there.pods.pop_first().expect("there are pods");
         let gone = here.pods[&id].subject();
         let node = there.workers.values_mut().next().expect("there are workers");

@@ -108,7 +108,8 @@ impl NewCluster {
 
 impl Default for NewCluster {
     fn default() -> Self {
-        let (cpu, memory) = (SmolStr::new_static("2"), SmolStr::new_static("4Gi"));
+        let cpu = SmolStr::new_static("2");
+        let memory = SmolStr::new_static("4Gi");
         Self {
             masters: 3,
             workers: 3,

@@ -4,7 +4,8 @@ use std::time::Duration;
 
 /// Formats a time since the start: `4.288 s`, `3:04.288`, `1:02:03`.
 pub fn instant(at: Duration) -> String {
-    let (secs, millis) = (at.as_secs(), at.subsec_millis());
+    let secs = at.as_secs();
+    let millis = at.subsec_millis();
     match secs {
         0..60 => format!("{secs}.{millis:03} s"),
         60..3600 => format!("{}:{:02}.{millis:03}", secs / 60, secs % 60),
@@ -14,7 +15,8 @@ pub fn instant(at: Duration) -> String {
 
 /// Formats an axis label, without trailing zeros: `0 s`, `2.5 s`, `1:30`.
 pub fn axis(at: Duration) -> String {
-    let (secs, millis) = (at.as_secs(), at.subsec_millis());
+    let secs = at.as_secs();
+    let millis = at.subsec_millis();
     match (secs, millis) {
         (0..60, 0) => format!("{secs} s"),
         (0..60, _) => {

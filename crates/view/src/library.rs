@@ -100,7 +100,8 @@ impl Library {
         let columns: Vec<&str> = line.split('|').map(str::trim).collect();
         let entry = match columns[..] {
             [id, en, ko] if id.starts_with('[') => {
-                let (id, title) = (intern(id.trim_matches(['[', ']'])), [en.into(), ko.into()]);
+                let id = intern(id.trim_matches(['[', ']']));
+                let title = [en.into(), ko.into()];
                 self.groups.push(ExampleGroup { id, title, examples: Vec::new() });
                 return Ok(());
             }

@@ -4,7 +4,8 @@ use std::cmp::Ordering;
 
 /// Compares two names, treating runs of digits as numbers.
 pub fn natural(one: &str, other: &str) -> Ordering {
-    let (mut a, mut b) = (one, other);
+    let mut a = one;
+    let mut b = other;
     loop {
         let (head_a, rest_a) = split_run(a);
         let (head_b, rest_b) = split_run(b);

@@ -138,7 +138,8 @@ impl Viewport {
     /// or the viewport has no height yet.
     pub fn reveal(&self, index: usize) -> Option<f64> {
         let top = index as f64 * self.row_px;
-        let (from, to) = (self.scroll_px, self.scroll_px + self.height_px);
+        let from = self.scroll_px;
+        let to = self.scroll_px + self.height_px;
         let is_visible = top >= from && top + self.row_px <= to;
         let middle = (top - (self.height_px - self.row_px) / 2.0).max(0.0);
         (!is_visible && self.height_px > 0.0).then_some(middle)

@@ -171,7 +171,8 @@ impl Step {
 
     /// Creates a step on the current branch, without locations or messages.
     pub fn new(at: Duration, position: u64, content: StepContent) -> Self {
-        let (locations, messages) = (Vec::new(), Vec::new());
+        let locations = Vec::new();
+        let messages = Vec::new();
         Self { at, position, branch: None, content, locations, messages, messages_total: 0 }
     }
 

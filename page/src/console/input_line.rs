@@ -21,8 +21,10 @@ const LINES_MAX: usize = 300;
 fn around_selection(node: NodeRef<html::Input>) -> Option<(String, String)> {
     let input = node.get_untracked()?;
     let units: Vec<u16> = input.value().encode_utf16().collect();
-    let (start, end) = (input.selection_start().ok()??, input.selection_end().ok()??);
-    let (before, after) = (units.get(..start as usize)?, units.get(end as usize..)?);
+    let start = input.selection_start().ok()??;
+    let end = input.selection_end().ok()??;
+    let before = units.get(..start as usize)?;
+    let after = units.get(end as usize..)?;
     Some((String::from_utf16_lossy(before), String::from_utf16_lossy(after)))
 }
 

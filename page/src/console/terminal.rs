@@ -99,7 +99,8 @@ pub fn Terminal(shell: Shell, history: StoredValue<History>) -> impl IntoView {
 
 /// Returns the terminal's lines, with each hint in the page's language.
 fn shown_lines(page: Page, shell: Shell) -> Vec<(u64, Line)> {
-    let (mut lines, lang) = (shell.lines.get(), page.lang.get());
+    let mut lines = shell.lines.get();
+    let lang = page.lang.get();
     lines.retain(|(_, line)| line.kind.is_shown_in(lang));
     lines
 }

@@ -226,7 +226,8 @@ fn emit_pod_changes(page: Page, port: MessagePort) {
         let mut now = BTreeMap::new();
         page.store.picture.with_value(|picture| {
             for (id, pod) in &picture.pods {
-                let (namespace, name) = (pod.namespace.clone(), pod.name.clone());
+                let namespace = pod.namespace.clone();
+                let name = pod.name.clone();
                 let summary = (namespace, name, pod.node.clone(), pod.status.clone());
                 if before.remove(id).as_ref() != Some(&summary) {
                     emit_pod(&port, &summary);

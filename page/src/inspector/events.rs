@@ -25,7 +25,8 @@ pub fn Events(view: Arc<InspectorView>) -> impl IntoView {
 
 fn item(event: EventView) -> impl IntoView {
     let page = page();
-    let (from, count) = (event.from.to_string(), event.count);
+    let from = event.from.to_string();
+    let count = event.count;
     let source = move || panels::event_from(&from, count).plain(page.lang.get());
     let icon = if event.warning { "warning" } else { "info" };
     view! {

@@ -68,7 +68,8 @@ fn groups(page: Page, next: Option<&str>, is_wanted: &dyn Fn(&str) -> bool) -> V
             link(page, it, outcomes.get(&it.id).map(state), next == Some(&it.id))
         };
         let links: Vec<AnyView> = lessons.map(link).collect();
-        let (id, title) = (group.id.to_string(), group.title[page.lang.get()].to_string());
+        let id = group.id.to_string();
+        let title = group.title[page.lang.get()].to_string();
         (!links.is_empty()).then(|| {
             view! { <div class="learn__group" data-group=id><h3>{title}</h3><ul>{links}</ul></div> }.into_any()
         })
@@ -85,7 +86,8 @@ pub fn link(
     state: Option<(&str, &'static str)>,
     is_next: bool,
 ) -> AnyView {
-    let (lang, name) = (page.lang.get(), entry.id.clone());
+    let lang = page.lang.get();
+    let name = entry.id.clone();
     let (class, state) = state.unwrap_or_default();
     let class = format!("learn__link {class}");
     // In a new tab, the present query would open the Learn view over the lesson.

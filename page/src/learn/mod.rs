@@ -168,7 +168,8 @@ fn offer(page: Page, title: String, entry: &ExampleView, attempt: Option<String>
 
 /// Renders what to do next on a path: a lesson, or else the exam and a challenge.
 fn offers(page: Page, path: Path, next: Option<(usize, Option<String>)>) -> AnyView {
-    let (lang, all) = (page.lang.get(), entries(page, path.prefix()));
+    let lang = page.lang.get();
+    let all = entries(page, path.prefix());
     let has_exam = page.learn.exam.running.with(Option::is_some);
     if path == Path::ExamPractice {
         let (title, at, attempt) = match next {
@@ -196,8 +197,9 @@ fn offers(page: Page, path: Path, next: Option<(usize, Option<String>)>) -> AnyV
 
 /// Returns how many of a path's lessons are solved, or at first how many it has.
 fn tally(page: Page, path: Path) -> String {
-    let (lang, all, progress) =
-        (page.lang.get(), entries(page, path.prefix()), page.learn.progress.get());
+    let lang = page.lang.get();
+    let all = entries(page, path.prefix());
+    let progress = page.learn.progress.get();
     match all.iter().filter(|it| progress.outcomes.get(&it.id) == Some(&Outcome::Solved)).count() {
         _ if all.is_empty() => String::new(),
         0 if path == Path::ExamPractice => course::challenge_count(all.len()).text(lang),

@@ -53,7 +53,8 @@ pub fn Objects() -> impl IntoView {
 
 /// Returns every object in the tree. Tracks additions and removals, but not status changes.
 fn leaves(page: Page) -> Vec<Leaf> {
-    let (objects, pods) = (page.store.objects, page.store.pods);
+    let objects = page.store.objects;
+    let pods = page.store.pods;
     let object = |id: ObjectId| {
         let owner = objects.cell(&id)?.with_untracked(|object| object.owner.clone());
         Some(Leaf { key: NodeKey::Object(id.clone()), id, owner })
@@ -107,7 +108,8 @@ fn object_cells(page: Page, id: &ObjectId) -> Cells {
     let Some(cell) = page.store.objects.cell(id).map(RwSignal::from) else {
         return Cells { name: ().into_any(), rest: Vec::new() };
     };
-    let (kind, name) = (id.kind.to_string(), id.name.to_string());
+    let kind = id.kind.to_string();
+    let name = id.name.to_string();
     let slot = cell.with_untracked(|object| object.slot);
     let style = slot.map(|slot| format!("--owner:var(--owner-{slot})"));
     // A zero-width space lets a comma-separated list wrap.

@@ -124,8 +124,8 @@ fn back(page: Page, state: PlayerState, current: usize) -> AnyView {
 
 /// Renders the button that opens the path's next lesson. An embed shows only its own.
 fn next_lesson(page: Page) -> Option<AnyView> {
-    let (lang, open) =
-        (page.lang.get(), page.store.lesson.get_untracked().filter(|_| !page.embed)?);
+    let lang = page.lang.get();
+    let open = page.store.lesson.get_untracked().filter(|_| !page.embed)?;
     let path = page.learn.path_of(&open.id);
     let lessons = entries(page, path.map_or("", Path::prefix)).into_iter();
     let lessons = lessons.filter(|entry| entry.file.ends_with(SCRIPT));

@@ -91,13 +91,14 @@ pub fn Player() -> impl IntoView {
         guess: RwSignal::new(String::new()),
         is_moving: RwSignal::new(false),
     };
-    let (title, headings) =
-        (part(page, |view| view.title.clone()), part(page, |view| view.headings.clone()));
+    let title = part(page, |view| view.title.clone());
+    let headings = part(page, |view| view.headings.clone());
     follow_step(page, state, title);
     reveal_broken_check(state);
     panels::reveal_cited_output(page);
     let earlier = move || {
-        let (lang, current) = (page.lang.get(), state.position.get().0);
+        let lang = page.lang.get();
+        let current = state.position.get().0;
         let item = |(at, heading): (usize, &Bilingual)| {
             view! {
                 <li>
@@ -150,7 +151,8 @@ fn follow_step(page: Page, state: PlayerState, title: Memo<Bilingual>) {
         let (current, _) = Some(state.position.get()).filter(|(_, total)| *total > 0)?;
         let step = state.step.get()?;
         let current = (title.get(), current);
-        let (now, before) = ((current, step.phase, step.hints_left), before.flatten());
+        let now = (current, step.phase, step.hints_left);
+        let before = before.flatten();
         let is_new = before.as_ref().is_none_or(|before| before.0 != now.0);
         // Solving a task hides the editor, which cannot keep the focus then.
         let had_editor = matches!(document().query_selector(".page__editor :focus"), Ok(Some(_)));
@@ -201,7 +203,8 @@ fn reveal_broken_check(state: PlayerState) {
 /// Scrolls to the element that `selector` matches.
 fn reveal(selector: &str, takes_focus: bool) {
     let Ok(Some(element)) = document().query_selector(selector) else { return };
-    let (head, body) = (selector.starts_with('#'), element.closest(BODY).ok().flatten());
+    let head = selector.starts_with('#');
+    let body = element.closest(BODY).ok().flatten();
     if takes_focus {
         dom::call(&element, "focus", &[&dom::object(&[("preventScroll", true.into())])]);
     }

@@ -86,7 +86,8 @@ fn line_with(page: Option<Page>, text: &str, other: &dyn Fn(Inline<'_>) -> AnyVi
     parts(text, &|part| match part {
         Inline::Code(code) if is_command(code, false) => command(page, code),
         Inline::Link { text, url } => {
-            let (text, url) = (text.to_owned(), url.to_owned());
+            let text = text.to_owned();
+            let url = url.to_owned();
             view! { <a class="prose__link" href=url.clone() data-tip=url target="_blank" rel="noopener noreferrer">{text}</a> }
                 .into_any()
         }

@@ -157,7 +157,8 @@ fn prediction(lang: Lang, prediction: &Prediction, texts: &StepTexts) -> AnyView
     let Prediction { guess, answer, is_right } = prediction.clone();
     let meaning =
         |value: &str| texts.choices.iter().find(|it| it.0 == value).map(|it| label(&it.1));
-    let (guessed, answered) = (meaning(&guess), meaning(&answer));
+    let guessed = meaning(&guess);
+    let answered = meaning(&answer);
     let guess = if guess.is_empty() { course::PLAYER_NO_IDEA[lang].to_owned() } else { guess };
     let strong = |value: &str| headline(texts, value).map(|it| view! { <strong>{it}</strong> });
     view! {

@@ -198,7 +198,8 @@ fn Cell(
     let field = move |read: fn(&LogCell) -> String| {
         memo(move || entry.with(|entry| entry.as_ref().map(|(cell, _)| read(cell))))
     };
-    let (label, term) = (field(|cell| cell.label.to_string()), field(|cell| cell.term.to_string()));
+    let label = field(|cell| cell.label.to_string());
+    let term = field(|cell| cell.term.to_string());
     let tip = memo(move || {
         let term = stage::TERM[page.lang.get()];
         let describe = |(cell, _): &Entry| format!("{term} {}: {}", cell.term, cell.tells);

@@ -46,7 +46,8 @@ impl Drag {
 
     /// Returns the drag updated to the pointer's position.
     pub fn moved(self, event: &PointerEvent) -> Self {
-        let (x, y) = (f64::from(event.client_x()), f64::from(event.client_y()));
+        let x = f64::from(event.client_x());
+        let y = f64::from(event.client_y());
         Self { offset: ((x - self.from.0) / self.zoom, (y - self.from.1) / self.zoom), ..self }
     }
 
@@ -59,7 +60,8 @@ impl Drag {
     pub fn drop(self, page: Page, layout: &RingLayout) {
         let action = page.store.raft.with_untracked(|raft| {
             let count = raft.members.len();
-            let (home, (width, height)) = (layout.seat(self.at), layout.member);
+            let home = layout.seat(self.at);
+            let (width, height) = layout.member;
             let here = Point { x: home.x + self.offset.0, y: home.y + self.offset.1 };
             let near = |at: &usize| {
                 let other = layout.seat(*at);
@@ -102,7 +104,8 @@ pub fn open_links_menu(page: Page, event: &MouseEvent, name: &SmolStr) {
             item(raft::ISOLATE[lang].to_string(), RaftAction::Isolate(name.clone()), false);
         let one_way = raft.members.iter().enumerate().filter(|(other, _)| *other != at);
         let one_way = one_way.map(|(other, member)| {
-            let (a, b) = (name.clone(), member.name.clone());
+            let a = name.clone();
+            let b = member.name.clone();
             match raft.is_cut(at, other) || raft.is_cut(other, at) {
                 true => item(stage::action_heal(&a, &b).plain(lang), RaftAction::Mend(a, b), false),
                 false => {

@@ -92,7 +92,8 @@ fn links_svg(raft: &RaftView, layout: &RingLayout) -> String {
     let count = raft.members.len();
     let pairs = (0..count).flat_map(|a| (a + 1..count).map(move |b| (a, b)));
     let line = |(a, b): (usize, usize)| {
-        let (from, to) = (layout.seat(a), layout.seat(b));
+        let from = layout.seat(a);
+        let to = layout.seat(b);
         // For a one-way cut, the half at the blocked sender is drawn as cut.
         let middle = Point { x: (from.x + to.x) / 2.0, y: (from.y + to.y) / 2.0 };
         let half =
@@ -109,13 +110,15 @@ fn links_svg(raft: &RaftView, layout: &RingLayout) -> String {
 }
 
 fn stroke(class: &str, from: Point, to: Point) -> String {
-    let (Point { x, y }, Point { x: x2, y: y2 }) = (from, to);
+    let Point { x, y } = from;
+    let Point { x: x2, y: y2 } = to;
     format!("<line class=\"{class}\" x1=\"{x}\" y1=\"{y}\" x2=\"{x2}\" y2=\"{y2}\"/>")
 }
 
 /// Renders a band through the members of each partition, if there is more than one.
 fn hulls(raft: &RaftView, layout: &RingLayout) -> String {
-    let (count, groups) = (raft.members.len(), raft.groups());
+    let count = raft.members.len();
+    let groups = raft.groups();
     let last = groups.iter().copied().max().unwrap_or(0);
     if last == 0 {
         return String::new();

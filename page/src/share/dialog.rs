@@ -202,7 +202,8 @@ fn Note(
     let page = page();
     let is_long = move || link.with(|link| link.len() > SAFE_LINK_CHARS);
     let message = move || {
-        let (lang, length) = (page.lang.get(), link.with(String::len));
+        let lang = page.lang.get();
+        let length = link.with(String::len);
         match (copy_failed.get(), is_long()) {
             (true, _) => share::COPY_DENIED[lang].to_string(),
             (_, true) => share::long(length).text(lang),

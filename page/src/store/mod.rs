@@ -253,7 +253,8 @@ impl ViewStore {
         let Self { clock, player, narration, shells, .. } = store;
         let step = Memo::new(move |before: Option<&Option<usize>>| {
             narration.with(|lesson| {
-                let (steps, clock) = (&lesson.as_ref()?.steps, clock.get());
+                let steps = &lesson.as_ref()?.steps;
+                let clock = clock.get();
                 // A seek passes through earlier steps on its way.
                 let kept = before
                     .copied()

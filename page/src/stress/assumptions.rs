@@ -85,7 +85,8 @@ fn number(
     step: &'static str,
     set: Callback<f64>,
 ) -> AnyView {
-    let (lang, label) = (page().lang, word(label));
+    let lang = page().lang;
+    let label = word(label);
     let name =
         move || end.map_or(label().to_owned(), |end| format!("{}, {}", label(), end[lang.get()]));
     let change = move |event: web_sys::Event| {
@@ -112,10 +113,8 @@ fn range(label: Texts, unit: Unit, of: fn(&mut Options) -> &mut Range) -> AnyVie
         let set = move |number: f64| options.update(|it| *end(of(it)) = duration(number, unit));
         number(label, Some(name), value, "any", Callback::new(set))
     };
-    let (min, max) = (
-        end(&texts::page::SHORTEST, |it| &mut it.min),
-        end(&texts::page::LONGEST, |it| &mut it.max),
-    );
+    let min = end(&texts::page::SHORTEST, |it| &mut it.min);
+    let max = end(&texts::page::LONGEST, |it| &mut it.max);
     field(label, view! { {min} {t(&texts::page::TO)} {max} {t(unit.1)} }.into_any())
 }
 

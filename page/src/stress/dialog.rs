@@ -40,7 +40,8 @@ pub fn StressDialog() -> impl IntoView {
     runner::start(page);
     // The editor stays in view where there is room, so that a proposal can be seen to arrive in it.
     let style = move || {
-        let (layout, left) = (page.layout, page.layout.left_width.get());
+        let layout = page.layout;
+        let left = page.layout.left_width.get();
         let has_editor = !page.embed && !layout.wants_details.get();
         format!(
             "--editor-w:{}px",
@@ -145,7 +146,8 @@ fn Status(is_stale: Memo<bool>, copied: RwSignal<Option<bool>>) -> impl IntoView
     let page = page();
     let stress = page.stress;
     let status = move || {
-        let (lang, progress) = (page.lang.get(), stress.progress.get());
+        let lang = page.lang.get();
+        let progress = stress.progress.get();
         let uncovered = with_report(page, |it| Some(it.not_covered.len())).unwrap_or(0);
         match copied.get() {
             _ if stress.is_running.get() && progress.has_rows => {

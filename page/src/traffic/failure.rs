@@ -29,7 +29,8 @@ pub fn FailureDetails() -> impl IntoView {
     let failure =
         memo(move || page.store.traffic.failure.get().filter(|it| it.number == number.get()));
     let title = move || {
-        let (lang, failure) = (page.lang.get(), failure.get());
+        let lang = page.lang.get();
+        let failure = failure.get();
         failure.map_or(texts::LANE_FAILURES[lang].to_owned(), |it| {
             texts::request_number(it.request).text(lang)
         })

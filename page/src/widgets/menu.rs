@@ -221,7 +221,8 @@ fn Menu(menu: OpenMenu) -> impl IntoView {
 
 /// Returns the groups with only the items that have every word of `search`.
 fn matching(groups: &[Group], search: &str) -> impl Iterator<Item = Group> + use<> {
-    let (mut groups, search) = (groups.to_vec(), search.to_ascii_lowercase());
+    let mut groups = groups.to_vec();
+    let search = search.to_ascii_lowercase();
     for Group { title, items } in &mut groups {
         items.retain(|item| {
             let text = format!("{title} {} {}", item.label, item.detail).to_ascii_lowercase();

@@ -160,8 +160,11 @@ fn conform(paths: &[PathBuf], differences_max: usize) -> CommandResult {
     for path in paths {
         files.extend(files_below(path, "case")?);
     }
-    let (mut recorded, mut compared, mut matched) = (0, 0, 0);
-    let (mut all_match, mut lines) = (true, (0, 0));
+    let mut recorded = 0;
+    let mut compared = 0;
+    let mut matched = 0;
+    let mut all_match = true;
+    let mut lines = (0, 0);
     for file in &files {
         let transcript = scenario::run(&read_script(file)?);
         recorded += transcript.commands();
@@ -192,10 +195,11 @@ fn print_score(file: &Path, transcript: &Transcript, differences_max: usize) -> 
 
 /// Runs `orrery conform-manifests DIR`.
 fn conform_manifests(dir: &Path) -> CommandResult {
-    let (verdicts, defaulted) =
-        (read_json(dir, "verdicts.json")?, read_json(dir, "defaulted.json")?);
+    let verdicts = read_json(dir, "verdicts.json")?;
+    let defaulted = read_json(dir, "defaulted.json")?;
     let mut manifests = Manifests::default();
-    let (mut all, mut matched) = ([0, 0], [0, 0]);
+    let mut all = [0, 0];
+    let mut matched = [0, 0];
     for (name, verdict) in verdicts.as_map().into_iter().flat_map(Fields::iter) {
         let recorded = ManifestVerdict {
             exit: verdict.at("exit").as_int().and_then(|exit| exit.try_into().ok()).unwrap_or(0),
@@ -232,7 +236,8 @@ fn raft_conform(dir: &Path) -> CommandResult {
         true => is_suite(&suite).then(|| dir.to_owned()),
         false => Some(dir.join(suite.dir_name())).filter(|suite_dir| suite_dir.is_dir()),
     };
-    let (mut matched, mut all) = (0, 0);
+    let mut matched = 0;
+    let mut all = 0;
     for (suite, suite_dir) in
         Suite::ALL.into_iter().filter_map(|suite| Some((suite, suite_dir(suite)?)))
     {

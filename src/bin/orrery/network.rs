@@ -31,7 +31,8 @@ pub(crate) fn conform(dir: &Path) -> CommandResult {
         let results = network::lookups(&read_file)?;
         print_differences("lookups", &results.wrong_lookups);
         print_differences("commands", &results.wrong_commands);
-        let (lookups, commands) = (results.wrong_lookups.len(), results.wrong_commands.len());
+        let lookups = results.wrong_lookups.len();
+        let commands = results.wrong_commands.len();
         println!("{} of {} lookups", results.lookups - lookups, results.lookups);
         println!(
             "{} of {} commands that print lookups",

@@ -148,7 +148,8 @@ fn default_kubeconfig() -> PathBuf {
 fn print_banner(options: &Options, server: &Server) {
     let (https, http) = server.addresses();
     let Options { masters, workers, .. } = options;
-    let (integer, fraction) = (options.speed_thousandths / 1000, options.speed_thousandths % 1000);
+    let integer = options.speed_thousandths / 1000;
+    let fraction = options.speed_thousandths % 1000;
     let speed = match fraction {
         0 => integer.to_string(),
         fraction => format!("{integer}.{fraction:03}").trim_end_matches('0').to_owned(),

@@ -66,7 +66,8 @@ static MESSAGES: LazyLock<Messages> = LazyLock::new(|| {
     let mut messages = Messages { by_name: BTreeMap::new(), kinds: BTreeMap::new() };
     for line in include_str!("messages.txt").lines() {
         let mut tokens = line.split(' ');
-        let (name, kind) = (tokens.next().unwrap_or_default(), tokens.next().unwrap_or_default());
+        let name = tokens.next().unwrap_or_default();
+        let kind = tokens.next().unwrap_or_default();
         if kind != "-" {
             messages.kinds.insert(kind, name);
         }

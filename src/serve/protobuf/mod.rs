@@ -36,7 +36,9 @@ pub(super) type DecodeError = &'static str;
 /// Decodes a `runtime.Unknown` envelope and the object inside it.
 pub(super) fn decode(bytes: &[u8]) -> Result<Value, DecodeError> {
     let bytes = bytes.strip_prefix(MAGIC).ok_or("the body is not a protobuf object")?;
-    let (mut api_version, mut kind, mut raw) = (String::new(), String::new(), &[][..]);
+    let mut api_version = String::new();
+    let mut kind = String::new();
+    let mut raw = &[][..];
     for field in Reader::new(bytes) {
         match field? {
             (1, WireValue::Bytes(meta)) => {
@@ -115,7 +117,8 @@ fn decode_field(
             value.entry(name).make_list().push(item);
         }
         Cardinality::Map => {
-            let (mut key, mut item) = (String::new(), None);
+            let mut key = String::new();
+            let mut item = None;
             for field in Reader::new(content.bytes()?) {
                 match field? {
                     (1, content) => key = wire::text(content.bytes()?)?,

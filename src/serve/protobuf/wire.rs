@@ -110,7 +110,8 @@ pub(super) fn double(content: &WireValue<'_>) -> Result<Value, DecodeError> {
 
 /// Decodes a `Time` or `MicroTime`. Returns null for the zero time.
 pub(super) fn time(bytes: &[u8], micros: bool) -> Result<Value, DecodeError> {
-    let (mut secs, mut nanos) = (0_i64, 0_i64);
+    let mut secs = 0_i64;
+    let mut nanos = 0_i64;
     for field in Reader::new(bytes) {
         match field? {
             (1, content) => secs = content.number()?,
@@ -143,7 +144,9 @@ pub(super) fn quantity(bytes: &[u8]) -> Result<Value, DecodeError> {
 
 /// Decodes an `IntOrString`.
 pub(super) fn int_or_string(bytes: &[u8]) -> Result<Value, DecodeError> {
-    let (mut is_string, mut number, mut string) = (false, 0_i64, String::new());
+    let mut is_string = false;
+    let mut number = 0_i64;
+    let mut string = String::new();
     for field in Reader::new(bytes) {
         match field? {
             (1, content) => is_string = content.number()? == 1,

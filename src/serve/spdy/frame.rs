@@ -56,7 +56,8 @@ impl Reader {
                 return None;
             }
             let Some(body) = rest.get(..len) else { break };
-            let (first, is_last) = (number(head), head[4] & FLAG_FIN != 0);
+            let first = number(head);
+            let is_last = head[4] & FLAG_FIN != 0;
             let stream = match first >> 31 {
                 0 => {
                     frames.extend((len > 0).then(|| Frame::Data(first, body.to_vec())));

@@ -148,12 +148,15 @@ impl Tunnel {
             let found = headers.iter().find(|(known, _)| known.eq_ignore_ascii_case(name));
             found.map_or("", |(_, value)| value.as_str())
         };
-        let (id, port) = (value("requestid"), value("port"));
+        let id = value("requestid");
+        let port = value("port");
         let stream_index = usize::from(value("streamtype") == "data");
         let known = self.connections.iter().position(|connection| connection.id == id);
         let at = known.unwrap_or_else(|| {
-            let (id, port) = (id.to_owned(), port.to_owned());
-            let (streams, port_received) = ([None; 2], [false; 2]);
+            let id = id.to_owned();
+            let port = port.to_owned();
+            let streams = [None; 2];
+            let port_received = [false; 2];
             self.connections.push(Connection { id, port, streams, port_received, line: None });
             self.connections.len() - 1
         });

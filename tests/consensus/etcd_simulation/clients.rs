@@ -49,7 +49,8 @@ impl Client {
             return None;
         }
         history.next_value += 1;
-        let (name, value) = (name(key), history.next_value);
+        let name = name(key);
+        let value = history.next_value;
         let put = Op::Put { key: name.clone().into(), value: NumericValue(value), lease: 0 };
         let range = KeyRange::one(name.as_str());
         let (kind, request) = match rng.below(10) {

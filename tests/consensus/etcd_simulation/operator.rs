@@ -83,7 +83,8 @@ impl World {
     pub(super) fn reconcile_members(&mut self) {
         let states = self.hosts.iter().filter_map(|host| host.member());
         let Some(newest) = states.max_by_key(|member| member.state().applied) else { return };
-        let (membership, cluster) = (newest.state().membership.clone(), newest.cluster());
+        let membership = newest.state().membership.clone();
+        let cluster = newest.cluster();
         for at in 0..self.hosts.len() {
             // A member removed before it received any message would wait forever.
             let id = self.hosts[at].member().map(|member| member.node().id());

@@ -37,7 +37,8 @@ impl Watcher {
     pub(super) fn resume(&mut self, host: usize) -> (u32, Request<NumericValue>) {
         self.next_number += 1;
         self.active = Some((self.next_number, host));
-        let (range, from) = (self.range.clone(), self.next_revision);
+        let range = self.range.clone();
+        let from = self.next_revision;
         (self.next_number, Request::Watch { range, from, options: WatchOptions::default() })
     }
 

@@ -417,7 +417,8 @@ impl fmt::Display for World {
         for (at, host) in self.hosts.iter().enumerate() {
             match host.member() {
                 Some(member) => {
-                    let (node, state) = (member.node(), member.state());
+                    let node = member.node();
+                    let state = member.state();
                     let members: Vec<u64> = state.membership.iter().map(|m| m.id).collect();
                     writeln!(
                         f,

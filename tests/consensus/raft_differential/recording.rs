@@ -30,7 +30,8 @@ pub(super) fn parse_line(line: &str) -> Line {
     Line::Action(match first {
         "cluster" => {
             let has = |token| rest.contains(&token);
-            let (pre_vote, check_quorum) = (has("pre-vote"), has("check-quorum"));
+            let pre_vote = has("pre-vote");
+            let check_quorum = has("check-quorum");
             return Line::Cluster(Setup { count: at(0), pre_vote, check_quorum });
         }
         "cut" => {

@@ -242,7 +242,9 @@ impl Cluster {
             return Ok(());
         };
         let description = message.to_string();
-        let (from, to, kind) = (message.from, message.to, message.kind);
+        let from = message.from;
+        let to = message.to;
+        let kind = message.kind;
         // `step` rejects responses from removed members and dropped proposals; both are expected.
         let _ = node.step(message);
         if let Some(line) = node.halted() {
@@ -375,7 +377,8 @@ impl Cluster {
 
     /// Partitions a random subset of the members from the rest, in one or both directions.
     fn partition(&mut self) -> CheckResult {
-        let (part, one_way) = (self.rng.next_u64(), self.rng.chance(300_000));
+        let part = self.rng.next_u64();
+        let one_way = self.rng.chance(300_000);
         let ids = || 1..=self.members.len() as u64;
         for (from, to) in ids().flat_map(|from| ids().map(move |to| (from, to))) {
             let sides = (part >> from & 1, part >> to & 1);
@@ -441,8 +444,11 @@ impl fmt::Display for Cluster {
             match member.node() {
                 None => writeln!(f, "{}: stopped, {}", member.id, member.storage().hard_state())?,
                 Some(node) => {
-                    let (state, log) = (node.hard_state(), node.log_view());
-                    let (role, leader, members) = (node.role(), node.leader(), node.members());
+                    let state = node.hard_state();
+                    let log = node.log_view();
+                    let role = node.role();
+                    let leader = node.leader();
+                    let members = node.members();
                     writeln!(f, "{}: {role} {state} Lead:{leader} {members}", member.id)?;
                     writeln!(f, "  {log} last={:?}", node.last_id())?;
                     if role == Role::Leader {

@@ -147,7 +147,8 @@ impl Member {
     /// Snapshots the state machine and compacts the log, keeping `keep` entries before the
     /// snapshot.
     pub(super) fn snapshot(&mut self, keep: u64) {
-        let (machine, conf_state) = (self.machine, self.conf_state.clone());
+        let machine = self.machine;
+        let conf_state = self.conf_state.clone();
         let Some(node) = self.node_mut() else {
             return;
         };

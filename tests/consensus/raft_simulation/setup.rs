@@ -10,8 +10,8 @@ pub(super) fn random_config(kind: Kind, rng: &mut Rng) -> Config {
     let check_quorum = rng.chance(500_000);
     let lease_based = check_quorum && rng.chance(200_000);
     let mut one_of = |choices: [u64; 3]| choices[rng.below(3) as usize];
-    let (size_per_msg_max, committed_size_per_ready_max) =
-        (one_of([0, 60, UNLIMITED]), one_of([1, 100, UNLIMITED]));
+    let size_per_msg_max = one_of([0, 60, UNLIMITED]);
+    let committed_size_per_ready_max = one_of([1, 100, UNLIMITED]);
     let limits = Limits {
         inflight_msgs_max: one_of([1, 3, 256]),
         inflight_bytes_max: one_of([0, 0, size_per_msg_max.max(100)]),

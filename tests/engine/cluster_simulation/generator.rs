@@ -42,7 +42,8 @@ impl CommandGenerator {
             16 => Command::Timers { aligned: rng.chance(500_000) },
             17 => Command::Tune { tuning: tuning(rng) },
             18 => {
-                let (one, other) = (master(cluster, rng), master(cluster, rng));
+                let one = master(cluster, rng);
+                let other = master(cluster, rng);
                 Command::Partition { groups: vec![vec![one], vec![other]] }
             }
             _ => Command::Finish { prefix: "web".to_owned(), code: rng.below(2) as i32 },

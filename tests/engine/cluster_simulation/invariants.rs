@@ -122,7 +122,8 @@ pub(super) fn unmet_condition(cluster: &Cluster) -> Option<String> {
         }
     }
     for deployment in typed::<Deployment>(store, Resource::DEPLOYMENTS) {
-        let (desired, status) = (deployment.spec.replicas.unwrap_or(1), &deployment.status);
+        let desired = deployment.spec.replicas.unwrap_or(1);
+        let status = &deployment.status;
         if status.updated_replicas != desired || status.available_replicas != desired {
             return Some(format!("{} is not rolled out", deployment.name()));
         }

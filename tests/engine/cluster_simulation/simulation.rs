@@ -146,7 +146,8 @@ fn dump_objects(store: &Store<Stored>, f: &mut fmt::Formatter<'_>) -> fmt::Resul
     {
         for object in objects(store, resource) {
             let value = object.to_value();
-            let (spec, status) = (value.at("spec"), value.at("status"));
+            let spec = value.at("spec");
+            let status = value.at("status");
             let fields = [spec.at("replicas"), spec.at("nodeName"), status];
             let fields: String =
                 fields.iter().map(|value| format!(" {}", value.to_json())).collect();

@@ -42,7 +42,8 @@ impl TestServer {
         };
         let server = Server::start_with(&options, setup, START).unwrap();
         let (https, http) = server.addresses();
-        let (control, stop) = (server.control(), Arc::new(AtomicBool::new(false)));
+        let control = server.control();
+        let stop = Arc::new(AtomicBool::new(false));
         let thread = std::thread::spawn({
             let stop = stop.clone();
             move || server.run(&stop)

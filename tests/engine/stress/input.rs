@@ -73,7 +73,8 @@ metadata: {name: key, annotations: {copy: hunter2}}\nstringData: {a: hunter2}\nd
     let items: Vec<String> = documents.iter().map(|it| it.value.to_json()).collect();
     let list = format!(r#"{{"apiVersion":"v1","kind":"List","items":[{}]}}"#, items.join(","));
     let test = play(&list, options(&[Disruption::RollingUpdate], 1));
-    let (report, none) = (test.report(Lang::En), &|_| None);
+    let report = test.report(Lang::En);
+    let none = &|_| None;
     assert!(report.findings[0].proposal.as_ref().unwrap().edited.contains("hunter2"));
     let script = test.script(report.findings[0].worst).unwrap();
     assert!(script.contains("kind: Secret"));
@@ -187,7 +188,8 @@ fn an_imported_dump_has_full_kubelets_and_its_pods_on_their_nodes() {
         it.at("kind").text() == "Pod" && it.at("metadata").at("namespace").text() == "shop"
     });
     let expected = dumped.flat_map(|pod| {
-        let (meta, node) = (pod.at("metadata"), pod.at("spec").at("nodeName").text());
+        let meta = pod.at("metadata");
+        let node = pod.at("spec").at("nodeName").text();
         [
             meta.at("name").text(),
             node,

@@ -25,7 +25,8 @@ fn the_simulation_of_an_opened_run_fails_exactly_as_its_mark_says() {
     for case in seeds("STRESS", 14) {
         let mut rng = Rng::new(case);
         let flaws: Vec<_> = FLAWS.into_iter().filter(|_| rng.chance(400_000)).collect();
-        let (disruption, seed) = (Disruption::ALL[case as usize % 7], 1 + rng.below(2) as u32);
+        let disruption = Disruption::ALL[case as usize % 7];
+        let seed = 1 + rng.below(2) as u32;
         let mut options = options(&[disruption], seed);
         options.proposes = false;
         let test = play(&spoiled(&flaws), options);

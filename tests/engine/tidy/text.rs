@@ -84,7 +84,9 @@ fn length(text: &str, report: &mut impl FnMut(usize, String)) {
 /// whole whenever an item is added to it.
 fn slow_selectors(text: &str, report: &mut impl FnMut(usize, String)) {
     let text = without_comments(text);
-    let (mut depth, mut is_behind_has, mut line) = (0, false, 1);
+    let mut depth = 0;
+    let mut is_behind_has = false;
+    let mut line = 1;
     for (at, char) in text.char_indices() {
         match char {
             '\n' => line += 1,

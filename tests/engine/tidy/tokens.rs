@@ -1,4 +1,4 @@
-//! Rust lints: function length, line width, and names banned from the engine.
+//! Rust lints: function length, line width, packed bindings, and names banned from the engine.
 //!
 //! The rules read tokens rather than a syntax tree, so they also apply inside macros such as
 //! `view!`.
@@ -52,6 +52,21 @@ struct Linter<'a> {
 
 type Tokens = Peekable<token_stream::IntoIter>;
 
+/// Returns whether the tokens after a `let` have the form `(a, b) = (x, y);`.
+fn is_packed(tokens: Tokens) -> bool {
+    let is_sign =
+        |token: &TokenTree, sign| matches!(token, TokenTree::Punct(it) if it.as_char() == sign);
+    let is_tuple = |token: &TokenTree| match token {
+        TokenTree::Group(group) if group.delimiter() == Delimiter::Parenthesis => {
+            group.stream().into_iter().any(|it| is_sign(&it, ','))
+        }
+        _ => false,
+    };
+    let next: Vec<TokenTree> = tokens.take(4).collect();
+    matches!(&next[..], [names, equals, values, end]
+        if is_tuple(names) && is_sign(equals, '=') && is_tuple(values) && is_sign(end, ';'))
+}
+
 impl Linter<'_> {
     fn report(&mut self, line: usize, advice: String) {
         self.findings.push(Finding { path: self.path.to_owned(), line, advice });
@@ -87,6 +102,9 @@ impl Linter<'_> {
     fn ident(&mut self, name: &str, line: usize, tokens: &Tokens) {
         if name == "fn" {
             self.function(line, tokens.clone());
+        }
+        if name == "let" && is_packed(tokens.clone()) {
+            self.report(line, "a tuple is built only to be taken apart; use one `let` each".into());
         }
         let banned = BANNED.iter().find(|(banned, _)| *banned == name);
         if let Some((_, reason)) = banned
@@ -208,6 +226,13 @@ mod tests {
     }
 
     #[test]
+    fn a_let_binds_one_value() {
+        check("crates/sim/src/a.rs", "let (a, b) = (1, 2);", &[(1, "one `let` each")]);
+        check("crates/sim/src/a.rs", "let (a, b) = pair(1, 2);", &[]);
+        check("crates/sim/src/a.rs", "let (Some(a), Some(b)) = (x, y) else { return };", &[]);
+    }
+
+    #[test]
     fn no_test_is_ignored() {
         check("crates/sim/src/a.rs", "#[test]\n#[ignore = \"slow\"]\nfn f() {}", &[(2, "ignored")]);
         check("crates/sim/src/a.rs", "#[cfg_attr(miri, ignore)]\nfn f() {}", &[(1, "ignored")]);
@@ -215,7 +240,8 @@ mod tests {
 
     #[test]
     fn only_string_literals_may_be_wide() {
-        let (prose, many) = ("words ".repeat(20), "a + ".repeat(30));
+        let prose = "words ".repeat(20);
+        let many = "a + ".repeat(30);
         check("crates/sim/src/a.rs", &format!("const A: &str = \"{prose}\";"), &[]);
         check("crates/sim/src/a.rs", &format!("const A: u8 = {many}a;"), &[(1, "break the line")]);
         check(

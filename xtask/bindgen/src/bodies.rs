@@ -18,7 +18,8 @@ struct Normalizer {
 
 /// Rewrites the bodies of `module`, which must have no names and no atomic instructions.
 pub fn normalize(module: &[u8]) -> anyhow::Result<Vec<u8>> {
-    let (mut by_type, mut parameters) = (Vec::new(), VecDeque::new());
+    let mut by_type = Vec::new();
+    let mut parameters = VecDeque::new();
     for payload in Parser::new(0).parse_all(module) {
         match payload? {
             Payload::TypeSection(types) => {
@@ -52,7 +53,8 @@ impl Reencode for Normalizer {
         body: FunctionBody<'_>,
     ) -> Result<(), Error> {
         let parameters = self.parameters.pop_front().expect("each body has a declaration");
-        let (mut locals, mut instructions) = (Vec::new(), Vec::new());
+        let mut locals = Vec::new();
+        let mut instructions = Vec::new();
         for group in body.get_locals_reader()? {
             let (count, kind) = group?;
             locals.extend(vec![self.val_type(kind)?; count as usize]);

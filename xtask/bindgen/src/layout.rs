@@ -34,7 +34,9 @@ pub fn reorder(module: &[u8]) -> anyhow::Result<Vec<u8>> {
 
 impl Layout {
     fn of(module: &[u8]) -> anyhow::Result<Self> {
-        let (mut imported, mut bodies, mut callees) = (0, Vec::new(), Vec::new());
+        let mut imported = 0;
+        let mut bodies = Vec::new();
+        let mut callees = Vec::new();
         for payload in Parser::new(0).parse_all(module) {
             match payload? {
                 Payload::ImportSection(imports) => {

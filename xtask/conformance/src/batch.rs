@@ -54,8 +54,11 @@ impl Programs {
         };
         let dir = target.join("conformance");
         // Building again during a run must not change the server.
-        let (built, orrery) = (target.join("debug/orrery"), dir.join("orrery"));
-        let (e2e, kubectl) = (existing(e2e)?, existing(&e2e.with_file_name("kubectl"))?);
+        let built = target.join("debug/orrery");
+        let orrery = dir.join("orrery");
+        let kubectl = e2e.with_file_name("kubectl");
+        let e2e = existing(e2e)?;
+        let kubectl = existing(&kubectl)?;
         let copied = fs::create_dir_all(dir.join("logs")).and_then(|()| fs::copy(built, &orrery));
         copied.map_err(|error| format!("{}: {error}", orrery.display()))?;
         Ok(Self { orrery, e2e, kubectl, dir, timeout_secs: 900 })

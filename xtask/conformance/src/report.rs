@@ -85,7 +85,8 @@ pub fn outcome_of(spec: &Value) -> Outcome {
 
 /// Returns why a test did not pass, and what it logged.
 pub fn log_of(spec: &Value) -> String {
-    let (failure, text) = (&spec["Failure"], |it: &Value| it.as_str().unwrap_or("").to_owned());
+    let failure = &spec["Failure"];
+    let text = |it: &Value| it.as_str().unwrap_or("").to_owned();
     let location = &failure["Location"];
     format!(
         "{}\n{}:{}\n{}\n\n{}",

@@ -26,7 +26,8 @@ impl Results {
             for line in text.lines().skip(1) {
                 let mut fields = line.split('\t');
                 let mut next = || fields.next().unwrap_or_default();
-                let (test, outcome) = (Test { suite, name: next().to_owned() }, next());
+                let test = Test { suite, name: next().to_owned() };
+                let outcome = next();
                 let outcome = Outcome::ALL.into_iter().find(|it| it.name() == outcome);
                 let outcome = outcome.ok_or(format!("{}: no result: {line}", path.display()))?;
                 all.insert(test, (outcome, next().to_owned()));

@@ -63,7 +63,8 @@ fn create_repository(repository: &Path) -> Result<String> {
     let files = output(tools::git().args(["ls-files", "-co", "--exclude-standard"]))
         .ok_or("cannot install from the checkout: it is not a git repository")?;
     for file in files.lines() {
-        let (from, to) = (tools::root().join(file), repository.join(file));
+        let from = tools::root().join(file);
+        let to = repository.join(file);
         // `git ls-files` also lists deleted files.
         if from.is_file() {
             copy(&from, &to)?;

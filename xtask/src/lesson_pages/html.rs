@@ -29,7 +29,8 @@ impl Site<'_> {
             true => self.pick("Start the challenge", "챌린지 시작하기"),
             false => self.pick("Start the lesson", "레슨 시작하기"),
         };
-        let (code, name) = (LANGUAGES[self.language], lesson.name);
+        let code = LANGUAGES[self.language];
+        let name = lesson.name;
         let run = format!("<a class=\"run\" href=\"../?lang={code}#example={name}\">{action}</a>");
         let note = self.pick(
             "It runs on a simulated cluster in your browser, with nothing to install.",
@@ -87,7 +88,8 @@ impl Site<'_> {
         // The explanation of a challenge's task, and the steps after it, give its cause away.
         let mut debrief: Option<String> = None;
         for (at, step) in steps.iter().enumerate() {
-            let (number, command) = (at + 1, commands.get(at).copied().unwrap_or_default());
+            let number = at + 1;
+            let command = commands.get(at).copied().unwrap_or_default();
             let heading = format!("<h2><span>{number}</span> {}</h2>", inline(step.heading));
             let (exercise, mut explanation) = self.parts(step, command, is_challenge);
             let is_task = step.parts.iter().any(|(name, _)| *name == "Goals");
@@ -108,7 +110,9 @@ impl Site<'_> {
 
     /// Returns a step's question, goals and hints, and then its explanation and recap.
     fn parts(&self, step: &Step<'_>, command: &str, hides_hints: bool) -> (String, String) {
-        let (mut exercise, mut explanation, mut hints) = (String::new(), String::new(), 0);
+        let mut exercise = String::new();
+        let mut explanation = String::new();
+        let mut hints = 0;
         for (name, blocks) in &step.parts {
             let content = prose(blocks);
             let needs_answer = |block: &Block| block.text().contains(ANSWER);
@@ -135,7 +139,8 @@ impl Site<'_> {
     }
 
     fn describe(&self, picture: &Picture) -> String {
-        let (masters, workers) = (picture.masters, picture.workers.len());
+        let masters = picture.masters;
+        let workers = picture.workers.len();
         let counted = |n: usize, noun: &str| format!("{n} {noun}{}", if n == 1 { "" } else { "s" });
         match picture.is_ring {
             true => self.pick(counted(masters, "etcd member"), format!("etcd 멤버 {masters}개")),
@@ -148,8 +153,10 @@ impl Site<'_> {
 
     /// Returns the page `name`. Its `og:image` is a PNG, because link previews do not support SVG.
     fn document(&self, name: &str, title: &str, description: &str, body: &str) -> String {
-        let (title, description) = (plain(title), plain(description));
-        let (code, other) = (LANGUAGES[self.language], LANGUAGES[1 - self.language]);
+        let title = plain(title);
+        let description = plain(description);
+        let code = LANGUAGES[self.language];
+        let other = LANGUAGES[1 - self.language];
         let (locale, switch) = self.pick(("en_US", "한국어"), ("ko_KR", "English"));
         let all = self.pick("All lessons", "모든 레슨");
         let (kind, class) =

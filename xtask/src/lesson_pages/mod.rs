@@ -78,7 +78,8 @@ mod tests {
             |name: &str, code| read(&dir.join(format!("lessons/{name}.{code}.html"))).unwrap();
         for lesson in library::groups(&bundle).unwrap().iter().flat_map(|group| &group.lessons) {
             for (code, markdown) in LANGUAGES.into_iter().zip(lesson.markdown) {
-                let (name, html) = (lesson.name, page(lesson.name, code));
+                let name = lesson.name;
+                let html = page(lesson.name, code);
                 let steps = html.matches("<section class=\"step\">").count();
                 assert_eq!(steps, markdown.matches("\n## ").count(), "{name}");
                 assert!(page(INDEX, code).contains(&format!("\"{name}.{code}.html\"")), "{name}");

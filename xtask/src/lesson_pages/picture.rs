@@ -57,14 +57,19 @@ impl Picture {
     }
 
     fn ring(&self) -> String {
-        let (x, y, radius) = (WIDTH / 2, HEIGHT / 2, HEIGHT / 2 - 32);
+        let x = WIDTH / 2;
+        let y = HEIGHT / 2;
+        let radius = HEIGHT / 2 - 32;
         let mut svg = circle("lane", x, y, radius);
         for member in 1..=self.masters {
             let (sin, cos) = (TAU * (member - 1) as f64 / self.masters as f64).sin_cos();
-            let (x, y) = (x as f64 + radius as f64 * sin, y as f64 - radius as f64 * cos);
-            let (x, y) = (x.round() as usize, y.round() as usize);
+            let x = x as f64 + radius as f64 * sin;
+            let y = y as f64 - radius as f64 * cos;
+            let x = x.round() as usize;
+            let y = y.round() as usize;
             let class = if member == self.leader { "member leader" } else { "member" };
-            let (disc, name) = (circle("host", x, y, 22), label(x, y + 4, &format!("m{member}")));
+            let disc = circle("host", x, y, 22);
+            let name = label(x, y + 4, &format!("m{member}"));
             svg += &format!("<g class=\"{class}\">{disc}{name}</g>");
         }
         svg
@@ -98,7 +103,8 @@ fn row(count: usize) -> impl Iterator<Item = (usize, usize, usize)> {
 
 /// Draws as many of `count` pods as fit into a box.
 fn pods(class: &str, count: usize, (x, y): (usize, usize), size: (usize, usize)) -> String {
-    let (columns, rows) = ((size.0 - 12) / POD, size.1 / POD);
+    let columns = (size.0 - 12) / POD;
+    let rows = size.1 / POD;
     let pod = |at: usize| {
         let middle = x + 14 + at % columns * POD;
         let top = y + at / columns * POD;

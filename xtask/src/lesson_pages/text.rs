@@ -43,7 +43,8 @@ impl<'a> Text<'a> {
         // Whether the next line continues a paragraph or a list item.
         let mut is_open = false;
         while let Some(line) = lines.next() {
-            let (heading, words) = (line.trim_start_matches('#').trim(), line.trim());
+            let heading = line.trim_start_matches('#').trim();
+            let words = line.trim();
             let was_open = std::mem::take(&mut is_open);
             if fences.read(line) != Line::Prose {
                 let within =

@@ -91,7 +91,8 @@ impl Autoscaler {
     }
 
     fn scan(&mut self, mut group: NodeGroup, work: &mut ReconcileContext<'_>) {
-        let (caches, now) = (work.caches, work.now);
+        let caches = work.caches;
+        let now = work.now;
         self.limit(&mut group, caches);
         let group = &group;
         let takes_pods = |node: Typed<Node>| node.is_ready() && !has_taint(&node, UNINITIALIZED);
@@ -131,7 +132,9 @@ impl Autoscaler {
     ) {
         let in_backoff = self.is_in_backoff(work.now);
         let mut offers = group.available.clone();
-        let (mut new, mut helped, mut event_count) = (Vec::new(), Vec::new(), 0);
+        let mut new = Vec::new();
+        let mut helped = Vec::new();
+        let mut event_count = 0;
         for pod in unschedulable {
             let placed = snapshot.schedule(&pod, None).or_else(|_| {
                 if in_backoff && !offers.is_empty() {
@@ -197,7 +200,9 @@ impl Autoscaler {
         mut left: ClusterSnapshot<'_>,
         work: &mut ReconcileContext<'_>,
     ) {
-        let (now, caches, mut spare) = (work.now, work.caches, VecSet::new());
+        let now = work.now;
+        let caches = work.caches;
+        let mut spare = VecSet::new();
         let options = &self.options;
         for (name, _) in group.members.iter().rev().filter(|_| group.members.len() > group.min_size)
         {

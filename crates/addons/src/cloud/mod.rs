@@ -56,7 +56,8 @@ fn taints_without(node: &Node, key: &str) -> List<Taint> {
 
 /// Returns the request that updates a node.
 fn update(node: Typed<Node>) -> Call {
-    let (resource, key) = (Resource::NODES, node.key());
+    let resource = Resource::NODES;
+    let key = node.key();
     Call::Update { resource, key, part: Part::Main, body: Payload::Object(node.object().clone()) }
 }
 

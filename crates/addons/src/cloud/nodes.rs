@@ -53,7 +53,8 @@ impl CloudNodeController {
             let all: Vec<Value> = addresses.iter().map(address).collect();
             let status = Value::map([("addresses", all.into())]);
             let patch = Patch::Merge(Value::map([("status", status)]));
-            let (resource, key) = (Resource::NODES, node.key());
+            let resource = Resource::NODES;
+            let key = node.key();
             work.request(Call::Patch { resource, key, part: Part::Status, patch });
         }
         work.requeue_after(ADDRESS_SYNC_INTERVAL);

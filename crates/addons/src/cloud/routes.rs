@@ -87,7 +87,8 @@ impl Addon for RouteController {
     }
 
     fn reconcile(&mut self, item: &WorkItem, work: &mut ReconcileContext<'_>) {
-        let (key, cloud_result) = (&item.1, work.cloud_result.take());
+        let key = &item.1;
+        let cloud_result = work.cloud_result.take();
         if *item == periodic_item() {
             return match cloud_result {
                 None => work.cloud_request(CloudRequest::ListRoutes),
@@ -115,7 +116,9 @@ impl Addon for RouteController {
                     .create_started
                     .remove(key)
                     .map_or(0, |since| work.now.since(since).as_millis());
-                let (uid, range, name) = (node.uid(), &node.spec.pod_cidr, node.name());
+                let uid = node.uid();
+                let range = &node.spec.pod_cidr;
+                let name = node.name();
                 let message = format!(
                     "Could not create route {uid} {range} for node {name} after {took}ms: {error}"
                 );
@@ -152,6 +155,7 @@ fn update_network_condition(node: &Typed<Node>, has_route: bool, work: &mut Reco
     ]);
     let status = Value::map([("conditions", vec![condition].into())]);
     let patch = Patch::Strategic(Value::map([("status", status)]));
-    let (resource, key) = (Resource::NODES, node.key());
+    let resource = Resource::NODES;
+    let key = node.key();
     work.request(Call::Patch { resource, key, part: Part::Status, patch });
 }

@@ -218,7 +218,8 @@ impl ServiceController {
 
 impl CachedService {
     fn of(service: &Typed<Service>) -> Self {
-        let (operation, nodes) = (CloudOperation::Idle, Vec::new());
+        let operation = CloudOperation::Idle;
+        let nodes = Vec::new();
         Self { service: service.clone(), is_ensured: false, operation, nodes, failures: 0 }
     }
 
@@ -244,7 +245,8 @@ impl Addon for ServiceController {
             return self.on_nodes(caches, tasks);
         }
         let typed = |object: &Option<Object>| object.as_ref()?.typed::<Service>();
-        let (before, after) = (typed(&delta.before), typed(&delta.after));
+        let before = typed(&delta.before);
+        let after = typed(&delta.after);
         let needs_cleanup = |service: &Typed<Service>| {
             has_finalizer(service)
                 && (service.meta().is_deleting() || !wants_load_balancer(service))

@@ -108,7 +108,8 @@ impl<'a> ClusterSnapshot<'a> {
         threshold: f64,
     ) -> Option<Vec<Typed<Pod>>> {
         let node = self.nodes.node(name)?;
-        let (requested, allocatable) = (&node.requested, &node.allocatable);
+        let requested = &node.requested;
+        let allocatable = &node.allocatable;
         if requested.milli_cpu as f64 >= allocatable.milli_cpu as f64 * threshold
             || requested.memory as f64 >= allocatable.memory as f64 * threshold
         {
@@ -146,7 +147,8 @@ impl<'a> ClusterSnapshot<'a> {
             // The other listers are used only for scoring, and are not watched.
             ..Listers::of(all(Resource::SERVICES))
         };
-        let (ctx, mut diagnosis) = (Ctx { pod, cache: &self.nodes, listers }, Diagnosis::of(0));
+        let ctx = Ctx { pod, cache: &self.nodes, listers };
+        let mut diagnosis = Diagnosis::of(0);
         let Some(filters) = plugins::DEFAULT.pre_filter(&ctx, &mut diagnosis) else {
             return Err(diagnosis.pre_filter.unwrap_or_default());
         };

@@ -26,7 +26,8 @@ pub(super) fn render(
                 .iter()
                 .filter(|node| has_all || group.members.iter().any(|it| it.0 == node.name()))
         };
-        let (total, ready) = (members().count(), members().filter(|node| node.is_ready()).count());
+        let total = members().count();
+        let ready = members().filter(|node| node.is_ready()).count();
         // Models `--ok-total-unready-count` and `--max-total-unready-percentage`.
         let is_healthy = total - ready <= 3 || (total - ready) * 100 <= total * 45;
         let mut health =
@@ -46,7 +47,8 @@ pub(super) fn render(
             ("scaleDown", scale_down),
         ])
     };
-    let (mut workers, size) = (section(false), group.members.len());
+    let mut workers = section(false);
+    let size = group.members.len();
     *workers.entry("name") = "workers".into();
     for (field, number) in [
         ("cloudProviderTarget", size),
@@ -65,7 +67,8 @@ pub(super) fn render(
 
 /// Creates or updates the ConfigMap unless it holds `status`.
 pub(super) fn write(key: &Key, status: &Str, work: &mut ReconcileContext<'_>) {
-    let (resource, key) = (Resource::CONFIGMAPS, key.clone());
+    let resource = Resource::CONFIGMAPS;
+    let key = key.clone();
     let body = Payload::Text(Value::map([
         (
             "metadata",

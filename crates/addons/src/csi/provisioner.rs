@@ -123,7 +123,8 @@ impl Provisioner {
         node: Option<&str>,
         caches: &Caches,
     ) -> Result<(Value, DiskSpec), String> {
-        let (max_size, size) = (self.driver.max_volume_size, volumes::request(claim));
+        let max_size = self.driver.max_volume_size;
+        let size = volumes::request(claim);
         if size.value() > max_size {
             return Err(format!(
                 "rpc error: code = OutOfRange desc = Requested capacity {} exceeds maximum allowed \
@@ -243,7 +244,8 @@ impl Provisioner {
         (claim, size): (&Object, &Quantity),
         caches: &Caches,
     ) -> Result<Str, String> {
-        let (kind, name) = (source.at("kind").text(), source.at("name").text());
+        let kind = source.at("kind").text();
+        let name = source.at("name").text();
         let prefix = format!("error getting handle for DataSource Type {kind} by Name {name}: ");
         if let Some(status) = self.snapshots.get(&claim.key()).filter(|_| kind == "VolumeSnapshot")
         {
@@ -320,8 +322,8 @@ fn snapshot_disk(name: &str, status: &Result<Value, Str>, size: &Quantity) -> Re
     if status.at("readyToUse").as_bool() != Some(true) {
         return Err(format!("snapshot {name} is not Ready"));
     }
-    let (size, restore_size) =
-        (size.value(), Quantity::parse(status.at("restoreSize").text()).map_or(0, Quantity::value));
+    let size = size.value();
+    let restore_size = Quantity::parse(status.at("restoreSize").text()).map_or(0, Quantity::value);
     if size < restore_size {
         return Err(format!(
             "requested volume size {size} is less than the size {restore_size} for the source snapshot \

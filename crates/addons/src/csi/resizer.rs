@@ -80,7 +80,8 @@ impl Addon for Resizer {
 
     fn reconcile(&mut self, (_, key): &WorkItem, work: &mut ReconcileContext<'_>) {
         let Some(claim) = work.caches.get(CLAIMS, key).cloned() else { return };
-        let (value, requested) = (claim.to_value(), volumes::request(&claim));
+        let value = claim.to_value();
+        let requested = volumes::request(&claim);
         let volume = Key::new("", value.at_path(&["spec", "volumeName"]).text());
         let Some(volume) = work.caches.get(VOLUMES, &volume).cloned() else { return };
         let volume_value = volume.to_value();

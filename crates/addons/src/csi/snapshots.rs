@@ -51,7 +51,8 @@ impl SnapshotController {
     }
 
     fn on_snapshot(snapshot: &Object, work: &mut ReconcileContext<'_>) {
-        let (key, name) = (snapshot.key(), format!("snapcontent-{}", snapshot.uid()));
+        let key = snapshot.key();
+        let name = format!("snapcontent-{}", snapshot.uid());
         match work.caches.get(contents(), &Key::new("", &name)) {
             _ if is_ready(snapshot) => {}
             Some(content) if is_ready(content) => {
@@ -231,7 +232,8 @@ impl Addon for Snapshotter {
     fn reconcile(&mut self, (_, key): &WorkItem, work: &mut ReconcileContext<'_>) {
         let is_ours = |content: &&Object| content.part("spec").at("driver").text() == self.driver;
         let Some(content) = work.caches.get(contents(), key).filter(is_ours) else { return };
-        let (name, spec) = (Str::from(content.name()), content.part("spec"));
+        let name = Str::from(content.name());
+        let spec = content.part("spec");
         if content.meta().is_deleting() {
             if let Some(call) =
                 without_finalizer(content, FINALIZER).filter(|_| work.cloud_result.is_none())

@@ -122,7 +122,8 @@ pub(super) fn resolve_backend(
     let refused = |reason, message: String| {
         Err(Condition { kind: "ResolvedRefs", is_true: false, reason, message: message.into() })
     };
-    let (kind, name) = (reference.at("kind").text(), reference.at("name").text());
+    let kind = reference.at("kind").text();
+    let name = reference.at("name").text();
     if !matches!(kind, "" | "Service") {
         let message = format!(
             "{path}.kind: Unsupported value: {}: supported values: \"Service\"",

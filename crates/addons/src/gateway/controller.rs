@@ -145,7 +145,8 @@ impl GatewayController {
         work.warn_of_unsimulated(object);
         let mut value = object.to_value();
         *value.entry("status") = status;
-        let (resource, key) = (object.resource(), object.key());
+        let resource = object.resource();
+        let key = object.key();
         work.request(Call::Update {
             resource,
             key,
@@ -165,7 +166,8 @@ impl GatewayController {
     fn on_gateway(&self, gateway: &Object, work: &mut ReconcileContext<'_>) {
         let all = self.gateways(work.caches);
         let Some(at) = all.iter().position(|it| it.key() == gateway.key()) else { return };
-        let (status, now) = (gateway.part("status"), work.now);
+        let status = gateway.part("status");
+        let now = work.now;
         let to_status =
             |all: &[Condition], before: &Value| conditions::to_status(all, gateway, before, now);
         if at > 0 || has_addresses(gateway) {
@@ -237,8 +239,8 @@ impl GatewayController {
 
     fn on_route(&self, route: &Object, work: &mut ReconcileContext<'_>) {
         let parents = self.parents(route, work.caches);
-        let (caches, is_others) =
-            (work.caches, |it: &&Value| it.at("controllerName").text() != self.controller);
+        let caches = work.caches;
+        let is_others = |it: &&Value| it.at("controllerName").text() != self.controller;
         let before = route.part("status").at("parents").items();
         let rules = route.part("spec").at("rules").items().iter().enumerate();
         let backends = rules.flat_map(|(rule, it)| {
@@ -248,7 +250,8 @@ impl GatewayController {
         let faults: Vec<_> = backends.take(1).chain(rules_condition(route)).collect();
         let mut all: Vec<Value> = before.iter().filter(is_others).cloned().collect();
         for (reference, attached) in &parents {
-            let (name, section) = (reference.at("name"), reference.at("sectionName"));
+            let name = reference.at("name");
+            let section = reference.at("sectionName");
             let gateway = parent(route, reference).unwrap_or_default();
             let mut parent_ref = Value::map([
                 ("group", Value::from(super::GROUP.0)),
@@ -364,7 +367,8 @@ impl Addon for GatewayController {
     }
 
     fn on_change(&mut self, delta: &Delta, caches: &Caches, tasks: &mut Enqueuer<'_>) {
-        let (object, key) = (delta.object(), delta.object().key());
+        let object = delta.object();
+        let key = delta.object().key();
         let is_same = delta.before.as_ref().zip(delta.after.as_ref()).is_some_and(|(a, b)| {
             a.part("spec") == b.part("spec") && a.meta().labels == b.meta().labels
         });
@@ -431,8 +435,8 @@ impl Addon for GatewayController {
         let log = ctx.filter.log.insert(AccessLog::new(request, "", ctx.client, ctx.now));
         log.container = Some(Str::new_static("nginx"));
         ctx.filter.set("Server", "nginx");
-        let (host, listeners) =
-            (host_name(request.header("host")), self.listeners_at(ctx.port, ctx.caches));
+        let host = host_name(request.header("host"));
+        let listeners = self.listeners_at(ctx.port, ctx.caches);
         let routes = self.routes_at(&host, &listeners, ctx.caches);
         let Some(found) = MatchedRule::find(&routes, request) else {
             let verdict = match routes.is_empty() {

@@ -58,7 +58,8 @@ impl Proxy {
             Ok(key) => key,
             Err(Condition { message, .. }) => return invalid(message),
         };
-        let (service, wanted) = (ctx.caches.typed::<Service>(&key), reference.at("port").as_int());
+        let service = ctx.caches.typed::<Service>(&key);
+        let wanted = reference.at("port").as_int();
         let mut ports = service.iter().flat_map(|service| service.spec.ports.iter());
         let port = ports.find(|port| Some(i64::from(port.port)) == wanted);
         let endpoints = port.map(|port| ctx.caches.endpoints(&key, port)).unwrap_or_default();
@@ -68,7 +69,8 @@ impl Proxy {
         let counter = self.round_robin.entry_or(key.clone(), || 0);
         *counter = counter.wrapping_add(1);
         let (ip, port) = endpoints[*counter % endpoints.len()];
-        let (mut sent, client) = (request.clone(), ctx.client.to_string());
+        let mut sent = request.clone();
+        let client = ctx.client.to_string();
         for (name, value) in [
             ("x-forwarded-for", forwarded_for(request, &client).as_str()),
             ("x-real-ip", &client),

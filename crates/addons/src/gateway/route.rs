@@ -143,7 +143,8 @@ impl<'a> MatchedRule<'a> {
         let total: u64 = all.iter().map(weight).sum();
         let mut left = if total > 0 { random_below(total) } else { 0 };
         let found = all.iter().enumerate().find(|(_, backend)| {
-            let (weight, before) = (weight(backend), left);
+            let weight = weight(backend);
+            let before = left;
             left = left.saturating_sub(weight);
             before < weight
         });
@@ -167,14 +168,16 @@ fn rank<'a>(one: &'a Value, request: &HttpRequest) -> Option<(Rank, &'a str)> {
         }
     };
     let method = one.at("method").text();
-    let (headers, parameters) = (one.at("headers").items(), one.at("queryParams").items());
+    let headers = one.at("headers").items();
+    let parameters = one.at("queryParams").items();
     let given = request.parameters();
     let has_header = |it: &Value| {
         let name = it.at("name").text().to_ascii_lowercase();
         request.headers_named(&name).any(|value| value == it.at("value").text())
     };
     let has_parameter = |it: &Value| {
-        let (name, value) = (it.at("name").text(), it.at("value").text());
+        let name = it.at("name").text();
+        let value = it.at("value").text();
         given.iter().any(|(key, actual)| key == name && actual == value)
     };
     let is_match = path_matches

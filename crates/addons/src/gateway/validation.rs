@@ -52,7 +52,8 @@ pub(super) fn match_errors(at: usize, rule: &Value) -> Vec<String> {
 pub(super) fn filter_errors(at: usize, rule: &Value) -> Vec<String> {
     let mut errors = Vec::new();
     for (index, filter) in rule.at("filters").items().iter().enumerate() {
-        let (path, kind) = (format!("spec.rules[{at}].filters[{index}]"), filter.at("type"));
+        let path = format!("spec.rules[{at}].filters[{index}]");
+        let kind = filter.at("type");
         errors.extend(unsupported(&format!("{path}.type"), kind, FILTERS));
         let mut fields = filter.as_map().into_iter().flat_map(|fields| fields.iter());
         if !fields.any(|(name, _)| name.eq_ignore_ascii_case(kind.text())) {
@@ -126,14 +127,16 @@ fn check_listener(
     listener: &Value,
     caches: &Caches,
 ) -> Result<(), (&'static str, String)> {
-    let (protocol, port) = (listener.at("protocol"), listener.at("port").as_int().unwrap_or(0));
+    let protocol = listener.at("protocol");
+    let port = listener.at("port").as_int().unwrap_or(0);
     if let Some(error) = unsupported(&format!("{path}.protocol"), protocol, "HTTP HTTPS") {
         return Err(("UnsupportedProtocol", error));
     }
     let mut kinds =
         listener.at("allowedRoutes").at("kinds").items().iter().map(|it| it.at("kind").text());
     if let Some(kind) = kinds.find(|kind| !matches!(*kind, "HTTPRoute" | "GRPCRoute")) {
-        let (protocol, group) = (protocol.text(), super::GROUP.0);
+        let protocol = protocol.text();
+        let group = super::GROUP.0;
         return Err((
             "InvalidRouteKinds",
             format!("Unsupported route kind for protocol {protocol} \"{group}/{kind}\""),

@@ -54,7 +54,8 @@ impl Config {
             let first = documents.into_iter().next().filter(|_| error.is_none());
             first.map(|it| it.value).ok_or(format!("no valid config available: {name} in {key}"))
         };
-        let (config, helper) = (file("config.json")?, file("helperPod.yaml")?);
+        let config = file("config.json")?;
+        let helper = file("helperPod.yaml")?;
         if !config.at("setupCommand").is_null() || !config.at("teardownCommand").is_null() {
             return Err("setupCommand and teardownCommand are not simulated".to_owned());
         }
@@ -75,7 +76,8 @@ impl Config {
         claim: &Object,
         class: &Value,
     ) -> Result<Directory, String> {
-        let (parameters, shared) = (class.at("parameters"), self.paths.at("sharedFileSystemPath"));
+        let parameters = class.at("parameters");
+        let shared = self.paths.at("sharedFileSystemPath");
         let (base, node) = match shared.text() {
             "" => {
                 let node = selected_node(claim)?;
@@ -83,7 +85,8 @@ impl Config {
             }
             shared => (shared, self.paths.at(ONLY_NODE).text()),
         };
-        let (namespace, claim_name) = (claim.namespace(), claim.name());
+        let namespace = claim.namespace();
+        let claim_name = claim.name();
         let below = match parameters.at("pathPattern").text() {
             "" => format!("{name}_{namespace}_{claim_name}"),
             pattern => (pattern.replace(' ', "").replace("{{.PVName}}", name))
@@ -119,8 +122,8 @@ impl Config {
         account: &Str,
     ) -> (Key, Value) {
         let Directory { name, path, node, size } = directory;
-        let (parent, bytes) =
-            (path.rsplit_once('/').map_or("", |it| it.0), size.value().to_string());
+        let parent = path.rsplit_once('/').map_or("", |it| it.0);
+        let bytes = size.value().to_string();
         let mut pod = self.helper.clone();
         let name = format!("{}-{action}-{name}", pod.at_path(&["metadata", "name"]).text());
         let key = Key::new(self.key.namespace(), &name);

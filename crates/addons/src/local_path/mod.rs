@@ -74,7 +74,8 @@ impl LocalPathProvisioner {
     fn on_claim(&mut self, item: &WorkItem, work: &mut ReconcileContext<'_>) {
         let caches = work.caches;
         let Some(claim) = caches.get(CLAIMS, &item.1) else { return self.forget(item, work) };
-        let (name, value) = (format!("pvc-{}", claim.uid()), claim.to_value());
+        let name = format!("pvc-{}", claim.uid());
+        let value = claim.to_value();
         if caches.get(VOLUMES, &Key::new("", &name)).is_some() {
             if self.operations.contains_key(item) {
                 let message = format!("Successfully provisioned volume {name}");
@@ -121,7 +122,8 @@ impl LocalPathProvisioner {
         let caches = work.caches;
         let Some(volume) = caches.get(VOLUMES, &item.1) else { return self.forget(item, work) };
         let value = volume.to_value();
-        let (spec, claim) = (value.at("spec"), value.at_path(&["spec", "claimRef"]));
+        let spec = value.at("spec");
+        let claim = value.at_path(&["spec", "claimRef"]);
         if volume.meta().annotation(manifests::PROVISIONED_BY) != Some(&*self.name) {
             return;
         }
@@ -176,7 +178,8 @@ impl LocalPathProvisioner {
         }
         let Some((key, deadline)) = &operation.helper else {
             let (key, pod) = config.helper_pod(action, directory, &self.service_account);
-            let (namespace, body) = (key.namespace().into(), Payload::Text(pod));
+            let namespace = key.namespace().into();
+            let body = Payload::Text(pod);
             work.request(Call::Create { resource: Resource::PODS, namespace, body });
             work.requeue_after(config.timeout);
             operation.helper = Some((key, work.now + config.timeout));
@@ -197,7 +200,8 @@ impl LocalPathProvisioner {
         let failures = self.operations.get(item).map_or(0, |operation| operation.failures);
         self.forget(item, work);
         let delay = RETRY.0.saturating_mul(1 << failures.min(7)).min(RETRY.1);
-        let (failures, retry_at) = (failures + 1, work.now + delay);
+        let failures = failures + 1;
+        let retry_at = work.now + delay;
         self.operations
             .insert(item.clone(), Operation { failures, retry_at, ..Default::default() });
         work.requeue_after(delay);
@@ -231,7 +235,8 @@ impl Addon for LocalPathProvisioner {
     }
 
     fn on_change(&mut self, delta: &Delta, caches: &Caches, tasks: &mut Enqueuer<'_>) {
-        let (resource, key) = (delta.object().resource(), delta.object().key());
+        let resource = delta.object().resource();
+        let key = delta.object().key();
         match resource {
             CLAIMS | VOLUMES => tasks.add(resource, key),
             Resource::STORAGECLASSES => tasks.add_all(CLAIMS, caches),

@@ -163,7 +163,8 @@ mod tests {
         );
         assert_eq!(allocate(&service("old", 80, "x")), "10.0.0.2", "the port is taken");
         assert_eq!(allocate(&service("own", 90, "")), "", "it has no sharing key");
-        let (exclusive, pools) = (service("own", 90, ""), std::slice::from_ref(&pool));
+        let exclusive = service("own", 90, "");
+        let pools = std::slice::from_ref(&pool);
         let mut assign = |ip: &str| {
             let ip = ip.parse().expect("an address");
             all.assign(&exclusive.key(), ip, Requirements::of(&exclusive), pools)

@@ -70,7 +70,8 @@ impl MetalLbController {
         service: &Typed<Service>,
         caches: &Caches,
     ) -> Result<(Ipv4Addr, Str), String> {
-        let (key, requirements) = (service.key(), Requirements::of(service));
+        let key = service.key();
+        let requirements = Requirements::of(service);
         let pool = annotation(service, "address-pool");
         if let Some(ip) = requested_ip(service)? {
             let found = self.assign(service, ip, caches)?;
@@ -287,7 +288,8 @@ fn update(service: &Typed<Service>, assignment: Option<(Ipv4Addr, Str)>) -> Call
             None => meta.annotations.without(FROM_POOL),
         };
     });
-    let (resource, key) = (Resource::SERVICES, service.key());
+    let resource = Resource::SERVICES;
+    let key = service.key();
     Call::Update { resource, key, part: Part::Status, body: Payload::Object(new.object().clone()) }
 }
 
@@ -305,6 +307,7 @@ fn secret(pod: &Object) -> Call {
         ("type", Value::from("Opaque")),
         ("data", Value::map([("secretkey", key.into())])),
     ]);
-    let (resource, namespace) = (Resource::SECRETS, pod.namespace().into());
+    let resource = Resource::SECRETS;
+    let namespace = pod.namespace().into();
     Call::Create { resource, namespace, body: Payload::Text(body) }
 }

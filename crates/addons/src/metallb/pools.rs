@@ -118,7 +118,8 @@ pub(super) fn invalid_range(pool: &Object) -> Option<String> {
 fn range(text: &str) -> Option<(u32, u32)> {
     let number = |text: &str| text.trim().parse().ok().map(Ipv4Addr::to_bits);
     if let Some((first, last)) = text.split_once('-') {
-        let (first, last) = (number(first)?, number(last)?);
+        let first = number(first)?;
+        let last = number(last)?;
         return (first <= last).then_some((first, last));
     }
     Some(Cidr::parse(text)?.bounds())

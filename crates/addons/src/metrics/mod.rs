@@ -150,7 +150,8 @@ impl MetricsServer {
             .find(|scrapes| scrapes.first().is_some_and(|it| !of_pod(it).is_empty()))?;
         let last = scrapes.first()?;
         let before = scrapes.get(1).map(|scrape| (scrape.at, of_pod(scrape)));
-        let (mut containers, mut window) = (Vec::new(), f64::MAX);
+        let mut containers = Vec::new();
+        let mut window = f64::MAX;
         for (name, point, since) in of_pod(last) {
             let previous = before.as_ref().and_then(|(at, all)| {
                 let (_, point, then) = all.iter().find(|(previous, ..)| *previous == name)?;

@@ -49,7 +49,8 @@ impl Options {
 
     /// Returns the reason why a node's kubelet cannot be scraped, if there is one.
     pub(super) fn connection_error(&self, node: &Object) -> Option<String> {
-        let (addresses, types) = (&node.get::<Node>()?.status.addresses, &self.address_types);
+        let addresses = &node.get::<Node>()?.status.addresses;
+        let types = &self.address_types;
         let found = types.split(',').find_map(|kind| addresses.iter().find(|it| it.kind == kind));
         let Some(found) = found else {
             return Some(format!("no address matched types [{}]", types.replace(',', " ")));

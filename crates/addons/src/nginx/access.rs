@@ -97,7 +97,8 @@ impl Access<'_> {
             true => Some("denylist-source-range"),
             false => (!is_allowed && !allowed.is_empty()).then_some("allowlist-source-range"),
         };
-        let (users, takes_any) = (self.users(ctx.caches)?, settings.get("satisfy") == "any");
+        let users = self.users(ctx.caches)?;
+        let takes_any = settings.get("satisfy") == "any";
         let is_decided =
             if takes_any { is_allowed && refusal.is_none() } else { refusal.is_some() };
         let Some(users) = users.filter(|_| !is_decided) else {

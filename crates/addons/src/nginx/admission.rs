@@ -39,7 +39,8 @@ pub(super) fn check(ingress: &Object, nginx: &Nginx, caches: &Caches) -> Result<
     let rules = ingress.part("spec").at("rules").items().iter();
     let paths = rules.flat_map(|rule| rule.at("http").at("paths").items());
     let invalid = paths.filter_map(|path| {
-        let (path, kind) = (path.at("path").text(), path.at("pathType").text());
+        let kind = path.at("pathType").text();
+        let path = path.at("path").text();
         let is_plain = path.chars().all(|c| c.is_ascii_alphanumeric() || "._-/".contains(c));
         (!is_plain && kind != "ImplementationSpecific")
             .then(|| format!("path {path} cannot be used with pathType {kind}"))
@@ -77,7 +78,8 @@ fn check_overlap(
             it.is_rule() && theirs.iter().any(|other| other.is_rule() && other.path == it.path)
         };
         if let Some(Location { path, .. }) = ours.iter().find(is_taken).filter(|_| collide) {
-            let (host, other) = (if host.is_empty() { "_" } else { host }, other.key());
+            let host = if host.is_empty() { "_" } else { host };
+            let other = other.key();
             return Err(format!(
                 "host \"{host}\" and path \"{path}\" is already defined in ingress {other}"
             ));

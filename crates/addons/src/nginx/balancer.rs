@@ -69,10 +69,8 @@ impl Balancer {
             best.copied().unwrap_or(endpoints[0])
         };
         if settings.get("affinity") == "cookie" {
-            let (session, is_persistent) = (
-                session(location, request, settings),
-                settings.get("affinity-mode") == "persistent",
-            );
+            let session = session(location, request, settings);
+            let is_persistent = settings.get("affinity-mode") == "persistent";
             let pinned = endpoints.iter().find(|it| session == Some(&md5_hex(&name(it))));
             if let Some(found) = pinned.copied().or(session.filter(|_| !is_persistent).map(by_hash))
             {

@@ -112,8 +112,10 @@ impl IngressController {
 
     /// Updates the addresses of an Ingress, or requeues it for the next round of status updates.
     fn publish(&mut self, ingress: &Object, work: &mut ReconcileContext<'_>) {
-        let (resource, key) = (Resource::INGRESSES, ingress.key());
-        let (addresses, due) = (self.addresses(work.caches), self.status_due.remove(&key));
+        let resource = Resource::INGRESSES;
+        let key = ingress.key();
+        let addresses = self.addresses(work.caches);
+        let due = self.status_due.remove(&key);
         let current = ingress.part("status").at_path(&["loadBalancer", "ingress"]);
         if current.items() == addresses || !self.nginx.flags.is_on("update-status", true) {
             return;

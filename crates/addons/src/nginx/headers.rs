@@ -47,7 +47,8 @@ pub(super) fn for_backend(
     settings: Settings<'_>,
     ctx: &ServeContext<'_>,
 ) -> HttpRequest {
-    let (scheme, port) = (scheme(request, ctx.port, settings), ctx.port.to_string());
+    let scheme = scheme(request, ctx.port, settings);
+    let port = ctx.port.to_string();
     let host = forwarded("x-forwarded-host", request.header("host"), request, settings);
     let client = ctx.client.to_string();
     let keeps_chain = ["use-forwarded-headers", "compute-full-forwarded-for"]

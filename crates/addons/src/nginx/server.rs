@@ -82,14 +82,16 @@ impl Nginx {
     }
 
     pub(super) fn serve(&mut self, request: &HttpRequest, ctx: &mut ServeContext<'_>) -> HttpReply {
-        let (host, config) = (host_name(request.header("host")), self.config.clone());
+        let host = host_name(request.header("host"));
+        let config = self.config.clone();
         let global = Settings { ingress: None, config: &config };
         ctx.client = headers::real_ip(request, &config).unwrap_or(ctx.peer);
         headers::filter_response(global, ctx);
         let (server, only_redirects) = self.server(&host, ctx.caches);
         let ingresses = self.ingresses(&server, ctx.caches);
         if let Some(ingress) = ingresses.first().filter(|_| only_redirects) {
-            let (scheme, uri) = (headers::scheme(request, ctx.port, global), request_uri(request));
+            let scheme = headers::scheme(request, ctx.port, global);
+            let uri = request_uri(request);
             let to = format!("{scheme}://{server}{}", uri.strip_suffix('/').unwrap_or(&uri));
             return redirect(
                 redirect_code(global),
@@ -205,7 +207,8 @@ impl Nginx {
         if !rewritten.starts_with('/') {
             return redirect(302, rule_name(location), with_query(&rewritten, request));
         }
-        let (rule, mut service) = (rule_name(backend), backend.service.clone());
+        let rule = rule_name(backend);
+        let mut service = backend.service.clone();
         let mut found = self.upstream(backend, (request, id), settings, ctx);
         if found.is_err() && !settings.get("default-backend").is_empty() {
             service = Key::new(backend.ingress.namespace(), settings.get("default-backend"));
@@ -244,7 +247,8 @@ impl Nginx {
         settings: Settings<'_>,
         ctx: &mut ServeContext<'_>,
     ) -> Result<Upstream, RoutingVerdict> {
-        let (rule, key) = (rule_name(location), &location.service);
+        let rule = rule_name(location);
+        let key = &location.service;
         let Some(service) = ctx.caches.typed::<Service>(key) else {
             return Err(RoutingVerdict::NoService(rule, key.clone()));
         };
@@ -295,7 +299,8 @@ fn is_logged(settings: Settings<'_>, is_default_backend: bool) -> bool {
 /// Sets the names of the primary and the canary upstream in the access log.
 fn log_upstream([primary, canary]: [Option<&Location>; 2], id: &str, ctx: &mut ServeContext<'_>) {
     let name = |location: &Location| {
-        let (service, port) = (&location.service, &location.port);
+        let service = &location.service;
+        let port = &location.port;
         let number = port.at("number").as_int().map(|it| it.to_string()).unwrap_or_default();
         format!("{}-{}-{}{number}", service.namespace(), service.name(), port.at("name").text())
     };

@@ -54,7 +54,8 @@ const UNKNOWN_MAX: usize = 100;
 /// errors here: the request decides whether to reject, warn about or ignore them; see
 /// [`Decoded::strict`].
 pub fn decode(resource: Resource, value: &Value) -> Result<Decoded, Str> {
-    let (api_version, kind) = (value.at("apiVersion").text(), value.at("kind").text());
+    let api_version = value.at("apiVersion").text();
+    let kind = value.at("kind").text();
     if let Some(reason) = kind_mismatch(resource, api_version, kind) {
         let version = api_version.rsplit('/').next().unwrap_or_default();
         return Err(format_decode_error(kind, version, resource.info().kind, &reason));
@@ -73,7 +74,8 @@ fn kind_mismatch(resource: Resource, api_version: &str, kind: &str) -> Option<St
         return None;
     }
     let Some(found) = Resource::of_kind(api_version, kind) else {
-        let (kind, version) = (quote(kind), quote(api_version));
+        let kind = quote(kind);
+        let version = quote(api_version);
         return Some(format!(
             "no kind {kind} is registered for version {version} in scheme \
              \"pkg/api/legacyscheme/scheme.go:30\"",
@@ -84,7 +86,8 @@ fn kind_mismatch(resource: Resource, api_version: &str, kind: &str) -> Option<St
         "" => "core",
         group => group.split('.').next().unwrap_or(group),
     };
-    let (version, wanted) = (found.info().version, info.kind);
+    let version = found.info().version;
+    let wanted = info.kind;
     Some(format!("converting ({version}.{kind}) to ({package}.{wanted}): unknown conversion"))
 }
 
@@ -330,7 +333,8 @@ impl Decoder {
         name: String,
         fatal: bool,
     ) -> Option<Value> {
-        let (owner, field) = (self.owner, self.fields.join("."));
+        let owner = self.owner;
+        let field = self.fields.join(".");
         let text = format!(
             "json: cannot unmarshal {given} into Go struct field {owner}.{field} of type {name}"
         );
@@ -341,7 +345,8 @@ impl Decoder {
     }
 
     fn push_error(&mut self, text: String, fatal: bool) {
-        let (path, text) = (self.path.clone(), Str::from(text));
+        let path = self.path.clone();
+        let text = Str::from(text);
         self.errors.push(DecodeError { path, conversion: text.clone(), text, fatal });
     }
 }

@@ -34,7 +34,9 @@ fn parse_error(text: &str, micro: bool) -> String {
         if micro { "2006-01-02T15:04:05.000000Z07:00" } else { "2006-01-02T15:04:05Z07:00" };
     let parsing = format!("parsing time {}", quote(text));
     let cannot = |part: &str, rest: &str| {
-        let (layout, rest, part) = (quote(layout), quote(rest), quote(part));
+        let layout = quote(layout);
+        let rest = quote(rest);
+        let part = quote(part);
         format!("{parsing} as {layout}: cannot parse {rest} as {part}")
     };
     let mut rest = text;

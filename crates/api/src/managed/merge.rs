@@ -95,14 +95,19 @@ fn merge_lists(old: &[Value], new: &[Value], shape: Shape<'_>) -> Value {
     let steps = |list: &[Value]| -> Vec<Element> {
         list.iter().map(|item| shape.item_element(item).unwrap_or(Element::Index(0))).collect()
     };
-    let (old_steps, new_steps) = (steps(old), steps(new));
-    let (old_index, new_index) = (index_items(&old_steps, old), index_items(&new_steps, new));
+    let old_steps = steps(old);
+    let new_steps = steps(new);
+    let old_index = index_items(&old_steps, old);
+    let new_index = index_items(&new_steps, new);
     let mut shared = new_steps.iter().filter(|step| old_index.contains_key(step));
     let mut next_shared = shared.next();
     let mut taken = VecSet::new();
-    let (mut list, mut at_old, mut at_new) = (Vec::new(), 0, 0);
+    let mut list = Vec::new();
+    let mut at_old = 0;
+    let mut at_new = 0;
     loop {
-        let (before, after) = (old_steps.get(at_old), new_steps.get(at_new));
+        let before = old_steps.get(at_old);
+        let after = new_steps.get(at_new);
         if let Some(step) = before {
             if !new_index.contains_key(step) {
                 list.push(old[at_old].clone());

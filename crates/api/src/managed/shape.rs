@@ -106,8 +106,8 @@ impl<'a> SchemaNode<'a> {
         if self.is_object && META_FIELDS.contains(&name) {
             return Shape::custom_object().field(name);
         }
-        let (properties, additional) =
-            (self.schema.at("properties"), self.schema.at("additionalProperties"));
+        let properties = self.schema.at("properties");
+        let additional = self.schema.at("additionalProperties");
         match (properties.at(name), additional) {
             (Value::Null, Value::Map(_)) => Some(self.inner(additional)),
             (Value::Null, Value::Bool(allowed)) => allowed.then_some(Shape::Deduced),

@@ -97,7 +97,8 @@ pub(super) fn atom_kinds(
     new: Option<&Value>,
     shape: Shape<'_>,
 ) -> impl Iterator<Item = AtomKind> {
-    let (old, new) = (old.map(|old| shape.atom_kind(old)), new.map(|new| shape.atom_kind(new)));
+    let old = old.map(|old| shape.atom_kind(old));
+    let new = new.map(|new| shape.atom_kind(new));
     old.filter(|_| old != new).into_iter().chain(new)
 }
 
@@ -129,7 +130,8 @@ fn compare_maps(
     comparison: &mut Comparison,
 ) {
     for name in field_names(old, new) {
-        let (old, new) = (field(old, name), field(new, name));
+        let old = field(old, name);
+        let new = field(new, name);
         if old == new {
             continue;
         }
@@ -146,11 +148,13 @@ fn compare_lists(
     path: &mut Vec<Element>,
     comparison: &mut Comparison,
 ) {
-    let (before, after) = (group_items(old, shape), group_items(new, shape));
+    let before = group_items(old, shape);
+    let after = group_items(new, shape);
     let steps: VecSet<&Element> = before.keys().chain(after.keys()).collect();
     for step in steps {
         let items = |groups: &VecMap<Element, Vec<&'_ Value>>| groups.get(step).map_or(0, Vec::len);
-        let (old_count, new_count) = (items(&before), items(&after));
+        let old_count = items(&before);
+        let new_count = items(&after);
         let first = |groups: &VecMap<Element, Vec<&'_ Value>>| {
             groups.get(step).and_then(|items| items.first().map(|item| (*item).clone()))
         };
@@ -158,7 +162,8 @@ fn compare_lists(
         // Items with duplicate keys are compared as one atomic value.
         match (old_count, new_count) {
             (0..=1, 0..=1) => {
-                let (old, new) = (first(&before), first(&after));
+                let old = first(&before);
+                let new = first(&after);
                 compare_values(old.as_ref(), new.as_ref(), shape.item(), path, comparison);
             }
             (2.., 2..) if before.get(step) != after.get(step) => comparison.modified.insert(path),

@@ -146,7 +146,9 @@ fn unchanged_duplicate_keys_are_not_patched() {
 #[test]
 fn three_way_patches_match_kubectl() {
     let check = |original: &str, modified: &str, current: &str, expected: &str| {
-        let (original, modified, current) = (yaml(original), yaml(modified), yaml(current));
+        let original = yaml(original);
+        let modified = yaml(modified);
+        let current = yaml(current);
         let patch = three_way(Resource::DEPLOYMENTS, &original, &modified, &current, true);
         assert_eq!(patch.map(|patch| patch.to_json()), Ok(expected.into()));
     };
@@ -455,7 +457,8 @@ proptest! {
 
     #[test]
     fn nothing_panics(object in any_object(), patch in any_json()) {
-        let (object, patch) = (from_json(&object), from_json(&patch));
+        let object = from_json(&object);
+        let patch = from_json(&patch);
         for resource in [Resource::DEPLOYMENTS, Resource::PODS] {
             _ = apply_strategic(resource, &object, &patch);
         }

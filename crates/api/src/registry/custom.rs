@@ -107,7 +107,8 @@ impl Resource {
 
     /// Returns the resource that the CRD `definition` defines in `version`.
     pub fn defined(definition: &Value, version: &str) -> Self {
-        let (spec, names) = (definition.at("spec"), definition.at_path(&["spec", "names"]));
+        let spec = definition.at("spec");
+        let names = definition.at_path(&["spec", "names"]);
         Self::custom(
             (spec.at("group").text(), version),
             (names.at("kind").text(), names.at("plural").text()),

@@ -58,7 +58,8 @@ mod tests {
     fn behaves_like_an_ordered_map() {
         let custom = Resource(1 << 31 | 5);
         let keys = [custom, Resource::SERVICES, Resource::LEASES, Resource::PODS, custom];
-        let (mut map, mut expected) = (ResourceMap::<u32>::default(), VecMap::<_, u32>::new());
+        let mut map = ResourceMap::<u32>::default();
+        let mut expected = VecMap::<_, u32>::new();
         for key in keys {
             *map.get_or_default(key) += 1;
             *expected.entry(key).or_default() += 1;

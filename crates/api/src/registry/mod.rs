@@ -110,7 +110,8 @@ impl Resource {
     /// Returns the collection URL path, such as `/apis/apps/v1/namespaces/default/deployments`. An
     /// empty `namespace` means all namespaces.
     pub fn path(self, namespace: &str) -> String {
-        let (info, version) = (self.info(), self.api_version());
+        let info = self.info();
+        let version = self.api_version();
         let root = if info.group.is_empty() { "/api" } else { "/apis" };
         match namespace {
             "" => format!("{root}/{version}/{}", info.plural),

@@ -113,7 +113,8 @@ impl fmt::Display for Uid {
             }
         }
         // UIDs are formatted very often, so this avoids the cost of `write!`.
-        let (mut text, mut at) = ([b'-'; 36], 0);
+        let mut text = [b'-'; 36];
+        let mut at = 0;
         for byte in { self.0 }.to_be_bytes() {
             at += usize::from(DASHES.contains(&at));
             let digits = [byte / 16, byte % 16].map(|it| b"0123456789abcdef"[usize::from(it)]);

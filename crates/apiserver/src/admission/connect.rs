@@ -45,7 +45,9 @@ impl Apiserver {
 fn options(kind: &str, connect: &Connect) -> Value {
     let mut value = Value::map([("apiVersion", "v1".into()), ("kind", kind.into())]);
     if let Connect::Exec(options) | Connect::Attach(options) = connect {
-        let (stdin, stdout, stderr) = (options.stdin, options.stdout, options.stderr);
+        let stdin = options.stdin;
+        let stdout = options.stdout;
+        let stderr = options.stderr;
         let flags =
             [("stdin", stdin), ("stdout", stdout), ("stderr", stderr), ("tty", options.tty)];
         for (name, _) in flags.into_iter().filter(|(_, is_on)| *is_on) {

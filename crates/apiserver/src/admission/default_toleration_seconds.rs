@@ -22,7 +22,8 @@ pub(super) fn admit(pod: &mut Value, seconds: [i64; 2]) {
 }
 
 fn tolerates(toleration: &Value, key: &str) -> bool {
-    let (toleration_key, effect) = (toleration.at("key").text(), toleration.at("effect").text());
+    let toleration_key = toleration.at("key").text();
+    let effect = toleration.at("effect").text();
     (toleration_key == key || toleration_key.is_empty())
         && (effect == "NoExecute" || effect.is_empty())
 }

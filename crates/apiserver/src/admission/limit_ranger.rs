@@ -209,11 +209,14 @@ fn ratio_constraint(
     let Some(limit) = non_zero(limit) else {
         return Some(format!("{prefix} no limit is specified or limit is 0"));
     };
-    let (limit, requested) = (i128::from(limit.milli_value()), i128::from(requested.milli_value()));
-    let (max, requested) = (i128::from(max.milli_value()), requested.max(1));
+    let limit = i128::from(limit.milli_value());
+    let requested = i128::from(requested.milli_value());
+    let max = i128::from(max.milli_value());
+    let requested = requested.max(1);
     (limit * 1000 > max * requested).then(|| {
         let millionths = (limit * 2_000_000 / requested + 1) / 2;
-        let (integer, fraction) = (millionths / 1_000_000, millionths % 1_000_000);
+        let integer = millionths / 1_000_000;
+        let fraction = millionths % 1_000_000;
         format!("{prefix} provided ratio is {integer}.{fraction:06}")
     })
 }

@@ -100,7 +100,8 @@ pub(super) fn match_rules(
 /// Returns the other resources that serve the same objects. Models
 /// runtime.EquivalentResourceRegistry.
 fn equivalents(resource: Resource, ctx: &WriteContext<'_>) -> Vec<Resource> {
-    let (info, stored) = (resource.info(), resource.stored());
+    let info = resource.info();
+    let stored = resource.stored();
     if resource.is_custom() {
         let served = custom::served(ctx.cache);
         let all = served.iter().map(|served| served.resource).filter(|other| *other != resource);
@@ -148,8 +149,8 @@ pub(super) fn matches_selectors(
     let labels = |object: Option<&Value>| {
         object.map(|object| StrMap::load(object.at_path(&["metadata", "labels"])))
     };
-    let (namespace_selector, object_selector) =
-        (selectors.at("namespaceSelector"), selectors.at("objectSelector"));
+    let namespace_selector = selectors.at("namespaceSelector");
+    let object_selector = selectors.at("objectSelector");
     if !namespace_selector.is_empty() {
         let namespace = match a.resource {
             Resource::NAMESPACES => labels(a.object.or(a.old)),

@@ -163,7 +163,8 @@ pub(crate) fn mutate_update(
         }
         Ok(())
     };
-    let (subresource, old) = (part.name(), Some(old));
+    let subresource = part.name();
+    let old = Some(old);
     let attributes =
         Attributes { operation: "UPDATE", resource, subresource, object: None, old, request };
     run_mutating_chain(object, attributes, &run_plugins, ctx)
@@ -191,7 +192,8 @@ pub(crate) fn admit_dynamic(
     if !is_dynamic(ctx) {
         return Ok(());
     }
-    let (object, old) = (object.map(|object| object()), old.map(Object::to_value));
+    let object = object.map(|object| object());
+    let old = old.map(Object::to_value);
     let attributes = Attributes {
         operation,
         resource: request.call.resource(),

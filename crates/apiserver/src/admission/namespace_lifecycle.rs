@@ -14,7 +14,8 @@ pub(super) fn admit(
         return Ok(());
     }
     let meta = object.at("metadata");
-    let (namespace, name) = (meta.at("namespace").text(), meta.at("name").text());
+    let namespace = meta.at("namespace").text();
+    let name = meta.at("name").text();
     let Some(found) = ctx.find(Resource::NAMESPACES, &Key::new("", namespace))? else {
         return Err(Status::not_found(Resource::NAMESPACES, namespace).into());
     };

@@ -11,7 +11,8 @@ use orrery_api::{Key, Object, Resource, Status, quote};
 
 /// Returns the error for a write that `node` may not make, or `None` if it is allowed.
 pub(crate) fn check(cache: &WatchCache, node: &str, call: &Call) -> Option<Status> {
-    let (resource, name) = (call.resource(), call.name());
+    let resource = call.resource();
+    let name = call.name();
     let forbidden = |reason: String| Some(Status::forbidden(resource, name, &reason));
     if !call.is_write() {
         return None;

@@ -71,7 +71,8 @@ mod tests {
             assert!(status.code == 403 && status.message.contains(REASON), "{status:?}");
             let resource = server.create(&text(PODS_MAX)).unwrap().resource();
             let spec = Value::map([(field.rsplit(' ').next().unwrap(), 1_000_000.into())]);
-            let (key, patch) = (Key::new("default", "a"), Value::map([("spec", spec)]));
+            let key = Key::new("default", "a");
+            let patch = Value::map([("spec", spec)]);
             let call = Call::Patch { resource, key, part, patch: Patch::Merge(patch) };
             let status = server.call(call).unwrap_err();
             assert!(status.message.contains(REASON), "{status:?}");

@@ -28,7 +28,8 @@ pub(super) fn validate(
     };
     let os = node.meta().labels.get("kubernetes.io/os");
     if let Some(os) = os.filter(|os| *os != "linux") {
-        let (name, os) = (quote(name), quote(os));
+        let name = quote(name);
+        let os = quote(os);
         let detail = format!("pod resize is only supported on linux nodes, node {name} is {os}");
         return Err(forbidden_with_cause(&detail, "UnsupportedPlatform"));
     }

@@ -25,7 +25,8 @@ pub(crate) fn charge(
     ctx: &WriteContext<'_>,
     extra: &mut TxnExtras,
 ) -> Result<(), PlanError> {
-    let (resource, namespace) = (object.resource(), object.namespace());
+    let resource = object.resource();
+    let namespace = object.namespace();
     if namespace.is_empty()
         || resource == Resource::EVENTS
         || !ctx.cache.options.admits_by("ResourceQuota")
@@ -86,7 +87,8 @@ fn check(quota: &Typed<ResourceQuota>, object: &Object, names: &[Str]) -> Result
         }
     }
     if names.iter().any(|name| quota.status.used.get(name).is_none()) {
-        let (name, names) = (quota.name(), names.join(","));
+        let name = quota.name();
+        let names = names.join(",");
         return Err(forbidden(format!("status unknown for quota: {name}, resources: {names}")));
     }
     Ok(())
@@ -111,7 +113,8 @@ fn add_usage(
     if increases.is_empty() {
         return Ok(None);
     }
-    let (hard, used) = (&quota.status.hard, &quota.status.used);
+    let hard = &quota.status.hard;
+    let used = &quota.status.used;
     let used = |name: &str| used.get(name).unwrap_or_default();
     let exceeds = |(name, amount): &&(&Str, Quantity)| {
         hard.get(name).is_some_and(|limit| used(name).plus(*amount) > limit)

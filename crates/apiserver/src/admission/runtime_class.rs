@@ -36,7 +36,8 @@ pub(super) fn admit(pod: &mut Value, ctx: &mut WriteContext<'_>) -> Result<(), P
     for (key, value) in node_selector {
         let existing = spec.at_path(&["nodeSelector", key]);
         if !existing.is_null() && existing != value {
-            let (value, existing) = (value.text(), existing.text());
+            let value = value.text();
+            let existing = existing.text();
             return Err(forbidden(&format!(
                 "conflict: runtimeClass.scheduling.nodeSelector[{key}] = {value}; \
                  pod.spec.nodeSelector[{key}] = {existing}"

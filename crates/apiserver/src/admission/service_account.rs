@@ -24,7 +24,8 @@ pub(super) fn admit(pod: &mut Value, ctx: &mut WriteContext<'_>) -> Result<(), P
         // A mirror pod must not gain references that its static pod lacks.
         return Ok(());
     }
-    let (namespace, name) = (Str::from(meta.at("namespace").text()), super::name_for_error(pod));
+    let namespace = Str::from(meta.at("namespace").text());
+    let name = super::name_for_error(pod);
     let spec = pod.entry("spec");
     if spec.at("serviceAccountName").text().is_empty() {
         *spec.entry("serviceAccountName") = "default".into();
@@ -103,7 +104,8 @@ pub(crate) fn rename_token_volume(spec: &mut Arc<PodSpec>, ctx: &WriteContext<'_
     if !spec.volumes.iter().any(is_token) {
         return;
     }
-    let (spec, name) = (Arc::make_mut(spec), volume_name(ctx));
+    let spec = Arc::make_mut(spec);
+    let name = volume_name(ctx);
     let rename = |list: &mut List<Value>| {
         for named in Arc::make_mut(list).iter_mut().filter(|named| is_token(named)) {
             *named.entry("name") = name.clone().into();

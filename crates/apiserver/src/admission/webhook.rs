@@ -58,7 +58,8 @@ pub(super) fn mutate(
     reinvoke: Option<Vec<Webhook>>,
     ctx: &mut WriteContext<'_>,
 ) -> Result<Option<Vec<Webhook>>, PlanError> {
-    let (mut invoked, mut outdated) = (Vec::new(), None);
+    let mut invoked = Vec::new();
+    let mut outdated = None;
     for webhook in reinvoke.unwrap_or_else(|| webhooks(MUTATING, attributes, ctx)) {
         let a = Attributes { object: Some(&*object).filter(|it| !it.is_null()), ..attributes };
         let (resource, response) = match call(&webhook, a, ctx)? {
@@ -85,7 +86,8 @@ pub(super) fn validate(
     attributes: Attributes<'_>,
     ctx: &mut WriteContext<'_>,
 ) -> Result<(), PlanError> {
-    let (mut calls, mut rejections) = (Vec::new(), Vec::new());
+    let mut calls = Vec::new();
+    let mut rejections = Vec::new();
     for webhook in webhooks(VALIDATING, attributes, ctx) {
         match call(&webhook, attributes, ctx) {
             Ok(Some(Outcome::Rejected(order, status))) => rejections.push((order, status)),

@@ -54,7 +54,8 @@ fn served(api: (&str, &str), entry: &Value) -> Option<Served> {
         let is_name = |name: &&str| name.bytes().all(|byte| byte.is_ascii_alphanumeric());
         Some(entry.at(field).text()).filter(|it| (1..=NAME_MAX).contains(&it.len())).filter(is_name)
     };
-    let (kind, namespaced) = (name("kind")?, entry.at("namespaced").as_bool() == Some(true));
+    let kind = name("kind")?;
+    let namespaced = entry.at("namespaced").as_bool() == Some(true);
     Some(Served {
         resource: Resource::aggregated(api, (kind, name("name")?), namespaced),
         singular: kind.to_ascii_lowercase().into(),
@@ -101,7 +102,8 @@ impl Apiserver {
         let all = self.cache.collection(Resource::APISERVICES).cloned().unwrap_or_default();
         self.aggregated.0.retain(|(api, _)| all.get(api).is_some_and(is_available));
         for api in all.iter().filter(|api| is_available(api)) {
-            let (key, path) = (api.key(), format!("/apis/{}", group_version(api)));
+            let key = api.key();
+            let path = format!("/apis/{}", group_version(api));
             let is_discovered = self.aggregated.is_discovered(&key);
             if let Some(call) = proxy_call(api, &HttpRequest::get(&path)).filter(|_| !is_discovered)
             {
@@ -122,7 +124,8 @@ mod tests {
 
     #[test]
     fn discovery_skips_subresources_and_invalid_names() {
-        let (mut apis, api) = (AggregatedApis::default(), Key::new("", "v1.example.com"));
+        let mut apis = AggregatedApis::default();
+        let api = Key::new("", "v1.example.com");
         let mut discover = |body: &str| {
             apis.record_discovery(
                 &api,

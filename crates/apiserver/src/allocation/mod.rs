@@ -226,7 +226,8 @@ fn allocate_ports(
     if spec.at("ports").items().is_empty() {
         return Ok(ports);
     }
-    let (is_new, old_ports) = (before.is_null(), node_ports(before));
+    let is_new = before.is_null();
+    let old_ports = node_ports(before);
     let numbers =
         |port: &Value| ["port", "nodePort"].map(|name| port.at(name).as_int().unwrap_or(0));
     let requested: Vec<[i64; 2]> = spec.at("ports").items().iter().map(numbers).collect();

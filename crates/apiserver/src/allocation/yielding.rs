@@ -35,7 +35,8 @@ impl Allocations {
         ctx: &mut WriteContext<'_>,
         extra: &mut TxnExtras,
     ) -> Vec<i64> {
-        let (mut given_up, mut pending) = (Vec::new(), wanted.to_vec());
+        let mut given_up = Vec::new();
+        let mut pending = wanted.to_vec();
         for service in self.yielding() {
             let mut value = service.to_value();
             let own = node_ports(value.at("spec"));

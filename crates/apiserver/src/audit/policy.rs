@@ -63,7 +63,8 @@ fn matches(rule: &Value, user: &Value, access: &Access) -> bool {
     let matches_user_and_verb = any(rule.at("users"), &|it| it == user.at("username").text())
         && any(rule.at("userGroups"), &is_member)
         && any(rule.at("verbs"), &|it| access.verb == it);
-    let (groups, namespaces) = (rule.at("resources"), rule.at("namespaces"));
+    let groups = rule.at("resources");
+    let namespaces = rule.at("namespaces");
     if groups.is_empty() && namespaces.is_empty() {
         let matches_path = |pattern: &str| match pattern.strip_suffix('*') {
             Some(prefix) => !access.path.is_empty() && access.path.starts_with(prefix),

@@ -91,10 +91,12 @@ impl Apiserver {
             let served = all.into_iter().flat_map(served);
             let is_served = served.into_iter().any(|(g, v)| g == group && v == version);
             let desired = local_api_service(&group, &version, (1000, 100), "true");
-            let (resource, key) = (Resource::APISERVICES, desired.key());
+            let resource = Resource::APISERVICES;
+            let key = desired.key();
             match (self.cache.get(resource, &key).is_some(), is_served) {
                 (false, true) => {
-                    let (namespace, body) = (Str::default(), Payload::Object(desired));
+                    let namespace = Str::default();
+                    let body = Payload::Object(desired);
                     self.loopback_request(Call::Create { resource, namespace, body }, out);
                 }
                 (true, false) => {

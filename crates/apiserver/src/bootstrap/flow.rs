@@ -67,7 +67,9 @@ impl Apiserver {
         let mut value = schema.to_value();
         *value.entry("status") = Value::map([("conditions", vec![condition].into())]);
         let body = Payload::Object(Object::load(Resource::FLOWSCHEMAS, &value));
-        let (resource, key, part) = (Resource::FLOWSCHEMAS, schema.key(), Part::Status);
+        let resource = Resource::FLOWSCHEMAS;
+        let key = schema.key();
+        let part = Part::Status;
         self.loopback_request(Call::Update { resource, key, part, body }, out);
     }
 }

@@ -40,7 +40,8 @@ fn base32(host: &str) -> String {
 impl Apiserver {
     /// Creates or renews this apiserver's Lease.
     pub(super) fn renew_identity(&mut self, out: &mut Out) {
-        let (resource, key) = (Resource::LEASES, Key::new(NAMESPACE, &self.identity.name));
+        let resource = Resource::LEASES;
+        let key = Key::new(NAMESPACE, &self.identity.name);
         let spec = LeaseSpec {
             holder_identity: Some(self.identity.holder.clone()),
             lease_duration_seconds: Some(LEASE_DURATION_SECS),

@@ -98,7 +98,8 @@ impl Apiserver {
         let Some((last, rest)) = settings.addons.split_last() else { return 0 };
         let key = |value: &Value| {
             let meta = value.at("metadata");
-            let (api_version, kind) = (value.at("apiVersion").text(), value.at("kind").text());
+            let api_version = value.at("apiVersion").text();
+            let kind = value.at("kind").text();
             let key = Key::new(meta.at("namespace").text(), meta.at("name").text());
             Some((Resource::of_kind(api_version, kind)?, key))
         };

@@ -33,14 +33,16 @@ impl Apiserver {
     /// Reconciles a role or binding with its default, unless auto-update is disabled on it. Returns
     /// whether a write was needed. Models EnsureRBACPolicy.
     pub(super) fn reconcile_role(&mut self, desired: &Object, out: &mut Out) -> bool {
-        let (resource, key) = (desired.resource(), desired.key());
+        let resource = desired.resource();
+        let key = desired.key();
         let Some(existing) = self.cache.get(resource, &key) else {
             return self.ensure_object(desired, out);
         };
         let is_role = matches!(resource, Resource::CLUSTERROLES | Resource::ROLES);
         let part = if is_role { "rules" } else { "subjects" };
         // This fast path covers the usual unchanged case without comparing individual permissions.
-        let (desired_meta, existing_meta) = (desired.meta(), existing.meta());
+        let desired_meta = desired.meta();
+        let existing_meta = existing.meta();
         if desired_meta.labels == existing_meta.labels
             && desired_meta.annotations == existing_meta.annotations
             && (desired.part(part).is_null() || desired.body() == existing.body())

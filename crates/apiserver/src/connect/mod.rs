@@ -251,7 +251,8 @@ impl Apiserver {
         let Some((_, address)) = found else {
             return self.fail_dial(job, (&url, &host), "connect: no route to host", out);
         };
-        let (node, since) = (*address, out.now());
+        let node = *address;
+        let since = out.now();
         let id = self.next_request_id();
         self.proxied
             .insert(id, ProxiedRequest { job, node, since, url, host, is_streaming: false });
@@ -298,7 +299,8 @@ fn path(request: &NodeRequest) -> String {
         Connect::PortForward(_) => "portForward",
         Connect::Proxy(options) => return options.request.path.to_string(),
     };
-    let (namespace, pod) = (request.pod.namespace(), request.pod.name());
+    let namespace = request.pod.namespace();
+    let pod = request.pod.name();
     format!("/{part}/{namespace}/{pod}/{}{}", request.container, query(&request.how))
 }
 

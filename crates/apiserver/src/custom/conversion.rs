@@ -78,7 +78,8 @@ impl<'a> Converter<'a> {
         objects: &Collection,
         to: Resource,
     ) -> Result<Collection, PlanError> {
-        let (mut converted, mut calls) = (Collection::default(), Vec::new());
+        let mut converted = Collection::default();
+        let mut calls = Vec::new();
         for object in objects.iter() {
             match self.convert(object, to) {
                 Ok(object) => _ = converted.insert(object),
@@ -121,7 +122,8 @@ impl<'a> Converter<'a> {
         let id = [to.api_version(), name, namespace, labels, annotations, value.to_json()].concat();
         let client = Client { config, timeout_secs: TIMEOUT_SECS };
         let failure = |error: &str| {
-            let (version, kind) = (value.at("apiVersion").text(), value.at("kind").text());
+            let version = value.at("apiVersion").text();
+            let kind = value.at("kind").text();
             let text = format!("conversion webhook for {version}, Kind={kind} failed: {error}");
             PlanError::from(Status::new(500, Reason::Unknown, text))
         };

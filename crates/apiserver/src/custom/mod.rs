@@ -205,7 +205,8 @@ impl Definition {
     ///
     /// Fails if the kind or version does not match, or if metadata fields have the wrong types.
     pub(crate) fn decode(&self, resource: Resource, value: &Value) -> Result<Decoded, Status> {
-        let (actual, expected) = (value.at("apiVersion").text(), resource.api_version());
+        let actual = value.at("apiVersion").text();
+        let expected = resource.api_version();
         if actual != expected {
             return Err(Status::bad_request(format!(
                 "the API version in the data ({actual}) does not match the expected API version \

@@ -65,7 +65,8 @@ impl RuleValidator<'_> {
             let before = old.and_then(|old| old_item(schema, old, item.value));
             self.check(schema.at("items"), &item, (before, is_unchanged), depth + 1);
         }
-        let (properties, additional) = (schema.at("properties"), schema.at("additionalProperties"));
+        let properties = schema.at("properties");
+        let additional = schema.at("additionalProperties");
         for (name, _) in field.value.as_map().into_iter().flat_map(Fields::iter) {
             let before = old.map(|old| old.at(name)).filter(|old| !old.is_null());
             match properties.at(name) {
@@ -101,7 +102,8 @@ impl RuleValidator<'_> {
                 .and_then(|program| program.evaluate(scope))
         };
         // Errors identify a rule by its message, if it has one.
-        let (kind, message) = (schema.at("type").text(), rule.at("message").text().trim());
+        let kind = schema.at("type").text();
+        let message = rule.at("message").text().trim();
         let label = if message.is_empty() { text.trim() } else { message };
         match run(text, &mut scope) {
             Ok(Val::Bool(true)) => {}
@@ -252,7 +254,8 @@ fn validate_rule(
     uncorrelatable: Option<&Field>,
     errors: &mut Errors,
 ) {
-    let (field, message) = (rule.at("rule"), rule.at("messageExpression"));
+    let field = rule.at("rule");
+    let message = rule.at("messageExpression");
     let optional_old_self = rule.at("optionalOldSelf");
     let old = if optional_old_self.is_true() { Type::Unknown } else { self_type.clone() };
     let variables = || vec![("self", self_type.clone()), ("oldSelf", old.clone())];

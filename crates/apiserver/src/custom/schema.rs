@@ -47,7 +47,8 @@ fn prune_value(
         return;
     }
     let preserves_unknown = is_true(schema, "x-kubernetes-preserve-unknown-fields");
-    let (properties, additional) = (schema.at("properties"), schema.at("additionalProperties"));
+    let properties = schema.at("properties");
+    let additional = schema.at("additionalProperties");
     value.make_map().retain(|key, field| {
         if is_object && META_FIELDS.contains(&key) {
             if key == "metadata" && !path.0.is_empty() {
@@ -105,8 +106,8 @@ fn drop_nulls_below(schema: &Value, value: &mut Value, depth: usize) {
                 .for_each(|it| drop_nulls_below(item_schema, it, depth + 1));
         }
         Value::Map(fields) if !fields.is_empty() => {
-            let (properties, additional) =
-                (schema.at("properties"), schema.at("additionalProperties"));
+            let properties = schema.at("properties");
+            let additional = schema.at("additionalProperties");
             value.make_map().retain(|key, field| {
                 let schema =
                     if properties.at(key).is_null() { additional } else { properties.at(key) };

@@ -44,7 +44,8 @@ fn check_embedded(schema: &Value, field: &Field, depth: usize, errors: &mut Erro
     if depth > 0 && is_true(schema, "x-kubernetes-embedded-resource") {
         embedded(field, errors);
     }
-    let (properties, additional) = (schema.at("properties"), schema.at("additionalProperties"));
+    let properties = schema.at("properties");
+    let additional = schema.at("additionalProperties");
     for (name, _) in fields.iter() {
         match properties.at(name) {
             Value::Null => check_embedded(additional, &field.key(name), depth + 1, errors),
@@ -148,7 +149,8 @@ fn check_type(schema: &Value, field: &Field) -> ValidationResult {
     let expected = if is_int_or_string { "integer,string" } else { schema.at("type").text() };
     let has =
         |name: &str| expected.is_empty() || expected.split(',').any(|allowed| allowed == name);
-    let (actual, format) = (type_name(field.value), formats::supported_format(schema));
+    let actual = type_name(field.value);
+    let format = formats::supported_format(schema);
     let (is_valid, actual_format) = match field.value {
         Value::Null => (has("null") || is_true(schema, "nullable"), ""),
         // A number with no fractional part is an integer, however it is written.
@@ -201,7 +203,8 @@ fn check_enum(schema: &Value, field: &Field) -> ValidationResult {
 fn check_string(schema: &Value, field: &Field, text: &str, found: &mut ValidationResult) {
     let mut result = ValidationResult::default();
     let length = text.chars().count() as i64;
-    let (min, max) = (schema.at("minLength").as_int(), schema.at("maxLength").as_int());
+    let min = schema.at("minLength").as_int();
+    let max = schema.at("maxLength").as_int();
     let pattern = schema.at("pattern").text();
     if let Some(max) = max.filter(|max| length > *max) {
         result.errors.too_long(field, usize::try_from(max).unwrap_or(0));
@@ -251,7 +254,8 @@ fn number(value: &Value) -> Option<f64> {
 fn check_number(schema: &Value, field: &Field) -> ValidationResult {
     let mut found = ValidationResult { matches: 1, ..ValidationResult::default() };
     let Some(actual) = number(field.value) else { return found };
-    let (kind, format) = (schema.at("type").text(), schema.at("format").text());
+    let kind = schema.at("type").text();
+    let format = schema.at("format").text();
     let in_range = match format {
         "int32" => actual >= f64::from(i32::MIN) && actual <= f64::from(i32::MAX),
         "float" => actual.abs() <= f64::from(f32::MAX),
@@ -350,7 +354,8 @@ fn check_fields(
     if let Some(max) = schema.at("maxProperties").as_int().filter(|n| count as i64 > *n) {
         found.errors.too_many(field, count, usize::try_from(max).unwrap_or(0));
     }
-    let (properties, additional) = (schema.at("properties"), schema.at("additionalProperties"));
+    let properties = schema.at("properties");
+    let additional = schema.at("additionalProperties");
     for (name, _) in fields.iter() {
         let below = match properties.at(name) {
             Value::Null if additional.as_map().is_some() => additional,
@@ -409,7 +414,8 @@ fn check_compound(
         }
     }
     let all = results("allOf");
-    let (count, valid) = (all.len(), all.iter().filter(|result| result.is_valid()).count());
+    let count = all.len();
+    let valid = all.iter().filter(|result| result.is_valid()).count();
     all.into_iter().for_each(|result| found.merge(result));
     if valid != count {
         let more = if valid == 0 { ". None validated" } else { "" };
@@ -453,7 +459,8 @@ fn check_lists(schema: &Value, field: &Field, depth: usize, errors: &mut Errors)
         }
         return;
     }
-    let (properties, additional) = (schema.at("properties"), schema.at("additionalProperties"));
+    let properties = schema.at("properties");
+    let additional = schema.at("additionalProperties");
     for (name, _) in field.value.as_map().into_iter().flat_map(Fields::iter) {
         match properties.at(name) {
             Value::Null => check_lists(additional, &field.key(name), depth + 1, errors),

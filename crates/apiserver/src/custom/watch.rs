@@ -57,7 +57,9 @@ impl Apiserver {
         let Some(converter) = Converter::of(watched, &self.cache, &job.webhook_results) else {
             return;
         };
-        let (mut events, mut after, mut error) = (Vec::new(), watch.after, None);
+        let mut events = Vec::new();
+        let mut after = watch.after;
+        let mut error = None;
         for change in self.cache.since(after.max(self.cache.oldest())).into_iter().flatten() {
             let changed = change.object().resource();
             if changed == watched || !is_version_of(changed, watched) {

@@ -120,10 +120,12 @@ pub(super) fn adjust<T>(levels: &mut [PriorityLevel<T>]) {
         let SeatBounds { nominal, min, max } = level.bounds;
         let min = level.peak.min(nominal).max(min);
         let demand = u64::from(level.peak.max(min).max(1));
-        let (min, max) = (u64::from(min) * SCALE, u64::from(max.max(min)) * SCALE);
+        let max = u64::from(max.max(min)) * SCALE;
+        let min = u64::from(min) * SCALE;
         demand.saturating_mul(proportion).clamp(min, max)
     };
-    let (mut low, mut high) = (0, total * SCALE);
+    let mut low = 0;
+    let mut high = total * SCALE;
     while low < high {
         let middle = low + (high - low).div_ceil(2);
         let limited = levels.iter().filter(|level| level.limit.is_some());
@@ -248,7 +250,8 @@ mod tests {
     fn queues_are_fair_and_bounded() {
         let mut level = level("a", [1, 1, 1]);
         // The two flows have different hands; one sends many requests, the other only one.
-        let (busy, quiet) = (0, 100);
+        let busy = 0;
+        let quiet = 100;
         let rejected = (0..20).filter(|n| level.enqueue(busy, *n, *n).is_err()).count();
         assert_eq!((rejected, level.waiting()), (8, 12), "six queues of two");
         assert!(level.enqueue(quiet, 20, 20).is_ok());

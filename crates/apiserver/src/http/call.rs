@@ -111,7 +111,8 @@ impl RequestBuilder<'_> {
     }
 
     fn read(&mut self, resource: Resource, format: &mut ResponseFormat) -> Result<Call, Status> {
-        let (info, parameters) = (self.info, self.parameters);
+        let info = self.info;
+        let parameters = self.parameters;
         if !info.name.is_empty() {
             return Ok(Call::Get {
                 resource,
@@ -138,7 +139,8 @@ impl RequestBuilder<'_> {
     }
 
     fn create(&mut self, resource: Resource, format: &mut ResponseFormat) -> Result<Call, Status> {
-        let (info, http) = (self.info, self.http);
+        let info = self.info;
+        let http = self.http;
         self.options("CreateOptions")?;
         match (resource, info.subresource.as_str()) {
             (Resource::PODS, "binding") => {
@@ -169,7 +171,8 @@ impl RequestBuilder<'_> {
 
     /// Handles a POST to a resource that is never stored: a Binding or a review.
     fn create_virtual(&mut self, format: &mut ResponseFormat) -> Result<Call, Status> {
-        let (info, http) = (self.info, self.http);
+        let info = self.info;
+        let http = self.http;
         let body = body::object(http, info)?;
         if info.plural == "bindings" {
             self.options("CreateOptions")?;
@@ -224,7 +227,8 @@ fn bind(name: &Str, info: &RequestInfo, body: &Value) -> Result<Call, Status> {
     if body.at_path(&["metadata", "name"]).text() != name.as_str() {
         return Err(Status::bad_request("name in URL does not match name in Binding object"));
     }
-    let (kind, node) = (body.at_path(&["target", "kind"]), body.at_path(&["target", "name"]));
+    let kind = body.at_path(&["target", "kind"]);
+    let node = body.at_path(&["target", "name"]);
     let mut errors = Vec::new();
     if !matches!(kind.text(), "" | "Node") {
         let kind = quote(kind.text());

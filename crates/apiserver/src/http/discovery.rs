@@ -120,7 +120,8 @@ fn group(apis: &[GroupVersion<'_>], name: &str, head: &str) -> String {
         format!("{{\"groupVersion\":\"{name}/{version}\",\"version\":\"{version}\"}}")
     };
     let texts: Vec<String> = versions(apis, name).iter().map(one).collect();
-    let (all, preferred) = (texts.join(","), &texts[0]);
+    let all = texts.join(",");
+    let preferred = &texts[0];
     format!("{{{head}\"name\":\"{name}\",\"versions\":[{all}],\"preferredVersion\":{preferred}}}")
 }
 

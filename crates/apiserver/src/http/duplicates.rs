@@ -25,7 +25,8 @@ pub(super) fn check(
     let is_yaml = http.header("content-type").contains("yaml");
     let describe = |duplicate: &Duplicate| match is_yaml {
         true => {
-            let (line, key) = (duplicate.span.from.line, quote(&duplicate.key));
+            let line = duplicate.span.from.line;
+            let key = quote(&duplicate.key);
             format!("line {line}: key {key} already set in map")
         }
         false => format!("duplicate field {}", quote(&path_of(duplicate, document).to_string())),
@@ -51,7 +52,8 @@ pub(super) fn check(
 
 /// Returns the path of a repeated key, by descending into the values that surround it.
 fn path_of(duplicate: &Duplicate, document: &Document) -> Path {
-    let (mut path, mut value) = (Vec::new(), &document.value);
+    let mut path = Vec::new();
+    let mut value = &document.value;
     loop {
         let fields = value.as_map().into_iter().flat_map(Fields::iter);
         let fields = fields.map(|(key, child)| (Step::Key(key.clone()), child));

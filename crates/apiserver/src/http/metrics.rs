@@ -102,7 +102,8 @@ impl RequestMetrics {
         let mut requests = page.counter("apiserver_request_total", help);
         for (key, Requests { by_code, .. }) in &self.requests {
             for (code, count) in by_code {
-                let (code, verb) = (code.to_string(), key.1.to_uppercase());
+                let code = code.to_string();
+                let verb = key.1.to_uppercase();
                 requests.add(&[&[("code", &*code)], &labels(*key, &verb)[..]].concat(), count);
             }
         }

@@ -46,7 +46,8 @@ impl Apiserver {
         }
         let is_discovery = matches!(segments.first(), Some(&("api" | "apis")));
         let document = is_discovery.then(|| {
-            let (served, stale) = (self.served(), self.stale_group_versions());
+            let served = self.served();
+            let stale = self.stale_group_versions();
             discovery::document(
                 &segments,
                 format.representation,

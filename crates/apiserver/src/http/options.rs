@@ -136,8 +136,8 @@ fn check_list(parameters: &Parameters) -> Result<(), Status> {
     let options = Field::root(&Value::Null);
     let at = options.at("resourceVersionMatch");
     let mut errors = Errors::default();
-    let (version, matching) =
-        (text(parameters, "resourceVersion"), text(parameters, "resourceVersionMatch"));
+    let version = text(parameters, "resourceVersion");
+    let matching = text(parameters, "resourceVersionMatch");
     if !matching.is_empty() {
         if version.is_empty() {
             const DETAIL: &str =

@@ -62,8 +62,10 @@ pub(super) fn selection(
     // Lists validate `timeoutSeconds` but ignore it.
     number(parameters, "timeoutSeconds")?;
     let limit = number(parameters, "limit")?.and_then(|limit| u64::try_from(limit).ok());
-    let (limit, version) = (limit.unwrap_or(0), Version::Newest);
-    let (namespace, continuation) = (namespace.clone(), text(parameters, "continue").into());
+    let limit = limit.unwrap_or(0);
+    let version = Version::Newest;
+    let namespace = namespace.clone();
+    let continuation = text(parameters, "continue").into();
     Ok(Selection { resource, namespace, labels, fields, version, limit, continuation })
 }
 

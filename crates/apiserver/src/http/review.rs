@@ -62,14 +62,16 @@ pub(super) fn with_status(kind: &str, body: &Value, result: Value) -> Value {
 }
 
 fn access(spec: &Value) -> Result<Access, Status> {
-    let (resource, path) = (spec.at("resourceAttributes"), spec.at("nonResourceAttributes"));
+    let resource = spec.at("resourceAttributes");
+    let path = spec.at("nonResourceAttributes");
     if resource.is_null() == path.is_null() {
         let text = "exactly one of nonResourceAttributes or resourceAttributes must be specified";
         return Err(Status::bad_request(text));
     }
     let at = |value: &Value, field: &str| Str::from(value.at(field).text());
     if !path.is_null() {
-        let (verb, path) = (at(path, "verb"), at(path, "path"));
+        let verb = at(path, "verb");
+        let path = at(path, "path");
         return Ok(Access { verb, path, ..Access::default() });
     }
     Ok(Access {

@@ -57,7 +57,9 @@ pub(super) fn ordered(fields: &Fields, first: &[&str], without: &[&str], out: &m
 /// Indents JSON by two spaces per level, as Go's encoder does.
 pub(super) fn indented(json: &str) -> String {
     let mut out = String::with_capacity(json.len() * 2);
-    let (mut depth, mut in_string, mut escaped) = (0, false, false);
+    let mut depth = 0;
+    let mut in_string = false;
+    let mut escaped = false;
     let mut chars = json.chars().peekable();
     let line = |out: &mut String, depth: usize| {
         out.push('\n');

@@ -233,7 +233,8 @@ impl Apiserver {
             Call::Update { resource, key, .. }
             | Call::Patch { resource, key, .. }
             | Call::Delete { resource, key, .. } => {
-                let (resource, key) = (*resource, key.clone());
+                let resource = *resource;
+                let key = key.clone();
                 self.write_cached(job, resource, &key, out);
             }
         }
@@ -241,7 +242,8 @@ impl Apiserver {
 
     /// Issues a request as the apiserver itself, like upstream's loopback client.
     pub(super) fn loopback_request(&mut self, call: Call, out: &mut Out) {
-        let (user, agent) = ("system:apiserver", "kube-apiserver");
+        let user = "system:apiserver";
+        let agent = "kube-apiserver";
         let request = Request::new(Str::new_static(user), Str::new_static(agent), call);
         self.begin(RequestJob::new(None, Arc::new(request), out.now()), out);
     }

@@ -125,7 +125,8 @@ pub(super) fn completions(job: &Value, _: Time) -> String {
 
 /// Formats a Job's total or elapsed run time.
 pub(super) fn job_duration(job: &Value, now: Time) -> String {
-    let (start, end) = (at(job, "status.startTime"), at(job, "status.completionTime"));
+    let start = at(job, "status.startTime");
+    let end = at(job, "status.completionTime");
     if start.is_null() {
         return String::new();
     }
@@ -230,8 +231,10 @@ fn metric(spec: &Value, status: &Value) -> String {
         "Object" => "object",
         _ => "external",
     };
-    let (spec, status) = (spec.at(part), status.at(part));
-    let (target, current) = (spec.at("target"), status.at("current"));
+    let spec = spec.at(part);
+    let status = status.at(part);
+    let target = spec.at("target");
+    let current = status.at("current");
     let name = spec.at("name").text();
     if let Some(utilization) = target.at("averageUtilization").as_int() {
         let actual = current.at("averageUtilization").as_int().map(|actual| format!("{actual}%"));
@@ -438,7 +441,8 @@ pub(super) fn controller(revision: &Value, _: Time) -> String {
     let owners = at(revision, "metadata.ownerReferences").items();
     let owner = owners.iter().find(|owner| owner.at("controller").as_bool() == Some(true));
     let named = owner.map(|owner| {
-        let (version, kind) = (owner.at("apiVersion").text(), owner.at("kind").text());
+        let version = owner.at("apiVersion").text();
+        let kind = owner.at("kind").text();
         let group = version.split_once('/').map_or("", |(group, _)| group);
         let dot = if group.is_empty() { "" } else { "." };
         format!("{}{dot}{group}/{}", kind.to_lowercase(), owner.at("name").text())

@@ -13,7 +13,8 @@ pub(super) const COLUMNS: &[Column] =
 
 pub(super) fn cells(object: &Object, now: Time) -> Vec<Str> {
     let ResourceQuota { status, .. } = object.get().cloned().unwrap_or_default();
-    let (mut requests, mut limits) = (Vec::new(), Vec::new());
+    let mut requests = Vec::new();
+    let mut limits = Vec::new();
     for (resource, hard) in status.hard.iter() {
         let used = status.used.get(resource).unwrap_or_default();
         let column = if resource.starts_with("limits.") { &mut limits } else { &mut requests };

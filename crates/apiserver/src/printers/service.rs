@@ -52,7 +52,8 @@ fn external_address(Service { spec, status }: &Service) -> Str {
 /// Returns the sorted load balancer addresses. Models loadBalancerStatusStringer.
 fn balancers(status: &ServiceStatus) -> Vec<Str> {
     let address = |ingress: &Value| {
-        let (ip, name) = (ingress.at("ip").text(), ingress.at("hostname").text());
+        let ip = ingress.at("ip").text();
+        let name = ingress.at("hostname").text();
         Str::new(if ip.is_empty() { name } else { ip })
     };
     let mut addresses: Vec<Str> = status.load_balancer.ingress.iter().map(address).collect();

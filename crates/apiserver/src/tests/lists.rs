@@ -16,7 +16,8 @@ fn with_maps(count: usize) -> TestServer {
 }
 
 fn maps(limit: u64, continuation: &str) -> Selection {
-    let (namespace, continuation) = ("default".into(), continuation.into());
+    let namespace = "default".into();
+    let continuation = continuation.into();
     Selection { namespace, limit, continuation, ..Selection::all(MAPS) }
 }
 
@@ -90,7 +91,8 @@ fn http_watch_errors_arrive_as_events_after_200() {
     let mut check = |query: &str, message: &str, code: u16| {
         let (http_code, frames) = server.stream(&format!("{MAPS_PATH}?watch=1&{query}"), "", 4);
         assert!(frames.starts_with("{\"type\":\"ERROR\",\"object\":{\"kind\":\"Status\","));
-        let (message, code) = (format!("\"message\":\"{message}"), format!("\"code\":{code}}}"));
+        let message = format!("\"message\":\"{message}");
+        let code = format!("\"code\":{code}}}");
         assert!(
             http_code == 200 && frames.contains(&message) && frames.contains(&code),
             "{frames}"

@@ -137,8 +137,8 @@ fn service_without_endpoints_refuses_at_its_cluster_ip() {
                    b}, clusterIP: 10.96.7.7, ports: [{port: 443}]}}";
     server.create(service).unwrap();
     let kind = "ValidatingWebhookConfiguration";
-    let (url, to) =
-        ("url: 'https://127.0.0.1:18444/'", "service: {name: hook, namespace: default}");
+    let url = "url: 'https://127.0.0.1:18444/'";
+    let to = "service: {name: hook, namespace: default}";
     server.create(&configuration(kind, url, to)).unwrap();
     let error = server.create(MAP).unwrap_err();
     let reason = "dial tcp 10.96.7.7:443: connect: connection refused";
@@ -155,7 +155,8 @@ fn webhooks_see_updates_deletes_and_subresources_but_not_webhook_configs() {
     let all = configuration(kind, rule, all).replace("apiGroups: ['']", "apiGroups: ['*']");
     server.create(&all).unwrap();
     let reason = failed("https://127.0.0.1:18444/", REFUSED);
-    let (resource, key) = (Resource::CONFIGMAPS, Key::new("default", "a"));
+    let resource = Resource::CONFIGMAPS;
+    let key = Key::new("default", "a");
     let patch = Patch::Merge(orrery_testkit::document("{data: {a: b}}"));
     let change = Call::Patch { resource, key: key.clone(), part: Part::Main, patch };
     assert_eq!(server.call(change).unwrap_err().message, reason);
@@ -167,6 +168,7 @@ fn webhooks_see_updates_deletes_and_subresources_but_not_webhook_configs() {
     let typed = Call::Update { resource, key: map.key(), part: Part::Status, body };
     assert_eq!(server.request(request(typed)).result.unwrap_err().message, reason);
     // Webhook configurations are exempt; otherwise a broken one could never be deleted.
-    let (resource, key) = (Resource::VALIDATINGWEBHOOKCONFIGURATIONS, Key::new("", "deny"));
+    let resource = Resource::VALIDATINGWEBHOOKCONFIGURATIONS;
+    let key = Key::new("", "deny");
     server.call(Call::Delete { resource, key, options }).unwrap();
 }

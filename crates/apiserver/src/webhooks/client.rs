@@ -42,10 +42,12 @@ impl Client<'_> {
         }
         match resolve_backend(self.config, cache) {
             Ok((backend, host)) => {
-                let (mut review, mut rng) = (review(), Rng::new(cache.revision()).split(&id));
+                let mut review = review();
+                let mut rng = Rng::new(cache.revision()).split(&id);
                 let uid = Uid::random(rng.next_u64(), rng.next_u64());
                 *review.entry_path(&["request", "uid"]) = uid.to_string().into();
-                let (body, timeout) = (review.to_json(), Duration::from_secs(self.timeout_secs));
+                let body = review.to_json();
+                let timeout = Duration::from_secs(self.timeout_secs);
                 let ca_bundle = self.config.at("caBundle").text().into();
                 CallState::Needed(WebhookCall { id, backend, host, path, ca_bundle, body, timeout })
             }
@@ -63,7 +65,8 @@ fn url(client: &Value) -> (String, String) {
         (format!("{scheme}://{host}"), path)
     } else {
         let port = service.at("port").as_int().unwrap_or(443);
-        let (name, namespace) = (service.at("name").text(), service.at("namespace").text());
+        let name = service.at("name").text();
+        let namespace = service.at("namespace").text();
         (format!("https://{name}.{namespace}.svc:{port}"), service.at("path").text())
     };
     let segments: Vec<&str> =

@@ -120,7 +120,8 @@ impl Apiserver {
             WebhookBackend::Service(key, port) => self.pick_endpoint(&key, &port, &options).ok(),
             WebhookBackend::Pod(key, port) => {
                 let pod = self.pod(&key).ok()?.get::<orrery_api::types::Pod>()?;
-                let (node, ip) = (pod.spec.node_name.clone(), pod.status.pod_ip.clone());
+                let node = pod.spec.node_name.clone();
+                let ip = pod.status.pod_ip.clone();
                 Some(pod_port_target(node, key, &ip, port, &options))
             }
         }

@@ -117,7 +117,8 @@ fn update_last_applied(value: &mut Value, config: &Value) {
 /// Checks that an applied configuration has the right kind, fits its schema and sets no
 /// `managedFields`.
 pub(super) fn check_config(versions: Versions<'_>, config: &Value) -> Result<(), Status> {
-    let (version, kind) = (config.at("apiVersion").text(), config.at("kind").text());
+    let version = config.at("apiVersion").text();
+    let kind = config.at("kind").text();
     let format_gvk = |version: &str, kind: &str| {
         let slash = if version.contains('/') { "" } else { "/" };
         format!("{slash}{version}, Kind={kind}")
@@ -131,7 +132,8 @@ pub(super) fn check_config(versions: Versions<'_>, config: &Value) -> Result<(),
         return Err(Status::bad_request("metadata.managedFields must be nil"));
     }
     let Some(reason) = managed::validation_error(versions, config) else { return Ok(()) };
-    let (namespace, name) = (meta.at("namespace").text(), meta.at("name").text());
+    let namespace = meta.at("namespace").text();
+    let name = meta.at("name").text();
     let gvk = format_gvk(version, kind);
     let text = format!("failed to create typed patch object ({namespace}/{name}; {gvk}): {reason}");
     Err(Status::new(500, Reason::Unknown, text))

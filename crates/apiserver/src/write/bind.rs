@@ -14,7 +14,8 @@ pub(super) fn plan(
     request: &Request,
     ctx: &mut WriteContext<'_>,
 ) -> Result<WritePlan, PlanError> {
-    let (resource, name) = (current.resource(), current.name());
+    let resource = current.resource();
+    let name = current.name();
     let binding = || {
         Value::map([
             ("apiVersion", "v1".into()),

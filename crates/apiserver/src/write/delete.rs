@@ -25,7 +25,8 @@ pub(super) fn plan(
     request: &Request,
     ctx: &mut WriteContext<'_>,
 ) -> Result<WritePlan, PlanError> {
-    let (resource, name) = (current.resource(), current.name());
+    let resource = current.resource();
+    let name = current.name();
     check_preconditions(current, options)?;
     let is_system = |(class, _): &(&str, i64)| *class == name;
     if resource == Resource::PRIORITYCLASSES && SYSTEM_PRIORITY_CLASSES.iter().any(is_system) {
@@ -94,7 +95,8 @@ fn eviction(pod: &Object) -> Value {
 /// Checks the UID and resource version preconditions. Models the preconditions of BeforeDelete,
 /// whose error names the kind rather than the resource.
 fn check_preconditions(current: &Object, options: &DeleteOptions) -> Result<(), Status> {
-    let (uid, revision) = (current.uid(), current.revision);
+    let uid = current.uid();
+    let revision = current.revision;
     let reason = match (options.uid, options.revision) {
         (Some(expected), _) if expected != uid => format!(
             "the UID in the precondition ({expected}) does not match the UID in record ({uid}). The \
@@ -106,7 +108,8 @@ fn check_preconditions(current: &Object, options: &DeleteOptions) -> Result<(), 
         ),
         _ => return Ok(()),
     };
-    let (info, name) = (current.resource().info(), quote(current.name()));
+    let info = current.resource().info();
+    let name = quote(current.name());
     let kind = Str::from(info.with_group(info.kind));
     let text = format!("Operation cannot be fulfilled on {kind} {name}: {reason}");
     let status = Status::new(409, Reason::Conflict, text);

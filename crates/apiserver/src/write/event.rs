@@ -74,7 +74,8 @@ mod tests {
         let create = |body: Payload| -> Result<Value, _> {
             let mut server = TestServer::new();
             before.iter().for_each(|text| _ = server.create(text).unwrap());
-            let (resource, namespace) = (Resource::EVENTS, event.namespace().into());
+            let resource = Resource::EVENTS;
+            let namespace = event.namespace().into();
             let created = server.call(Call::Create { resource, namespace, body });
             created.map(|body| testkit::object(body).to_value())
         };

@@ -43,7 +43,8 @@ pub(super) fn check_and_decrement(
     let Some(budget) = ctx.find_for_update(BUDGETS, key)? else { return Ok(()) };
     let mut value = budget.to_value();
     let number = |field: &str| value.at_path(&["status", field]).as_int().unwrap_or(0);
-    let (healthy, desired) = (number("currentHealthy"), number("desiredHealthy"));
+    let healthy = number("currentHealthy");
+    let desired = number("desiredHealthy");
     // An unready pod can be evicted if enough others are healthy, or under `AlwaysAllow`.
     let always_allow =
         value.at_path(&["spec", "unhealthyPodEvictionPolicy"]).text() == "AlwaysAllow";

@@ -101,9 +101,12 @@ mod tests {
     }
 
     fn create_with_status(server: &mut TestServer, text: &str) {
-        let (object, value) = (server.create(text).unwrap(), orrery_testkit::document(text));
+        let object = server.create(text).unwrap();
+        let value = orrery_testkit::document(text);
         if value.at("status") != &Value::Null {
-            let (resource, key, patch) = (object.resource(), object.key(), Patch::Merge(value));
+            let resource = object.resource();
+            let key = object.key();
+            let patch = Patch::Merge(value);
             server.call(Call::Patch { resource, key, part: Part::Status, patch }).unwrap();
         }
     }

@@ -24,7 +24,8 @@ pub(super) fn plan(
         let text = format!("Scale in version \"v1\" cannot be handled as a Scale: {reason}");
         return Err(Status::bad_request(text).into());
     }
-    let (resource, name) = (current.resource(), current.name());
+    let resource = current.resource();
+    let name = current.name();
     let revision = scale.at_path(&["metadata", "resourceVersion"]).text().parse().unwrap_or(0);
     if revision != 0 && revision != current.revision {
         return Err(Status::modified(resource, name).into());

@@ -32,7 +32,8 @@ pub(super) fn plan(
             typed(current, part, object, request, ctx)
         }
         (_, Payload::Text(value)) => {
-            let (requested, resource) = (request.call.resource(), current.resource());
+            let requested = request.call.resource();
+            let resource = current.resource();
             let submitted = value;
             let mut value = convert::to_stored(requested, ctx.decode(requested, value, request)?);
             managed_fields::keep_reset(submitted, &mut value);
@@ -97,7 +98,8 @@ pub(super) fn revision(meta: &Value) -> Result<u64, Status> {
 /// Checks that an object's name and namespace match the request's. Models checkName and
 /// EnsureObjectNamespaceMatchesRequestNamespace.
 pub(super) fn check_name(current: &Object, meta: &Value) -> Result<(), Status> {
-    let (name, namespace) = (meta.at("name").text(), meta.at("namespace").text());
+    let name = meta.at("name").text();
+    let namespace = meta.at("namespace").text();
     if name != current.name() {
         return Err(super::create::name_mismatch(name, current.name()));
     }
@@ -129,7 +131,8 @@ const REQUIRES_RESOURCE_VERSION: &[Resource] = &[
 fn missing_resource_version(current: &Object) -> Status {
     const FIELD: &str = "metadata.resourceVersion";
     const DETAIL: &str = "Invalid value: 0: must be specified for an update";
-    let (resource, name) = (current.resource(), current.name());
+    let resource = current.resource();
+    let name = current.name();
     let cause =
         Cause { reason: "FieldValueInvalid".into(), message: DETAIL.into(), field: FIELD.into() };
     let qualified = resource.qualified();
@@ -307,7 +310,8 @@ fn copy_writable_metadata(meta: &mut ObjectMeta, from: &ObjectMeta) {
 
 /// Rejects a write based on a stale resource version, or on another object of the same name.
 pub(super) fn check_preconditions(current: &Object, revision: u64, uid: Uid) -> Result<(), Status> {
-    let (resource, name) = (current.resource(), current.name());
+    let resource = current.resource();
+    let name = current.name();
     if !uid.is_none() && uid != current.uid() {
         // Upstream's storage layer raises this error, so it has the etcd key, not the name.
         let reason = format!(
@@ -327,7 +331,8 @@ pub(super) fn check_preconditions(current: &Object, revision: u64, uid: Uid) -> 
 
 /// Fills in immutable metadata that the client omitted.
 fn keep_metadata(value: &mut Value, old: &Value) {
-    let (meta, old) = (value.entry("metadata"), old.at("metadata"));
+    let meta = value.entry("metadata");
+    let old = old.at("metadata");
     const KEPT: [&str; 6] = [
         "uid",
         "namespace",

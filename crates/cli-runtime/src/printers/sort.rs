@@ -47,7 +47,8 @@ fn compare(a: &Value, b: &Value) -> Ordering {
 /// Compares strings with runs of digits ordered numerically. Models github.com/fvbommel/sortorder
 /// NaturalLess.
 fn natural_cmp(a: &str, b: &str) -> Ordering {
-    let (mut a, mut b) = (a.as_bytes(), b.as_bytes());
+    let mut a = a.as_bytes();
+    let mut b = b.as_bytes();
     while let (Some(&x), Some(&y)) = (a.first(), b.first()) {
         if !x.is_ascii_digit() || !y.is_ascii_digit() {
             if x != y {

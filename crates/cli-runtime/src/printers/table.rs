@@ -175,7 +175,8 @@ mod tests {
     fn table(resource: Resource, names: &[&str]) -> Table {
         let row = |name: &&str| {
             let labels = StrMap::from([("app", "web"), ("b/c", "x")]);
-            let (name, namespace) = (Str::from(*name), Str::new_static("default"));
+            let name = Str::from(*name);
+            let namespace = Str::new_static("default");
             let meta =
                 ObjectMeta { name: name.clone(), namespace, labels, ..ObjectMeta::default() };
             let object = Object::new(meta, ConfigMap::default());

@@ -65,7 +65,8 @@ impl TabWriter {
     }
 
     fn new(width_min: usize, padding: usize) -> Self {
-        let (block, out) = (Block::default(), Text::new());
+        let block = Block::default();
+        let out = Text::new();
         Self { width_min, padding, remembered_widths: None, is_raw: false, block, out }
     }
 

@@ -129,7 +129,8 @@ impl Cluster {
         if self.terminal.host(host).is_some() {
             return;
         }
-        let (name, ip) = (self.topology.name(host).clone(), self.topology.ip(host).clone());
+        let name = self.topology.name(host).clone();
+        let ip = self.topology.ip(host).clone();
         let machine_info = self.machine_info(host);
         let env = ProcessEnv {
             hostname: name.clone(),
@@ -241,7 +242,8 @@ impl Cluster {
         let Some(files) = self.files_of(host) else { return };
         let unused = HostState::default();
         let (state, machine_info, kubelet, services) = if host == self.topology.user_host() {
-            let (name, ip) = (Str::new_static("workstation"), self.topology.ip(host).clone());
+            let name = Str::new_static("workstation");
+            let ip = self.topology.ip(host).clone();
             let info = MachineInfo { name, ip, ..self.machine_info(self.topology.master(0)) };
             (&unused, info, None, Vec::new())
         } else {

@@ -250,7 +250,8 @@ pub fn creator(resource: Resource, object: &Value) -> Creator {
         "ServiceCIDR",
     ];
     let meta = object.at("metadata");
-    let (name, namespace) = (meta.at("name").text(), meta.at("namespace").text());
+    let name = meta.at("name").text();
+    let namespace = meta.at("namespace").text();
     let kind = resource.info().kind;
     if builtin_controller(object).is_some() {
         return Creator::Owned;

@@ -134,7 +134,8 @@ impl Import {
             0 => Config { has_dns: true, ..Config::new(seed, 1, Style::BareControlPlane) },
             masters => Config::new(seed, masters, Style::Kubeadm),
         };
-        let (named, workers) = (self.masters.clone(), self.nodes.clone());
+        let named = self.masters.clone();
+        let workers = self.nodes.clone();
         (self.nodes_total() > 0).then_some(Config { named, workers, ..config })
     }
 
@@ -213,7 +214,8 @@ impl<'a> Dump<'a> {
             revisions: VecSet::default(),
         };
         for pod in of_kind("Pod") {
-            let (namespace, node) = (id(pod).1, pod.at("spec").at("nodeName").text());
+            let namespace = id(pod).1;
+            let node = pod.at("spec").at("nodeName").text();
             let is_running = pod.at("metadata").at("deletionTimestamp").is_null()
                 && !matches!(pod.at("status").at("phase").text(), "Succeeded" | "Failed");
             let revision = builtin_controller(pod).map(|owner| match owner.at("kind").text() {

@@ -9,7 +9,8 @@ impl Session {
     /// Handles at most `events_max` events on the way to `target`. Returns their number, and
     /// whether the target was reached.
     pub(super) fn handle_events(&mut self, target: Target, events_max: u64) -> (u64, bool) {
-        let (mut handled, mut replayed) = (0, 0);
+        let mut handled = 0;
+        let mut replayed = 0;
         loop {
             if self.replay_next_command(target) {
                 replayed += 1;
@@ -56,7 +57,8 @@ impl Session {
         if target.applied.is_some() {
             self.advance_clock(target.moment.time);
         }
-        let (here, head_target) = (self.cluster.moment(), self.head_target());
+        let here = self.cluster.moment();
+        let head_target = self.head_target();
         let branch = &mut self.branches[self.active];
         if target.moment == head_target.moment && target.applied == head_target.applied {
             // A loaded head may have been inexact.

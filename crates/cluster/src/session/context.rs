@@ -61,7 +61,8 @@ fn stem(name: &str) -> Option<(&str, usize)> {
         part.len() == 5 && only("bcdfghjklmnpqrstvwxz2456789") && part != "https"
             || (6..=10).contains(&part.len()) && only("bcdf456789")
     };
-    let (mut stem, mut parts) = (name, 0);
+    let mut stem = name;
+    let mut parts = 0;
     while let Some((rest, _)) = stem.rsplit_once('-').filter(|(_, part)| is_generated(part)) {
         (stem, parts) = (rest, parts + 1);
     }
@@ -85,8 +86,10 @@ impl Cluster {
             let Some(rank) = siblings.iter().position(|it| it.name() == name) else { continue };
             if objects.iter().all(|known| known.name != name) {
                 let object = siblings[rank];
-                let (namespace, node) = (object.namespace().into(), node_of(object));
-                let (resource, name) = (object.resource(), name.into());
+                let namespace = object.namespace().into();
+                let node = node_of(object);
+                let resource = object.resource();
+                let name = name.into();
                 objects.push(NamedObject { resource, namespace, name, rank, node });
             }
         }

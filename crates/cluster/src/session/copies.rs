@@ -27,7 +27,8 @@ impl Session {
     /// other branches or its own start, it forks instead.
     #[doc(hidden)]
     pub fn truncate(&mut self) {
-        let (old, count) = (self.active, self.branches.len());
+        let old = self.active;
+        let count = self.branches.len();
         self.fork();
         let Some(mut cut) = self.branches.get(count).cloned() else { return };
         let before = &self.branches[old];

@@ -28,7 +28,9 @@ impl Session {
             (branch.head, branch.is_busy_at_head) = (moment, context.is_busy);
         }
         if let Some(command) = command {
-            let (at, command, context) = (branch.head, Arc::new(command), stored(context));
+            let at = branch.head;
+            let command = Arc::new(command);
+            let context = stored(context);
             branch.commands.push(IssuedCommand { at, command, context });
         }
     }

@@ -149,7 +149,8 @@ impl Session {
             }
             command => command,
         };
-        let (at, command) = (self.cluster.moment(), Arc::new(command));
+        let at = self.cluster.moment();
+        let command = Arc::new(command);
         let context = stored(self.cluster.context_of(&command));
         let branch = &mut self.branches[self.active];
         branch.commands.push(IssuedCommand { at, command: command.clone(), context });

@@ -60,11 +60,11 @@ impl ScaleHistory {
         now: Time,
     ) -> NormalizedReplicas {
         let rules = |direction: &str| spec.at_path(&["behavior", direction]).clone();
-        let (up, down) = (rules("scaleUp"), rules("scaleDown"));
-        let (up_window, down_window) = (
-            seconds(up.at("stabilizationWindowSeconds"), 0),
-            seconds(down.at("stabilizationWindowSeconds"), DOWNSCALE_STABILIZATION_SECS),
-        );
+        let up = rules("scaleUp");
+        let down = rules("scaleDown");
+        let up_window = seconds(up.at("stabilizationWindowSeconds"), 0);
+        let down_window =
+            seconds(down.at("stabilizationWindowSeconds"), DOWNSCALE_STABILIZATION_SECS);
         let within = |window: Duration| {
             self.recommendations.iter().filter(move |(at, _)| *at + window > now).map(|(_, it)| *it)
         };
@@ -207,7 +207,8 @@ mod tests {
             ("maxReplicas", Value::Int(20)),
             ("minReplicas", Value::Int(2)),
         ]);
-        let (mut history, at) = (ScaleHistory::default(), Time::from_secs);
+        let mut history = ScaleHistory::default();
+        let at = Time::from_secs;
         let mut normalize = |desired, current, now| {
             let normalized = history.normalize(&spec, (desired, current), at(now));
             if normalized.replicas != current {

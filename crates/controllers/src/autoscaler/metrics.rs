@@ -38,7 +38,8 @@ pub(super) fn propose(
         _ => return Err(unavailable_metric_error(hpa, metric)),
     };
     let source = metric.at(field);
-    let (resource, container) = (source.at("name").text(), source.at("container").text());
+    let resource = source.at("name").text();
+    let container = source.at("container").text();
     let amount = |value: &Value| Quantity::parse(value.text()).unwrap_or_default().milli_value();
     let (target, kind) = match source.at_path(&["target", "averageUtilization"]).as_int() {
         Some(percent) => (MetricTarget::Utilization(percent), "utilization"),
@@ -114,7 +115,8 @@ fn unavailable_metric_error(hpa: &Object, metric: &Value) -> MetricError {
         }
         "Object" => {
             let target = metric.at_path(&["object", "describedObject"]);
-            let (kind, name) = (target.at("kind").text(), target.at("name").text());
+            let kind = target.at("kind").text();
+            let name = target.at("name").text();
             let at = format!("{kind} on {namespace} {name}");
             let cause =
                 format!("unable to get metric {}: {at}/{NO_CUSTOM_METRICS_API}", of("object"));

@@ -257,7 +257,8 @@ impl Autoscalers {
         *status.entry("currentReplicas") = current.into();
         *status.entry("currentMetrics") = metric_statuses.into();
         if let Some(first) = failures.first() {
-            let (count, all) = (failures.len(), metrics.len());
+            let count = failures.len();
+            let all = metrics.len();
             let summary = format!(
                 "invalid metrics ({count} invalid out of {all}), first error is: {}",
                 first.error
@@ -372,7 +373,8 @@ fn scale(workload: &Object, rescale: Rescale) -> Next<Progress> {
     let mut scale = Value::map([("spec", Value::map([("replicas", Value::Int(rescale.to))]))]);
     *scale.entry_path(&["metadata", "name"]) = at.name().into();
     *scale.entry_path(&["metadata", "namespace"]) = at.namespace().into();
-    let (resource, body) = (workload.resource(), Payload::Text(scale));
+    let resource = workload.resource();
+    let body = Payload::Text(scale);
     let call = Call::Update { resource, key: at, part: Part::Scale, body };
     Next::Call(vec![call], Progress::Scaling(Box::new(rescale)))
 }
@@ -386,7 +388,9 @@ fn evaluate_metrics(
     pod_metrics: &Result<Value, String>,
     (pods, current): (&[Object], i64),
 ) -> (Option<Proposal>, Vec<MetricError>, Vec<Value>) {
-    let (mut best, mut failures, mut metric_statuses) = (None::<Proposal>, Vec::new(), Vec::new());
+    let mut best = None::<Proposal>;
+    let mut failures = Vec::new();
+    let mut metric_statuses = Vec::new();
     for metric in metrics {
         match metrics::propose(hpa, metric, pod_metrics, (pods, current, ctx.now)) {
             Ok(proposal) => {

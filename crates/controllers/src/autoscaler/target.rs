@@ -37,7 +37,8 @@ pub(super) fn resource_of(target: &Value) -> Result<Resource, String> {
 
 /// Returns the options of a HorizontalPodAutoscaler that are not simulated.
 pub fn unsimulated_hpa_options(hpa: &Object) -> Vec<String> {
-    let (value, table) = (hpa.to_value(), Table::of(SUPPORT, "HorizontalPodAutoscaler metrics"));
+    let value = hpa.to_value();
+    let table = Table::of(SUPPORT, "HorizontalPodAutoscaler metrics");
     let kinds = value.at("spec").at("metrics").items().iter().map(|it| it.at("type").text());
     let kinds = kinds.filter(|kind| table.support(kind) == Some(Support::NotSimulated));
     let target = unsimulated_kind(value.at("spec").at("scaleTargetRef"));

@@ -80,8 +80,8 @@ fn lookup<'a>(
 }
 
 fn selects(service: &Object, pod: &Object) -> bool {
-    let (selector, labels) =
-        (service.get::<Service>().map(|it| &it.spec.selector), &pod.meta().labels);
+    let selector = service.get::<Service>().map(|it| &it.spec.selector);
+    let labels = &pod.meta().labels;
     selector.is_some_and(|all| all.iter().all(|(key, value)| labels.get(key) == Some(value)))
 }
 
@@ -103,13 +103,15 @@ impl Caches {
         let first = service.get::<Service>().and_then(|it| it.spec.selector.iter().next());
         let found = first.and_then(|(key, value)| Some((self.selectors.0.get(key)?, value)));
         let Some((index, value)) = found else { return Vec::new() };
-        let (pods, keys) = (self.objects::<Pod>(), lookup(&index.pods, value, service.namespace()));
+        let pods = self.objects::<Pod>();
+        let keys = lookup(&index.pods, value, service.namespace());
         keys.filter_map(|key| pods.get(key)).filter(|pod| selects(service, pod)).collect()
     }
 
     /// Returns the Services that select a pod before or after a change, sorted by key.
     pub(crate) fn services_of(&self, delta: &Delta) -> Vec<&Object> {
-        let (services, mut found) = (self.objects::<Service>(), Vec::new());
+        let services = self.objects::<Service>();
+        let mut found = Vec::new();
         for pod in [&delta.before, &delta.after].into_iter().flatten() {
             for (key, value) in pod.meta().labels.iter() {
                 let Some(index) = self.selectors.0.get(key) else { continue };
@@ -147,7 +149,8 @@ mod tests {
         let spec = ServiceSpec { selector: StrMap::from([("app", "a")]), ..ServiceSpec::default() };
         let service = Service { spec: spec.into(), ..Service::default() };
         let service = Object::new(meta("shop", "a"), service);
-        let (first, second) = (pod("shop", "1", "a"), pod("shop", "2", "b"));
+        let first = pod("shop", "1", "a");
+        let second = pod("shop", "2", "b");
         let pods = [first.clone(), second.clone(), pod("other", "3", "a")].into_iter().collect();
         let visited = |index: &SelectorIndex| {
             let keys = lookup(&index.0.get("app").unwrap().pods, &"a".into(), "shop");

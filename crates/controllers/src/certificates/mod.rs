@@ -84,7 +84,9 @@ impl Controller for Certificates {
         let is_pending = status.at("conditions").is_empty();
         let left = time_left(object, is_pending, ctx.now);
         if left == Some(Duration::ZERO) {
-            let (resource, key, options) = (CSRS, key.clone(), DeleteOptions::default());
+            let resource = CSRS;
+            let key = key.clone();
+            let options = DeleteOptions::default();
             return Next::Call(vec![Call::Delete { resource, key, options }], Progress::WritingCsr);
         }
         let next = if is_pending {
@@ -146,7 +148,8 @@ fn approve(object: &Object, reviews: Option<Replies>) -> Next<Progress> {
     let Some(((_, message), _)) = allowed else {
         // The key is retried, because the permission may be granted later.
         let tried: Vec<&str> = recognizers.iter().map(|(subresource, _)| *subresource).collect();
-        let (name, tried) = (quote(object.name()), tried.join(" "));
+        let name = quote(object.name());
+        let tried = tried.join(" ");
         let error = "but subject access review was not approved";
         return Next::Failed(format!("recognized csr {name} as [{tried}] {error}").into());
     };
@@ -200,7 +203,8 @@ fn add_condition(value: &mut Value, kind: &str, reason: &str, message: &str) {
 }
 
 fn update(object: &Object, value: &Value, part: Part) -> Call {
-    let (resource, key) = (CSRS, object.key());
+    let resource = CSRS;
+    let key = object.key();
     let body = Payload::Object(Object::load(resource, value));
     Call::Update { resource, key, part, body }
 }

@@ -72,20 +72,24 @@ impl CronJobSync {
             ("metadata", metadata),
             ("spec", template.at("spec").clone()),
         ]);
-        let (namespace, body) = (self.cron_job.namespace().into(), Payload::Text(job));
+        let namespace = self.cron_job.namespace().into();
+        let body = Payload::Text(job);
         let call = Call::Create { resource: JOBS, namespace, body };
         Next::Call(vec![call], Progress::Syncing(self.into(), SyncStep::Creating(time)))
     }
 
     /// Updates the status if it changed, then finishes with `result`.
     pub(super) fn update_status(self, result: SyncResult) -> Next<Progress> {
-        let (before, after) = (self.cron_job.to_value(), self.value);
-        let (before, status) = (before.at("status"), after.at("status"));
+        let before = self.cron_job.to_value();
+        let after = self.value;
+        let before = before.at("status");
+        let status = after.at("status");
         if before == status || before.is_empty() && status.is_empty() {
             return finish(result);
         }
         let body = Object::load(CRON_JOBS, &after).at_revision(self.cron_job.revision);
-        let (key, body) = (self.cron_job.key(), Payload::Object(body));
+        let key = self.cron_job.key();
+        let body = Payload::Object(body);
         let call = Call::Update { resource: CRON_JOBS, key, part: Part::Status, body };
         Next::Call(vec![call], Progress::UpdatingStatus(result))
     }

@@ -88,7 +88,8 @@ impl Controller for CronJobs {
             };
             return sides().filter_map(owner).for_each(|owner| queue.add(owner));
         }
-        let (key, values) = (delta.object().key(), sides().map(Object::to_value));
+        let key = delta.object().key();
+        let values = sides().map(Object::to_value);
         match values.collect::<Vec<_>>().as_slice() {
             // A schedule change does not trigger the runs that only the new schedule would have
             // had.
@@ -305,7 +306,8 @@ fn sync(ctx: &mut Ctx<'_, Key>, mut state: CronJobSync) -> Next<Progress> {
             *state.value.entry_path(&["status", "lastSuccessfulTime"]) = completion_time.clone();
         }
     }
-    let (meta, spec) = (state.cron_job.meta(), state.value.at("spec"));
+    let meta = state.cron_job.meta();
+    let spec = state.value.at("spec");
     let is_suspended_or_deleting = meta.is_deleting() || spec.at("suspend").as_bool() == Some(true);
     match schedule(&state.value).filter(|_| !is_suspended_or_deleting) {
         Some(schedule) => create_if_due(ctx, state, &schedule),
@@ -348,7 +350,8 @@ fn create_if_due(
         ctx.warning(cron_job, "MissSchedule", message);
         return state.update_status(requeue_after);
     }
-    let (active, name) = (state.active(), state.job_name(time));
+    let active = state.active();
+    let name = state.job_name(time);
     if time == last_scheduled || active.iter().any(|(_, other)| *other == name) {
         return state.update_status(requeue_after);
     }

@@ -137,7 +137,8 @@ fn on_create_failed(
         // Nothing can be created in a terminating namespace.
         return Next::Done;
     }
-    let (name, error) = (quote(set.name()), &status.message);
+    let name = quote(set.name());
+    let error = &status.message;
     let message: Str = format!("Failed to create new replica set {name}: {error}").into();
     ctx.warning(rollout.deployment.object(), "ReplicaSetCreateError", message.clone());
     if progress_deadline(&rollout.deployment).is_none() {

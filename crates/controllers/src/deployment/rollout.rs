@@ -178,7 +178,9 @@ impl Rollout {
     pub(super) fn resize(&self) -> Vec<ScaleStep> {
         let scale_to =
             |set: &Typed<ReplicaSet>, to| ScaleStep { set: set.uid(), to, annotate: false };
-        let (replicas, new, old) = (self.replicas(), self.new_set(), self.old_sets());
+        let replicas = self.replicas();
+        let new = self.new_set();
+        let old = self.old_sets();
         let active: Vec<_> = self.sets.iter().filter(|set| size(set) > 0).collect();
         let only = match &active[..] {
             // With no active ReplicaSet, the new one (or else the latest) is scaled up.
@@ -241,7 +243,8 @@ impl Rollout {
         if size(set) == 0 || to_add == 0 || to_add == added {
             return 0;
         }
-        let (fraction, left) = (self.fraction(set), to_add - added);
+        let fraction = self.fraction(set);
+        let left = to_add - added;
         if to_add > 0 { fraction.min(left) } else { fraction.max(left) }
     }
 

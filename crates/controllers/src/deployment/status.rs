@@ -40,7 +40,8 @@ pub(super) fn progress_deadline(deployment: &Deployment) -> Option<i32> {
 
 /// Computes the status from the ReplicaSets' statuses. Models calculateStatus.
 pub(super) fn calculate(rollout: &Rollout, now: Time) -> DeploymentStatus {
-    let (deployment, sets) = (&rollout.deployment, &rollout.sets);
+    let deployment = &rollout.deployment;
+    let sets = &rollout.sets;
     let sum = |count: fn(&ReplicaSet) -> i32| sets.iter().map(|set| count(set)).sum::<i32>();
     let available = sum(|set| set.status.available_replicas);
     // The sum is `None` until every ReplicaSet has reported its terminating replicas.
@@ -95,7 +96,8 @@ pub(super) fn calculate_progress(rollout: &Rollout, now: Time) -> DeploymentStat
 /// Models requeueStuckDeployment. In the last second before the deadline upstream requeues
 /// repeatedly; here the check runs once, just after the deadline.
 pub(super) fn next_progress_check(rollout: &Rollout, now: Time) -> Option<Duration> {
-    let (deployment, status) = (&rollout.deployment, &rollout.deployment.status);
+    let deployment = &rollout.deployment;
+    let status = &rollout.deployment.status;
     let current = condition::find(&status.conditions, PROGRESSING)?;
     let deadline = progress_deadline(deployment)?;
     if is_complete(deployment, status) || current.reason == TIMED_OUT {

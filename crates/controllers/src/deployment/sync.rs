@@ -179,7 +179,8 @@ fn check_paused_conditions(ctx: &mut Ctx<'_, Key>, mut rollout: Rollout) -> Out 
     let deployment = &rollout.deployment;
     let current = condition::find(&deployment.status.conditions, PROGRESSING);
     let has_reason = |reason| current.is_some_and(|current| current.reason == reason);
-    let (paused, was_paused) = (deployment.spec.paused, has_reason("DeploymentPaused"));
+    let paused = deployment.spec.paused;
+    let was_paused = has_reason("DeploymentPaused");
     if progress_deadline(deployment).is_none() || has_reason(TIMED_OUT) || paused == was_paused {
         return sync_claimed(ctx, rollout);
     }
@@ -267,7 +268,8 @@ fn resize(ctx: &mut Ctx<'_, Key>, rollout: Rollout) -> Out {
 /// Advances a rolling update; one sync scales either up or down. Models rolloutRolling.
 fn rollout_rolling(ctx: &mut Ctx<'_, Key>, rollout: Rollout) -> Out {
     let Some(new) = rollout.new_set() else { return create(ctx, rollout) };
-    let (current, replicas) = (size(new), rollout.replicas());
+    let current = size(new);
+    let replicas = rollout.replicas();
     let to = if current > replicas { replicas } else { rollout.new_set_size(current) };
     if to != current {
         let step = ScaleStep { set: new.uid(), to, annotate: false };
@@ -359,7 +361,8 @@ fn on_scaled(
     if let Some(set) = set {
         if from != step.to {
             let direction = if step.to > from { "up" } else { "down" };
-            let (name, to) = (set.name(), step.to);
+            let name = set.name();
+            let to = step.to;
             let message = format!("Scaled {direction} replica set {name} from {from} to {to}");
             ctx.normal(rollout.deployment.object(), "ScalingReplicaSet", message);
         }
@@ -413,6 +416,7 @@ pub(super) fn status_update(rollout: &Rollout) -> Call {
 }
 
 fn update(object: Object, part: Part) -> Call {
-    let (resource, key) = (object.resource(), object.key());
+    let resource = object.resource();
+    let key = object.key();
     Call::Update { resource, key, part, body: Payload::Object(object) }
 }

@@ -75,7 +75,8 @@ pub(super) fn endpoint(
     if addresses.is_empty() {
         return None;
     }
-    let (serving, terminating) = (pod.is_ready(), object.meta().is_deleting());
+    let serving = pod.is_ready();
+    let terminating = object.meta().is_deleting();
     let ready = service.spec.publish_not_ready_addresses || (serving && !terminating);
     let conditions = EndpointConditions {
         ready: Some(ready),
@@ -135,8 +136,10 @@ pub(crate) fn sort_ports(ports: &mut [EndpointPort]) {
 pub(crate) fn sort_by_hash(ports: &mut [EndpointPort], dump: impl Fn([&str; 4]) -> String) {
     let text = |field: &Option<Str>| field.clone().unwrap_or(Str::new_static("<nil>"));
     ports.shared_sort_by_cached_key(|port| {
-        let (name, protocol) = (text(&port.name), text(&port.protocol));
-        let (number, app_protocol) = (port.port.unwrap_or(0).to_string(), text(&port.app_protocol));
+        let name = text(&port.name);
+        let protocol = text(&port.protocol);
+        let number = port.port.unwrap_or(0).to_string();
+        let app_protocol = text(&port.app_protocol);
         Md5::digest(dump([&name, &number, &protocol, &app_protocol]))
     });
 }

@@ -323,13 +323,15 @@ fn giving_and_receiving_zones(
     allocations: &VecMap<Str, Allocation>,
     counts: &Counts,
 ) -> (Counts, Counts) {
-    let (mut spare, mut lacking) = (VecMap::new(), VecMap::new());
+    let mut spare = VecMap::new();
+    let mut lacking = VecMap::new();
     for (zone, allocation) in allocations {
         let surplus = counts.get(zone).copied().unwrap_or(0) as f64 - allocation.desired;
         let list = if surplus > 0.0 { &mut spare } else { &mut lacking };
         list.insert(zone.clone(), surplus.abs());
     }
-    let (mut givers, mut receivers) = (Counts::new(), Counts::new());
+    let mut givers = Counts::new();
+    let mut receivers = Counts::new();
     while let (Some((giver, spared)), Some((receiver, lacked))) =
         (largest(&spare), largest(&lacking))
     {

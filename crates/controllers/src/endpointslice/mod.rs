@@ -147,7 +147,8 @@ impl EndpointSlices {
         let unsupported =
             slices.iter().filter(|slice| !families.iter().any(|f| has_family(slice, f)));
         all.delete.extend(unsupported.cloned());
-        let (mut error, mut trigger_times) = (None, Vec::new());
+        let mut error = None;
+        let mut trigger_times = Vec::new();
         for family in families {
             let existing: Vec<_> =
                 slices.iter().filter(|slice| has_family(slice, &family)).cloned().collect();
@@ -280,7 +281,9 @@ fn group(
         if node.is_none() && !service.spec.publish_not_ready_addresses {
             // The pod may be left over from a deleted node; that must not block the other
             // endpoints.
-            let (name, key, node) = (object.name(), service.key(), &pod.spec.node_name);
+            let name = object.name();
+            let key = service.key();
+            let node = &pod.spec.node_name;
             let text = format!("skipping Pod {name} for Service {key}: Node {node} Not Found");
             error.get_or_insert(text.into());
             continue;

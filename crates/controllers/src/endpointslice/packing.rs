@@ -76,7 +76,8 @@ impl Plan {
     ) {
         let mut desired: Desired =
             desired.into_iter().map(|endpoint| (identity(&endpoint), endpoint)).collect();
-        let (mut changed, mut unchanged) = (Vec::new(), Vec::new());
+        let mut changed = Vec::new();
+        let mut unchanged = Vec::new();
         for slice in existing {
             let kept = keep(&slice, &mut desired);
             let labels = labels(service);

@@ -41,7 +41,8 @@ impl Tracker {
     /// onEndpointSliceUpdate and the related handlers.
     pub(super) fn externally_changed(&mut self, delta: &Delta) -> Vec<Key> {
         let is_managed = |slice: &Object| slice.meta().label(MANAGED_BY) == Some(MANAGER);
-        let (before, after) = (delta.before.as_ref(), delta.after.as_ref());
+        let before = delta.before.as_ref();
+        let after = delta.after.as_ref();
         let needs_sync = match (before, after) {
             (Some(before), Some(after)) if service_of(before) != service_of(after) => {
                 return [after, before].into_iter().filter_map(service_of).collect();

@@ -39,7 +39,8 @@ pub(super) fn on_added(object: &Object, caches: &Caches, queue: &mut Keys<'_, It
 }
 
 fn on_updated(before: &Object, after: &Object, caches: &Caches, queue: &mut Keys<'_, Item>) {
-    let (old, new) = (before.meta(), after.meta());
+    let old = before.meta();
+    let new = after.meta();
     if old.owner_references != new.owner_references {
         check_owners(after, caches, queue);
         // An owner in foreground deletion may have been blocked by this object.

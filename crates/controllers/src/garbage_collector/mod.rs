@@ -185,7 +185,8 @@ impl GarbageCollector {
         let mut requested = Vec::new();
         for reference in live.meta().owner_references.iter() {
             let Some(owner) = Node::of(reference, node.key.namespace(), ctx.caches) else {
-                let (version, kind) = (&reference.api_version, &reference.kind);
+                let version = &reference.api_version;
+                let kind = &reference.kind;
                 // The owner's kind may be served later, so the item is retried.
                 let error = format!("unable to get REST mapping for {version}/{kind}.");
                 return Next::Failed(error.into());

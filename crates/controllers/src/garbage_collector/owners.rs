@@ -86,8 +86,11 @@ pub(super) fn report_invalid_namespace(
     if informer.is_none() || !ctx.caches.objects::<Namespace>().iter().any(contains_owner) {
         return false;
     }
-    let (version, kind) = (owner.resource.api_version(), info.kind);
-    let (namespace, name, uid) = (dependent.namespace(), owner.key.name(), owner.uid);
+    let version = owner.resource.api_version();
+    let kind = info.kind;
+    let namespace = dependent.namespace();
+    let name = owner.key.name();
+    let uid = owner.uid;
     let message = format!(
         "ownerRef [{version}/{kind}, namespace: {namespace}, name: {name}, uid: {uid}] does not \
          exist in namespace {}",

@@ -71,7 +71,8 @@ impl Health {
 
     /// Records a status update observed at `tick`.
     pub(super) fn on_status(&mut self, node: &Node, tick: Time) {
-        let (ready, heartbeat) = (Ready::of(node), heartbeat(node));
+        let ready = Ready::of(node);
+        let heartbeat = heartbeat(node);
         if heartbeat != self.heartbeat
             || (ready == Ready::Missing) != (self.ready == Ready::Missing)
         {

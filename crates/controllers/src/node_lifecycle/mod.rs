@@ -336,7 +336,9 @@ impl NodeLifecycle {
         node: &Typed<Node>,
         observed: Ready,
     ) -> Next<Progress> {
-        let (name, zone, ready) = (Str::from(node.name()), zone_of(node.object()), Ready::of(node));
+        let name = Str::from(node.name());
+        let zone = zone_of(node.object());
+        let ready = Ready::of(node);
         let Some(health) = self.nodes.get_mut(&name) else { return Next::Done };
         let is_retry = std::mem::take(&mut health.has_unmarked_pods);
         match ready {

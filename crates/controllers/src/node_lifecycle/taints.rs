@@ -147,8 +147,10 @@ mod tests {
             });
             assert_eq!(actual.as_ref().map(pairs), expected);
         };
-        let (ready, unknown) = ([("Ready", "True")], [("Ready", "Unknown")]);
-        let (no_schedule, no_execute) = ((UNREACHABLE, "NoSchedule"), (UNREACHABLE, "NoExecute"));
+        let ready = [("Ready", "True")];
+        let unknown = [("Ready", "Unknown")];
+        let no_schedule = (UNREACHABLE, "NoSchedule");
+        let no_execute = (UNREACHABLE, "NoExecute");
         let custom = ("maint", "NoExecute");
         check((&[], &ready), false, Eviction::Undecided, None);
         check((&[], &ready), true, Eviction::Undecided, Some(&[(UNSCHEDULABLE, "NoSchedule")]));

@@ -186,8 +186,8 @@ impl ZoneState {
 /// GetZoneKey.
 pub(super) fn zone_of(node: &Object) -> Str {
     let label = |key| node.meta().label(key).unwrap_or_default();
-    let (region, zone) =
-        (label("topology.kubernetes.io/region"), label("topology.kubernetes.io/zone"));
+    let region = label("topology.kubernetes.io/region");
+    let zone = label("topology.kubernetes.io/zone");
     if region.is_empty() && zone.is_empty() {
         return Str::default();
     }
@@ -215,7 +215,8 @@ mod tests {
 
     #[test]
     fn eviction_rate_depends_on_zone_health() {
-        let (mut zones, config) = (Zones::default(), Config::default());
+        let mut zones = Zones::default();
+        let config = Config::default();
         let name = Str::from("a");
         let count = |ready, unready| VecMap::from([(name.clone(), ReadyCounts { ready, unready })]);
         assert_eq!(zones.assess(&count(5, 1), &config, NOW), Disruption::None);

@@ -44,7 +44,8 @@ pub(super) fn create(volume: &str, spec: &Value, source: &str) -> Next<PendingBi
     ]);
     let metadata = Value::map([("name", pod_of(volume).name().into())]);
     let pod = Object::load(Resource::PODS, &Value::map([("metadata", metadata), ("spec", spec)]));
-    let (resource, body) = (Resource::PODS, Payload::Object(pod));
+    let resource = Resource::PODS;
+    let body = Payload::Object(pod);
     Next::Call(
         vec![Call::Create { resource, namespace: NAMESPACE.into(), body }],
         PendingBinderWrite,
@@ -52,6 +53,8 @@ pub(super) fn create(volume: &str, spec: &Value, source: &str) -> Next<PendingBi
 }
 
 pub(super) fn delete(pod: &Object) -> Next<PendingBinderWrite> {
-    let (resource, key, options) = (Resource::PODS, pod.key(), DeleteOptions::default());
+    let resource = Resource::PODS;
+    let key = pod.key();
+    let options = DeleteOptions::default();
     Next::Call(vec![Call::Delete { resource, key, options }], PendingBinderWrite)
 }

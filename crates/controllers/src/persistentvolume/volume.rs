@@ -33,7 +33,8 @@ pub(super) fn sync(ctx: &mut Ctx<'_, Work>, key: &Key) -> Next<PendingBinderWrit
     match claim_value.at_path(&["spec", "volumeName"]).text() {
         "" if volumes::mode(&value) != volumes::mode(&claim_value) => {
             const CAUSE: &str = "due to incompatible volumeMode.";
-            let (volume_name, claim_name) = (volume.name(), claim.name());
+            let volume_name = volume.name();
+            let claim_name = claim.name();
             let message = format!(
                 "Cannot bind PersistentVolume to requested PersistentVolumeClaim \"{claim_name}\" \
                  {CAUSE}"
@@ -91,7 +92,8 @@ fn reclaim(ctx: &mut Ctx<'_, Work>, volume: &Object, value: &Value) -> Next<Pend
         "Delete" if !is_external => match deletion_error(volume, value) {
             Some(error) => ("VolumeFailedDelete", error),
             None => {
-                let (resource, key) = (VOLUMES, volume.key());
+                let resource = VOLUMES;
+                let key = volume.key();
                 let options = DeleteOptions::default();
                 return Next::Call(
                     vec![Call::Delete { resource, key, options }],

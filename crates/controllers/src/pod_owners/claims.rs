@@ -28,7 +28,8 @@ fn are_deleted(view: &OwnerView<'_>, when: &str) -> bool {
 
 /// Returns a pod's existing claims.
 fn existing<'a>(view: &OwnerView<'a>, pod: &str) -> impl Iterator<Item = &'a Object> {
-    let (namespace, claims) = (view.owner.namespace(), view.caches.of(CLAIMS));
+    let namespace = view.owner.namespace();
+    let claims = view.caches.of(CLAIMS);
     let claim = move |template| claims.get(&Key::new(namespace, &names(template, pod).1));
     templates(view).iter().filter_map(claim)
 }

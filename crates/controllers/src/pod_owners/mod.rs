@@ -306,7 +306,8 @@ impl<A: Owner> PodOwners<A> {
         replies: &Replies,
     ) -> Next<Progress> {
         let key = owner.key();
-        let (mut error, mut not_created) = (None, 0);
+        let mut error = None;
+        let mut not_created = 0;
         for (action, reply) in plan.actions[done.clone()].iter().zip(replies.objects()) {
             let (pod, is_create) = match action {
                 Action::Create(pod) => (pod, true),
@@ -418,7 +419,8 @@ fn write_status(owner: Object, plan: Plan, error: Option<Str>) -> Next<Progress>
     }
     let mut value = owner.to_value();
     *value.entry("status") = plan.status;
-    let (resource, key) = (owner.resource(), owner.key());
+    let resource = owner.resource();
+    let key = owner.key();
     let body = Payload::Object(Object::load(resource, &value).at_revision(owner.revision));
     let call = Call::Update { resource, key, part: Part::Status, body };
     Next::Call(vec![call], Progress::WritingStatus(plan.requeue_after, error))

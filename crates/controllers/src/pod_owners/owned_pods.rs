@@ -64,7 +64,9 @@ impl OwnedPods {
             return;
         }
         let controller = |pod: &Option<Object>| Some(pod.as_ref()?.meta().controller()?.uid);
-        let (old, new, pod) = (controller(&delta.before), controller(&delta.after), delta.object());
+        let old = controller(&delta.before);
+        let new = controller(&delta.after);
+        let pod = delta.object();
         if let Some(owned) = old.filter(|_| old != new).and_then(|old| self.0.get_mut(&old))
             && let Ok(at) = owned.position(pod)
         {

@@ -26,7 +26,8 @@ pub(crate) struct ReplicaState {
 
 impl ReplicaState {
     pub(super) fn of(view: &OwnerView<'_>, object: &Object) -> Self {
-        let (meta, pod) = (object.meta(), body(object));
+        let meta = object.meta();
+        let pod = body(object);
         let is_pending = pod.status.phase == "Pending";
         let is_running = pod.status.phase == "Running";
         Self {

@@ -68,7 +68,8 @@ impl Revisions {
                 *value.entry("revision") = next.into();
                 let resource = Resource::CONTROLLERREVISIONS;
                 let body = Object::load(resource, &value).at_revision(object.revision);
-                let (key, body) = (object.key(), Payload::Object(body));
+                let key = object.key();
+                let body = Payload::Object(body);
                 Err(Box::new(Call::Update { resource, key, part: Part::Main, body }))
             }
             None => find_or_create(view, data, next),
@@ -120,7 +121,8 @@ fn find_or_create<'a>(
     let revision = revision(view, data, number);
     let existing = view.caches.of(Resource::CONTROLLERREVISIONS).get(&revision.key());
     let data = |object: &Object| object.to_value().at("data").clone();
-    let (resource, namespace) = (revision.resource(), revision.meta().namespace.clone());
+    let resource = revision.resource();
+    let namespace = revision.meta().namespace.clone();
     match existing {
         None => {
             Err(Box::new(Call::Create { resource, namespace, body: Payload::Object(revision) }))
@@ -130,9 +132,11 @@ fn find_or_create<'a>(
             let mut value = view.value.clone();
             let count = value.entry_path(&["status", "collisionCount"]);
             *count = (count.as_int().unwrap_or(0) + 1).into();
-            let (resource, key) = (view.owner.resource(), view.owner.key());
+            let resource = view.owner.resource();
+            let key = view.owner.key();
             let body = Object::load(resource, &value).at_revision(view.owner.revision);
-            let (part, body) = (Part::Status, Payload::Object(body));
+            let part = Part::Status;
+            let body = Payload::Object(body);
             Err(Box::new(Call::Update { resource, key, part, body }))
         }
     }

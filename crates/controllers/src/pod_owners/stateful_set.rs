@@ -73,8 +73,9 @@ const BATCH_MAX: usize = 500;
 /// Describes an operation on a pod or claim for an event message. Models
 /// StatefulPodControl.recordPodEvent and recordClaimEvent.
 fn describe_action(owner: &Object, object: &Object, is_create: bool, preposition: &str) -> String {
-    let (verb, set, name) =
-        (if is_create { "Create" } else { "Delete" }, owner.name(), object.name());
+    let verb = if is_create { "Create" } else { "Delete" };
+    let set = owner.name();
+    let name = object.name();
     if object.resource() == Resource::PODS {
         return format!("{verb} Pod {name} in StatefulSet {set}");
     }
@@ -136,7 +137,8 @@ impl<'a> StatefulSetSync<'a> {
         let spec = view.value.at("spec");
         let start = spec.at_path(&["ordinals", "start"]).as_int().unwrap_or(0);
         let desired = spec.at("replicas").as_int().unwrap_or(1).max(0);
-        let (mut replicas, mut condemned) = (Vec::with_capacity(pods.len()), Vec::new());
+        let mut replicas = Vec::with_capacity(pods.len());
+        let mut condemned = Vec::new();
         for (number, pod) in by_ordinal(pods) {
             if (start..start + desired).contains(&number) {
                 insert_sorted(&mut replicas, (number - start, pod));
@@ -197,7 +199,8 @@ impl<'a> StatefulSetSync<'a> {
         revisions: &Revisions,
         plan: &mut Plan,
     ) -> bool {
-        let (mut replicas, mut healthy) = (self.replicas.iter().peekable(), 0);
+        let mut replicas = self.replicas.iter().peekable();
+        let mut healthy = 0;
         for at in 0..self.desired {
             let is_healthy = match replicas.next_if(|(it, _)| *it == at).map(|(_, pod)| *pod) {
                 None => {
@@ -260,7 +263,8 @@ impl<'a> StatefulSetSync<'a> {
                 }));
             }
             if !calls.is_empty() && is_healthy {
-                let (set, pod) = (view.owner.name(), pod.name());
+                let set = view.owner.name();
+                let pod = pod.name();
                 let message = format!("Update Pod {pod} in StatefulSet {set} successful");
                 plan.events.push((false, "SuccessfulUpdate", message.into()));
             }

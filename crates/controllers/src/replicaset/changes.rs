@@ -72,7 +72,8 @@ impl<A: Replicated> Replicas<A> {
             return;
         }
         let uid = |owner: Option<&OwnerReference>| owner.map(|owner| owner.uid);
-        let (old_owner, new_owner) = (old.meta().controller(), new.meta().controller());
+        let old_owner = old.meta().controller();
+        let new_owner = new.meta().controller();
         let owner_changed = uid(old_owner) != uid(new_owner);
         if owner_changed
             && let Some(owner) = old_owner

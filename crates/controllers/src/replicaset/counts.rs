@@ -39,7 +39,8 @@ struct Group {
 impl Counts {
     /// Counts the `active` pods of `set`.
     pub(super) fn of(set: &ReplicaSetView<'_>, active: &[Object], terminating: usize) -> Self {
-        let (template, terminating) = (template_labels(set), terminating as i32);
+        let template = template_labels(set);
+        let terminating = terminating as i32;
         let mut labeled = Matcher::new(&template);
         let mut counts = Self { active: active.len() as i32, terminating, ..Self::default() };
         for pod in active {
@@ -97,7 +98,8 @@ impl Group {
     fn of(pod: &Object, sets: Resource) -> Option<(Uid, Self)> {
         let controller = pod.meta().controller()?;
         let labels = (controller.kind == sets.info().kind).then(|| pod.meta().labels.clone());
-        let (active, terminating) = (i32::from(is_active(pod)), i32::from(is_terminating(pod)));
+        let active = i32::from(is_active(pod));
+        let terminating = i32::from(is_terminating(pod));
         let ready = active * i32::from(is_ready(pod));
         let group = Self { labels, active, ready, terminating };
         (active + terminating > 0).then_some((controller.uid, group))

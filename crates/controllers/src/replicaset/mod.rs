@@ -236,9 +236,11 @@ impl<A: Replicated> Replicas<A> {
 
     /// Creates or deletes pods, then writes the status. Models manageReplicas.
     fn manage(&mut self, ctx: &mut Ctx<'_, Key>, attempt: Attempt) -> Next<Progress> {
-        let (set, key) = (attempt.set.clone(), attempt.set.key());
+        let set = attempt.set.clone();
+        let key = attempt.set.key();
         let Some(view) = A::view(&set) else { return Next::Done };
-        let (current, desired) = (attempt.counts.active as usize, view.replicas.max(0) as usize);
+        let current = attempt.counts.active as usize;
+        let desired = view.replicas.max(0) as usize;
         let needs_sync = self.expectations.satisfied(&key, ctx.now) && !set.meta().is_deleting();
         if !needs_sync || current == desired {
             return finish::<A>(ctx, attempt);

@@ -26,7 +26,8 @@ pub(super) fn calculate<A: Replicated>(
     set: &ReplicaSetView<'_>,
     count: &StatusInput<'_>,
 ) -> ReplicaSetStatus {
-    let (counts, now) = (count.counts, Timestamp::at(count.now));
+    let counts = count.counts;
+    let now = Timestamp::at(count.now);
     let pods = count.active.iter().filter_map(|object| object.get::<Pod>());
     ReplicaSetStatus {
         conditions: set.status.conditions.clone(),

@@ -105,7 +105,8 @@ fn slow_start_stops_and_reports_create_failures() {
 fn adopts_and_releases() {
     let mut world = world();
     let labels = StrMap::from([("app", "web")]);
-    let (name, namespace): (Str, Str) = ("lonely".into(), "default".into());
+    let name: Str = "lonely".into();
+    let namespace: Str = "default".into();
     let meta = ObjectMeta { name, namespace, labels, ..ObjectMeta::default() };
     world.create(Object::new(meta, Pod::default()));
     world.run(1000);

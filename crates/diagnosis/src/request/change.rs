@@ -86,7 +86,8 @@ mod tests {
     fn edit(container: Option<&str>, key: &'static str, spec: &str) -> Option<String> {
         let value = &read("metadata: {name: web, namespace: default}").0[0].value;
         let workload = Object::load(Resource::DEPLOYMENTS, value);
-        let (container, value) = (container.map(Str::from), Value::map([("type", "B".into())]));
+        let container = container.map(Str::from);
+        let value = Value::map([("type", "B".into())]);
         let edited = Change { workload, container, key, value }.edit(&[HEAD, spec].concat())?;
         Some(edited[HEAD.len()..].to_owned())
     }

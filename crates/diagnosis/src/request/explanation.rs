@@ -144,8 +144,8 @@ fn cause(findings: &Findings, lang: Lang) -> Option<String> {
 
 /// Returns the pod of a failure, and its container that serves the port.
 fn server(findings: &Findings) -> Option<(&Pod, &Container)> {
-    let (pod, port) =
-        (findings.pod.as_ref()?.get::<Pod>()?, findings.failure.backend.as_ref()?.port);
+    let pod = findings.pod.as_ref()?.get::<Pod>()?;
+    let port = findings.failure.backend.as_ref()?.port;
     let meta = findings.pod.as_ref()?.meta();
     let serves = |container: &&Container| {
         let behavior = Behavior::of(container, &pod.spec, meta, findings.cluster.profiles());
@@ -194,7 +194,8 @@ fn assumption(findings: &Findings) -> Option<Bilingual> {
 
 /// Returns the fix, and the change that makes it if one does.
 fn fix(findings: &Findings, workload: Option<&Object>) -> (Texts, Option<(Change, Texts)>) {
-    let (failure, server) = (&findings.failure, server(findings));
+    let failure = &findings.failure;
+    let server = server(findings);
     let change = |container: Option<Str>, (key, value): (&'static str, Value), label: Texts| {
         Some((Change { workload: workload?.clone(), container, key, value }, label))
     };

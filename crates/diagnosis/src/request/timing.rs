@@ -72,7 +72,8 @@ pub fn seek_before_failure(session: &mut Session, number: u64) {
 pub fn approach_failure(session: &mut Session, number: u64) -> bool {
     session.seek_on(SLICE)
         && (0..SLICE).any(|_| {
-            let (here, head) = (session.cluster().moment(), session.head());
+            let here = session.cluster().moment();
+            let head = session.head();
             let is_there = failures(session.cluster()) >= number || here.position >= head.position;
             let limit = Limit { events: 1, time: head.time.since(here.time) };
             is_there || session.step(StepSize::Message, limit) == orrery_cluster::Stepped::Nothing
@@ -93,7 +94,8 @@ fn as_routed(cluster: &Cluster, failure: &Failure, backend: &Backend) -> Backend
 
 impl Sample {
     fn of(cluster: &Cluster, failure: &Failure) -> Self {
-        let (plan, backend) = (&failure.plan, failure.backend.as_ref());
+        let plan = &failure.plan;
+        let backend = failure.backend.as_ref();
         let has = |ips: Vec<_>| backend.map_or(!ips.is_empty(), |it| ips.contains(&it.ip));
         let pod = backend.and_then(|it| cluster.backend_pod(it.ip));
         let hop = failure.root_span();
@@ -149,7 +151,8 @@ impl Findings {
 
     /// Samples the cluster. Returns whether the samples are complete.
     fn add(&mut self, cluster: &Cluster) -> bool {
-        let (failure, now) = (&self.failure, cluster.now());
+        let failure = &self.failure;
+        let now = cluster.now();
         let mut sample = Sample::of(cluster, failure);
         // A deleted pod may be gone by the next sample, and stays deleted.
         let was_there = self.samples.iter().any(|it| it.is_serving == Some(true) || it.is_deleted);

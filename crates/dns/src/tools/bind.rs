@@ -13,7 +13,8 @@ pub(super) fn search(
     kind: Kind,
     query: QueryFn,
 ) -> (Option<(String, DnsResponse)>, usize) {
-    let (mut last, mut response_count) = (None, 0);
+    let mut last = None;
+    let mut response_count = 0;
     for candidate in resolver.candidates(name) {
         let Some(response) = query(&Question::new(&candidate, kind)) else {
             return (None, response_count);
@@ -48,14 +49,15 @@ pub fn nslookup(call: Call, query: QueryFn) -> Printed {
     };
     let (found, response_count) = search(&options.resolver(call.resolver), &name, kind, query);
     let Some((found, response)) = found else { return (format!("{TIMED_OUT}\n"), 1) };
-    let (address, port) = (call.server(None), options.port);
+    let address = call.server(None);
+    let port = options.port;
     // BIND prints this warning because CoreDNS does not set the recursion-available flag.
     let warning = match address.parse().is_ok_and(crate::is_outside_resolver) {
         true => String::new(),
         false => format!(";; Got recursion not available from {address}\n"),
     };
-    let (mut text, has_kind) =
-        (warning.repeat(response_count), options.first().and_then(|it| it.1));
+    let mut text = warning.repeat(response_count);
+    let has_kind = options.first().and_then(|it| it.1);
     if kind != Kind::Ptr || has_kind.is_some() {
         let server = call.server(options.server);
         text += &format!("Server:\t\t{server}\nAddress:\t{address}#{port}\n\n");
@@ -100,7 +102,8 @@ pub fn host(call: Call, query: QueryFn) -> Printed {
     else {
         return (TIMED_OUT.to_owned(), 1);
     };
-    let (address, port) = (call.server(None), options.port);
+    let address = call.server(None);
+    let port = options.port;
     let mut text = options.server.map_or(String::new(), |server| {
         format!("Using domain server:\nName: {server}\nAddress: {address}#{port}\nAliases: \n\n")
     });

@@ -15,8 +15,11 @@ pub fn nslookup(call: Call, query: QueryFn) -> Printed {
         Err(printed) => return printed,
     };
     let Some((name, kind)) = options.first() else { return (usage(), 1) };
-    let (kinds, explicit) = (kind.as_slice(), options.server);
-    let (server, address, port) = (call.server(explicit), call.server(None), options.port);
+    let kinds = kind.as_slice();
+    let explicit = options.server;
+    let server = call.server(explicit);
+    let address = call.server(None);
+    let port = options.port;
     // An explicit server disables the search list.
     let search = if explicit.is_some() { &[][..] } else { &call.resolver.search[..] };
     let mut questions = Vec::new();

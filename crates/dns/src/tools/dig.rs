@@ -21,7 +21,9 @@ fn push_field(line: &mut String, used: &mut usize, column: usize, text: &str) {
 impl Options<'_> {
     /// Formats a line of a section. A question has no TTL and no data.
     fn line(&self, name: &str, kind: Kind, record: Option<&Record>) -> String {
-        let (mut line, mut used, mut column) = (name.to_owned(), name.len(), 24);
+        let mut line = name.to_owned();
+        let mut used = name.len();
+        let mut column = 24;
         for (option, text) in [
             ("ttlid", record.map(|it| it.ttl.to_string())),
             ("class", Some("IN".to_owned())),
@@ -79,7 +81,8 @@ impl Options<'_> {
             }
         }
         if self.shows("stats") {
-            let (port, name) = (self.port, self.server.unwrap_or(server));
+            let port = self.port;
+            let name = self.server.unwrap_or(server);
             let protocol = if self.is_tcp { "TCP" } else { "UDP" };
             text += &format!(
                 ";; Query time: 0 msec\n;; SERVER: {server}#{port}({name}) ({protocol})\n\n"
@@ -98,7 +101,8 @@ pub fn dig(call: Call, query: QueryFn) -> Printed {
     if options.queries.is_empty() {
         options.queries.push((".".to_owned(), options.kind.or(Some(Kind::Ns))));
     }
-    let (server, mut text) = (call.server(None), String::new());
+    let server = call.server(None);
+    let mut text = String::new();
     if options.shows("cmd") {
         text = format!(
             "\n; <<>> DiG {VERSION} <<>> {}\n;; global options: +cmd\n",

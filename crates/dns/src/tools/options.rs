@@ -49,8 +49,8 @@ impl<'a> Options<'a> {
                 (_, ("-", letters)) => options.set_flags(program, letters, &mut args)?,
                 ("dig", ("+", option)) => {
                     let (name, value) = option.split_once('=').unwrap_or((option, ""));
-                    let (table, stem) =
-                        (Table::of(SUPPORT, "dig +"), name.trim_start_matches("no"));
+                    let table = Table::of(SUPPORT, "dig +");
+                    let stem = name.trim_start_matches("no");
                     let abbreviates = |it: &Entry| stem.len() > 1 && it.name().starts_with(stem);
                     let entry = table.get(stem).or_else(|| table.entries().find(abbreviates));
                     match checked(program, entry, arg)?.name() {

@@ -94,7 +94,8 @@ impl<V: StoredValue> Member<V> {
         let before = out.current();
         let cause = || self.cause((entry.term, entry.index)).unwrap_or_default();
         if events.is_empty() && entry.index > watermark.index {
-            let (term, index) = (entry.term, entry.index);
+            let term = entry.term;
+            let index = entry.index;
             out.record_now(Causes::with(cause(), &[before]), Record::Committed { term, index });
         }
         for event in events.iter().filter(|event| event.revision > watermark.revision) {
@@ -103,7 +104,8 @@ impl<V: StoredValue> Member<V> {
                 (None, Some(_)) => KeyChange::Created,
                 (Some(_), Some(_)) => KeyChange::Updated,
             };
-            let (revision, key) = (event.revision, event.key().clone());
+            let revision = event.revision;
+            let key = event.key().clone();
             out.resume(before);
             out.record_now(
                 Causes::with(cause(), &[before]),
@@ -122,7 +124,8 @@ impl<V: StoredValue> Member<V> {
         if has_pending_snapshot || applied < last + self.settings.snapshot_count {
             return;
         }
-        let (conf_state, state) = (self.node.conf_state(), self.state.clone());
+        let conf_state = self.node.conf_state();
+        let state = self.state.clone();
         let storage = self.node.storage_mut();
         let created = storage.create_snapshot(applied, conf_state, state);
         let compact_index = applied.saturating_sub(self.settings.catch_up_entries);

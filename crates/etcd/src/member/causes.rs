@@ -51,12 +51,14 @@ mod tests {
 
     #[test]
     fn behaves_like_a_map_that_drops_its_first_key() {
-        let (mut causes, mut model) = (EntryCauses::default(), BTreeMap::new());
+        let mut causes = EntryCauses::default();
+        let mut model = BTreeMap::new();
         let mut rng = orrery_sim::Rng::new(1);
         for n in 0..6000 {
             let mut pick =
                 || (n / 2000 + rng.below(2), (n + 3).saturating_sub(rng.below(9).pow(4)));
-            let (written, read) = (pick(), pick());
+            let written = pick();
+            let read = pick();
             causes.insert(written, RecordId(n));
             model.insert(written, RecordId(n));
             if model.len() > CAUSES_MAX {

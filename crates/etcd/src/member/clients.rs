@@ -56,7 +56,8 @@ impl<V: StoredValue> Member<V> {
                 return self.watch(client, (range.clone(), *options), *from, out);
             }
             Request::WatchProgress { watch } => {
-                let (now, revision) = (out.now(), self.state.store.revision());
+                let now = out.now();
+                let revision = self.state.store.revision();
                 let notification = self.watches.progress_of(now, client.0, *watch, revision);
                 return self.notify(notification, out);
             }
@@ -162,7 +163,8 @@ impl<V: StoredValue> Member<V> {
             let before = self.node.last_index();
             let proposed = match proposal.command() {
                 Command::Member(change) => {
-                    let (change, id) = (change.raft(), proposal.number());
+                    let change = change.raft();
+                    let id = proposal.number();
                     let context = Some(proposal);
                     self.node.propose_conf_change(ConfChange { change, context, id })
                 }
@@ -213,7 +215,8 @@ impl<V: StoredValue> Member<V> {
         if self.pending.is_empty() && self.reads.is_empty() && !self.leader_state.has_forwarded() {
             return;
         }
-        let (now, limit) = (out.now(), self.settings.request_timeout());
+        let now = out.now();
+        let limit = self.settings.request_timeout();
         let is_timed_out = |waiting: &PendingProposal| now.since(waiting.since) > limit;
         if self.pending.values().next().is_some_and(is_timed_out) {
             let (timed_out, kept): (VecMap<_, _>, _) = std::mem::take(&mut self.pending)
@@ -293,7 +296,8 @@ impl<V: StoredValue> Member<V> {
 
     /// Sends each watcher the events that it has not seen.
     pub(super) fn sync_watches(&mut self, out: &mut Out<V>) {
-        let (now, after) = (out.now(), self.settings.costs.request);
+        let now = out.now();
+        let after = self.settings.costs.request;
         self.watches.sync(now, &self.state.store, |it| send_notification(it, after, out));
     }
 }

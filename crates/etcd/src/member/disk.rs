@@ -69,8 +69,11 @@ impl<V: StoredValue> Disk<V> {
         let snapshot = Arc::new(Snapshot { last, conf_state, data: state.clone() });
         let mut storage = Storage::from_snapshot(snapshot);
         storage.set_hard_state(HardState { term: 1, vote: 0, commit: last.index });
-        let (cluster, db_bytes) = (cluster.finish(), DB_BYTES_MIN + state.store.bytes());
-        let (joins, starts, is_corrupt) = (false, 0, false);
+        let cluster = cluster.finish();
+        let db_bytes = DB_BYTES_MIN + state.store.bytes();
+        let joins = false;
+        let starts = 0;
+        let is_corrupt = false;
         Ok(Self { id, cluster, joins, starts, storage, state, db_bytes, is_corrupt })
     }
 

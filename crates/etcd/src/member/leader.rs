@@ -105,7 +105,8 @@ impl<V: StoredValue> Member<V> {
 
     /// Sends queued requests to the leader once there is one, or serves them if this member leads.
     pub(super) fn forward_to_leader(&mut self, out: &mut Out<V>) {
-        let (local_id, leader) = (self.node.id(), self.node.leader());
+        let local_id = self.node.id();
+        let leader = self.node.leader();
         let forwarded = &self.leader_state.forwarded;
         if leader == 0 || forwarded.values().all(|it| it.is_sent) {
             return;
@@ -278,7 +279,8 @@ impl<V: StoredValue> Member<V> {
 
     /// Fails forwarded requests that have timed out.
     pub(super) fn time_out_forwarded(&mut self, out: &mut Out<V>) {
-        let (now, limit) = (out.now(), self.settings.request_timeout());
+        let now = out.now();
+        let limit = self.settings.request_timeout();
         let is_timed_out = |forwarded: &Forwarded<V>| now.since(forwarded.since) > limit;
         if !self.leader_state.forwarded.values().next().is_some_and(is_timed_out) {
             return;

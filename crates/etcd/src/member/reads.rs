@@ -114,7 +114,8 @@ impl<V: StoredValue> Member<V> {
 
     /// Fails reads that have timed out.
     pub(super) fn time_out_reads(&mut self, out: &mut Out<V>) {
-        let (now, limit) = (out.now(), self.settings.request_timeout());
+        let now = out.now();
+        let limit = self.settings.request_timeout();
         let is_timed_out = |read: &PendingRead<V>| now.since(read.since) > limit;
         if !self.reads.values().next().is_some_and(is_timed_out) {
             return;

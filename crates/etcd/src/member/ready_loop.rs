@@ -58,7 +58,8 @@ impl<V: StoredValue> Member<V> {
         self.time_out(out);
         self.finish_transfer(out);
         self.publish(out);
-        let (interval, revision) = (self.settings.progress_interval, self.state.store.revision());
+        let interval = self.settings.progress_interval;
+        let revision = self.state.store.revision();
         let notifications = self.watches.progress(now, interval, revision);
         self.notify(notifications, out);
         self.cancel_leaderless_watches(out);
@@ -155,7 +156,8 @@ impl<V: StoredValue> Member<V> {
     }
 
     fn send_each(&mut self, messages: &mut Vec<RaftMessage<Proposal<V>>>, out: &mut Out<V>) {
-        let (cluster, sender) = (self.cluster, self.address_of(self.node.id()));
+        let cluster = self.cluster;
+        let sender = self.address_of(self.node.id());
         for message in messages.drain(..) {
             let mut peer = match self.spare_peers.pop() {
                 Some(mut peer) => {
@@ -189,7 +191,8 @@ impl<V: StoredValue> Member<V> {
         let index = self.state.applied;
         let stored = message.snapshot.as_ref().map_or(0, |snapshot| snapshot.last.index);
         if let Some(term) = self.node.term_at(index).filter(|_| index > stored) {
-            let (last, conf_state) = (EntryId { term, index }, self.node.conf_state());
+            let last = EntryId { term, index };
+            let conf_state = self.node.conf_state();
             let data = self.state.clone();
             message.snapshot = Some(Arc::new(Snapshot { last, conf_state, data }));
         }
@@ -230,7 +233,8 @@ impl<V: StoredValue> Member<V> {
 
     #[cold]
     fn on_role_change(&mut self, role: (Role, u64, u64), out: &mut Out<V>) {
-        let (current, previous) = (role, std::mem::replace(&mut self.role, role));
+        let current = role;
+        let previous = std::mem::replace(&mut self.role, role);
         let (role, term, leader) = current;
         let leader_info = self.state.membership.get(leader);
         let leader_name = leader_info.map(|leader| leader.name.clone()).unwrap_or_default();

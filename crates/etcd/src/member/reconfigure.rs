@@ -89,7 +89,8 @@ impl<V: StoredValue> Member<V> {
         {
             return;
         }
-        let (name, client_urls) = (self.identity.name.clone(), self.identity.client_urls.clone());
+        let name = self.identity.name.clone();
+        let client_urls = self.identity.client_urls.clone();
         let number = self.propose(None, Command::Publish { id, name, client_urls }, out);
         self.publishing = Some(number);
     }
@@ -110,7 +111,8 @@ impl<V: StoredValue> Member<V> {
             Request::MemberPromote { id } => MemberChange::Promote(*id),
             Request::MemberRemove { id } => MemberChange::Remove(*id),
             Request::MemberUpdate { id, peer_urls, address } => {
-                let (peer_urls, address) = (peer_urls.clone(), *address);
+                let peer_urls = peer_urls.clone();
+                let address = *address;
                 MemberChange::Update { id: *id, peer_urls, address }
             }
             _ => return None,

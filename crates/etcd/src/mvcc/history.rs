@@ -108,7 +108,8 @@ impl<V: StoredValue> History<V> {
         let (key_values, offsets): (Vec<_>, Vec<_>) = events
             .map(|it| ([it.now.clone(), it.before.clone()], (it.revision - first) as u8))
             .unzip();
-        let (key_values, offsets) = (key_values.into(), offsets.into());
+        let key_values = key_values.into();
+        let offsets = offsets.into();
         let block = Block { key_values, offsets, lists: OnceLock::new() };
         self.blocks.insert(first, Shared::new(block));
         self.recent.cut_front(first + BLOCK);
@@ -136,8 +137,12 @@ mod tests {
     /// Returns a creation, an update, a deletion or all three, depending on the revision.
     fn list(revision: u64) -> EventList<String> {
         let kv = |value: &str| {
-            let (key, value) = ("a".into(), format!("{value} {revision}"));
-            let (create_revision, mod_revision, version, lease) = (1, 1, 1, 0);
+            let key = "a".into();
+            let value = format!("{value} {revision}");
+            let create_revision = 1;
+            let mod_revision = 1;
+            let version = 1;
+            let lease = 0;
             Some(Arc::new(KeyValue { key, value, create_revision, mod_revision, version, lease }))
         };
         let all = [(kv("created"), None), (kv("new"), kv("old")), (None, kv("deleted"))];

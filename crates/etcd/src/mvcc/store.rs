@@ -138,7 +138,8 @@ impl<V: StoredValue> Store<V> {
         let kept = self.rolled_back(range, revision);
         let written_then = kept.values().filter(|kv| kv.mod_revision == revision);
         let event = |kv: &Arc<KeyValue<V>>| {
-            let (now, derived) = (Some(kv.clone()), Memo::new());
+            let now = Some(kv.clone());
+            let derived = Memo::new();
             Arc::new(Event { revision, now, before: None, derived })
         };
         written_then.map(event).collect()
@@ -248,7 +249,8 @@ fn collect_limited<'a, V: 'a>(
     limit: usize,
 ) -> Ranged<V> {
     let limit = if limit == 0 { usize::MAX } else { limit };
-    let (mut kvs, mut count) = (Vec::new(), 0);
+    let mut kvs = Vec::new();
+    let mut count = 0;
     for kv in found {
         count += 1;
         if kvs.len() < limit {

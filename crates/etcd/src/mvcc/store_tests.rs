@@ -86,7 +86,8 @@ fn a_rejected_transaction_writes_nothing() {
 #[test]
 fn equal_stores_have_equal_hashes() {
     let ops = || vec![put("a", "1"), put("b", "1"), delete("a"), put("c", "1")];
-    let (one, mut other) = (store(ops()), store(ops()));
+    let one = store(ops());
+    let mut other = store(ops());
     assert_eq!(one.hash_kv(0), other.hash_kv(0));
     assert_eq!(one.hash_kv(3).unwrap(), store(ops()[..2].to_vec()).hash_kv(0).unwrap());
     assert_ne!(one.hash_kv(3).unwrap().hash, one.hash_kv(0).unwrap().hash);

@@ -211,8 +211,8 @@ impl<V: StoredValue> Store<V> {
         let succeeded = txn.compare.iter().all(|compare| compare.holds(self.get(&compare.key)));
         let ops = if succeeded { &txn.success } else { &txn.failure };
         let revision = self.revision() + 1;
-        let (mut results, mut events) =
-            (Vec::with_capacity(ops.len()), Vec::with_capacity(ops.len()));
+        let mut results = Vec::with_capacity(ops.len());
+        let mut events = Vec::with_capacity(ops.len());
         // Validation precedes all writes so that the transaction is atomic.
         for op in ops {
             match op {
@@ -325,12 +325,16 @@ mod tests {
     /// A repeated condition means the same, but takes the general path.
     #[test]
     fn a_guarded_put_does_what_any_transaction_does() {
-        let (mut short, mut general) = (Store::new(), Store::new());
-        let (mut rng, mut successes) = (orrery_sim::Rng::new(1), 0);
+        let mut short = Store::new();
+        let mut general = Store::new();
+        let mut rng = orrery_sim::Rng::new(1);
+        let mut successes = 0;
         for n in 0..2000 {
             let mut key = || ["a", "b", "c"][rng.below(3) as usize];
-            let (guarded, written) = (key(), key());
-            let (op, target) = (CompareOp::Equal, CompareTarget::Version(rng.below(3)));
+            let guarded = key();
+            let written = key();
+            let op = CompareOp::Equal;
+            let target = CompareTarget::Version(rng.below(3));
             let compare = vec![Compare { key: guarded.into(), op, target }];
             let success = vec![put(written, &n.to_string())];
             let mut txn = Txn { compare, success, failure: vec![delete(written)] };
@@ -415,7 +419,8 @@ mod tests {
 
     #[test]
     fn equal_contents_hash_alike() {
-        let (mut one, mut other) = (Store::new(), Store::new());
+        let mut one = Store::new();
+        let mut other = Store::new();
         for store in [&mut one, &mut other] {
             run(store, vec![put("a", "1")]);
         }

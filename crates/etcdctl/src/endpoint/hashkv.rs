@@ -16,8 +16,10 @@ const HEADING: [&str; 3] = ["Endpoint", "Hash", "Hash Revision"];
 
 fn step(ctx: &mut StepContext<'_>) -> Flow<Next> {
     let revision = ctx.env.flags.int("rev").max(0) as u64;
-    let (mut failed, mut text) = (None, String::new());
-    let (mut rows, mut objects) = (Vec::new(), Vec::new());
+    let mut failed = None;
+    let mut text = String::new();
+    let mut rows = Vec::new();
+    let mut objects = Vec::new();
     for endpoint in target_endpoints(ctx)? {
         let name = endpoint.name.clone();
         match ctx.request_at(&endpoint, Request::HashKv { revision })? {

@@ -39,7 +39,8 @@ fn step(ctx: &mut StepContext<'_>) -> Flow<Next> {
         let alarm_response = alarms.iter().find(|(of, ..)| readable[*of] == index);
         let error =
             response.err().or_else(|| alarm_response.and_then(|(.., alarms)| alarm_error(alarms)));
-        let (endpoint, took) = (endpoints[index].name.clone(), format::duration(at.since(since)));
+        let endpoint = endpoints[index].name.clone();
+        let took = format::duration(at.since(since));
         Health { endpoint, took, error: error.unwrap_or_default() }
     });
     let found: Vec<Health> = found.collect();

@@ -33,8 +33,10 @@ const HEADING: [&str; 16] = [
 ];
 
 fn step(ctx: &mut StepContext<'_>) -> Flow<Next> {
-    let (mut code, mut text) = (0, String::new());
-    let (mut rows, mut objects) = (Vec::new(), Vec::new());
+    let mut code = 0;
+    let mut text = String::new();
+    let mut rows = Vec::new();
+    let mut objects = Vec::new();
     for endpoint in target_endpoints(ctx)? {
         let name = endpoint.name.clone();
         match ctx.request_at(&endpoint, Request::Status)? {

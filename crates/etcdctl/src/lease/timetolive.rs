@@ -18,7 +18,8 @@ pub const COMMAND: Subcommand = Subcommand {
 
 fn step(ctx: &mut StepContext<'_>) -> Flow<Next> {
     let args = exact_args(ctx, 1, "lease timetolive command needs lease ID as argument")?;
-    let (id, keys) = (parse_lease_id(&args[0])?, ctx.env.flags.is_on("keys"));
+    let id = parse_lease_id(&args[0])?;
+    let keys = ctx.env.flags.is_on("keys");
     let (header, reply) = ctx.request(Request::LeaseTimeToLive { id, keys })?.map_err(failed)?;
     let Reply::TimeToLive(lease) = reply else { return unexpected() };
     print::reject_table(ctx)?;

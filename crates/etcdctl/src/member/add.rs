@@ -25,7 +25,8 @@ fn step(ctx: &mut StepContext<'_>) -> Flow<Next> {
         }
     };
     let (urls, address) = peer_urls(ctx)?;
-    let (peer_urls, is_learner) = (urls.clone(), ctx.env.flags.is_on("learner"));
+    let peer_urls = urls.clone();
+    let is_learner = ctx.env.flags.is_on("learner");
     let (header, reply) = ctx.call(Request::MemberAdd { peer_urls, address, is_learner })?;
     let Reply::Members { members, added } = reply else { return unexpected() };
     let id = added.unwrap_or_default();

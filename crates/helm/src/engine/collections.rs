@@ -197,8 +197,8 @@ pub(super) fn dict(run: &mut Runtime, name: &str, args: &[TemplateValue]) -> Fou
             let mut found = dict.clone();
             for key in keys {
                 if kind(&found) != "map" {
-                    let (got, wanted) =
-                        (found.go_type().replace("<nil>", "nil"), "map[string]interface {}");
+                    let got = found.go_type().replace("<nil>", "nil");
+                    let wanted = "map[string]interface {}";
                     return Err(format!(
                         "interface conversion: interface {{}} is {got}, not {wanted}"
                     )

@@ -225,7 +225,8 @@ fn encode(run: &mut Runtime, name: &str, args: Args<'_>) -> Found {
             data(lines.collect::<Vec<_>>().join("\n"))
         }
         "fromYaml" | "fromJson" | "fromYamlArray" | "fromJsonArray" => {
-            let (text, is_array) = (args[0].text(), name.ends_with("Array"));
+            let text = args[0].text();
+            let is_array = name.ends_with("Array");
             run.budget.step(text.len() as u64 / 4)?;
             let parsed = match name.starts_with("fromYaml") {
                 true => values::parse_yaml(text),
@@ -257,7 +258,8 @@ fn yaml(value: &Value) -> String {
 /// Calls a method of `.Files`.
 fn file_method(run: &mut Runtime, name: &str, args: Args<'_>) -> Found {
     let Some(method) = name.strip_prefix("files.") else { return Ok(None) };
-    let (files, argument) = (args[0].value(), args.get(1).map_or("", TemplateValue::text));
+    let files = args[0].value();
+    let argument = args.get(1).map_or("", TemplateValue::text);
     let all = files.as_map().into_iter().flat_map(Fields::iter);
     run.budget.step((all.size_hint().0.max(100) * (1 + argument.len() / 8)) as u64)?;
     Ok(Some(match method {
@@ -283,7 +285,8 @@ fn file_method(run: &mut Runtime, name: &str, args: Args<'_>) -> Found {
 
 /// Translates a pattern of gobwas/glob, which has `**` and `{a,b}`.
 fn glob_to_regex(pattern: &str) -> String {
-    let (mut out, mut braces) = (String::from("^"), 0);
+    let mut out = String::from("^");
+    let mut braces = 0;
     for part in pattern.replace("**", "\0").split_inclusive(['\0', '*', '{', ',', '}']) {
         let literal = part.trim_end_matches(['\0', '*', '{', ',', '}']);
         out += glob::to_regex(literal, false).trim_start_matches('^').trim_end_matches('$');
@@ -322,7 +325,8 @@ fn version(_: &mut Runtime, name: &str, args: Args<'_>) -> Found {
         "Version.Equal" => data(parsed(0)?.compare(&parsed(1)?).is_eq()),
         "Version.Metadata" => data(args[0].value().text().split_once('+').unwrap_or_default().1),
         "Version.String" => {
-            let (text, [major, minor, patch]) = (args[0].value(), parsed(0)?.numbers);
+            let text = args[0].value();
+            let [major, minor, patch] = parsed(0)?.numbers;
             let suffix = text.text().find(['-', '+']).map_or("", |at| &text.text()[at..]);
             data(format!("{major}.{minor}.{patch}{suffix}"))
         }

@@ -149,10 +149,12 @@ fn collect<'a>(
     files: &mut Vec<Renderable<'a>>,
 ) -> Result<TemplateValue, Exceeded> {
     runtime.values.push(values.clone());
-    let (dot, subcharts) = (runtime.new_dict()?, runtime.new_dict()?);
+    let dot = runtime.new_dict()?;
+    let subcharts = runtime.new_dict()?;
     for subchart in &chart.subcharts {
         let name = subchart.name();
-        let (path, values) = (format!("{path}/charts/{name}"), runtime.get(&values, name));
+        let path = format!("{path}/charts/{name}");
+        let values = runtime.get(&values, name);
         let inner = collect(runtime, (subchart, &path), values.unwrap_or(NIL), shared, files)?;
         runtime.set(&subcharts, name, Some(inner))?;
     }
@@ -174,7 +176,8 @@ fn collect<'a>(
     }
     for (name, source) in chart.templates() {
         if !chart.is_library() || strings::base(name).starts_with('_') {
-            let (path, base) = (format!("{path}/{name}"), format!("{path}/templates"));
+            let base = format!("{path}/templates");
+            let path = format!("{path}/{name}");
             files.push(Renderable { path, base, source, dot: dot.clone() });
         }
     }

@@ -107,7 +107,8 @@ fn sequence(run: &mut Runtime, name: &str, args: &[TemplateValue]) -> Found {
         (_, &[first, step, last]) => (first, last.saturating_add(toward(first, last)), step),
         _ => (0, 0, 0),
     };
-    let (mut all, mut next) = (Vec::new(), start);
+    let mut all = Vec::new();
+    let mut next = start;
     while step > 0 && next < stop || step < 0 && next > stop {
         run.budget.allocate(32)?;
         all.push(TemplateValue::Int(next));

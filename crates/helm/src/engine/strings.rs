@@ -37,8 +37,11 @@ pub(super) fn list<'a>(run: &mut Runtime, items: impl Iterator<Item = &'a str>) 
 /// Calls a function whose last argument is the string that it works on.
 pub(super) fn transform(_: &mut Runtime, name: &str, args: &[TemplateValue]) -> Found {
     let (Some(first), Some(last)) = (args.first(), args.last()) else { return Ok(None) };
-    let (text, other, number) = (last.text(), first.text(), numbers::int(first));
-    let (count, raw) = (numbers::size(number), from_text(text));
+    let text = last.text();
+    let other = first.text();
+    let number = numbers::int(first);
+    let count = numbers::size(number);
+    let raw = from_text(text);
     let bytes = |from: usize, to: usize| {
         let to = to.min(raw.len());
         to_text(&raw[from.min(to)..to])
@@ -103,7 +106,8 @@ pub(super) fn transform(_: &mut Runtime, name: &str, args: &[TemplateValue]) -> 
 
 /// Calls a function that encodes, decodes or hashes the bytes of a string.
 fn encode(name: &str, text: &str) -> Option<String> {
-    let (raw, hex) = (from_text(text), |digest: &[u8]| data_encoding::HEXLOWER.encode(digest));
+    let raw = from_text(text);
+    let hex = |digest: &[u8]| data_encoding::HEXLOWER.encode(digest);
     Some(match name {
         "b64enc" => base64::encode_text(text),
         "b64dec" => match base64::decode(text) {
@@ -135,7 +139,8 @@ fn lower(c: char) -> char {
 
 /// Returns a path without redundant elements. Models path.Clean.
 fn clean(path: &str) -> String {
-    let (is_absolute, mut parts) = (path.starts_with('/'), Vec::new());
+    let is_absolute = path.starts_with('/');
+    let mut parts = Vec::new();
     for part in path.split('/') {
         match part {
             "" | "." => {}
@@ -152,7 +157,9 @@ fn clean(path: &str) -> String {
 
 /// Breaks a text at spaces into lines of `width` bytes. Models goutils.WrapCustom.
 fn wrap(mut rest: &[u8], width: usize, end: &str, splits_words: bool) -> Result<String, Failure> {
-    let (width, end, mut out) = (width.max(1), if end.is_empty() { "\n" } else { end }, Vec::new());
+    let width = width.max(1);
+    let end = if end.is_empty() { "\n" } else { end };
+    let mut out = Vec::new();
     let is_space = |byte: &u8| *byte == b' ';
     while rest.len() > width {
         if rest[0] == b' ' {
@@ -264,7 +271,8 @@ pub(super) fn convert(run: &mut Runtime, name: &str, args: &[TemplateValue]) -> 
             list(run, all.iter().map(String::as_str))?
         }
         "splitList" | "split" | "splitn" => {
-            let (separator, text) = (args[0].text(), args[args.len() - 1].text());
+            let separator = args[0].text();
+            let text = args[args.len() - 1].text();
             let most = usize::try_from(numbers::int(&args[1])).ok().filter(|_| name == "splitn");
             let parts = text.splitn(most.unwrap_or(usize::MAX), separator);
             let parts = list(run, parts.filter(|it| !separator.is_empty() || !it.is_empty()))?;
@@ -300,7 +308,8 @@ fn find_all(
     text: &str,
     most: usize,
 ) -> Result<Vec<Range<usize>>, Failure> {
-    let (mut all, lookahead) = (Vec::<Range<usize>>::new(), Lookahead::new(regex.as_str(), false));
+    let mut all = Vec::<Range<usize>>::new();
+    let lookahead = Lookahead::new(regex.as_str(), false);
     for found in regex.find_iter(text).take(most) {
         let from = all.last().map_or(0, |last| last.end);
         run.budget.step(1 + lookahead.steps(text, from, &found.range()))?;
@@ -312,7 +321,8 @@ fn find_all(
 /// Calls a function whose arguments are a regular expression and a string.
 pub(super) fn regex(run: &mut Runtime, name: &str, args: &[TemplateValue]) -> Found {
     let Some(verb) = name.strip_prefix("regex") else { return Ok(None) };
-    let (pattern, text) = (args[0].text(), args[1].text());
+    let pattern = args[0].text();
+    let text = args[1].text();
     let regex = match regexp::compile(pattern, text, &mut run.budget) {
         Err(regexp::Error::Invalid(_)) if verb == "Match" => {
             return Ok(Some(data(false)));
@@ -337,7 +347,9 @@ pub(super) fn regex(run: &mut Runtime, name: &str, args: &[TemplateValue]) -> Fo
             list(run, starts.zip(ends).take(most()).map(|(start, end)| &text[start..end]))?
         }
         _ => {
-            let (with, mut out, mut end) = (args[2].text(), String::new(), 0);
+            let with = args[2].text();
+            let mut out = String::new();
+            let mut end = 0;
             let lookahead = Lookahead::new(regex.as_str(), false);
             for found in regex.captures_iter(text) {
                 let range = found.get(0).map(|it| it.range()).unwrap_or_default();

@@ -40,7 +40,8 @@ impl Plan {
         due.shared_sort_by_key(|at| {
             (hooks[*at].at("weight").as_int().unwrap_or(0), hooks[*at].at("name").text())
         });
-        let (mut ops, mut cleanup) = (Vec::new(), Vec::new());
+        let mut ops = Vec::new();
+        let mut cleanup = Vec::new();
         for at in due.into_iter().filter(|_| !self.invocation.is_on("no-hooks")) {
             let failed = vec![Op::HookPhase(at, "Failed")];
             ops.push(Op::Phase(

@@ -165,7 +165,8 @@ impl Plan {
             ctx.eprint(invocation.deprecations());
         }
         let mut words = invocation.path.split(' ').skip(1);
-        let (verb, noun) = (words.next().unwrap_or_default(), words.next().unwrap_or_default());
+        let verb = words.next().unwrap_or_default();
+        let noun = words.next().unwrap_or_default();
         let text = match verb {
             _ if invocation.wants_help() => invocation.help(),
             "install" | "upgrade" => return deploy::start(ctx, self, has_crds),
@@ -215,7 +216,8 @@ impl Plan {
             }
             Op::Attempt | Op::Resume => self.is_attempting = matches!(op, Op::Attempt),
             Op::ReportSkipped if !self.skipped.is_empty() => {
-                let (count, all) = (self.skipped.len(), self.skipped.join("; "));
+                let count = self.skipped.len();
+                let all = self.skipped.join("; ");
                 return Err(format!("uninstallation completed with {count} error(s): {all}").into());
             }
             Op::Apply(target) => {
@@ -294,7 +296,8 @@ impl Plan {
             let undo = std::mem::take(&mut self.phase).1;
             return self.then(undo);
         }
-        let (mut ops, name) = (std::mem::take(&mut self.phase).1, self.release.name().to_owned());
+        let mut ops = std::mem::take(&mut self.phase).1;
+        let name = self.release.name().to_owned();
         let action = std::mem::take(&mut self.action);
         let failed =
             |verb: &str| Op::Save("failed", format!("{verb} {} failed: {error}", quote(&name)));
@@ -366,8 +369,9 @@ impl Plan {
             Ok(None) => {}
             Ok(Some((status, message))) if status == ready::FAILED || ctx.now() >= deadline => {
                 let problem = if goal == Goal::Deleted { "still exists" } else { "not ready" };
-                let (kind, namespace, name) =
-                    (target.kind(), target.key.namespace(), target.key.name());
+                let kind = target.kind();
+                let namespace = target.key.namespace();
+                let name = target.key.name();
                 self.errors.push(format!("resource {kind}/{namespace}/{name} {problem}. status: {status}, message: {message}"));
             }
             _ => {

@@ -81,12 +81,13 @@ pub const fn sigterm(behavior: Sigterm) -> Texts {
 /// Words a duration: `800 ms`, `2.5 s` or `5 min 52 s`.
 pub fn duration(lang: Lang, length: Duration) -> String {
     let (minute, second) = [(" min", " s"), ("분", "초")][lang];
-    let (tenths, seconds) = ((length.as_millis() + 50) / 100, (length.as_millis() + 500) / 1000);
+    let tenths = (length.as_millis() + 50) / 100;
+    let seconds = (length.as_millis() + 500) / 1000;
     match () {
         () if length < Duration::from_secs(1) => format!("{} ms", length.as_micros() as f64 / 1e3),
         () if tenths < 100 => format!("{}{second}", tenths as f64 / 10.0),
         () if seconds < 60 => format!("{seconds}{second}"),
-        () if seconds % 60 == 0 => format!("{}{minute}", seconds / 60),
+        () if seconds.is_multiple_of(60) => format!("{}{minute}", seconds / 60),
         () => format!("{}{minute} {}{second}", seconds / 60, seconds % 60),
     }
 }

@@ -49,12 +49,14 @@ pub(super) fn register(view: &mut View<'_>, flags: &Args<'_>) {
 pub(super) fn respond(view: &mut View<'_>, request: &HttpRequest) -> Reply {
     let args = view.container().server_args.clone();
     let port = backend_port(&parse(&args).unwrap_or_default());
-    let (get, state) = (|name| parameter(request, name), &view.container().server_state);
+    let get = |name| parameter(request, name);
+    let state = &view.container().server_state;
     let stored = |key: &str| state.get(key).cloned().unwrap_or_default();
     let call = |host: &str, command: &str| {
         relay::fetch(host, port, HttpRequest::get(&format!("/{command}?{}", request.query)))
     };
-    let (replicas, value) = (stored(REPLICAS), stored(&get("key")));
+    let replicas = stored(REPLICAS);
+    let value = stored(&get("key"));
     Reply::Ready(match (request.path.as_str(), get("cmd").as_str()) {
         ("/register", _) => {
             store(view, REPLICAS.into(), format!("{replicas} {}", get("host")).into());

@@ -201,7 +201,8 @@ fn unsimulated_path(request: &HttpRequest) -> HttpResponse {
 
 /// Responds with the value of the port's environment variable.
 fn porter(view: &View<'_>, listener: &Listener, request: &HttpRequest) -> HttpResponse {
-    let (container, port) = (view.container(), listener.port.to_string());
+    let container = view.container();
+    let port = listener.port.to_string();
     let mut env = container.config.env.iter();
     let found = env.find(|(name, _)| porter_port(name) == Some((&port, listener.protocol)));
     let body = found.map_or("", |(_, value)| value.as_str());

@@ -34,7 +34,8 @@ exit $((code | $2))"#;
 pub(super) fn run(view: &mut View<'_>, args: &Args<'_>) -> Result<ProgramState, String> {
     let rounds = integer(args, "retry_time", 180)?.saturating_add(1) / 2;
     let given = |flag| args.value(flag).filter(|path| !path.is_empty());
-    let (mut out, mut code) = (String::new(), 0);
+    let mut out = String::new();
+    let mut code = 0;
     for flag in STEPS.split(' ') {
         let Some(name) = given(flag) else { continue };
         let line = step(view, flag, name).unwrap_or_else(|error| {

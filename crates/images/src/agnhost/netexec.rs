@@ -18,7 +18,8 @@ pub(super) fn respond(
     client: &str,
 ) -> Reply {
     let host = view.container().config.place.hostname.clone();
-    let (get, peer) = (|name| parameter(request, name), format!("{client}:41234"));
+    let get = |name| parameter(request, name);
+    let peer = format!("{client}:41234");
     if request.method == DATAGRAM {
         let command = request.body.trim().to_lowercase();
         let response = match command.as_str() {

@@ -103,7 +103,8 @@ fn admission_response(verdict: Verdict) -> Value {
 fn admit(path: &str, request: &Value, sidecar: Option<&str>) -> Option<Verdict> {
     let is_delete = request.at("operation").text() == "DELETE";
     let object = request.at(if is_delete { "oldObject" } else { "object" });
-    let (name, data) = (request.at("name").text(), |key| object.at("data").at(key).text());
+    let name = request.at("name").text();
+    let data = |key| object.at("data").at(key).text();
     let deny = |field: &'static str, text: &str| Err(Value::map([(field, text.into())]));
     let add = |path: &str, value: Value| {
         Ok(Some(Value::map([("op", "add".into()), ("path", path.into()), ("value", value)])))

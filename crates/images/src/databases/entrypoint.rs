@@ -163,7 +163,8 @@ impl Entrypoint<'_, '_> {
     }
 
     fn check_mysql_variables(&mut self) -> Result<(), String> {
-        let (prefix, is_mysql) = (self.prefixes[0], self.prefixes[0] == "MYSQL");
+        let prefix = self.prefixes[0];
+        let is_mysql = self.prefixes[0] == "MYSQL";
         let empty = if is_mysql { "ALLOW_EMPTY_PASSWORD" } else { "ALLOW_EMPTY_ROOT_PASSWORD" };
         let choices = ["ROOT_PASSWORD", empty, "RANDOM_ROOT_PASSWORD"];
         let list: String = choices.iter().map(|name| format!("\n    - {prefix}_{name}")).collect();
@@ -263,7 +264,8 @@ impl Entrypoint<'_, '_> {
 
     /// Creates the data directory with the first database and accounts, and returns those.
     fn set_up(&mut self) -> Accounts {
-        let (root, dir) = (self.root(), self.data_dir());
+        let root = self.root();
+        let dir = self.data_dir();
         create_dir_all(self.view, &dir);
         if self.view.entry(&dir).is_err() {
             // The image has this directory, and lets any user write to it.
@@ -274,7 +276,8 @@ impl Entrypoint<'_, '_> {
         if let Some(name) = self.first_database() {
             _ = self.view.create_dir(&format!("{root}/{name}"));
         }
-        let (mut accounts, password) = (Accounts::default(), self.variable("PASSWORD"));
+        let mut accounts = Accounts::default();
+        let password = self.variable("PASSWORD");
         if self.dialect == Dialect::Postgres {
             accounts.set(&self.superuser(), &password.unwrap_or_default());
         } else {
@@ -299,9 +302,11 @@ impl Entrypoint<'_, '_> {
         let mut names = self.view.list(INIT_DIR).ok()?;
         names.retain(|(name, _)| !name.starts_with('.'));
         names.first()?;
-        let (user, database) = (self.superuser(), self.first_database().unwrap_or_default());
+        let user = self.superuser();
+        let database = self.first_database().unwrap_or_default();
         let password = quoted(accounts.password(&user).unwrap_or_default());
-        let (user, database) = (quoted(&user), quoted(&database));
+        let user = quoted(&user);
+        let database = quoted(&database);
         let (setup, client, read) = match self.prefixes[0] {
             "POSTGRES" => (
                 format!("POSTGRES_USER={user} POSTGRES_DB={database}"),
@@ -318,7 +323,8 @@ impl Entrypoint<'_, '_> {
         );
         for (name, _) in names {
             let path = format!("{INIT_DIR}/{name}");
-            let (entry, file) = (self.view.entry(&path).ok(), quoted(&path));
+            let entry = self.view.entry(&path).ok();
+            let file = quoted(&path);
             let (action, command) = match name.rsplit_once('.').map_or("", |(_, suffix)| suffix) {
                 "sh" if entry.is_some_and(|it| it.mode & 0o111 != 0) => ("running", file),
                 "sh" => ("sourcing", format!(". {file}")),

@@ -88,7 +88,8 @@ impl DatabaseClient {
         let can_prompt = view.process_env().has_terminal;
         let format = can_prompt.then_some(TTY_OUTPUT).into_iter().collect();
         let query = Query { program: program.to_owned(), format, ..Query::default() };
-        let (host, port) = (String::new(), product.port);
+        let host = String::new();
+        let port = product.port;
         let mut client = Self {
             product,
             host,
@@ -227,7 +228,8 @@ impl DatabaseClient {
             view.calls.clients.insert(id, self);
             return start;
         }
-        let (attachment, here) = (view.attachment, Ipv4Addr::LOCALHOST);
+        let attachment = view.attachment;
+        let here = Ipv4Addr::LOCALHOST;
         let listening = view.listener(self.port).map(|(at, _)| at as u16);
         let temporary = self.is_initializing.then_some(attachment.env_id);
         let response = listening.or(temporary).and_then(|index| {

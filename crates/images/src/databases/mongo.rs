@@ -51,8 +51,10 @@ fn render_error(client: &DatabaseClient, failure: &ConnectError) -> (Stream, Str
 }
 
 fn serve(view: &mut View<'_>, query: &Query, _: Option<&str>) -> Reply {
-    let (version, now) = (view.container().config.image.tag.clone(), view.now());
-    let (mut name, text) = (query.database.as_str(), &query.text);
+    let version = view.container().config.image.tag.clone();
+    let now = view.now();
+    let mut name = query.database.as_str();
+    let text = &query.text;
     create_dir_all(view, ROOT);
     let mut out = String::new();
     for statement in text.split([';', '\n']).map(str::trim).filter(|it| !it.is_empty()) {
@@ -60,7 +62,8 @@ fn serve(view: &mut View<'_>, query: &Query, _: Option<&str>) -> Reply {
             .split_once('(')
             .map_or("", |(_, rest)| rest.rsplit_once(')').map_or(rest, |(inner, _)| inner));
         let mut names = statement.split('(').next().unwrap_or_default().split('.').skip(1);
-        let (first, verb) = (names.next().unwrap_or_default(), names.next().unwrap_or_default());
+        let first = names.next().unwrap_or_default();
+        let verb = names.next().unwrap_or_default();
         let path = format!("{ROOT}/{name}.{first}.json");
         let stored = match view.entry(&path).map(|entry| entry.kind) {
             Ok(FileKind::Text(text)) => text,

@@ -78,8 +78,8 @@ fn serve(view: &mut View<'_>, query: &Query, from: Option<&str>) -> Reply {
     }
     let (root, accounts) = entrypoint::open(view, Dialect::MySql);
     if accounts.password(user).is_none_or(|known| !known.is_empty() && known != password) {
-        let (from, uses) =
-            (from.unwrap_or("localhost"), if password.is_empty() { "NO" } else { "YES" });
+        let from = from.unwrap_or("localhost");
+        let uses = if password.is_empty() { "NO" } else { "YES" };
         return Reply::login_failed(format!(
             "ERROR 1045 (28000): Access denied for user '{user}'@'{from}' (using password: {uses})"
         ));
@@ -88,8 +88,8 @@ fn serve(view: &mut View<'_>, query: &Query, from: Option<&str>) -> Reply {
         Session { files: view, root: &root, database: database.clone(), dialect: Dialect::MySql };
     let (results, reason) = session.run(text);
     let mut out: String = results.iter().map(|result| render_result(result, format)).collect();
-    let ((line, error), is_interactive) =
-        (reason.unwrap_or_default(), format.contains(INTERACTIVE));
+    let (line, error) = reason.unwrap_or_default();
+    let is_interactive = format.contains(INTERACTIVE);
     let position = if is_interactive { ":".to_owned() } else { format!(" at line {line}:") };
     if is_interactive && text.is_empty() {
         out += "Welcome to the MySQL monitor.  Commands end with ; or \\g.\n\n";

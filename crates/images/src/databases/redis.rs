@@ -130,7 +130,8 @@ fn serve(view: &mut View<'_>, query: &Query, _: Option<&str>) -> Reply {
 
 /// Splits a line into arguments; a quoted string is one argument.
 fn split_args(line: &str) -> Vec<&str> {
-    let (mut all, mut rest) = (Vec::new(), line.trim_start());
+    let mut all = Vec::new();
+    let mut rest = line.trim_start();
     while let Some(first) = rest.chars().next() {
         let (from, end) = if matches!(first, '"' | '\'') { (1, first) } else { (0, ' ') };
         let (arg, after) = rest[from..].split_once(end).unwrap_or((&rest[from..], ""));
@@ -217,7 +218,8 @@ fn execute(view: &mut View<'_>, argv: &[&str]) -> RedisReply {
                 at if at < 0 => at.saturating_add(len).max(-1),
                 at => at.min(len),
             };
-            let (from, end) = (index(from).max(0) as usize, (index(to) + 1).min(len) as usize);
+            let from = index(from).max(0) as usize;
+            let end = (index(to) + 1).min(len) as usize;
             return RedisReply::List(parts.get(from..end).unwrap_or_default().to_vec());
         }
         ("llen" | "scard", _) => return RedisReply::Number(parts.len() as i64),
@@ -256,7 +258,8 @@ fn execute(view: &mut View<'_>, argv: &[&str]) -> RedisReply {
             RedisReply::Status("OK")
         }
         ("lpush" | "rpush", [_, values @ ..]) if list(&kind).is_ok() && !values.is_empty() => {
-            let (mut all, new) = (parts, values.iter().map(owned));
+            let mut all = parts;
+            let new = values.iter().map(owned);
             match command.starts_with('l') {
                 true => _ = all.splice(0..0, new.rev()).count(),
                 false => all.extend(new),
@@ -285,7 +288,8 @@ fn execute(view: &mut View<'_>, argv: &[&str]) -> RedisReply {
             RedisReply::Number(added)
         }
         ("hset", [_, pairs @ ..]) if pairs.len() >= 2 && pairs.len() % 2 == 0 => {
-            let (mut all, mut added) = (parts, 0);
+            let mut all = parts;
+            let mut added = 0;
             for pair in pairs.chunks(2) {
                 match all.chunks_exact(2).position(|known| known[0] == pair[0]) {
                     Some(at) => all[2 * at + 1] = owned(&pair[1]),

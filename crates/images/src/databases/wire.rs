@@ -55,7 +55,9 @@ impl Query {
     pub(super) fn decode(request: &HttpRequest) -> Option<Self> {
         let mut parts = request.body.splitn(6, '\0').filter(|_| request.method == METHOD);
         let mut next = || parts.next().map(str::to_owned);
-        let (program, user, password) = (next()?, next()?, next()?);
+        let program = next()?;
+        let user = next()?;
+        let password = next()?;
         Some(Self { program, user, password, database: next()?, format: next()?, text: next()? })
     }
 }

@@ -162,7 +162,8 @@ pub fn user(image: &str) -> u32 {
 /// Returns the primary group and the supplementary groups that an image gives to a user.
 pub fn groups(image: &str, user: u32) -> (u32, Vec<u32>) {
     let image = ResolvedImage::new(image);
-    let (known, flavour) = (image.known, image.flavour());
+    let known = image.known;
+    let flavour = image.flavour();
     let [(_, passwd), _] = account_files(flavour);
     let standard = passwd.lines().filter_map(|line| line.splitn(3, ':').nth(2));
     let mut accounts = known.iter().flat_map(|it| it.list("accounts")).copied().chain(standard);

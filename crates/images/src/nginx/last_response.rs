@@ -40,7 +40,9 @@ pub(super) fn keep(
     request: &HttpRequest,
     (response, log): (HttpResponse, AccessLog),
 ) {
-    let (site, request, files_version) = (site.clone(), request.clone(), files_version(view));
+    let site = site.clone();
+    let request = request.clone();
+    let files_version = files_version(view);
     let last = LastResponse { site, port, request, files_version, response, log };
     view.container_mut().requests.last_of_nginx = Some(last.into());
 }

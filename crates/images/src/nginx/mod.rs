@@ -166,7 +166,8 @@ fn render_templates(view: &mut View<'_>) {
 fn check_listens(main: Directive) -> Result<Directive, String> {
     const OPTIONS: &str = "bind default default_server deferred http2 proxy_protocol reuseport ssl";
     for listen in main.descendants().into_iter().filter(|it| it.name() == "listen") {
-        let (address, position) = (listen.arg(1), &listen.position);
+        let address = listen.arg(1);
+        let position = &listen.position;
         let mut options = listen.args.iter().skip(2);
         if let Some(invalid) = options.find(|it| !syntax::lists(OPTIONS, it) && !it.contains('=')) {
             return Err(format!("invalid parameter \"{invalid}\" {position}"));
@@ -226,7 +227,8 @@ fn log_line(view: &View<'_>, level: &str, text: &str) -> String {
 }
 
 fn log(view: &mut View<'_>, level: &str, text: &str) {
-    let (line, now) = (log_line(view, level, text), view.now);
+    let line = log_line(view, level, text);
+    let now = view.now;
     view.container_mut().log(now, Stream::Err, &line);
 }
 
@@ -243,7 +245,8 @@ fn is_serving(view: &View<'_>) -> bool {
 /// previous one.
 fn listen(view: &mut View<'_>, site: Site) {
     let site = Site { certificates: tls::read_certificates(view, &site.main), ..site };
-    let (is_reload, site) = (is_serving(view), std::sync::Arc::new(site));
+    let is_reload = is_serving(view);
+    let site = std::sync::Arc::new(site);
     view.container_mut().listeners.retain(|it| !matches!(it.handler, Handler::Nginx(_)));
     let since = view.now + Duration::from_millis(if is_reload { 0 } else { 50 });
     let on = |port| Listener::new(port, since, Handler::Nginx(site.clone()));
@@ -270,7 +273,8 @@ fn listen(view: &mut View<'_>, site: Site) {
     }
     let all = site.main.descendants();
     for directive in all.iter().filter(|it| !request::is_simulated(it)) {
-        let (name, position) = (directive.name(), &directive.position);
+        let name = directive.name();
+        let position = &directive.position;
         log(
             view,
             "warn",

@@ -175,8 +175,8 @@ impl Site {
 
 fn send(view: &mut View<'_>, request: NetRequest, ip: Option<Ipv4Addr>, call: ServerCall) {
     let from = view.container().config.place.address.parse().unwrap_or(Ipv4Addr::UNSPECIFIED);
-    let (number, attempt) =
-        (view.queue_call(NO_PROCESS, request, ip, from), view.container().attempt);
+    let number = view.queue_call(NO_PROCESS, request, ip, from);
+    let attempt = view.container().attempt;
     let calls = &mut view.calls.servers.calls;
     calls.insert(number, (attempt, call));
     if calls.len() > PENDING_MAX {
@@ -229,7 +229,8 @@ pub(super) fn forward(view: &mut View<'_>, ctx: &Context<'_>, proxy_pass: &Direc
     }
     let (authority, default_port, path) = split_url(proxy_pass.arg(1));
     let servers = &mut view.calls.servers;
-    let (reply, backends) = (servers.next_reply(), ctx.site.backends(proxy_pass));
+    let reply = servers.next_reply();
+    let backends = ctx.site.backends(proxy_pass);
     let backend = backends.get(reply as usize % backends.len().max(1)).map_or("", |(it, _)| it);
     let Some(ip) = ctx.site.address(backend).filter(|_| servers.local_hops < LOCAL_HOPS_MAX) else {
         return Reply::Ready(page(view, 502));
@@ -257,7 +258,8 @@ pub(super) fn forward(view: &mut View<'_>, ctx: &Context<'_>, proxy_pass: &Direc
         return result
             .map_or_else(Reply::Pending, |result| Reply::Ready(response_to(view, &result)));
     }
-    let (request, client) = (ctx.request.clone(), ctx.client.to_owned());
+    let request = ctx.request.clone();
+    let client = ctx.client.to_owned();
     let server = (ctx.server_name(view), ctx.access_log(view));
     send(view, fetch, Some(ip), ServerCall::Forward { reply, request, client, server });
     Reply::Pending(reply)

@@ -311,7 +311,8 @@ impl<'a> Context<'a> {
     /// Expands the variables in a text. Those that are not simulated stay as they are.
     pub(super) fn expand(&self, view: &View<'_>, text: &str) -> String {
         self.has_variables.set(self.has_variables.get() || text.contains('$'));
-        let (request, place) = (self.request, &view.container().config.place);
+        let request = self.request;
+        let place = &view.container().config.place;
         let mut pieces = text.split('$');
         let mut out = pieces.next().unwrap_or_default().to_owned();
         for piece in pieces {

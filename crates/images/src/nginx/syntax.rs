@@ -73,7 +73,8 @@ fn expand(
 ) -> Result<Vec<Directive>, String> {
     let mut expanded = Vec::new();
     for mut directive in all {
-        let (name, position) = (directive.name().to_owned(), &directive.position);
+        let name = directive.name().to_owned();
+        let position = &directive.position;
         let Some(fewer) = left.checked_sub(1).filter(|_| depth < DEPTH_MAX) else {
             return Err(format_declined!(
                 "simulation limit exceeded: too many directives {position}"
@@ -149,7 +150,10 @@ fn read(files: &dyn Files, path: &str) -> Result<Vec<Directive>, String> {
 
 /// Splits a file into words, `;`, `{` and `}`, each with its line and whether it is a word.
 fn tokens(text: &str) -> Vec<(String, usize, bool)> {
-    let (mut all, mut word, mut quote, mut line) = (Vec::new(), String::new(), None, 1);
+    let mut all = Vec::new();
+    let mut word = String::new();
+    let mut quote = None;
+    let mut line = 1;
     let mut chars = text.chars().peekable();
     while let Some(c) = chars.next() {
         line += usize::from(c == '\n');
@@ -187,7 +191,8 @@ fn directives(
     file: &str,
     depth: u32,
 ) -> Result<Vec<Directive>, String> {
-    let (mut all, mut args) = (Vec::new(), Vec::new());
+    let mut all = Vec::new();
+    let mut args = Vec::new();
     while let Some((text, line, is_word)) = tokens.get(*at) {
         *at += 1;
         let position = format!("in {file}:{line}");

@@ -116,7 +116,8 @@ impl PodProcesses {
 
     /// Passes a result to a network client, which makes its next request or exits.
     fn resume_client(&mut self, call: &Call, result: &NetResult, disks: &mut Disks) {
-        let (id, (mut view, machine)) = (call.process, self.view(call.seat, disks));
+        let id = call.process;
+        let (mut view, machine) = self.view(call.seat, disks);
         let (output, code) = call.want.resume(result, &mut view, |view, next| {
             machine.set_interrupt_text(id, next.interrupt_text());
             view.call(id, next)

@@ -71,7 +71,8 @@ impl PodProcesses {
 
     /// Predicts the run time, exit code and output of a channel's process, up to `limit` ahead.
     pub fn outcome(&self, channel: u32, limit: Duration, disks: &Disks) -> Foreseen {
-        let (mut ahead, mut disks) = (self.clone(), disks.clone());
+        let mut ahead = self.clone();
+        let mut disks = disks.clone();
         let until = self.now + limit;
         for _ in 0..10 * LOOKAHEAD_STEPS_MAX {
             if let Some(code) = ahead.end_of(channel) {

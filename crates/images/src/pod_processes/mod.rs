@@ -114,8 +114,8 @@ impl PodProcesses {
         }
         self.machine.clear(at as u16);
         self.has_new_demand = true;
-        let (shell, is_unknown) =
-            (ContainerInstance::shell(&config), config.image.base().is_none());
+        let shell = ContainerInstance::shell(&config);
+        let is_unknown = config.image.base().is_none();
         self.containers[at] =
             Some(ContainerInstance::new(attempt, config, self.containers[at].take()));
         let attachment = Attachment { env_id: at as u16, channel: 0 };
@@ -158,7 +158,8 @@ impl PodProcesses {
                 return None;
             }
             let (pod, volume) = mount.disk.split_once('/')?;
-            let (volume, at) = (volume.split('@').next().unwrap_or_default(), &mount.at);
+            let volume = volume.split('@').next().unwrap_or_default();
+            let at = &mount.at;
             let from = format!(
                 "/var/lib/kubelet/pods/{pod}/volume-subpaths/{volume}/{}/{index}",
                 config.name
@@ -331,7 +332,8 @@ impl PodProcesses {
         if self.machine.is_throttled() || self.machine.repeats_at(next) {
             return Some(next);
         }
-        let (mut ahead, mut disks) = (self.clone(), disks.clone());
+        let mut ahead = self.clone();
+        let mut disks = disks.clone();
         ahead.calls.pending.clear();
         for _ in 0..LOOKAHEAD_STEPS_MAX {
             let next = ahead.next()?;

@@ -132,7 +132,8 @@ fn start(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
     }
     let dry_run = DryRun::of(flags)?;
     let mut warnings = Vec::new();
-    let (cascade, grace) = (flags.text("cascade"), flags.int("grace-period"));
+    let cascade = flags.text("cascade");
+    let grace = flags.int("grace-period");
     let propagation = delete::parse_cascade(cascade, &mut warnings)?;
     check_combinations(flags, dry_run)?;
     let server_side = server_side(flags, dry_run)?;
@@ -176,7 +177,8 @@ fn start(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
 
 /// Parses `--server-side`. Returns `Some(force_conflicts)` if it is set.
 fn server_side(flags: &Flags, dry_run: DryRun) -> Result<Option<bool>, Error> {
-    let (enabled, force_conflicts) = (flags.is_on("server-side"), flags.is_on("force-conflicts"));
+    let enabled = flags.is_on("server-side");
+    let force_conflicts = flags.is_on("force-conflicts");
     let message = match (enabled, force_conflicts) {
         (false, true) => "--force-conflicts only works with --server-side",
         (true, _) if flags.is_on("force") => "--force cannot be used with --server-side",
@@ -348,7 +350,8 @@ impl Apply {
                     return self.delete_and_create(ctx, manifest, modified);
                 }
                 Err(error) => {
-                    let (json, operation) = (diff.to_json(), manifest.describe());
+                    let json = diff.to_json();
+                    let operation = manifest.describe();
                     let operation = format!("applying patch:\n{json}\nto:\n{operation}\nfor:");
                     let error = error.with_source("patching", &manifest.source);
                     return Ok(Err(error.with_source(&operation, &manifest.source)));
@@ -365,7 +368,8 @@ impl Apply {
         manifest: &Manifest,
         modified: &Value,
     ) -> Flow<Result<(), Error>> {
-        let (resource, key) = (manifest.resource, manifest.key.clone());
+        let resource = manifest.resource;
+        let key = manifest.key.clone();
         let options = self.delete_options.clone();
         let call = Call::Delete { resource, key: key.clone(), options };
         if let Err(error) = ctx.request(call, self.request_options())? {
@@ -378,7 +382,8 @@ impl Apply {
     }
 
     fn warn_missing_annotation(&self, ctx: &mut Ctx<'_>, manifest: &Manifest) {
-        let (info, name) = (manifest.resource.info(), manifest.key.name());
+        let info = manifest.resource.info();
+        let name = manifest.key.name();
         let plural = info.plural;
         ctx.eprintln(format!(
             "Warning: resource {plural}/{name} is missing the {LAST_APPLIED} annotation which is \

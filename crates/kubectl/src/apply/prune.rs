@@ -72,7 +72,8 @@ impl Pruner {
                 _ => format!("{group}/{version}"),
             };
             let resource = Resource::of_kind(&group_version, kind).ok_or_else(|| {
-                let (kind, version) = (orrery_api::quote(kind), orrery_api::quote(&group_version));
+                let kind = orrery_api::quote(kind);
+                let version = orrery_api::quote(&group_version);
                 Error::plain(format!("no matches for kind {kind} in version {version}"))
             })?;
             resources.push(resource);

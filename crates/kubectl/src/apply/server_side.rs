@@ -61,7 +61,8 @@ impl Apply {
         patch: Patch,
         manager: Option<&'static str>,
     ) -> Flow<Result<Value, Error>> {
-        let (resource, key) = (manifest.resource, manifest.key.clone());
+        let resource = manifest.resource;
+        let key = manifest.key.clone();
         let call = Call::Patch { resource, key, part: self.subresource, patch };
         let response =
             ctx.request(call, RequestOptions { field_manager: manager, ..self.request_options() })?;

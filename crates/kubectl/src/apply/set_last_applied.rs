@@ -88,7 +88,8 @@ impl SetLastApplied {
     ) -> Flow<()> {
         let mut diff = Value::default();
         *diff.entry_path(&["metadata", "annotations", LAST_APPLIED]) = desired.clone();
-        let (resource, key) = (manifest.resource, manifest.key.clone());
+        let resource = manifest.resource;
+        let key = manifest.key.clone();
         let object = if self.dry_run == DryRun::Client {
             manifest.value.clone()
         } else {

@@ -66,7 +66,8 @@ fn start(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
     let flags = &invocation.flags;
     let all_namespaces = flags.is_on("all-namespaces");
     let namespace = if all_namespaces { Str::default() } else { env.globals.namespace.clone() };
-    let (quiet, show_headers) = (flags.is_on("quiet"), !flags.is_on("no-headers"));
+    let quiet = flags.is_on("quiet");
+    let show_headers = !flags.is_on("no-headers");
     if flags.is_on("list") {
         if !invocation.args.is_empty() {
             return Err(Error::plain("list option must be specified with no arguments"));

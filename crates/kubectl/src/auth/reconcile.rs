@@ -170,8 +170,9 @@ fn execute_plan(
     manifest: &Manifest,
     plan: &Plan,
 ) -> Flow<Result<Option<Value>, Error>> {
-    let (resource, key, request_options) =
-        (manifest.resource, manifest.key.clone(), RequestOptions::default());
+    let resource = manifest.resource;
+    let key = manifest.key.clone();
+    let request_options = RequestOptions::default();
     let body = Payload::Text(plan.object.clone());
     let call = match plan.operation {
         Operation::Nothing => return Ok(Ok(None)),
@@ -204,7 +205,8 @@ fn ensure_namespace(ctx: &mut Ctx<'_>, name: &str) -> Flow<Result<(), Error>> {
     if name.is_empty() {
         return Ok(Err(Error::plain("resource name may not be empty")));
     }
-    let (resource, key) = (Resource::NAMESPACES, Key::new("", name));
+    let resource = Resource::NAMESPACES;
+    let key = Key::new("", name);
     let call = Call::Get { resource, key, part: Part::Main };
     match ctx.request(call, RequestOptions::default())? {
         Err(error) if error.is_not_found() => {}

@@ -43,7 +43,8 @@ impl ClusterInfo {
         for service in services.iter() {
             let meta = service.meta();
             let name = meta.label("kubernetes.io/name").unwrap_or(service.name());
-            let (namespace, target) = (service.namespace(), service.name());
+            let namespace = service.namespace();
+            let target = service.name();
             let port = service.to_value();
             let port = port
                 .at_path(&["spec", "ports"])

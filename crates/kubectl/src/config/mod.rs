@@ -72,7 +72,8 @@ impl KubeConfig {
             name: name.into(),
             fields: fields.iter().map(|(key, value)| (Str::from(*key), value.clone())).collect(),
         };
-        let (cluster, user) = ("kubernetes", "kubernetes-admin");
+        let cluster = "kubernetes";
+        let user = "kubernetes-admin";
         let name = "kubernetes-admin@kubernetes";
         let cluster_fields =
             [("insecure-skip-tls-verify", Value::Bool(true)), ("server", server.into())];

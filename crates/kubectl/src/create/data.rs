@@ -63,7 +63,8 @@ pub fn read(flags: &Flags, env: &CommandEnv, kind: DataKind<'_>) -> Result<Field
         }
         let text = read_file(env, path)?;
         let pairs = crate::env_file::pairs(&text).map_err(|line| {
-            let (number, bytes) = (line.number, line.bytes());
+            let number = line.number;
+            let bytes = line.bytes();
             Error::plain(format!(
                 "env file {path} contains invalid utf8 bytes at line {number}: {bytes}"
             ))

@@ -38,7 +38,8 @@ fn start(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
     if labels.is_empty() {
         return Err(Error::plain("a selector must be specified"));
     }
-    let (min, max) = (flags.text("min-available"), flags.text("max-unavailable"));
+    let min = flags.text("min-available");
+    let max = flags.text("max-unavailable");
     let (flag, field, amount) = match (min, max) {
         ("", "") => {
             return Err(Error::plain("one of min-available or max-unavailable must be specified"));

@@ -36,7 +36,8 @@ pub const COMMAND: Subcommand = Subcommand {
 fn start(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
     let flags = &invocation.flags;
     let name = generator::name(invocation)?;
-    let (rules, default) = (flags.list("rule"), flags.text("default-backend"));
+    let rules = flags.list("rule");
+    let default = flags.text("default-backend");
     if rules.is_empty() && default.is_empty() {
         return Err(Error::plain(
             "not enough information provided: every ingress has to either specify a \

@@ -74,7 +74,8 @@ fn name_and_command(invocation: &Invocation) -> Result<(&str, &[String]), Error>
 fn job(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
     let flags = &invocation.flags;
     let (name, command) = name_and_command(invocation)?;
-    let (image, from) = (flags.text("image"), flags.text("from"));
+    let image = flags.text("image");
+    let from = flags.text("from");
     if image.is_empty() == from.is_empty() {
         return Err(Error::plain("either --image or --from must be specified"));
     }

@@ -96,7 +96,8 @@ fn role(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
 fn cluster_role(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
     let flags = &invocation.flags;
     let name = generator::name(invocation)?;
-    let (resources, paths) = (flags.list("resource"), flags.list("non-resource-url"));
+    let resources = flags.list("resource");
+    let paths = flags.list("non-resource-url");
     let resource = Resource::CLUSTERROLES;
     let metadata = generator::metadata_with_name(name);
     let labels = flags.list("aggregation-rule");

@@ -56,7 +56,8 @@ const BINDING_FLAGS: &[Flag] = &[
 fn role_binding(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
     let flags = &invocation.flags;
     let name = generator::name(invocation)?;
-    let (cluster_role, role) = (flags.text("clusterrole"), flags.text("role"));
+    let cluster_role = flags.text("clusterrole");
+    let role = flags.text("role");
     let (kind, role) = match (cluster_role, role) {
         ("", role) if !role.is_empty() => ("Role", role),
         (role, "") if !role.is_empty() => ("ClusterRole", role),

@@ -121,7 +121,8 @@ fn docker_registry(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Er
 fn tls(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
     let flags = &invocation.flags;
     let name = generator::name(invocation)?;
-    let (cert, key) = (flags.text("cert"), flags.text("key"));
+    let cert = flags.text("cert");
+    let key = flags.text("key");
     if cert.is_empty() || key.is_empty() {
         return Err(Error::plain("key and cert must be specified"));
     }

@@ -10,9 +10,11 @@ const UNKNOWN: &str = "<unknown>";
 
 pub(super) fn describe(_: &mut Ctx<'_>, object: &Object, writer: &mut PrefixWriter) -> Flow<()> {
     let value = object.to_value();
-    let (spec, status) = (value.at("spec"), value.at("status"));
+    let spec = value.at("spec");
+    let status = value.at("status");
     let target = spec.at("scaleTargetRef");
-    let (kind, name) = (target.at("kind").text(), target.at("name").text());
+    let kind = target.at("kind").text();
+    let name = target.at("name").text();
     writer.heading(&value);
     writer.labels_and_annotations(&value);
     writer.time(0, "CreationTimestamp", value.at_path(&["metadata", "creationTimestamp"]));
@@ -77,7 +79,8 @@ fn describe_metric(metric: &Value, current: &Value, writer: &mut PrefixWriter) {
         "Object" => ("object", ""),
         _ => ("external", "external"),
     };
-    let (spec, current) = (metric.at(source_field), current.at(source_field).at("current"));
+    let spec = metric.at(source_field);
+    let current = current.at(source_field).at("current");
     let target = spec.at("target");
     let or_unknown = |text: String| if text.is_empty() { UNKNOWN.to_owned() } else { text };
     let average = scalar(target.at("averageValue"));
@@ -100,7 +103,8 @@ fn describe_metric(metric: &Value, current: &Value, writer: &mut PrefixWriter) {
         ),
         "object" => {
             let of = spec.at("describedObject");
-            let (kind, of) = (of.at("kind").text(), of.at("name").text());
+            let kind = of.at("kind").text();
+            let of = of.at("name").text();
             let target = if average.is_empty() { "target value" } else { "target average value" };
             format!("\"{name}\" on {kind}/{of} ({target})")
         }

@@ -97,7 +97,8 @@ fn describe_status(status: &Value, writer: &mut PrefixWriter) {
 
 /// Writes a container state. Models describeStatus.
 fn state(title: &str, state: &Value, writer: &mut PrefixWriter) {
-    let (running, terminated) = (state.at("running"), state.at("terminated"));
+    let running = state.at("running");
+    let terminated = state.at("terminated");
     if !running.is_null() {
         writer.field(2, title, "Running");
         writer.time(3, "Started", running.at("startedAt"));
@@ -140,23 +141,28 @@ fn probe(probe: &Value) -> String {
         number("successThreshold"),
         number("failureThreshold"),
     );
-    let (http, tcp, grpc) = (probe.at("httpGet"), probe.at("tcpSocket"), probe.at("grpc"));
+    let http = probe.at("httpGet");
+    let tcp = probe.at("tcpSocket");
+    let grpc = probe.at("grpc");
     if !probe.at("exec").is_null() {
         let command = joined(probe.at_path(&["exec", "command"]), " ");
         return format!("exec [{command}] {attributes}");
     }
     if !http.is_null() {
         let scheme = http.at("scheme").text().to_lowercase();
-        let (host, port) = (http.at("host").text(), scalar(http.at("port")));
+        let host = http.at("host").text();
+        let port = scalar(http.at("port"));
         let path = http.at("path").text();
         return format!("http-get {scheme}://{host}:{port}{path} {attributes}");
     }
     if !tcp.is_null() {
-        let (host, port) = (tcp.at("host").text(), scalar(tcp.at("port")));
+        let host = tcp.at("host").text();
+        let port = scalar(tcp.at("port"));
         return format!("tcp-socket {host}:{port} {attributes}");
     }
     if !grpc.is_null() {
-        let (port, service) = (scalar(grpc.at("port")), grpc.at("service").text());
+        let port = scalar(grpc.at("port"));
+        let service = grpc.at("service").text();
         return format!("grpc <pod>:{port} {service} {attributes}");
     }
     format!("unknown {attributes}")
@@ -171,7 +177,8 @@ fn describe_env(container: &Value, pod: Option<&Value>, writer: &mut PrefixWrite
                 Value::Null => ("Secret", source.at("secretRef")),
                 reference => ("ConfigMap", reference),
             };
-            let (name, optional) = (reference.at("name").text(), is_true(reference.at("optional")));
+            let name = reference.at("name").text();
+            let optional = is_true(reference.at("optional"));
             let prefix = match source.at("prefix").text() {
                 "" => String::new(),
                 prefix => format!(" with prefix '{prefix}'"),
@@ -199,9 +206,11 @@ fn env_value_lines(variable: &Value, container: &Value, pod: Option<&Value>) -> 
     if from.is_null() {
         return variable.at("value").text().split('\n').map(str::to_owned).collect();
     }
-    let (field, resource) = (from.at("fieldRef"), from.at("resourceFieldRef"));
+    let field = from.at("fieldRef");
+    let resource = from.at("resourceFieldRef");
     if !field.is_null() {
-        let (version, path) = (field.at("apiVersion").text(), field.at("fieldPath").text());
+        let version = field.at("apiVersion").text();
+        let path = field.at("fieldPath").text();
         let parts: Vec<&str> = path.split('.').collect();
         let value = pod.map_or("", |pod| pod.at_path(&parts).text());
         return vec![format!("{value} ({version}:{path})")];
@@ -219,11 +228,9 @@ fn env_value_lines(variable: &Value, container: &Value, pod: Option<&Value>) -> 
         Value::Null => ("in secret", from.at("secretKeyRef")),
         reference => ("of config map", reference),
     };
-    let (key, name, optional) = (
-        reference.at("key").text(),
-        reference.at("name").text(),
-        is_true(reference.at("optional")),
-    );
+    let key = reference.at("key").text();
+    let name = reference.at("name").text();
+    let optional = is_true(reference.at("optional"));
     vec![format!("<set to the key '{key}' {kind} '{name}'>\tOptional: {optional}")]
 }
 
@@ -253,7 +260,8 @@ fn mounts(container: &Value, writer: &mut PrefixWriter) {
         if !sub_path.is_empty() {
             flags.push(format!("path=\"{sub_path}\""));
         }
-        let (path, volume) = (mount.at("mountPath").text(), mount.at("name").text());
+        let path = mount.at("mountPath").text();
+        let volume = mount.at("name").text();
         writer.line(3, format!("{path} from {volume} ({})", flags.join(",")));
     }
 }

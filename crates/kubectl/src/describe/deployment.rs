@@ -8,7 +8,8 @@ use orrery_api::{Object, Value};
 
 pub(super) fn describe(ctx: &mut Ctx<'_>, object: &Object, writer: &mut PrefixWriter) -> Flow<()> {
     let value = object.to_value();
-    let (spec, status) = (value.at("spec"), value.at("status"));
+    let spec = value.at("spec");
+    let status = value.at("status");
     writer.heading(&value);
     writer.time(0, "CreationTimestamp", value.at_path(&["metadata", "creationTimestamp"]));
     writer.labels_and_annotations(&value);
@@ -30,8 +31,8 @@ pub(super) fn describe(ctx: &mut Ctx<'_>, object: &Object, writer: &mut PrefixWr
     writer.field(0, "MinReadySeconds", number(spec.at("minReadySeconds")));
     let rolling = spec.at_path(&["strategy", "rollingUpdate"]);
     if !rolling.is_null() {
-        let (max_unavailable, max_surge) =
-            (scalar(rolling.at("maxUnavailable")), scalar(rolling.at("maxSurge")));
+        let max_unavailable = scalar(rolling.at("maxUnavailable"));
+        let max_surge = scalar(rolling.at("maxSurge"));
         let text = format!("{max_unavailable} max unavailable, {max_surge} max surge");
         writer.field(0, "RollingUpdateStrategy", text);
     }
@@ -53,7 +54,8 @@ fn format_replica_sets(sets: &[&Object]) -> String {
     let format_set = |set: &&Object| {
         let value = set.to_value();
         let number = |path: [&str; 2]| value.at_path(&path).as_int().unwrap_or(0);
-        let (created, desired) = (number(["status", "replicas"]), number(["spec", "replicas"]));
+        let created = number(["status", "replicas"]);
+        let desired = number(["spec", "replicas"]);
         format!("{} ({created}/{desired} replicas created)", set.name())
     };
     or_none(&sets.iter().map(format_set).collect::<Vec<_>>().join(", ")).to_owned()

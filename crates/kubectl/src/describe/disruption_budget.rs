@@ -9,7 +9,8 @@ use orrery_api::Object;
 
 pub(super) fn describe(_: &mut Ctx<'_>, object: &Object, writer: &mut PrefixWriter) -> Flow<()> {
     let value = object.to_value();
-    let (spec, status) = (value.at("spec"), value.at("status"));
+    let spec = value.at("spec");
+    let status = value.at("status");
     writer.heading(&value);
     match scalar(spec.at("minAvailable")) {
         min_available if min_available.is_empty() => {

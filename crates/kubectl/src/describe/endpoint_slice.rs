@@ -19,7 +19,8 @@ pub(super) fn describe(_: &mut Ctx<'_>, object: &Object, writer: &mut PrefixWrit
         writer.line(1, "----\t----\t--------");
     }
     for port in ports {
-        let (name, number) = (port.at("name").text(), scalar(port.at("port")));
+        let name = port.at("name").text();
+        let number = scalar(port.at("port"));
         let protocol = port.at("protocol").text();
         writer.line(1, format!("{}\t{}\t{protocol}", or_unset(name), or_unset(&number)));
     }
@@ -44,7 +45,8 @@ fn describe_endpoint(endpoint: &Value, writer: &mut PrefixWriter) {
     writer.field(2, "Hostname", or_unset(endpoint.at("hostname").text()));
     let target = endpoint.at("targetRef");
     if !target.is_null() {
-        let (kind, name) = (target.at("kind").text(), target.at("name").text());
+        let kind = target.at("kind").text();
+        let name = target.at("name").text();
         writer.field(2, "TargetRef", format!("{kind}/{name}"));
     }
     writer.field(2, "NodeName", or_unset(endpoint.at("nodeName").text()));

@@ -26,7 +26,8 @@ pub(super) fn describe(_: &mut Ctx<'_>, object: &Object, writer: &mut PrefixWrit
                 Value::Null => "<unset>",
                 name => name.text(),
             };
-            let (number, protocol) = (scalar(port.at("port")), port.at("protocol").text());
+            let number = scalar(port.at("port"));
+            let protocol = port.at("protocol").text();
             writer.line(2, format!("{name}\t{number}\t{protocol}"));
         }
         writer.line(0, "");

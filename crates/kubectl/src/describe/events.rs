@@ -12,7 +12,8 @@ use orrery_sim::{SharedSort, Time};
 
 /// Lists the events that involve `object` and writes them as a table.
 pub fn describe(ctx: &mut Ctx<'_>, object: &Object, writer: &mut PrefixWriter) -> Flow<()> {
-    let (name, kind) = (object.name(), object.resource().info().kind);
+    let name = object.name();
+    let kind = object.resource().info().kind;
     // Selecting by UID excludes the events that a kubelet records for its node, whose UID it does
     // not know.
     let uid = involved_uid(object);
@@ -39,8 +40,10 @@ pub fn describe(ctx: &mut Ctx<'_>, object: &Object, writer: &mut PrefixWriter) -
             "" => event.at("reportingComponent").text(),
             component => component,
         };
-        let (kind, reason) = (event.at("type").text(), event.at("reason").text());
-        let (interval, message) = (interval(event, ctx.now()), message(event));
+        let kind = event.at("type").text();
+        let reason = event.at("reason").text();
+        let interval = interval(event, ctx.now());
+        let message = message(event);
         writer.line(1, format!("{kind}\t{reason}\t{interval}\t{source}\t{message}"));
     }
     Ok(())

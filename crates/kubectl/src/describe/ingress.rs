@@ -88,7 +88,8 @@ fn backend(ctx: &mut Ctx<'_>, namespace: &str, backend: &Value) -> Flow<String> 
         let [group, kind, name] = ["apiGroup", "kind", "name"].map(|f| resource.at(f).text());
         return Ok(format!("APIGroup: {group}, Kind: {kind}, Name: {name}"));
     }
-    let (name, backend_port) = (service.at("name").text(), service.at("port"));
+    let name = service.at("name").text();
+    let backend_port = service.at("port");
     let port = match backend_port.at("name").text() {
         "" => scalar(backend_port.at("number")),
         name => name.to_owned(),

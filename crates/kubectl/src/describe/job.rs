@@ -15,7 +15,8 @@ fn or_unset(value: &Value) -> String {
 
 pub(super) fn describe(_: &mut Ctx<'_>, object: &Object, writer: &mut PrefixWriter) -> Flow<()> {
     let value = object.to_value();
-    let (spec, status) = (value.at("spec"), value.at("status"));
+    let spec = value.at("spec");
+    let status = value.at("status");
     writer.heading(&value);
     writer.field_if_set(0, "Selector", &template::selector(spec.at("selector")));
     writer.labels_and_annotations(&value);
@@ -30,7 +31,8 @@ pub(super) fn describe(_: &mut Ctx<'_>, object: &Object, writer: &mut PrefixWrit
         "TTL Seconds After Finished",
         &scalar(spec.at("ttlSecondsAfterFinished")),
     );
-    let (start, end) = (status.at("startTime"), status.at("completionTime"));
+    let start = status.at("startTime");
+    let end = status.at("completionTime");
     if !start.is_null() {
         writer.field(0, "Start Time", format_time(start));
     }
@@ -63,7 +65,8 @@ pub(super) fn describe_cron_job(
     writer: &mut PrefixWriter,
 ) -> Flow<()> {
     let value = object.to_value();
-    let (spec, status) = (value.at("spec"), value.at("status"));
+    let spec = value.at("spec");
+    let status = value.at("status");
     let job = spec.at_path(&["jobTemplate", "spec"]);
     writer.heading(&value);
     writer.labels_and_annotations(&value);

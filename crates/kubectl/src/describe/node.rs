@@ -16,7 +16,8 @@ const NODE_LEASE_NAMESPACE: &str = "kube-node-lease";
 
 pub(super) fn describe(ctx: &mut Ctx<'_>, object: &Object, writer: &mut PrefixWriter) -> Flow<()> {
     let node = object.to_value();
-    let (spec, status) = (node.at("spec"), node.at("status"));
+    let spec = node.at("spec");
+    let status = node.at("status");
     writer.field(0, "Name", object.name());
     let labels = object.meta().labels.iter();
     let roles: Vec<&str> =
@@ -154,7 +155,8 @@ fn pods(ctx: &mut Ctx<'_>, object: &Object, node: &Value, writer: &mut PrefixWri
     let mut totals = ResourceTotals::default();
     for pod in pods.iter() {
         let Some(typed) = pod.get::<Pod>() else { continue };
-        let (requests, limits) = (pod_requests(&typed.spec), pod_limits(&typed.spec));
+        let requests = pod_requests(&typed.spec);
+        let limits = pod_limits(&typed.spec);
         let cell = |list: &ResourceList, name: &str| {
             let amount = list.get(name).unwrap_or(ZERO);
             format!("{amount} ({}%)", percent(name, amount, allocatable(name)))
@@ -166,7 +168,8 @@ fn pods(ctx: &mut Ctx<'_>, object: &Object, node: &Value, writer: &mut PrefixWri
             cell(&limits, "memory"),
         ];
         let age = age::since(pod.meta().creation_timestamp, ctx.now());
-        let (namespace, name) = (pod.namespace(), pod.name());
+        let namespace = pod.namespace();
+        let name = pod.name();
         writer.line(1, format!("{namespace}\t{name}\t\t{}\t{age}", cells.join("\t")));
         totals.add(&requests, &limits);
     }
@@ -189,14 +192,15 @@ fn describe_allocated(amounts: &Value, totals: &ResourceTotals, writer: &mut Pre
     };
     let rest = names.map(|name| name.as_str()).filter(is_extra);
     for name in ["cpu", "memory", "ephemeral-storage"].into_iter().chain(rest) {
-        let (request, limit) = (totals.request(name), totals.limit(name));
+        let request = totals.request(name);
+        let limit = totals.limit(name);
         if name.contains('/') {
             writer.line(1, format!("{name}\t{request}\t{limit}"));
             continue;
         }
         let allocatable = quantity(amounts.at(name));
-        let (requests, limits) =
-            (percent(name, request, allocatable), percent(name, limit, allocatable));
+        let requests = percent(name, request, allocatable);
+        let limits = percent(name, limit, allocatable);
         writer.line(1, format!("{name}\t{request} ({requests}%)\t{limit} ({limits}%)"));
     }
 }

@@ -9,7 +9,8 @@ use orrery_sim::Time;
 
 pub(super) fn describe(ctx: &mut Ctx<'_>, object: &Object, writer: &mut PrefixWriter) -> Flow<()> {
     let pod = object.to_value();
-    let (spec, status) = (pod.at("spec"), pod.at("status"));
+    let spec = pod.at("spec");
+    let status = pod.at("status");
     writer.heading(&pod);
     if let Some(priority) = spec.at("priority").as_int() {
         writer.field(0, "Priority", priority);
@@ -107,7 +108,8 @@ fn conditions(status: &Value, writer: &mut PrefixWriter) {
     }
     writer.line(0, "Conditions:\n  Type\tStatus");
     for condition in conditions {
-        let (kind, status) = (condition.at("type").text(), condition.at("status").text());
+        let kind = condition.at("type").text();
+        let status = condition.at("status").text();
         writer.line(1, format!("{kind} \t{status} "));
     }
 }

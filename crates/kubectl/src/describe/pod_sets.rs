@@ -19,7 +19,8 @@ pub(super) fn describe_daemon_set(
     writer: &mut PrefixWriter,
 ) -> Flow<()> {
     let value = object.to_value();
-    let (spec, status) = (value.at("spec"), value.at("status"));
+    let spec = value.at("spec");
+    let status = value.at("status");
     writer.heading(&value);
     writer.field(0, "Selector", template::selector(spec.at("selector")));
     let node_selector = spec.at_path(&["template", "spec", "nodeSelector"]);
@@ -47,12 +48,14 @@ pub(super) fn describe_stateful_set(
     writer: &mut PrefixWriter,
 ) -> Flow<()> {
     let value = object.to_value();
-    let (spec, status) = (value.at("spec"), value.at("status"));
+    let spec = value.at("spec");
+    let status = value.at("status");
     writer.heading(&value);
     writer.time(0, "CreationTimestamp", value.at_path(&["metadata", "creationTimestamp"]));
     writer.field(0, "Selector", template::selector(spec.at("selector")));
     writer.labels_and_annotations(&value);
-    let (desired, total) = (count(spec, "replicas"), count(status, "replicas"));
+    let desired = count(spec, "replicas");
+    let total = count(status, "replicas");
     writer.field(0, "Replicas", format!("{desired} desired | {total} total"));
     let strategy = spec.at("updateStrategy");
     writer.field(0, "Update Strategy", strategy.at("type").text());
@@ -69,7 +72,8 @@ pub(super) fn describe_stateful_set(
     }
     writer.line(0, "Volume Claims:");
     for claim in claims {
-        let (meta, spec) = (claim.at("metadata"), claim.at("spec"));
+        let meta = claim.at("metadata");
+        let spec = claim.at("spec");
         writer.field(1, "Name", meta.at("name").text());
         writer.field(1, "StorageClass", spec.at("storageClassName").text());
         writer.pairs("  Labels", meta.at("labels"));

@@ -165,7 +165,8 @@ pub(crate) fn joined(list: &Value, separator: &str) -> String {
 pub(crate) fn controlled_by(writer: &mut PrefixWriter, object: &Value) {
     let owners = object.at_path(&["metadata", "ownerReferences"]).items();
     if let Some(owner) = owners.iter().find(|owner| is_true(owner.at("controller"))) {
-        let (kind, name) = (owner.at("kind").text(), owner.at("name").text());
+        let kind = owner.at("kind").text();
+        let name = owner.at("name").text();
         writer.field(0, "Controlled By", format!("{kind}/{name}"));
     }
 }

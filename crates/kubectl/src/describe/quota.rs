@@ -19,7 +19,8 @@ pub(super) fn describe(_: &mut Ctx<'_>, object: &Object, writer: &mut PrefixWrit
 
 /// Returns the name, used amount and hard limit of each resource.
 pub(super) fn usage(quota: &Value) -> Vec<(String, String, String)> {
-    let (hard, used) = (quota.at_path(&["status", "hard"]), quota.at_path(&["status", "used"]));
+    let hard = quota.at_path(&["status", "hard"]);
+    let used = quota.at_path(&["status", "used"]);
     let all = hard.as_map().into_iter().flat_map(|map| map.iter());
     all.map(|(name, amount)| {
         let used = scalar(used.at(name));

@@ -12,7 +12,8 @@ use orrery_api::{Codec, Object, Resource, StrMap};
 
 pub(super) fn describe(ctx: &mut Ctx<'_>, object: &Object, writer: &mut PrefixWriter) -> Flow<()> {
     let value = object.to_value();
-    let (spec, status) = (value.at("spec"), value.at("status"));
+    let spec = value.at("spec");
+    let status = value.at("status");
     let is_replica_set = object.resource() == Resource::REPLICASETS;
     let selector = spec.at("selector");
     writer.heading(&value);

@@ -54,9 +54,10 @@ fn format_load_balancer_ingress(ingress: &[Value]) -> String {
 
 fn describe_port(port: &Value, slices: Option<&[Value]>, writer: &mut PrefixWriter) {
     let name = port.at("name").text();
-    let (port_name, protocol) =
-        (if name.is_empty() { "<unset>" } else { name }, port.at("protocol"));
-    let (number, protocol) = (scalar(port.at("port")), protocol.text());
+    let port_name = if name.is_empty() { "<unset>" } else { name };
+    let protocol = port.at("protocol");
+    let number = scalar(port.at("port"));
+    let protocol = protocol.text();
     writer.line(0, format!("Port:\t{port_name}\t{number}/{protocol}"));
     let target = scalar(port.at("targetPort"));
     writer.field(0, "TargetPort", format!("{target}/{protocol}"));

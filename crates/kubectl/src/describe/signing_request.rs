@@ -26,7 +26,8 @@ const SAN_KINDS: [(&str, u8); 4] =
 
 pub(super) fn describe(_: &mut Ctx<'_>, object: &Object, writer: &mut PrefixWriter) -> Flow<()> {
     let value = object.to_value();
-    let (meta, spec) = (value.at("metadata"), value.at("spec"));
+    let meta = value.at("metadata");
+    let spec = value.at("spec");
     let Some(request) = SigningRequest::of_field(spec.at("request").text()) else {
         let text = "Error parsing CSR: PEM block type must be CERTIFICATE REQUEST";
         return Err(Error::plain(text).into());

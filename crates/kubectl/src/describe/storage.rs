@@ -27,7 +27,8 @@ pub(super) fn describe_claim(
     writer: &mut PrefixWriter,
 ) -> Flow<()> {
     let value = object.to_value();
-    let (spec, status) = (value.at("spec"), value.at("status"));
+    let spec = value.at("spec");
+    let status = value.at("status");
     writer.heading(&value);
     writer.field(0, "StorageClass", spec.at("storageClassName").text());
     writer.field(0, "Status", self::status(&value, ctx));
@@ -67,7 +68,8 @@ pub(super) fn describe_volume(
     writer: &mut PrefixWriter,
 ) -> Flow<()> {
     let value = object.to_value();
-    let (spec, status) = (value.at("spec"), value.at("status"));
+    let spec = value.at("spec");
+    let status = value.at("status");
     writer.field(0, "Name", object.name());
     writer.labels_and_annotations(&value);
     writer.field(0, "Finalizers", finalizers(&value));
@@ -117,7 +119,8 @@ fn node_affinity(affinity: &Value, writer: &mut PrefixWriter) {
     writer.line(1, "Required Terms:");
     for (at, term) in terms.iter().enumerate() {
         let expression = |expression: &Value| {
-            let (key, operator) = (expression.at("key").text(), expression.at("operator").text());
+            let key = expression.at("key").text();
+            let operator = expression.at("operator").text();
             let values = joined(expression.at("values"), ", ");
             format!("{key} {} [{values}]", operator.to_lowercase())
         };
@@ -173,7 +176,8 @@ fn topologies(terms: &Value, writer: &mut PrefixWriter) {
             writer.line(1, format!("{title}\t<none>"));
         }
         for label in labels {
-            let (key, values) = (label.at("key").text(), joined(label.at("values"), ", "));
+            let key = label.at("key").text();
+            let values = joined(label.at("values"), ", ");
             writer.line(1, format!("{}\t{key} in [{values}]", std::mem::take(&mut title)));
         }
     }

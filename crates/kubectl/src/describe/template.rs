@@ -11,7 +11,8 @@ use orrery_sim::SharedSort;
 
 pub fn describe(template: &Value, writer: &mut PrefixWriter) {
     writer.line(0, "Pod Template:");
-    let (meta, spec) = (template.at("metadata"), template.at("spec"));
+    let meta = template.at("metadata");
+    let spec = template.at("spec");
     writer.pairs("  Labels", meta.at("labels"));
     if !meta.at("annotations").is_empty() {
         writer.annotations("  Annotations", meta.at("annotations"));
@@ -34,7 +35,8 @@ pub fn tolerations(tolerations: &[Value]) -> Vec<String> {
     let mut sorted: Vec<&Value> = tolerations.iter().collect();
     sorted.shared_sort_by_key(|toleration| toleration.at("key").text().to_owned());
     let line = |toleration: &&Value| {
-        let (key, value) = (toleration.at("key").text(), toleration.at("value").text());
+        let key = toleration.at("key").text();
+        let value = toleration.at("value").text();
         let effect = toleration.at("effect").text();
         let mut line = key.to_owned();
         if !value.is_empty() {
@@ -60,8 +62,8 @@ pub fn spread_constraints(spec: &Value, space: &str, writer: &mut PrefixWriter) 
         spec.at("topologySpreadConstraints").items().iter().collect();
     constraints.shared_sort_by_key(|constraint| constraint.at("topologyKey").text().to_owned());
     let line = |constraint: &&Value| {
-        let (key, when) =
-            (constraint.at("topologyKey").text(), constraint.at("whenUnsatisfiable").text());
+        let key = constraint.at("topologyKey").text();
+        let when = constraint.at("whenUnsatisfiable").text();
         let skew = constraint.at("maxSkew").as_int().unwrap_or(0);
         let mut line = format!("{key}:{when} when max skew {skew} is exceeded");
         if !constraint.at("labelSelector").is_null() {

@@ -160,7 +160,8 @@ fn format_optional(source: &Value) -> String {
 }
 
 fn projected(projection: &Value, writer: &mut PrefixWriter) {
-    let (secret, map) = (projection.at("secret"), projection.at("configMap"));
+    let secret = projection.at("secret");
+    let map = projection.at("configMap");
     let token = projection.at("serviceAccountToken");
     if !secret.is_null() {
         writer.field(2, "SecretName", secret.at("name").text());

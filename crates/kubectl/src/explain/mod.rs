@@ -101,7 +101,7 @@ fn with_api_version(resource: Resource, version: &str) -> Result<Resource, Error
     }
     let info = resource.info();
     Resource::of_kind(version, info.kind).ok_or_else(|| {
-        let (version, plural) = (version, info.plural);
+        let plural = info.plural;
         Error::plain(format!("couldn't find resource for \"{version}, Resource={plural}\""))
     })
 }
@@ -207,13 +207,15 @@ fn wrap(text: &str, limit: usize) -> String {
         if at > 0 {
             out.push('\n');
         }
-        let (mut width, mut rest) = (0, line);
+        let mut width = 0;
+        let mut rest = line;
         while !rest.is_empty() {
             let word = rest.trim_start();
             let (gap, word) = rest.split_at(rest.len() - word.len());
             let end = word.find(char::is_whitespace).unwrap_or(word.len());
             let (word, tail) = word.split_at(end);
-            let (space, length) = (gap.chars().count(), word.chars().count());
+            let space = gap.chars().count();
+            let length = word.chars().count();
             // A word longer than the limit starts a new line.
             if width + space + length.min(limit - 1) > limit {
                 out.push('\n');

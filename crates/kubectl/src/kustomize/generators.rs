@@ -25,7 +25,8 @@ pub(super) fn generate(
     global_options: &Value,
     loader: &Loader<'_>,
 ) -> Result<Resource, String> {
-    let (name, options) = (args.at("name"), args.at("options"));
+    let name = args.at("name");
+    let options = args.at("options");
     if name.text().is_empty() {
         return Err("a configmap must have a name".to_owned());
     }
@@ -90,7 +91,8 @@ fn data(args: &Value, loader: &Loader<'_>) -> Result<Fields, String> {
     let list = |field: &str| args.at(field).items().iter().map(Value::text).collect::<Vec<_>>();
     let mut envs = list("envs");
     envs.extend(Some(args.at("env").text()).filter(|env| !env.is_empty()));
-    let (literals, files) = (list("literals"), list("files"));
+    let literals = list("literals");
+    let files = list("files");
     let wrap_error = |source_kind: &str, all: &[&str], error| {
         format!("loading KV pairs: {source_kind} [{}]: {error}", all.join(" "))
     };
@@ -142,11 +144,13 @@ fn parse_file_source(text: &str) -> Result<(&str, &str), String> {
             Err(format!("source {} key name or file path contains '='", quote(text)))
         }
         Some(("", path)) => {
-            let (path, text) = (quote(path), quote(text));
+            let path = quote(path);
+            let text = quote(text);
             Err(format!("missing key name for file path {path} in source {text}"))
         }
         Some((key, "")) => {
-            let (key, text) = (quote(key), quote(text));
+            let key = quote(key);
+            let text = quote(text);
             Err(format!("missing file path for key name {key} in source {text}"))
         }
         Some(pair) => Ok(pair),

@@ -89,7 +89,8 @@ impl fmt::Display for Gvk {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let or =
             |text: &Str, other: &str| if text.is_empty() { other.into() } else { text.clone() };
-        let (kind, version) = (or(&self.kind, "[noKind]"), or(&self.version, "[noVer]"));
+        let kind = or(&self.kind, "[noKind]");
+        let version = or(&self.version, "[noVer]");
         write!(f, "{kind}.{version}.{}", or(&self.group, "[noGrp]"))
     }
 }
@@ -97,7 +98,8 @@ impl fmt::Display for Gvk {
 impl ResId {
     /// Returns the ID of an object.
     pub(super) fn of(value: &Value) -> Self {
-        let (gvk, meta) = (Gvk::of(value), value.at("metadata"));
+        let gvk = Gvk::of(value);
+        let meta = value.at("metadata");
         Self {
             name: meta.at("name").text().into(),
             namespace: meta.at("namespace").text().into(),

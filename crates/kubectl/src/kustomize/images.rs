@@ -116,7 +116,8 @@ pub(super) fn scale(
     kustomization: &Value,
 ) -> Result<(), String> {
     for replicas in kustomization.at("replicas").items() {
-        let (name, count) = (replicas.at("name").text(), replicas.at("count").as_int());
+        let name = replicas.at("name").text();
+        let count = replicas.at("count").as_int();
         let mut is_found = false;
         for spec in config.section("replicas") {
             let is_selected =

@@ -128,7 +128,8 @@ fn walk(
     schema: Schema,
 ) -> Result<Option<Value>, String> {
     let is_non_null = |value: &&Value| !value.is_null();
-    let (old_value, patch_value) = (old.filter(is_non_null), patch.filter(is_non_null));
+    let old_value = old.filter(is_non_null);
+    let patch_value = patch.filter(is_non_null);
     let all = || [old_value, patch_value].into_iter().flatten();
     let expect_kind =
         |wanted: &str, has_kind: fn(&Value) -> bool| match all().find(|value| !has_kind(value)) {
@@ -195,7 +196,8 @@ fn merge_maps(
     let field =
         |value: &Value, name: &str| value.as_map().and_then(|fields| fields.get(name).cloned());
     for name in names {
-        let (existing, new) = (field(&merged, &name), field(&patch, &name));
+        let existing = field(&merged, &name);
+        let new = field(&patch, &name);
         match walk(existing.as_ref(), new.as_ref(), schema.field(&name))? {
             Some(value) => *merged.entry(&name) = value,
             None => _ = merged.make_map().remove(&name),
@@ -240,8 +242,8 @@ fn merge_lists(
     let mut merged = Vec::new();
     for values in &key_values {
         let values: Vec<Str> = used.iter().map(|at| values[*at].clone()).collect();
-        let (existing, new) =
-            (find_item(&base, &keys, &values), find_item(patch.items(), &keys, &values));
+        let existing = find_item(&base, &keys, &values);
+        let new = find_item(patch.items(), &keys, &values);
         let item = walk(existing.map(|at| &base[at]), new.map(|at| &patch.items()[at]), schema)?;
         let Some(mut item) = item.filter(|item| !is_empty_item(item)) else {
             set_item(&mut base, &keys, &values, None);
@@ -319,7 +321,8 @@ fn set_item(items: &mut Vec<Value>, keys: &[&str], values: &[Str], new: Option<&
                 (_, None) => false,
             })
     };
-    let (mut is_found, before) = (false, std::mem::take(items));
+    let mut is_found = false;
+    let before = std::mem::take(items);
     for item in before {
         if is_empty_item(&item) {
             continue;

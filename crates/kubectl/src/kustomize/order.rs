@@ -51,7 +51,8 @@ pub(super) fn sort(resources: &mut ResMap, options: &Value) -> Result<(), String
         Value::Null => default.iter().map(|kind| Str::from(*kind)).collect::<Vec<_>>(),
         lists => lists.at(field).items().iter().map(|kind| kind.text().into()).collect(),
     };
-    let (first, last) = (kinds("orderFirst", &ORDER_FIRST), kinds("orderLast", &ORDER_LAST));
+    let first = kinds("orderFirst", &ORDER_FIRST);
+    let last = kinds("orderLast", &ORDER_LAST);
     let rank = |kind: &Str| match first.iter().rposition(|first| first == kind) {
         _ if last.contains(kind) => {
             last.iter().rposition(|last| last == kind).map_or(0, |at| 1 + at as i64)

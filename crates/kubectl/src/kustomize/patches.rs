@@ -87,7 +87,8 @@ pub(super) fn read(kustomization: &Value, loader: &Loader<'_>) -> Result<Vec<Pat
 }
 
 fn read_one(item: &Value, loader: &Loader<'_>) -> Result<Patch, String> {
-    let (text, path) = (item.at("patch").text().trim(), item.at("path").text());
+    let text = item.at("patch").text().trim();
+    let path = item.at("path").text();
     let config = || manifest::to_yaml(item);
     let (text, source) = match (text, path) {
         ("", "") => return Err(format!("must specify one of patch and path in\n{}", config())),
@@ -155,7 +156,9 @@ pub(super) fn read_json(kustomization: &Value, loader: &Loader<'_>) -> Result<Ve
 }
 
 fn read_one_json(item: &Value, loader: &Loader<'_>) -> Result<Patch, String> {
-    let (target, text, path) = (item.at("target"), item.at("patch").text(), item.at("path").text());
+    let target = item.at("target");
+    let text = item.at("patch").text();
+    let path = item.at("path").text();
     if target.at("name").text().is_empty() {
         return Err("must specify the target name".to_owned());
     }

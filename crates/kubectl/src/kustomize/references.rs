@@ -66,7 +66,8 @@ pub(super) fn fix_name_references(
                 // A patch may have changed the referrer's kind.
                 let spec = FieldSpec { gvk: Gvk::default(), ..spec.clone() };
                 spec.visit(&mut resource.value, CreateKind::Nothing, change).map_err(|error| {
-                    let (path, id) = (&spec.path, &referrer.current);
+                    let path = &spec.path;
+                    let id = &referrer.current;
                     format!("updating name reference in '{path}' field of '{id}': {error}")
                 })?;
             }
@@ -203,7 +204,8 @@ impl<'a> ReferenceResolver<'a> {
             return Ok(Some(first));
         }
         let ids: Vec<String> = candidates.iter().map(|other| other.current.to_string()).collect();
-        let (ids, object) = (ids.join(", "), manifest::to_yaml(object));
+        let ids = ids.join(", ");
+        let object = manifest::to_yaml(object);
         Err(format!(
             "found multiple possible referrals: {ids}\n\n**** Too many possible referral targets \
              to referrer:\n{object}\n"

@@ -49,7 +49,8 @@ fn read_one(item: &Value, loader: &Loader<'_>) -> Result<Vec<Value>, String> {
 /// Applies the replacements in order.
 pub(super) fn apply(resources: &mut ResMap, replacements: &[Value]) -> Result<(), String> {
     for replacement in replacements {
-        let (source, targets) = (replacement.at("source"), replacement.at("targets"));
+        let source = replacement.at("source");
+        let targets = replacement.at("targets");
         let literal = replacement.at("sourceValue");
         if literal.is_null() && source.is_null() || targets.is_null() {
             return Err("replacements must specify a source and at least one target".to_owned());
@@ -105,7 +106,8 @@ fn source_value(resources: &ResMap, source: &Value) -> Result<Value, String> {
         "" => Ok(value.clone()),
         _ if matches!(value, Value::Map(_) | Value::List(_)) => Err(DELIMITER_ERROR.to_owned()),
         delimiter => {
-            let (full_value, index) = (scalar(value), options.at("index").as_int().unwrap_or(0));
+            let full_value = scalar(value);
+            let index = options.at("index").as_int().unwrap_or(0);
             let part =
                 usize::try_from(index).ok().and_then(|at| full_value.split(delimiter).nth(at));
             part.map(Value::from).ok_or_else(|| {
@@ -182,7 +184,8 @@ fn set_field(field: &mut Value, value: &Value, options: &Value) -> Result<(), St
         if matches!(field, Value::Map(_) | Value::List(_)) {
             return Err(DELIMITER_ERROR.to_owned());
         }
-        let (full_value, new) = (scalar(field), scalar(&value));
+        let full_value = scalar(field);
+        let new = scalar(&value);
         let mut parts: Vec<&str> = full_value.split(delimiter).collect();
         match options.at("index").as_int().unwrap_or(0) {
             index if index < 0 => parts.insert(0, &new),

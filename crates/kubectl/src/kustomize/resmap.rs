@@ -99,7 +99,8 @@ impl ResMap {
         let compiled = SelectorRegex::compile(selector)?;
         let is_selected = |at: &usize| {
             let resource = &self.0[*at];
-            let (current, original) = (resource.id(), resource.original());
+            let current = resource.id();
+            let original = resource.original();
             (compiled.matches_namespace(original.effective_namespace())
                 || compiled.matches_namespace(current.effective_namespace()))
                 && (compiled.matches_name(&original.name) || compiled.matches_name(&current.name))

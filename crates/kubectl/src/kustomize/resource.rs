@@ -163,7 +163,8 @@ pub(super) fn read(text: &str) -> Result<Vec<Resource>, String> {
     }
     let source = SourceText::new(decoded.as_deref().unwrap_or(text));
     let mut queue: Vec<Value> = documents.iter().map(|it| it.value.clone()).collect();
-    let (mut resources, mut next) = (Vec::new(), 0);
+    let mut resources = Vec::new();
+    let mut next = 0;
     while let Some(value) = queue.get(next).cloned() {
         let duplicate = documents.get(next).and_then(repeated_key);
         let index = next;
@@ -241,7 +242,8 @@ fn validate_metadata(value: &Value) -> Result<(), String> {
         Value::Null => "map[]".to_owned(),
         value => orrery_api::patch::printed(value),
     };
-    let (labels, annotations) = (map("labels"), map("annotations"));
+    let labels = map("labels");
+    let annotations = map("annotations");
     Err(format!(
         "missing {missing} in object {{{{{version} {kind}}} {{{{{name} {namespace}}} {labels} \
          {annotations}}}}}"

@@ -278,7 +278,8 @@ fn validate(kustomization: &Value, loader: &Loader<'_>) -> Result<(), String> {
     if !fields.any(|field| is_content(&field)) {
         return Err("kustomization.yaml is empty".to_owned());
     }
-    let (kind, version) = (kustomization.at("kind").text(), kustomization.at("apiVersion").text());
+    let kind = kustomization.at("kind").text();
+    let version = kustomization.at("apiVersion").text();
     let is_component = kind == "Component";
     let name = if kind.is_empty() { "Kustomization" } else { kind };
     let expected = if is_component { "v1alpha1" } else { "v1beta1" };
@@ -291,7 +292,8 @@ fn validate(kustomization: &Value, loader: &Loader<'_>) -> Result<(), String> {
         errors.push(format!("apiVersion for {name} should be {expected}"));
     }
     if !errors.is_empty() {
-        let (root, errors) = (&loader.root, errors.join("\n"));
+        let root = &loader.root;
+        let errors = errors.join("\n");
         return Err(format!("Failed to read kustomization file under {root}:\n{errors}"));
     }
     match UNSUPPORTED_FIELDS.iter().find(|name| !kustomization.at(name).is_empty()) {

@@ -160,7 +160,8 @@ fn substitute(value: &mut Value, bindings: &mut [VarBinding]) -> Result<(), Stri
 
 /// Expands `$(NAME)` in `text`; `$$` is a literal `$`. Models DoReplacements.
 fn expand(text: &str, bindings: &mut [VarBinding]) -> Value {
-    let (mut out, mut rest) = (String::new(), text);
+    let mut out = String::new();
+    let mut rest = text;
     while let Some(at) = rest.find('$').filter(|at| at + 1 < rest.len()) {
         out.push_str(&rest[..at]);
         rest = &rest[at + 1..];

@@ -251,7 +251,8 @@ impl Process {
         let Ok(ResolvedCommand::Command(invocation)) = command::find(&self.start.args) else {
             return None;
         };
-        let (file, files) = (invocation.flags.text("kubeconfig"), &self.start.files);
+        let file = invocation.flags.text("kubeconfig");
+        let files = &self.start.files;
         (files.get(file).is_some() || !config::loader::is_default_path(file))
             .then(|| files.path(file))
     }

@@ -152,7 +152,8 @@ impl RolloutChange {
             RolloutAction::Pause => "pausing",
             RolloutAction::Resume => "resuming",
         };
-        let (qualified, quoted_name) = (resource.qualified(), quote(key.name()));
+        let qualified = resource.qualified();
+        let quoted_name = quote(key.name());
         Error::plain(format!("error: {qualified} {quoted_name} {action} is not supported"))
     }
 }

@@ -159,7 +159,9 @@ fn deleted_error() -> Error {
 /// Returns a Deployment's status message and whether its rollout is complete. Models
 /// DeploymentStatusViewer.
 fn status(object: &Value, revision: i64) -> Result<(String, bool), Error> {
-    let (meta, spec, status) = (object.at("metadata"), object.at("spec"), object.at("status"));
+    let meta = object.at("metadata");
+    let spec = object.at("spec");
+    let status = object.at("status");
     let number = |value: &Value| value.as_int().unwrap_or(0);
     let name = quote(meta.at("name").text());
     if revision > 0 {
@@ -214,7 +216,8 @@ fn require_rolling_update(object: &Value) -> Result<(), Error> {
 /// DaemonSetStatusViewer.
 fn daemon_set_status(object: &Value) -> Result<(String, bool), Error> {
     require_rolling_update(object)?;
-    let (meta, status) = (object.at("metadata"), object.at("status"));
+    let meta = object.at("metadata");
+    let status = object.at("status");
     if number(meta, "generation") > number(status, "observedGeneration") {
         return Ok(("Waiting for daemon set spec update to be observed...".to_owned(), false));
     }
@@ -238,7 +241,9 @@ fn daemon_set_status(object: &Value) -> Result<(String, bool), Error> {
 /// StatefulSetStatusViewer.
 fn stateful_set_status(object: &Value) -> Result<(String, bool), Error> {
     require_rolling_update(object)?;
-    let (meta, spec, status) = (object.at("metadata"), object.at("spec"), object.at("status"));
+    let meta = object.at("metadata");
+    let spec = object.at("spec");
+    let status = object.at("status");
     let observed = number(status, "observedGeneration");
     if observed == 0 || number(meta, "generation") > observed {
         return Ok(("Waiting for statefulset spec update to be observed...".to_owned(), false));

@@ -85,7 +85,8 @@ impl AttachedRun {
         for (resource, value) in &self.objects {
             let mut value = generator::with_type_meta(*resource, value.clone());
             *value.entry_path(&["metadata", "namespace"]) = self.pod.namespace().into();
-            let (resource, namespace) = (*resource, self.pod.namespace().into());
+            let resource = *resource;
+            let namespace = self.pod.namespace().into();
             ctx.request(
                 Call::Create { resource, namespace, body: create_body(value) },
                 RequestOptions::default(),
@@ -178,14 +179,16 @@ impl AttachedRun {
     /// Deletes the created objects if `--rm` is set, then exits. Models removeCreatedObjects.
     fn remove(&self, ctx: &mut Ctx<'_>, result: Result<(String, i32), Error>) -> Flow<Next> {
         for (resource, _) in self.objects.iter().filter(|_| self.remove_on_exit) {
-            let (resource, key) = (*resource, self.pod.clone());
+            let resource = *resource;
+            let key = self.pod.clone();
             let call = Call::Delete { resource, key, options: DeleteOptions::default() };
             match ctx.request(call, RequestOptions::default())? {
                 Err(error) if error.is_not_found() => {}
                 Err(error) => return Err(error.into()),
                 Ok(_) if self.attach_options.quiet => {}
                 Ok(_) => {
-                    let (kind, name) = (resource.info().singular, quote(self.pod.name()));
+                    let kind = resource.info().singular;
+                    let name = quote(self.pod.name());
                     ctx.println(format!(
                         "{kind} {name} deleted{}",
                         delete::namespace_suffix(&self.pod)

@@ -141,7 +141,8 @@ impl EnvEdit {
         spec: &mut Value,
     ) -> Result<Vec<String>, Error> {
         let mut lines = Vec::new();
-        let (kind, name) = (resource.info().kind, object.at_path(&["metadata", "name"]).text());
+        let kind = resource.info().kind;
+        let name = object.at_path(&["metadata", "name"]).text();
         let mut found = false;
         lines.extend(self.renamed_key_warnings());
         for container in matching_containers(spec, &self.containers) {
@@ -157,7 +158,8 @@ impl EnvEdit {
                     .find(|variable| variable.at("name").text() == key.as_str())
                 {
                     Some(old) if !self.overwrite => {
-                        let (plural, old) = (resource.info().plural, old.at("value").text());
+                        let plural = resource.info().plural;
+                        let old = old.at("value").text();
                         return Err(Error::plain(format!(
                             "{plural}/{name} '{key}' already has a value ({old}), and --overwrite \
                              is false"
@@ -196,7 +198,8 @@ impl EnvEdit {
     fn renamed_key_warnings(&self) -> Vec<String> {
         let warning = |variable: Value| {
             let from = variable.at("valueFrom");
-            let (map, secret) = (from.at("configMapKeyRef"), from.at("secretKeyRef"));
+            let map = from.at("configMapKeyRef");
+            let secret = from.at("secretKeyRef");
             let key = if map.is_null() { secret.at("key") } else { map.at("key") };
             let name = variable.at("name").text();
             let unprefixed = name.strip_prefix(self.prefix.as_str()).unwrap_or(name);
@@ -232,7 +235,8 @@ impl EnvEdit {
         for (field, resource) in
             [("configMapKeyRef", Resource::CONFIGMAPS), ("secretKeyRef", Resource::SECRETS)]
         {
-            let (name, key) = (from.at_path(&[field, "name"]), from.at_path(&[field, "key"]));
+            let name = from.at_path(&[field, "name"]);
+            let key = from.at_path(&[field, "key"]);
             let is_source =
                 |object: &&Object| object.resource() == resource && object.name() == name.text();
             if let Some(object) = self.sources.iter().find(is_source).filter(|_| self.resolve) {
@@ -251,9 +255,11 @@ impl EnvEdit {
 
 /// Formats a variable for `--list` without resolving references.
 fn format_variable(variable: &Value) -> String {
-    let (name, from) = (variable.at("name").text(), variable.at("valueFrom"));
+    let name = variable.at("name").text();
+    let from = variable.at("valueFrom");
     let format_key_ref = |source: &Value, kind: &str| {
-        let (object, key) = (source.at("name").text(), source.at("key").text());
+        let object = source.at("name").text();
+        let key = source.at("key").text();
         format!("# {name} from {kind} {object}, key {key}")
     };
     match (from.at("configMapKeyRef"), from.at("secretKeyRef")) {

@@ -250,7 +250,8 @@ impl SetEdit {
         })?;
         let mut after = before.clone();
         let spec = after.entry_path(path);
-        let (mut lines, mut errors) = (Vec::new(), Vec::new());
+        let mut lines = Vec::new();
+        let mut errors = Vec::new();
         let verb = match self {
             Self::Image(images) => {
                 errors = set_images(spec, images);
@@ -370,7 +371,8 @@ fn matching_containers<'a>(
     spec: &'a mut Value,
     pattern: &'a str,
 ) -> impl Iterator<Item = &'a mut Value> {
-    let (mut regular, mut init) = (None, None);
+    let mut regular = None;
+    let mut init = None;
     for (field, value) in spec.make_map().iter_mut() {
         match (field.as_str(), value) {
             ("containers", value) => regular = Some(value.make_list()),

@@ -42,7 +42,8 @@ pub(super) fn proc_status(bounding: u64, identity: &ProcessEnv) -> Str {
     let ProcessEnv { uid: user, gid: group, groups, .. } = identity;
     let groups: String = groups.iter().map(|group| format!("{group} ")).collect();
     let ids = |id: u32| format!("{id}\t{id}\t{id}\t{id}");
-    let (user, group) = (ids(*user), ids(*group));
+    let user = ids(*user);
+    let group = ids(*group);
     format!(
         "Umask:\t0022\nState:\tS (sleeping)\nTgid:\t1\nPid:\t1\nPPid:\t0\nUid:\t{user}\n\
          Gid:\t{group}\nGroups:\t{groups}\nCapInh:\t{:016x}\nCapPrm:\t{active:016x}\n\

@@ -21,7 +21,8 @@ pub(crate) struct Hostname {
 
 impl Hostname {
     pub(crate) fn of(pod: &Typed<Pod>, config: &Config) -> Self {
-        let (spec, meta) = (&pod.spec, pod.meta());
+        let spec = &pod.spec;
+        let meta = pod.meta();
         let chosen = spec.other("hostnameOverride").and_then(Value::as_str);
         let short: Str = match (chosen, spec.hostname.as_str()) {
             _ if spec.host_network => config.name.clone(),
@@ -31,7 +32,8 @@ impl Hostname {
             }
             (None, name) => name.into(),
         };
-        let (subdomain, domain) = (&spec.subdomain, &config.options.cluster_domain);
+        let subdomain = &spec.subdomain;
+        let domain = &config.options.cluster_domain;
         let fqdn = match subdomain.is_empty() || chosen.is_some() {
             true => short.clone(),
             false => format!("{short}.{subdomain}.{}.svc.{domain}", meta.namespace).into(),
@@ -43,7 +45,8 @@ impl Hostname {
 
     /// Returns the kubelet's error if the name is too long.
     pub(crate) fn error(&self) -> Option<String> {
-        let (name, length) = (&self.kernel, self.kernel.len());
+        let name = &self.kernel;
+        let length = self.kernel.len();
         (length > KERNEL_NAME_MAX && *name != self.short).then(|| {
             format!(
                 "failed to construct FQDN from pod hostname and cluster domain, FQDN {name} is too \

@@ -43,7 +43,8 @@ pub(crate) fn build_process_env(
     disks: &mut Disks,
     started: Time,
 ) -> ContainerConfig {
-    let (pod, config) = (&worker.pod, &host.config);
+    let pod = &worker.pod;
+    let config = &host.config;
     let container = container_at(&pod.spec, at);
     let address = pod_address(worker, host);
     let hostname = Hostname::of(pod, config);

@@ -81,6 +81,8 @@ pub(crate) fn verify_run_as_non_root(pod: &Typed<Pod>, container: &Container) ->
         }
         _ => return None,
     };
-    let (name, namespace, uid) = (pod.name(), pod.namespace(), pod.uid());
+    let name = pod.name();
+    let namespace = pod.namespace();
+    let uid = pod.uid();
     Some(format!("{reason} (pod: \"{name}_{namespace}({uid})\", container: {})", container.name))
 }

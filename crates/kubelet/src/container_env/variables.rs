@@ -196,7 +196,8 @@ impl ContainerEnvBuilder<'_> {
         let mut all: Vec<(Str, Str)> = Vec::new();
         let links = self.pod.spec.other("enableServiceLinks").and_then(Value::as_bool);
         for object in services.iter() {
-            let (key, meta) = (object.key(), object.meta());
+            let key = object.key();
+            let meta = object.meta();
             let is_apiserver = (key.namespace(), key.name()) == ("default", "kubernetes");
             let is_linked = key.namespace() == self.pod.namespace() && links != Some(false);
             let existed = meta.creation_timestamp.is_none_or(|since| since.time() <= self.started);
@@ -218,7 +219,8 @@ impl ContainerEnvBuilder<'_> {
             }
             for (at, port) in ports.iter().enumerate() {
                 let protocol = if port.protocol.is_empty() { "TCP" } else { &port.protocol };
-                let (number, lower) = (port.port, protocol.to_lowercase());
+                let number = port.port;
+                let lower = protocol.to_lowercase();
                 let url = format!("{lower}://{address}:{number}");
                 if at == 0 {
                     put(format!("{name}_PORT"), url.clone());

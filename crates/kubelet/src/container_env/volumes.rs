@@ -23,7 +23,8 @@ const SHM_BYTES: u64 = 64 << 20;
 /// Rewrites the pod's volumes whose sources have changed, skipping those not created yet. Returns
 /// whether any changed.
 pub(crate) fn refresh(worker: &PodWorker, host: &mut NodeContext, now: Time) -> bool {
-    let (pod, config) = (&worker.pod, host.config.clone());
+    let pod = &worker.pod;
+    let config = host.config.clone();
     let inputs =
         ContainerInputs { objects: worker.mounted_objects(host), root_ca: config.root_ca.clone() };
     let address = worker.status_tracker.status().pod_ip.clone();
@@ -118,8 +119,8 @@ impl ContainerEnvBuilder<'_> {
             let (mut id, dir) = self.disk(volume);
             let files = if part.is_empty() { self.files(volume) } else { at_start.files(volume) };
             let part = format!("{dir}/{}", part.trim_matches('/')).trim_matches('/').to_owned();
-            let (is_written, image) =
-                (files.is_some(), volume.at_path(&["image", "reference"]).text());
+            let is_written = files.is_some();
+            let image = volume.at_path(&["image", "reference"]).text();
             // A `subPath` mount of a kubelet-written volume is not updated while the container
             // runs.
             let is_copy = is_written && !part.is_empty();
@@ -194,7 +195,8 @@ impl ContainerEnvBuilder<'_> {
 
     /// Creates an empty, writable disk for a volume.
     fn empty_disk(&self, volume: &Value) -> Disk {
-        let (group, empty_dir) = (self.fs_group(), volume.at("emptyDir"));
+        let group = self.fs_group();
+        let empty_dir = volume.at("emptyDir");
         let is_memory = empty_dir.at("medium").text() == "Memory";
         let mode = 0o777 | u16::from(group.is_some()) << 10 | u16::from(is_memory) << 9;
         let limit = Quantity::parse(empty_dir.at("sizeLimit").text()).map(Quantity::value);
@@ -229,7 +231,8 @@ impl ContainerEnvBuilder<'_> {
         let (default_mode, sources) = sources(volume).unwrap_or((Value::null(), Vec::new()));
         let mut disk = Disk::of_texts(files, mode(default_mode).unwrap_or(0o644), self.started);
         disk.is_memory = volume.at("configMap").is_null();
-        let (user, group) = (self.fs_user(), self.fs_group());
+        let user = self.fs_user();
+        let group = self.fs_group();
         let mut modes = vec![("", Some(0o777).filter(|_| !disk.is_memory))];
         for (kind, source) in sources {
             let items = source.at("items").items().iter();

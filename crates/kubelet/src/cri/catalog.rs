@@ -130,7 +130,8 @@ impl TagVersion {
             let end = part.find(|c: char| !c.is_ascii_digit()).unwrap_or(part.len());
             part[..end].parse().ok()
         });
-        let (major, minor) = (numbers.next()??, numbers.next().flatten());
+        let major = numbers.next()??;
+        let minor = numbers.next().flatten();
         Some(Self { major, minor, patch: numbers.next().flatten() })
     }
 }

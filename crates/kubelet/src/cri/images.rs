@@ -147,7 +147,9 @@ mod tests {
             store.store(&reference, pull.result.as_ref().unwrap());
             pull.takes.as_millis()
         };
-        let (first, again, sibling) = (pull("nginx:1.25"), pull("nginx:1.25"), pull("nginx:1.26"));
+        let first = pull("nginx:1.25");
+        let again = pull("nginx:1.25");
+        let sibling = pull("nginx:1.26");
         assert_eq!((first, again), (7_723, 500));
         assert_eq!(sibling, first - 2_823, "the base layer is cached");
         assert_eq!(store.list().len(), 2);

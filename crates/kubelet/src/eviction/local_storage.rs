@@ -62,7 +62,8 @@ impl PodWorker {
     /// Returns the bytes on the node's disk per container, and per `emptyDir` volume under an empty
     /// name.
     pub(crate) fn disk_usage(&self, runtime: &Runtime) -> Vec<(Str, u64)> {
-        let (uid, spec) = (self.uid(), &self.pod.spec);
+        let uid = self.uid();
+        let spec = &self.pod.spec;
         if runtime.pod(uid).and_then(|pod| pod.inside()).is_none() {
             return Vec::new();
         }
@@ -79,7 +80,8 @@ impl PodWorker {
 
     /// Returns the eviction message if the pod exceeds a storage limit.
     fn exceeded_storage_limit(&self, runtime: &Runtime) -> Option<String> {
-        let (uid, spec) = (self.uid(), &self.pod.spec);
+        let uid = self.uid();
+        let spec = &self.pod.spec;
         let mut in_volumes = 0;
         for volume in spec.volumes.iter().filter(|volume| !volume.at("emptyDir").is_null()) {
             let name = volume.at("name").text();

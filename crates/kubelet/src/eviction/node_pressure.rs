@@ -95,7 +95,8 @@ impl Kubelet {
         }
         let until = out.now() + self.host.config.options.pressure_transition;
         self.host.runtime.short_until[resource_index] = Some(until);
-        let (node, resource) = (node_reference(&self.host), RESOURCES[resource_index]);
+        let node = node_reference(&self.host);
+        let resource = RESOURCES[resource_index];
         self.host.warning(
             out,
             &node,
@@ -179,7 +180,8 @@ fn over_request_message(
     (_, name, used): &ContainerUsage,
 ) -> Option<String> {
     let request = request(pod, name, resource)?;
-    let (wanted, kib) = (Quantity::new(request, Format::BinarySi), used >> 10);
+    let wanted = Quantity::new(request, Format::BinarySi);
+    let kib = used >> 10;
     (*used > request).then(|| {
         format!(
             "Container {name} was using {kib}Ki, request is {wanted}, has larger consumption of \

@@ -40,7 +40,8 @@ impl Kubelet {
         found: &StreamTarget<'_>,
         until: Time,
     ) -> Option<Vec<LogLine>> {
-        let (processes, image) = (&self.host.runtime.processes, &found.run.image.name);
+        let processes = &self.host.runtime.processes;
+        let image = &found.run.image.name;
         let name = match found.worker.is_process {
             true => found.worker.process_name(),
             false if image.starts_with("registry.k8s.io/kube-proxy:") => "kube-proxy".into(),

@@ -178,7 +178,8 @@ impl Kubelet {
     /// Starts the session if needed, and sends the output since the last poll.
     pub(super) fn poll_exec(&mut self, stream: &mut Stream, out: &mut Out) -> StreamPoll {
         let StreamKind::Exec(session) = &stream.kind else { return StreamPoll::Done };
-        let (client, mut session) = (stream.client, session.clone());
+        let client = stream.client;
+        let mut session = session.clone();
         if session.channel.is_none() {
             let response = HttpResponse { streams: true, ..HttpResponse::new(101, TEXT_PLAIN, "") };
             respond(client, response, out);
@@ -259,7 +260,8 @@ impl Kubelet {
         session: &mut ExecSession,
         out: &Out,
     ) -> (Vec<OutputChunk>, Option<i32>, Option<Time>) {
-        let (name, now) = (&stream.request.container, out.now());
+        let name = &stream.request.container;
+        let now = out.now();
         let channel = session.channel.unwrap_or_default();
         let found = self.stream_target(stream);
         let had_exited = found.as_ref().is_none_or(|found| found.ended.is_some_and(|at| at <= now));
@@ -324,7 +326,8 @@ impl Kubelet {
         let StreamKind::Exec(ExecSession { channel: Some(channel), .. }) = &stream.kind else {
             return;
         };
-        let (name, channel) = (&stream.request.container, *channel);
+        let name = &stream.request.container;
+        let channel = *channel;
         let Some(worker) = self.workers.get(&stream.pod) else { return };
         let once =
             container_at(&worker.pod.spec, stream.at).other("stdinOnce").and_then(Value::as_bool);

@@ -49,10 +49,12 @@ pub(super) fn select_instance<'a>(
     name: &str,
     previous: bool,
 ) -> Result<&'a Run, (u16, String)> {
-    let (container_name, pod_name) = (quote(name), quote(worker.about.pod.name()));
+    let container_name = quote(name);
+    let pod_name = quote(worker.about.pod.name());
     let refuse = |text: String| (400, text);
     if previous {
-        let (last, before) = (last_run(runtime, name), runtime.and_then(|pod| pod.previous(name)));
+        let last = last_run(runtime, name);
+        let before = runtime.and_then(|pod| pod.previous(name));
         let has_ended = last.is_some_and(|last| last.exited().is_some());
         let text =
             format!("previous terminated container {container_name} in pod {pod_name} not found");
@@ -194,7 +196,8 @@ impl Kubelet {
         let mut inside = match existing.filter(|it| it.log(name, stream.attempt).is_some()) {
             Some(inside) => inside.clone(),
             None => {
-                let (worker, mut inside) = (found.worker, PodProcesses::default());
+                let worker = found.worker;
+                let mut inside = PodProcesses::default();
                 let process_env = container_env::build_process_env(
                     worker,
                     stream.at,

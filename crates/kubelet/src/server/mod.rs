@@ -168,8 +168,8 @@ impl Kubelet {
         let at = match listens {
             true => worker.pod.spec.init_containers.len(),
             false => worker.container_index(&request.container).ok_or_else(|| {
-                let (container_name, pod_name) =
-                    (quote(&request.container), quote(request.pod.name()));
+                let container_name = quote(&request.container);
+                let pod_name = quote(request.pod.name());
                 (404, format!("container {container_name} not found in pod {pod_name}"))
             })?,
         };
@@ -201,7 +201,8 @@ impl Kubelet {
                 (0, StreamKind::PortForward(forward::PortForwardSession::new(ports)))
             }
         };
-        let (request, pod) = (request.clone(), worker.uid());
+        let request = request.clone();
+        let pod = worker.uid();
         Ok(Stream { client, request, pod, at, attempt, since, next_poll: Time::default(), kind })
     }
 

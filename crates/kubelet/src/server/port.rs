@@ -66,7 +66,8 @@ impl Kubelet {
             self.accept((pod, port), (request, from), out.now()).ok()?;
         match reply {
             Some(Reply::Ready(response)) if duration >= Duration::from_millis(1) => {
-                let (now, due) = (out.now(), out.now() + duration);
+                let now = out.now();
+                let due = out.now() + duration;
                 self.server.next_reply = Some(due);
                 let id = self
                     .host

@@ -72,7 +72,8 @@ impl Kubelet {
                 let (cpu, mut memory) =
                     inside.unwrap_or((Duration::ZERO, usage::memory_of(&container.image)));
                 memory += usage::Stress::of(container).map_or(0, |stress| stress.bytes);
-                let (pod, container) = (worker.about.pod.clone(), name.to_string());
+                let pod = worker.about.pod.clone();
+                let container = name.to_string();
                 all.push(Used { pod, container, started, cpu, memory });
             }
         }
@@ -83,7 +84,8 @@ impl Kubelet {
     /// Renders cAdvisor's container and machine metrics. Samples have no timestamps, since a real
     /// Prometheus would drop those with a simulated date.
     pub(super) fn cadvisor_page(&mut self, now: Time) -> Page {
-        let (used, mut page) = (self.used(now), Page::default());
+        let used = self.used(now);
+        let mut page = Page::default();
         let mut cpu = page.counter("container_cpu_usage_seconds_total", "");
         used.iter().for_each(|it| cpu.add(&labels(it), it.cpu.as_secs_f64()));
         let mut memory = page.gauge("container_memory_working_set_bytes", "");
@@ -97,7 +99,8 @@ impl Kubelet {
 
     /// Renders `/metrics/resource`, which metrics-server scrapes.
     pub(super) fn resource_page(&mut self, now: Time) -> Page {
-        let (used, mut page) = (self.used(now), Page::default());
+        let used = self.used(now);
+        let mut page = Page::default();
         let containers: Vec<_> = used.iter().map(|it| (labels(it).to_vec(), sum([it]))).collect();
         write_sums("container", &containers, now, &mut page);
         let help = "[STABLE] Start time of the container since unix epoch in seconds";

@@ -139,7 +139,8 @@ impl Profile {
     /// Returns the pod IP that ends in `octet`. Node numbers above 255 carry into the second octet,
     /// so that 5,000 nodes have distinct ranges.
     fn pod_address(&self, octet: u8) -> Str {
-        let (high, low) = (self.number / 256, self.number % 256);
+        let high = self.number / 256;
+        let low = self.number % 256;
         format!("10.{}.{low}.{octet}", 244 + high).into()
     }
 }

@@ -96,7 +96,8 @@ impl StandIns {
         }
         let profile = &self.profiles[at as usize];
         let body = Payload::Object(statuses::node(profile, out.now()));
-        let (resource, namespace) = (Resource::NODES, Str::default());
+        let resource = Resource::NODES;
+        let namespace = Str::default();
         let before = out.current();
         let record = Record::Node(profile.name.clone(), NodeRecord::Registering);
         out.record_now(Causes::one(before), record);
@@ -109,7 +110,9 @@ impl StandIns {
         let status = statuses::healthy_node(&node.status, out.now()).into();
         let body = Node { spec: node.spec.clone(), status };
         let patch = Patch::Status(Object::from(node.clone()).with_body(body));
-        let (resource, key, part) = (Resource::NODES, node.key(), Part::Status);
+        let resource = Resource::NODES;
+        let key = node.key();
+        let part = Part::Status;
         self.send_as_node(
             at,
             Call::Patch { resource, key, part, patch },
@@ -120,14 +123,16 @@ impl StandIns {
 
     pub(super) fn renew(&mut self, at: u32, out: &mut Out) {
         let Some(state) = self.nodes.get(&at).filter(|state| state.is_active()) else { return };
-        let (resource, namespace) = (Resource::LEASES, Str::new_static(LEASE_NAMESPACE));
+        let resource = Resource::LEASES;
+        let namespace = Str::new_static(LEASE_NAMESPACE);
         let now = Some(MicroTime::at(out.now()));
         let name = &self.profiles[at as usize].name;
         let call = match &state.lease {
             Some(lease) => {
                 let spec = LeaseSpec { renew_time: now, ..(*lease.spec).clone() };
                 let lease = lease.with(|lease| lease.spec = spec.into());
-                let (key, part) = (lease.key(), Part::Main);
+                let key = lease.key();
+                let part = Part::Main;
                 Call::Update { resource, key, part, body: Payload::Object(lease.into()) }
             }
             None => {

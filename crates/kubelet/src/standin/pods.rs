@@ -17,7 +17,8 @@ impl StandIns {
     /// Handles a change of a pod.
     pub(super) fn on_pod(&mut self, delta: &Delta, out: &mut Out) {
         let pod = |object: &Option<Object>| object.as_ref().and_then(|o| o.typed::<Pod>());
-        let (before, after) = (pod(&delta.before), pod(&delta.after));
+        let before = pod(&delta.before);
+        let after = pod(&delta.after);
         let has_ended = |before: &&Typed<Pod>| {
             let is_gone = after.as_ref().is_none_or(|after| after.uid() != before.uid());
             is_gone || after.as_ref().is_some_and(|a| a.is_terminal()) && !before.is_terminal()
@@ -52,7 +53,8 @@ impl StandIns {
                 uid: Some(pod.uid()),
                 ..DeleteOptions::default()
             };
-            let (resource, key) = (Resource::PODS, key.clone());
+            let resource = Resource::PODS;
+            let key = key.clone();
             let token = Token::UpdatePod(key.clone());
             self.send_as_node(at, Call::Delete { resource, key, options }, token, out);
         } else if is_pending(&pod) {
@@ -118,7 +120,9 @@ impl StandIns {
     ) {
         let body = Pod { spec: pod.spec.clone(), status: status.into() };
         let patch = Patch::Status(Object::from(pod.clone()).with_body(body));
-        let (resource, key, part) = (Resource::PODS, pod.key(), Part::Status);
+        let resource = Resource::PODS;
+        let key = pod.key();
+        let part = Part::Status;
         self.send_as_node(at, Call::Patch { resource, key, part, patch }, token, out);
     }
 

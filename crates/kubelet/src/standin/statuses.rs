@@ -109,7 +109,8 @@ pub(super) fn ready_again(meta: &ObjectMeta, pod: &Pod, now: Time) -> Option<Pod
 /// Returns the status of a pod whose containers just exited with `code`, according to its restart
 /// policy.
 pub(super) fn finished(meta: &ObjectMeta, pod: &Pod, code: i32, now: Time) -> PodStatus {
-    let (policy, start) = (pod.spec.restart_policy.as_str(), Timestamp::at(now));
+    let policy = pod.spec.restart_policy.as_str();
+    let start = Timestamp::at(now);
     let phase = match (policy, code) {
         ("Never" | "OnFailure", 0) => "Succeeded",
         ("Never", _) => "Failed",

@@ -115,7 +115,8 @@ impl Harness {
         let containers = [container].into();
         let spec = PodSpec { containers, rest: settings.into(), ..PodSpec::default() };
         let pod = Object::new(meta, Pod { spec: spec.into(), ..Pod::default() });
-        let (resource, namespace) = (Resource::PODS, "default".into());
+        let resource = Resource::PODS;
+        let namespace = "default".into();
         self.call(Call::Create { resource, namespace, body: Payload::Object(pod) });
         let key = Key::new("default", name);
         let uid = self.server.get(Resource::PODS, &key).unwrap().uid();
@@ -123,7 +124,8 @@ impl Harness {
     }
 
     fn delete(&mut self, name: &str) {
-        let (resource, key) = (Resource::PODS, Key::new("default", name));
+        let resource = Resource::PODS;
+        let key = Key::new("default", name);
         self.call(Call::Delete { resource, key, options: DeleteOptions::default() });
     }
 
@@ -152,7 +154,8 @@ impl Harness {
         conditions.iter_mut().for_each(|condition| condition.status = "Unknown".into());
         status.conditions = conditions.into();
         let patch = orrery_api::rpc::Patch::Status(object.with_body(body));
-        let (resource, part) = (Resource::NODES, Default::default());
+        let resource = Resource::NODES;
+        let part = Default::default();
         self.call(Call::Patch { resource, key, part, patch });
     }
 

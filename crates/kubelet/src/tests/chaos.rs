@@ -49,7 +49,9 @@ fn step(harness: &mut Harness, rng: &mut Rng, created: &mut Vec<String>) {
 #[test]
 fn nothing_gets_stuck() {
     for seed in 0..40 {
-        let (mut harness, mut rng, mut created) = (Harness::ready(), Rng::new(seed), Vec::new());
+        let mut harness = Harness::ready();
+        let mut rng = Rng::new(seed);
+        let mut created = Vec::new();
         for _ in 0..60 {
             step(&mut harness, &mut rng, &mut created);
         }

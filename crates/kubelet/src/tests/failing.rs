@@ -193,7 +193,8 @@ fn a_status_changed_by_others_is_reconciled() {
     conditions.push(foreign);
     status.conditions = conditions.into();
     let changed = harness.server.get(Resource::PODS, &key).unwrap().with_body(object);
-    let (resource, part) = (Resource::PODS, Default::default());
+    let resource = Resource::PODS;
+    let part = Default::default();
     harness.call(Call::Patch { resource, key, part, patch: Patch::Status(changed) });
     harness.run_until(30.0);
     let status = harness.status("web");

@@ -192,7 +192,8 @@ impl Harness {
     /// Creates a pod and binds it to the node.
     fn create(&mut self, pod: Object) {
         let key = pod.key();
-        let (resource, namespace) = (Resource::PODS, Str::from(pod.namespace()));
+        let resource = Resource::PODS;
+        let namespace = Str::from(pod.namespace());
         self.call(Call::Create { resource, namespace, body: Payload::Object(pod) });
         let uid = self.server.get(Resource::PODS, &key).unwrap().uid();
         self.call(Call::Bind { key, uid, node: "node-1".into() });
@@ -200,7 +201,8 @@ impl Harness {
 
     fn delete(&mut self, name: &str, grace: Option<i64>) {
         let options = DeleteOptions { grace_period_seconds: grace, ..DeleteOptions::default() };
-        let (resource, key) = (Resource::PODS, Key::new("default", name));
+        let resource = Resource::PODS;
+        let key = Key::new("default", name);
         self.call(Call::Delete { resource, key, options });
     }
 
@@ -264,7 +266,9 @@ fn pod(name: &str, notation: &str) -> Object {
         ("restartPolicy", "Always".into()),
         ("terminationGracePeriodSeconds", Value::Int(30)),
     ]);
-    let (mut containers, mut inits, mut is_init) = (vec![new("c")], Vec::new(), false);
+    let mut containers = vec![new("c")];
+    let mut inits = Vec::new();
+    let mut is_init = false;
     for line in notation.lines().map(str::trim).filter(|line| !line.is_empty()) {
         if let Some((mark @ ("+" | "*"), name)) = line.split_once(' ') {
             is_init = mark == "*";

@@ -82,7 +82,8 @@ fn a_restarted_kubelet_adopts_its_running_pods() {
     harness.create(pod("job", "image: busybox\ncommand: sleep|60\n.restartPolicy: Never"));
     harness.create(pod("gone", ""));
     harness.run_until(30.0);
-    let (before, sent) = (harness.status("web"), harness.statuses.len());
+    let before = harness.status("web");
+    let sent = harness.statuses.len();
     let gone = harness.uid("gone");
     harness.delete("gone", Some(0));
     harness.now = START + Duration::from_secs(100);
@@ -186,7 +187,8 @@ fn a_deleted_mirror_pod_is_recreated() {
         first.meta().annotation("kubernetes.io/config.hash")
     );
     assert_eq!(first.meta().owner_references[0].kind, "Node");
-    let (resource, key) = (Resource::PODS, first.key());
+    let resource = Resource::PODS;
+    let key = first.key();
     harness.call(Call::Delete { resource, key, options: DeleteOptions::default() });
     harness.run_until(12.0);
     let second = mirror(&harness);

@@ -212,7 +212,8 @@ fn an_image_change_restarts_the_container() {
     let mut value = old.to_value();
     *value.entry("spec").entry("containers") = Value::from(vec![patch]);
     let changed = Object::load(Resource::PODS, &value).with_meta(|meta| meta.generation += 1);
-    let (resource, part) = (Resource::PODS, Default::default());
+    let resource = Resource::PODS;
+    let part = Default::default();
     harness.call(Call::Update { resource, key, part, body: Payload::Object(changed) });
     harness.run_until(30.0);
     let events = harness.events("web");

@@ -74,7 +74,8 @@ impl PodWorker {
         let mut found = Vec::new();
         for volume in pod.spec.volumes.iter() {
             let name = Str::from(volume.at("name").text());
-            let (mut follows_fs_group, mut mode) = (false, 0o777);
+            let mut follows_fs_group = false;
+            let mut mode = 0o777;
             let backing = match volumes::claim_of(&pod.meta().name, volume) {
                 Some(claim) => {
                     let found = resolver.bound_volume(&Key::new(pod.namespace(), &claim));
@@ -273,11 +274,12 @@ impl VolumeResolver<'_> {
         volume: &Object,
         disks: &mut Vec<Str>,
     ) -> Result<Option<(Str, Str)>, MountError> {
-        let (name, value) = (volume.name(), volume.to_value());
+        let name = volume.name();
+        let value = volume.to_value();
         let spec = value.at("spec");
         check_simulated(name, spec)?;
-        let (path, local) =
-            (spec.at_path(&["hostPath", "path"]).text(), spec.at_path(&["local", "path"]).text());
+        let path = spec.at_path(&["hostPath", "path"]).text();
+        let local = spec.at_path(&["local", "path"]).text();
         if !local.is_empty() && self.check_host_path(local, "Directory").is_err() {
             return Err(MountError::Failed(format!(
                 "MountVolume.NewMounter initialization failed for volume \"{name}\" : path \

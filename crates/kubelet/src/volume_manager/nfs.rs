@@ -12,7 +12,8 @@ use orrery_api::{Key, Resource, Str, Value};
 impl VolumeResolver<'_> {
     /// Returns the disk behind an `nfs` source.
     pub(super) fn mount_nfs(&mut self, volume: &str, nfs: &Value) -> Result<Str, MountError> {
-        let (server, path) = (nfs.at("server").text(), nfs.at("path").text());
+        let server = nfs.at("server").text();
+        let path = nfs.at("path").text();
         let reason = match self.resolve_host(server) {
             Some(ip) if self.serves_nfs(&ip)? => {
                 return Ok(format!("pv:{ip}:{}", path.trim_end_matches('/')).into());

@@ -252,7 +252,8 @@ impl PodWorker {
     pub(crate) fn on_update(&mut self, pod: Typed<Pod>, host: &mut NodeContext, out: &mut Out) {
         let pod = self.keep_allocated_resources(pod);
         let before = std::mem::replace(&mut self.pod, pod);
-        let (old, new) = (before.meta(), self.pod.meta());
+        let old = before.meta();
+        let new = self.pod.meta();
         let is_deleting = new.is_deleting();
         let grace_changed = old.deletion_grace_period_seconds != new.deletion_grace_period_seconds;
         let is_same = old.generation == new.generation

@@ -174,7 +174,8 @@ impl Input {
     }
 
     fn add(&mut self, place: Place, value: Value, namespace: &str) -> Result<(), Error> {
-        let (version, kind) = (value.at("apiVersion").text(), value.at("kind").text());
+        let version = value.at("apiVersion").text();
+        let kind = value.at("kind").text();
         let meta = value.at("metadata");
         let name = meta.at("name").as_str().unwrap_or(meta.at("generateName").text());
         if custom::is_of_other_tool(&value) {
@@ -242,7 +243,8 @@ impl Input {
 
     /// Returns whether an object is applied, and notes what the result will not cover of it.
     fn is_wanted(&mut self, resource: Resource, value: &Value, is_dumped: bool) -> bool {
-        let (kind, meta) = (resource.info().kind, value.at("metadata"));
+        let kind = resource.info().kind;
+        let meta = value.at("metadata");
         match is_dumped.then(|| creator(resource, value)) {
             _ if resource == Resource::NODES => return false,
             Some(Creator::Owned) => return false,

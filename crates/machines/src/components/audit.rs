@@ -10,7 +10,8 @@ const LISTS: &str = "namespaces nonResourceURLs omitStages resources userGroups 
 
 /// Returns the API server's error for an invalid policy.
 pub(super) fn validate(policy: &Value) -> Result<(), String> {
-    let (version, kind) = (policy.at("apiVersion").text(), policy.at("kind").text());
+    let version = policy.at("apiVersion").text();
+    let kind = policy.at("kind").text();
     if (version, kind) != ("audit.k8s.io/v1", "Policy") {
         return Err(format!(
             "failed decoding: no kind \"{kind}\" is registered for version \"{version}\""

@@ -132,7 +132,8 @@ pub fn start(name: &str, pod: &Typed<Pod>, files: &dyn Files, now: Time) -> Resu
             lines: vec![(Duration::ZERO, reason)],
         });
     }
-    let (known, flags) = (named_list(name), parse_flags(&args[1..]));
+    let known = named_list(name);
+    let flags = parse_flags(&args[1..]);
     if let Some(flag) = flags.iter().find(|flag| !known.contains(&flag.name.as_str())) {
         let (text, code) = match name {
             "etcd" => (format!("flag provided but not defined: -{}\n", flag.name), 2),

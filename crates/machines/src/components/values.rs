@@ -74,7 +74,8 @@ pub fn validation_error(
 /// Parses a port range such as `30000-32767` into its first and last port.
 pub fn parse_port_range(value: &str) -> Option<(i64, i64)> {
     let (first, last) = value.split_once('-')?;
-    let (first, last): (u16, u16) = (first.parse().ok()?, last.parse().ok()?);
+    let first: u16 = first.parse().ok()?;
+    let last: u16 = last.parse().ok()?;
     (0 < first && first <= last).then_some((first.into(), last.into()))
 }
 

@@ -135,7 +135,8 @@ impl Installation {
             "kube-controller-manager" => &["controllerManager"],
             _ => &["scheduler"],
         };
-        let (settings, mut pod) = (self.cluster.at_path(path), document(text));
+        let settings = self.cluster.at_path(path);
+        let mut pod = document(text);
         let mut container =
             pod.at("spec").at("containers").items().first().cloned().unwrap_or_default();
         *container.entry("command") = self.command(name, container.at("command"), settings);

@@ -149,7 +149,8 @@ pub(crate) fn install(info: &MachineInfo, disk: &mut DiskBuilder) {
 
 /// Returns a kubeconfig with an embedded client certificate and the key seeded by `label`.
 fn kubeconfig_with_cert(info: &MachineInfo, label: &str, certificate: Certificate) -> String {
-    let (authority, user) = (Authority::of_cluster(info), certificate.subject.common_name.clone());
+    let authority = Authority::of_cluster(info);
+    let user = certificate.subject.common_name.clone();
     let data = |text: String| base64::encode(text.as_bytes());
     let credentials = format!(
         "    client-certificate-data: {}\n    client-key-data: {}\n",
@@ -167,7 +168,8 @@ pub(crate) fn kubeconfig_for_user(
     validity: Duration,
 ) -> String {
     let client = Authority::of_cluster(info).client(now);
-    let (subject, not_after) = (DistinguishedName::with_organization(group, user), now + validity);
+    let subject = DistinguishedName::with_organization(group, user);
+    let not_after = now + validity;
     kubeconfig_with_cert(info, user, Certificate { subject, not_after, ..client })
 }
 
@@ -187,7 +189,8 @@ pub(crate) fn master_files(info: &MachineInfo, now: Time) -> Vec<(Str, Entry)> {
 
 /// Returns the files that `kubeadm join` and the kubelet write at `now`.
 pub(crate) fn worker_files(info: &MachineInfo, now: Time) -> Vec<(Str, Entry)> {
-    let (mut disk, authority) = (DiskBuilder::new(now), Authority::of_cluster(info));
+    let mut disk = DiskBuilder::new(now);
+    let authority = Authority::of_cluster(info);
     disk.text(&format!("{PKI}/ca.crt"), 0o644, authority.own());
     install_kubelet(&MachineInfo { has_joined: true, ..info.clone() }, &mut disk);
     disk.into_entries()
@@ -213,7 +216,8 @@ fn kubeconfig(
     credentials: &str,
 ) -> String {
     let data = base64::encode(authority.own().as_bytes());
-    let (server, cluster) = (&info.server_url, info.setting("clusterName", "kubernetes"));
+    let server = &info.server_url;
+    let cluster = info.setting("clusterName", "kubernetes");
     format!(
         "apiVersion: v1\nclusters:\n- cluster:\n    certificate-authority-data: {data}\n    server: \
          {server}\n  name: {cluster}\ncontexts:\n- context:\n    cluster: {cluster}\n    user: \
@@ -255,7 +259,8 @@ fn install_kubelet(info: &MachineInfo, disk: &mut DiskBuilder) {
     let text = kubeconfig(info, &authority, &user, &credentials);
     disk.text("/etc/kubernetes/kubelet.conf", 0o600, text);
     let label = format!("kubelet of {}", info.name);
-    let (issuer, now) = (DistinguishedName::new("kubernetes"), disk.now);
+    let issuer = DistinguishedName::new("kubernetes");
+    let now = disk.now;
     let client = Certificate::new(
         DistinguishedName::with_organization("system:nodes", user),
         issuer,
@@ -382,7 +387,8 @@ impl<'a> Authority<'a> {
     /// Returns the API server's serving certificate as issued at `now`, with an empty subject.
     pub fn for_apiserver(&self, now: Time) -> Certificate {
         let MachineInfo { name, ip, server_url, installation, .. } = self.info;
-        let (short, fqdn) = ("kubernetes.default.svc", "kubernetes.default.svc.cluster.local");
+        let short = "kubernetes.default.svc";
+        let fqdn = "kubernetes.default.svc.cluster.local";
         let endpoint = server_url.trim_start_matches("https://").trim_end_matches(":6443");
         let service = self.info.service_ip(1);
         let all = ["kubernetes", "kubernetes.default", short, fqdn, name, &service, ip, endpoint];
@@ -403,7 +409,8 @@ impl<'a> Authority<'a> {
 
     /// Returns a client certificate issued at `now`, with an empty subject.
     fn client(&self, now: Time) -> Certificate {
-        let (subject, issuer) = (DistinguishedName::default(), DistinguishedName::new(self.name));
+        let subject = DistinguishedName::default();
+        let issuer = DistinguishedName::new(self.name);
         Certificate {
             not_after: now + self.info.validity("certificateValidityPeriod", 365),
             ..Certificate::new(subject, issuer, CertUsage::Client, now)

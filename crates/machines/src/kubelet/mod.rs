@@ -178,7 +178,8 @@ fn checked_flags(
     info: &MachineInfo,
     files: &dyn Files,
 ) -> Result<(Vec<Flag>, Ignored), String> {
-    let (mut flags, mut ignored) = (components::parse_flags(command), Ignored::default());
+    let mut flags = components::parse_flags(command);
+    let mut ignored = Ignored::default();
     for Flag { name, value } in &mut flags {
         *name = name.replace('_', "-");
         let is_simulated = match (name.as_str(), options::flag_support(name)) {

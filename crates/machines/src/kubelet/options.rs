@@ -43,7 +43,8 @@ impl Ignored {
     fn add_keys(&mut self, parent: &str, config: &Value, usual: &Value) {
         let table = Table::of(SUPPORT, "KubeletConfiguration");
         for (key, value) in config.as_map().into_iter().flat_map(|all| all.iter()) {
-            let (path, usual) = (format!("{parent}{key}"), usual.at(key));
+            let path = format!("{parent}{key}");
+            let usual = usual.at(key);
             let section = format!("{path}.");
             match table.support(&path) {
                 Some(Support::NotSimulated) if value != usual && !value.is_null() => {
@@ -228,7 +229,8 @@ fn reserved(config: &Value) -> Result<ResourceList, String> {
     let mut sums = orrery_sim::VecMap::<Str, Quantity>::new();
     for key in ["kubeReserved", "systemReserved"] {
         for (name, text) in config.at(key).as_map().into_iter().flat_map(|all| all.iter()) {
-            let (quoted, text) = (quote(name), text.text());
+            let quoted = quote(name);
+            let text = text.text();
             if !["cpu", "memory", "ephemeral-storage", "pid"].contains(&name.as_str()) {
                 return Err(format!("cannot reserve {quoted} resource"));
             }

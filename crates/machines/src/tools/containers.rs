@@ -64,7 +64,8 @@ pub(super) fn list_in_namespace(
 
 /// Lists a pod's pause container and its other containers.
 fn list_for_pod(record: &Seen<'_>, ctx: &MachineContext<'_>) -> Vec<ContainerSummary> {
-    let (namespace, pod) = (record.key().namespace(), record.key().name());
+    let namespace = record.key().namespace();
+    let pod = record.key().name();
     let name = |container: &str, attempt: u32| match ctx.info.runtime {
         Engine::Docker => format!("k8s_{container}_{pod}_{namespace}_{}_{attempt}", record.uid()),
         _ => format!("k8s://{namespace}/{pod}/{container}").trim_end_matches("/POD").to_owned(),

@@ -186,7 +186,8 @@ pub(super) fn digest(image: &str) -> &str {
 }
 
 fn ps(args: &Args<'_>, kubelet: &Kubelet, ctx: &MachineContext<'_>) -> ToolResult {
-    let (now, flag) = (ctx.now, |name| args.value(name).unwrap_or_default());
+    let now = ctx.now;
+    let flag = |name| args.value(name).unwrap_or_default();
     let is_all = args.has("a") || row_limit(args).is_some();
     let image = super::containers::resolve_image(flag("image")).map(|(name, _)| name);
     let mut found = containers(flag("id"), kubelet, ctx);
@@ -334,7 +335,8 @@ fn logs(
         ))
     })?;
     if args.has("p") {
-        let (name, attempt) = (&run.name, run.attempt);
+        let name = &run.name;
+        let attempt = run.attempt;
         let previous = record.containers().find(|it| it.name == *name && it.attempt + 1 == attempt);
         run = previous
             .ok_or_else(|| failed(&format!("previous terminated container {name} not found")))?;
@@ -386,7 +388,8 @@ fn inspect(
 
 /// Returns the simulated subset of the `crictl inspect` output for a container.
 fn status(record: &Seen<'_>, run: &Container) -> Value {
-    let (key, times) = (record.key(), run.times());
+    let key = record.key();
+    let times = run.times();
     let time = |at: Option<Time>| {
         Value::from(
             at.map_or("0001-01-01T00:00:00Z".to_owned(), |at| Timestamp::at(at).to_string()),

@@ -27,7 +27,8 @@ pub(super) fn sandbox(args: &Args<'_>, kubelet: &Kubelet, ctx: &MachineContext<'
             return error_result(&reason, ctx.now);
         };
         let Some(sandbox) = record.sandbox() else { continue };
-        let (key, uid) = (record.key(), record.uid_text());
+        let key = record.key();
+        let uid = record.uid_text();
         let ready = if sandbox.ready { "SANDBOX_READY" } else { "SANDBOX_NOTREADY" };
         let [a, b, c] = kubelet.runtime().prefix();
         let ip = sandbox.octet.map(|octet| format!("{a}.{b}.{c}.{octet}")).unwrap_or_default();
@@ -142,7 +143,8 @@ pub(super) fn remove_images(
     kubelet: &Kubelet,
     now: Time,
 ) -> Result<ToolResult, ToolResult> {
-    let (all, mut result) = (kubelet.runtime().images.list(), ToolResult::default());
+    let all = kubelet.runtime().images.list();
+    let mut result = ToolResult::default();
     if let Some(wanted) =
         args.operands.iter().find(|it| !all.iter().any(|image| is_called(image, it)))
     {

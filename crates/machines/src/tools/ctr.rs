@@ -38,7 +38,9 @@ pub(super) fn table_row<const N: usize>(names: [&str; N]) -> Vec<String> {
 
 /// Removes global flags from `args`, and returns the namespace and the remaining arguments.
 pub(super) fn argv<'a>(args: &[&'a str], default: &'a str) -> (&'a str, Vec<&'a str>) {
-    let (mut namespace, mut command_args, mut rest) = (default, Vec::new(), args.iter());
+    let mut namespace = default;
+    let mut command_args = Vec::new();
+    let mut rest = args.iter();
     while let Some(arg) = rest.next() {
         match arg.split_once('=') {
             Some(("--namespace" | "-n", value)) => namespace = value,
@@ -160,7 +162,8 @@ fn run_mutating(
 
 /// Formats a size in binary units, such as `2.9 MiB`.
 fn binary_size(bytes: u64) -> String {
-    let (mut value, mut unit) = (bytes as f64, 0);
+    let mut value = bytes as f64;
+    let mut unit = 0;
     while value >= 1024.0 && unit < 3 {
         (value, unit) = (value / 1024.0, unit + 1);
     }

@@ -41,7 +41,8 @@ pub(super) fn docker(args: &[&str], ctx: &MachineContext<'_>) -> ToolResult {
 
 /// Runs `nerdctl [-n NAMESPACE] COMMAND`.
 pub(super) fn nerdctl(args: &[&str], ctx: &MachineContext<'_>) -> ToolResult {
-    let ((namespace, argv), socket) = (ctr::argv(args, "default"), Engine::Containerd.socket());
+    let (namespace, argv) = ctr::argv(args, "default");
+    let socket = Engine::Containerd.socket();
     let result = match ctx.is_stopped(Unit::CONTAINERD) {
         true => {
             Err(format!("cannot access containerd socket \"{socket}\": no such file or directory"))
@@ -85,8 +86,8 @@ fn run(namespace: &str, argv: &[&str], ctx: &MachineContext<'_>) -> Result<ToolR
             )
         }
         ("run", [image, args @ ..]) => {
-            let (name, variables) =
-                (parsed.value("name").unwrap_or_default(), parsed.values("e|env"));
+            let name = parsed.value("name").unwrap_or_default();
+            let variables = parsed.values("e|env");
             let new = containers::create((namespace, name), (image, args), &variables, ctx)?;
             let mut result = match parsed.has("d|detach") {
                 true => success(vec![Effect::SaveContainer(new.clone())], &new.id),

@@ -192,7 +192,8 @@ fn device_json(link: &Link, has_addresses: bool) -> Value {
 
 /// Runs `ip route show`. Like the real one, it omits the device that a selector names.
 fn routes(mut selectors: &[&str], options: &Options, links: &Links) -> Result<String, ToolResult> {
-    let (mut found, mut shows_device): (Vec<&Route>, _) = (links.routes.iter().collect(), true);
+    let mut found: Vec<&Route> = links.routes.iter().collect();
+    let mut shows_device = true;
     while !selectors.is_empty() {
         selectors = match selectors {
             ["table", "main", rest @ ..] | ["to" | "exact", rest @ ..] => rest,

@@ -73,7 +73,8 @@ fn with_line_numbers(listing: &str) -> String {
 
 /// Runs `iptables-save [-t TABLE]`.
 pub(super) fn save(args: &[&str], ctx: &MachineContext<'_>) -> ToolResult {
-    let (wanted, date) = (flag_value(args, "-t", "--table"), date(ctx));
+    let wanted = flag_value(args, "-t", "--table");
+    let date = date(ctx);
     let selected = tables(ctx).into_iter().filter(|table| wanted.is_none_or(|it| it == table.name));
     let text = |table: Table| {
         format!(

@@ -127,7 +127,8 @@ fn service_entries(service: &Service, ctx: &MachineContext<'_>) -> Vec<Entry> {
         }
         return all;
     };
-    let (at, pid) = (*at, cri::pid(name, *at));
+    let pid = cri::pid(name, *at);
+    let at = *at;
     let about = |priority, text: &str| systemd(at, priority, format!("{name}.service: {text}"));
     if *count > 0 {
         all.push(about(INFO, &format!("Scheduled restart job, restart counter is at {count}.")));
@@ -278,7 +279,8 @@ fn connection_errors(ctx: &MachineContext<'_>, started: Time, entries: &mut Vec<
         texts.push(("event.go:368", text));
     }
     for record in kubelet.seen().filter(|record| record.waiting().next().is_some()) {
-        let (key, uid) = (record.key(), record.uid_text());
+        let key = record.key();
+        let uid = record.uid_text();
         let path = format!("/api/v1/namespaces/{}/pods/{}", key.namespace(), key.name());
         let error = request_error("Get", &path);
         let text =
@@ -298,8 +300,10 @@ fn connection_errors(ctx: &MachineContext<'_>, started: Time, entries: &mut Vec<
 
 /// Appends the kubelet's log entries about one pod.
 fn pod_entries(record: &Seen<'_>, earliest: Time, entries: &mut Vec<KlogEntry>) {
-    let (key, uid) = (record.key(), record.uid_text());
-    let (name, since) = (key.name(), record.since().max(earliest));
+    let key = record.key();
+    let uid = record.uid_text();
+    let name = key.name();
+    let since = record.since().max(earliest);
     for volume in record.pod().spec.volumes.iter() {
         let volume = volume.at("name").text();
         let text = format!(

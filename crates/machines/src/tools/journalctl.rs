@@ -67,7 +67,8 @@ pub(super) fn journalctl(
 
 /// Joins `-n` and `-b` with their values, which are optional and may be the next argument.
 fn attach_optional_values(args: &[&str]) -> Vec<String> {
-    let (mut all, mut args) = (Vec::new(), args.iter().peekable());
+    let mut all = Vec::new();
+    let mut args = args.iter().peekable();
     while let Some(&arg) = args.next() {
         let is_group = arg.starts_with('-') && arg[1..].chars().all(|c| "xefrlqanb".contains(c));
         let is_lines = arg == "--lines" || is_group && arg.ends_with('n');
@@ -89,14 +90,16 @@ fn select(args: &Args<'_>, ctx: &MachineContext<'_>) -> Result<Vec<Entry>, Strin
             |text| parse_time(text, ctx.now).ok_or(format!("Failed to parse timestamp: {text}"));
         args.value(flag).map(parse).transpose()
     };
-    let (since, until) = (time("S")?.unwrap_or_default(), time("U")?.unwrap_or(ctx.now));
+    let since = time("S")?.unwrap_or_default();
+    let until = time("U")?.unwrap_or(ctx.now);
     let level = |text: &str| {
         let found = PRIORITIES.iter().position(|it| *it == text).or(text.parse().ok());
         found.ok_or(format!("Unknown log level {text}"))
     };
     let levels = args.value("p").unwrap_or("debug");
     let (first, last) = levels.split_once("..").unwrap_or(("0", levels));
-    let (first, last) = (level(first)?, level(last)?);
+    let first = level(first)?;
+    let last = level(last)?;
     let pattern = |text: &str| {
         let ignores_case = !text.contains(char::is_uppercase);
         Regex::new(text, true, ignores_case).ok_or(format!("Bad pattern \"{text}\""))
@@ -116,7 +119,8 @@ fn select(args: &Args<'_>, ctx: &MachineContext<'_>) -> Result<Vec<Entry>, Strin
             Some(index.filter(|it| *it <= boots.len()).ok_or(missing)?)
         }
     };
-    let (units, identifiers) = (args.values("u"), args.values("t"));
+    let units = args.values("u");
+    let identifiers = args.values("t");
     let mut entries = journal::entries(ctx);
     entries.retain(|it| {
         (since..=until).contains(&it.at)
@@ -174,7 +178,8 @@ fn parse_time(text: &str, now: Time) -> Option<Time> {
 
 /// Parses a time span such as `1h 30min` into microseconds.
 fn parse_span(text: &str) -> Option<u64> {
-    let (mut rest, mut seconds) = (text.trim(), 0u64);
+    let mut rest = text.trim();
+    let mut seconds = 0u64;
     while !rest.is_empty() {
         let (count, after) =
             rest.split_at(rest.find(|c: char| !c.is_ascii_digit()).unwrap_or(rest.len()));

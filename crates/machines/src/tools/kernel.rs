@@ -27,7 +27,8 @@ pub(super) fn run(name: &str, args: &[&str], ctx: &MachineContext<'_>) -> ToolRe
 }
 
 fn swap(name: &str, args: &Args<'_>, ctx: &MachineContext<'_>) -> ToolResult {
-    let (turns_on, is_on) = (name == "swapon", kernel::has_swap(ctx.files));
+    let turns_on = name == "swapon";
+    let is_on = kernel::has_swap(ctx.files);
     match args.operands[..] {
         [] if args.has("a") => {
             let has_entry = kernel::has_swap_entry(ctx.files);
@@ -60,7 +61,8 @@ fn modprobe(args: &Args<'_>, ctx: &MachineContext<'_>) -> ToolResult {
         return ToolResult::failed(1, "modprobe: ERROR: missing parameters. See -h.\n");
     }
     let old = kernel::modules(ctx.files);
-    let (mut new, mut result) = (old.clone(), ToolResult::default());
+    let mut new = old.clone();
+    let mut result = ToolResult::default();
     // Without `-a` or `-r`, the other operands are the first module's parameters.
     let count = if args.has("a|r") { usize::MAX } else { 1 };
     for name in args.operands.iter().take(count).map(|name| name.replace('-', "_")) {

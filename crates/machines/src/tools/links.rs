@@ -133,7 +133,8 @@ impl Links {
     }
 
     fn route(&mut self, to: (Ipv4Addr, u8), via: Option<Ipv4Addr>, device: &str, rest: &str) {
-        let (device, rest) = (device.to_owned(), rest.to_owned());
+        let device = device.to_owned();
+        let rest = rest.to_owned();
         self.routes.push(Route { to: to.0, length: to.1, via, device, rest });
     }
 
@@ -193,7 +194,8 @@ impl Links {
                 true => (format!("cali{id:.11}"), "ee:ee:ee:ee:ee:ee".to_owned(), ""),
                 false => (format!("veth{id:.8}"), virtual_mac(id, "veth"), "cni0"),
             };
-            let (ip, device) = (host(prefix, *octet), if is_routed { &name } else { master });
+            let ip = host(prefix, *octet);
+            let device = if is_routed { &name } else { master };
             if is_routed {
                 self.route((ip, 32), None, device, "scope link ");
             }
@@ -201,10 +203,8 @@ impl Links {
             self.neighbors.push(format!("{ip} dev {device} lladdr {pod_mac} REACHABLE \n"));
             let uid = Uid::random(Fingerprint::of_str(id), Fingerprint::of_str(&pod_mac));
             self.namespaces.push(format!("cni-{uid} (id: {number})\n"));
-            let (veth, namespace) = (
-                Link::new(3 + u16::from(*octet), &name, "veth", mac),
-                format!(" link-netns cni-{uid}"),
-            );
+            let veth = Link::new(3 + u16::from(*octet), &name, "veth", mac);
+            let namespace = format!(" link-netns cni-{uid}");
             self.devices.push(Link { peer: "@if2", master, namespace, ..veth });
         }
     }

@@ -45,7 +45,8 @@ pub(super) fn systemctl(args: &[&str], ctx: &MachineContext<'_>) -> Result<ToolR
         _ if names.is_empty() => return Err(ToolResult::failed(1, "Too few arguments.\n")),
         _ => {}
     }
-    let (mut result, mut codes) = (ToolResult::default(), Vec::new());
+    let mut result = ToolResult::default();
+    let mut codes = Vec::new();
     for name in names {
         let found = ctx.services.iter().filter(|it| matches_unit(name, it.unit));
         let mut parts: Vec<_> = found.map(|it| run_on_unit(command, it, &args, ctx)).collect();
@@ -90,7 +91,8 @@ fn list(
     let owned = |cells: &[&str]| cells.iter().map(|it| (*it).to_owned()).collect::<Vec<_>>();
     let mut rows = if args.has("no-legend|q") { Vec::new() } else { vec![owned(header)] };
     for it in ctx.services {
-        let ((active, sub), name) = (it.state(), format!("{}.service", it.unit.name()));
+        let (active, sub) = it.state();
+        let name = format!("{}.service", it.unit.name());
         let row = match lists_units {
             true => vec![name.as_str(), "loaded", active, sub, it.unit.description_and_docs().0],
             false => vec![name.as_str(), unit_file_state(it.unit.name(), ctx.files), "enabled"],
@@ -139,7 +141,8 @@ fn run_on_unit(
     args: &Args<'_>,
     ctx: &MachineContext<'_>,
 ) -> ToolResult {
-    let (name, is_running) = (service.unit.name(), service.stopped.is_none());
+    let name = service.unit.name();
+    let is_running = service.stopped.is_none();
     let answer = |text: &str, code| ToolResult { code, ..ToolResult::stdout(format!("{text}\n")) };
     let active_code = if is_running { 0 } else { 3 };
     let mut result = match command {
@@ -194,7 +197,9 @@ fn show(service: &Service, args: &Args<'_>, ctx: &MachineContext<'_>) -> ToolRes
 
 /// Starts, stops or restarts a service.
 fn change_state(command: &str, service: &Service, ctx: &MachineContext<'_>) -> ToolResult {
-    let (unit, name, is_running) = (service.unit, service.unit.name(), service.stopped.is_none());
+    let unit = service.unit;
+    let name = service.unit.name();
+    let is_running = service.stopped.is_none();
     let refuse = |code, reason: &str| {
         ToolResult::failed(code, format!("Failed to {command} {name}.service: {reason}.\n"))
     };

@@ -19,7 +19,8 @@ fn paths(unit: Unit, ctx: &MachineContext<'_>) -> (String, Vec<String>) {
 
 /// Returns the value of a property, if it is simulated.
 pub(super) fn property(name: &str, service: &Service, ctx: &MachineContext<'_>) -> Option<String> {
-    let (unit, is_running) = (service.unit, service.stopped.is_none());
+    let unit = service.unit;
+    let is_running = service.stopped.is_none();
     Some(match name {
         "Id" => format!("{}.service", unit.name()),
         "Description" => unit.description_and_docs().0.to_owned(),
@@ -36,7 +37,8 @@ pub(super) fn property(name: &str, service: &Service, ctx: &MachineContext<'_>) 
 
 /// Formats the lines about a service's files.
 fn loaded(unit: Unit, ctx: &MachineContext<'_>) -> String {
-    let ((path, drop_ins), name) = (paths(unit, ctx), unit.name());
+    let (path, drop_ins) = paths(unit, ctx);
+    let name = unit.name();
     let mut out = match unit_file_state(name, ctx.files) {
         "masked" => format!("     Loaded: masked (Reason: Unit {name}.service is masked.)\n"),
         state => format!("     Loaded: loaded ({path}; {state}; preset: enabled)\n"),
@@ -81,8 +83,9 @@ fn containerd_cgroup(main_pid: Option<u32>, ctx: &MachineContext<'_>) -> String 
 /// Formats a service's status with its last `count` journal lines.
 pub(super) fn status(service: &Service, count: usize, ctx: &MachineContext<'_>) -> String {
     let Service { unit, started, stopped, ref failure } = *service;
-    let ((description, docs), name, command) =
-        (unit.description_and_docs(), unit.name(), unit.exec_start(ctx));
+    let (description, docs) = unit.description_and_docs();
+    let name = unit.name();
+    let command = unit.exec_start(ctx);
     let sign = if stopped.is_some() && failure.is_none() { '○' } else { '●' };
     let mut out = format!("{sign} {name}.service - {description}\n{}", loaded(unit, ctx));
     let pid = cri::pid(name, started);

@@ -32,7 +32,8 @@ pub fn columns(rows: &[Vec<String>], width_min: usize) -> String {
 /// Formats an age like `3 minutes ago`.
 pub fn ago(time: Duration) -> String {
     let secs = time.as_secs();
-    let (minutes, hours) = (secs / 60, (secs + 1800) / 3600);
+    let minutes = secs / 60;
+    let hours = (secs + 1800) / 3600;
     let text = match () {
         () if secs < 1 => "Less than a second".to_owned(),
         () if secs == 1 => "1 second".to_owned(),
@@ -68,7 +69,8 @@ pub fn timespan(time: Duration) -> String {
 
 /// Formats a time like `Wed 2026-12-23 17:26:57 UTC`.
 pub fn date(time: Time) -> String {
-    let (weekday, rest) = (Timestamp::at(time).rfc1123(), Timestamp::at(time).to_string());
+    let weekday = Timestamp::at(time).rfc1123();
+    let rest = Timestamp::at(time).to_string();
     format!("{} {} UTC", &weekday[..3], rest.trim_end_matches('Z').replace('T', " "))
 }
 
@@ -84,7 +86,8 @@ pub fn journal_date(time: Time) -> String {
 /// Formats a size with three significant digits, like `78.9MB`.
 pub fn size(bytes: u64) -> String {
     const UNITS: [&str; 5] = ["B", "kB", "MB", "GB", "TB"];
-    let (mut value, mut unit) = (bytes as f64, 0);
+    let mut value = bytes as f64;
+    let mut unit = 0;
     while value >= 1000.0 && unit + 1 < UNITS.len() {
         value /= 1000.0;
         unit += 1;

@@ -109,7 +109,8 @@ impl Artifact {
 
 /// Returns `text` with the replacements of `found`, which [`find`] returned for it.
 pub fn replace(text: &str, found: &[Found]) -> String {
-    let (mut replaced, mut end) = (String::with_capacity(text.len()), 0);
+    let mut replaced = String::with_capacity(text.len());
+    let mut end = 0;
     for Found { bytes, replacement, .. } in found {
         if let (Some(replacement), Some(before)) = (replacement, text.get(end..bytes.start)) {
             replaced.extend([before, replacement]);

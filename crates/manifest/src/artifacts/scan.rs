@@ -154,7 +154,9 @@ impl<'a> Scanner<'a> {
 
     /// Scans the line from `first`, which is indented by `indent`.
     fn scan_tokens(&mut self, first: usize, indent: usize) {
-        let (line, mut at, mut indent) = (self.line, first, indent);
+        let line = self.line;
+        let mut at = first;
+        let mut indent = indent;
         while let Some(c) = line[at..].chars().next() {
             let next = at + c.len_utf8();
             let is_item = c == '-' || is(c, Lookalike::is_dash);

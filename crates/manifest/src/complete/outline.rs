@@ -66,7 +66,8 @@ impl Outline {
 
     /// Sets the kind and API version from the document, or from the enclosing item of a `List`.
     fn find_kind(&mut self, lines: &[&str], stack: &Stack, cursor_line: usize) {
-        let (mut first, mut indent) = (0, 0);
+        let mut first = 0;
+        let mut indent = 0;
         let item = stack.levels.iter().position(|level| matches!(level.step, Step::Index(_)));
         let is_list = |lines: &[&str]| value_of(lines, 0, "kind").is_some_and(|k| k == "List");
         let in_items = self.path.0.first() == Some(&Step::Key("items".into()));
@@ -238,7 +239,8 @@ impl Stack {
                 (Some(_), c) => token.push(c),
                 (None, '"' | '\'') if token.trim().is_empty() => quote = Some(c),
                 (None, '{' | '[') if !self.flows.is_empty() || token.trim().is_empty() => {
-                    let (is_map, keys) = (c == '{', Vec::new());
+                    let is_map = c == '{';
+                    let keys = Vec::new();
                     self.flows.push(Flow { is_map, key: None, index: 0, keys });
                     token.clear();
                 }

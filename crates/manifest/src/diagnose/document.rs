@@ -19,7 +19,8 @@ pub(super) fn check(document: &Document, diagnostics: &mut Vec<Diagnostic>) {
         let span = Span { from, to: Pos { column: from.column + 1, ..from } };
         diagnostics.push(Diagnostic::new(span, Severity::Warning, Issue::NotRead));
     }
-    let (value, path) = (&document.value, Path::default());
+    let value = &document.value;
+    let path = Path::default();
     if value.at("kind").text() != "List" {
         return Checker { document, diagnostics, path }.object(value);
     }
@@ -53,7 +54,8 @@ impl Checker<'_> {
         if value.as_map().is_none() {
             return self.add(first, Severity::Error, Issue::NotAnObject, None);
         }
-        let (api_version, kind) = (value.at("apiVersion").text(), value.at("kind").text());
+        let api_version = value.at("apiVersion").text();
+        let kind = value.at("kind").text();
         if api_version.is_empty() {
             self.add(first, Severity::Error, Issue::NoApiVersion, None);
         }

@@ -222,7 +222,8 @@ impl fmt::Display for Issue {
             Self::NoApiVersion => f.write_str("apiVersion not set"),
             Self::NoKind => f.write_str("kind not set"),
             Self::UnknownKind { kind, api_version } => {
-                let (kind, version) = (quote(kind), quote(api_version));
+                let kind = quote(kind);
+                let version = quote(api_version);
                 write!(f, "no matches for kind {kind} in version {version}")
             }
             Self::NotServed(kind) => write!(f, "{kind} is valid but not simulated here"),
@@ -233,7 +234,8 @@ impl fmt::Display for Issue {
             Self::WrongType(text) => f.write_str(text),
             Self::UnknownValue { value, allowed } => {
                 let allowed: Vec<_> = allowed.iter().map(|value| quote(value)).collect();
-                let (value, allowed) = (quote(value), allowed.join(", "));
+                let value = quote(value);
+                let allowed = allowed.join(", ");
                 write!(f, "Unsupported value: {value}: supported values: {allowed}")
             }
         }

@@ -11,7 +11,9 @@ fn check(text: &str, expected: &[&str]) {
             let Span { from, to } = diagnostic.span;
             let hint = diagnostic.hint.as_ref().map_or(String::new(), |hint| format!(" ({hint})"));
             let severity = format!("{:?}", diagnostic.severity).to_lowercase();
-            let (line, column, end) = (from.line, from.column, to.column);
+            let line = from.line;
+            let column = from.column;
+            let end = to.column;
             format!("{line}:{column}-{end} {severity} {}{hint}", diagnostic.issue)
         })
         .collect();

@@ -18,7 +18,8 @@ fn merge_sort<'a>(mut entries: Vec<(&'a Str, &'a Value)>) -> Vec<(&'a Str, &'a V
     let right = merge_sort(entries.split_off(entries.len() / 2));
     let left = merge_sort(entries);
     let mut merged = Vec::with_capacity(left.len() + right.len());
-    let (mut left, mut right) = (left.into_iter().peekable(), right.into_iter().peekable());
+    let mut left = left.into_iter().peekable();
+    let mut right = right.into_iter().peekable();
     while let (Some(a), Some(b)) = (left.peek(), right.peek()) {
         let from = if less(b.0, a.0) { &mut right } else { &mut left };
         merged.extend(from.next());
@@ -31,7 +32,8 @@ fn merge_sort<'a>(mut entries: Vec<(&'a Str, &'a Value)>) -> Vec<(&'a Str, &'a V
 fn less(a: &str, b: &str) -> bool {
     let common = a.chars().zip(b.chars()).take_while(|(a, b)| a == b);
     let common: usize = common.map(|(a, _)| a.len_utf8()).sum();
-    let (rest_a, rest_b) = (&a[common..], &b[common..]);
+    let rest_a = &a[common..];
+    let rest_b = &b[common..];
     let (Some(first_a), Some(first_b)) = (rest_a.chars().next(), rest_b.chars().next()) else {
         return rest_a.is_empty() && !rest_b.is_empty();
     };

@@ -28,7 +28,8 @@ impl Emitter {
     /// Writes the content of a plain or single-quoted scalar. A quoted scalar is never folded at a
     /// leading or trailing space.
     fn write_folded(&mut self, text: &str, allow_folding: bool, quoted: bool) {
-        let (mut after_space, mut after_break) = (false, false);
+        let mut after_space = false;
+        let mut after_break = false;
         for (at, c) in text.char_indices() {
             let rest = &text[at + c.len_utf8()..];
             if c == ' ' {

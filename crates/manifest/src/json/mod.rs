@@ -141,7 +141,8 @@ impl<'a> Reader<'a> {
 
     fn list(&mut self, depth: usize) -> Result<(Value, SpanTree)> {
         let from = self.open(depth)?;
-        let (mut items, mut span_trees) = (Vec::new(), Vec::new());
+        let mut items = Vec::new();
+        let mut span_trees = Vec::new();
         self.skip_space();
         if self.cursor.byte(0) != b']' {
             loop {

@@ -237,7 +237,8 @@ impl<'a> Documents<'a> {
     /// Takes the lines up to the next separator. A leading separator belongs to the document after
     /// it.
     fn take_yaml_document(&mut self) -> Result<&'a str, SyntaxError> {
-        let (text, mut end) = (self.text, 0);
+        let text = self.text;
+        let mut end = 0;
         for line in text.split_inclusive('\n') {
             let line_number = self.lines_before;
             self.lines_before += 1;

@@ -117,7 +117,8 @@ impl Composer<'_> {
 
     fn node(&mut self, context: NodeContext, depth: usize) -> Result<Node> {
         let properties = self.properties()?;
-        let (visited, bytes) = (self.visited, self.bytes);
+        let visited = self.visited;
+        let bytes = self.bytes;
         if let Some(anchor) = &properties.anchor {
             self.anchors.insert(anchor.clone(), Anchor::Open);
         }
@@ -166,7 +167,8 @@ impl Composer<'_> {
     ) -> Result<Node> {
         let has_no_properties = properties.from.is_none();
         let next = self.scanner.peek()?;
-        let (at, from) = (next.from, properties.from.unwrap_or(next.from));
+        let at = next.from;
+        let from = properties.from.unwrap_or(next.from);
         match next.kind {
             Kind::Alias(_) if has_no_properties => self.alias(depth),
             Kind::Scalar(..) => self.scalar(properties),

@@ -55,7 +55,8 @@ impl ListNode {
 
     pub(super) fn finish(self, composer: &Composer, end: Mark) -> Node {
         let span_tree = SpanTree::list(self.from.span(end, composer.lines_before), self.span_trees);
-        let (value, height) = (self.items.into(), self.height + 1);
+        let value = self.items.into();
+        let height = self.height + 1;
         Node { value, span_tree, key: None, is_merge_key: false, height, weight: 0, bytes: 0 }
     }
 }
@@ -108,7 +109,8 @@ impl MapNode {
                 return composer.defer_decode_error(text.into(), at);
             };
             for (name, value) in fields.iter() {
-                let (name, value) = (name.clone(), value.clone());
+                let name = name.clone();
+                let value = value.clone();
                 self.map.push_merged(name, key.span, value);
             }
         }

@@ -52,7 +52,9 @@ impl Whitespace {
 impl Scanner<'_> {
     pub(super) fn scan_plain(&mut self) -> Result<Token> {
         let from = self.cursor.mark();
-        let (mut to, mut text, mut whitespace) = (from, String::new(), Whitespace::default());
+        let mut to = from;
+        let mut text = String::new();
+        let mut whitespace = Whitespace::default();
         let indent = self.indent + 1;
         loop {
             if self.is_document_marker() || self.cursor.byte(0) == b'#' {
@@ -120,7 +122,8 @@ impl Scanner<'_> {
     pub(super) fn scan_quoted(&mut self) -> Result<Token> {
         let from = self.cursor.mark();
         let quote = self.cursor.byte(0);
-        let (mut text, mut whitespace) = (String::new(), Whitespace::default());
+        let mut text = String::new();
+        let mut whitespace = Whitespace::default();
         self.cursor.bump();
         loop {
             let fail = |cursor: &Cursor, text| Err(YamlError::scanner(text, cursor.mark(), from));
@@ -218,7 +221,8 @@ impl Scanner<'_> {
             block.indent = self.indent.max(0) + increment;
         }
         let mut breaks = self.scan_block_breaks(&mut block, from)?;
-        let (mut line_break, mut leading_blank) = ("", false);
+        let mut line_break = "";
+        let mut leading_blank = false;
         while i64::from(self.cursor.mark().column) == block.indent && !self.cursor.at_end() {
             let blank = self.cursor.is_blank(0);
             let folds = !literal && line_break == "\n" && !leading_blank && !blank;
@@ -250,7 +254,8 @@ impl Scanner<'_> {
     /// Scans `|` or `>` with its chomping and indentation indicators, up to the first content line.
     fn scan_block_header(&mut self, from: Mark) -> Result<(Chomping, i64)> {
         self.cursor.bump();
-        let (mut chomping, mut increment) = (None, 0);
+        let mut chomping = None;
+        let mut increment = 0;
         for _ in 0..2 {
             match self.cursor.byte(0) {
                 b'+' if chomping.is_none() => chomping = Some(Chomping::Keep),
@@ -283,7 +288,8 @@ impl Scanner<'_> {
     /// Scans indentation and empty lines. Without an indentation indicator, the first non-empty
     /// line sets the indentation.
     fn scan_block_breaks(&mut self, block: &mut Block, from: Mark) -> Result<String> {
-        let (mut breaks, mut widest) = (String::new(), 0);
+        let mut breaks = String::new();
+        let mut widest = 0;
         block.end = self.cursor.mark();
         loop {
             let indents = |column: u32, indent: i64| indent == 0 || i64::from(column) < indent;

@@ -321,7 +321,8 @@ fn stays_bounded() {
     }));
     assert!(read::read(&"- - - - a\n".repeat(10_000)).1.is_none());
     let bomb = (b'b'..=b'k').fold("a: &a [x,x,x,x,x,x,x,x,x]\n".to_owned(), |text, c| {
-        let (this, last) = (char::from(c), char::from(c - 1));
+        let this = char::from(c);
+        let last = char::from(c - 1);
         text + &format!("{this}: &{this} [{}]\n", vec![format!("*{last}"); 9].join(","))
     });
     let message = read::read(&bomb).1.unwrap().message;

@@ -394,7 +394,8 @@ fn line_view(line: &terminal::Line, command: &dyn Fn() -> Option<u32>) -> Line {
         }
     };
     for link in line.text.links() {
-        let (start, end) = (link.start as usize, link.end as usize);
+        let start = link.start as usize;
+        let end = link.end as usize;
         push(&text[at..start], None);
         // Objects that exist only in a response cannot be inspected.
         let object = || object_id(link.resource, &line.text.linked(link)).into();

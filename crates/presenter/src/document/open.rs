@@ -107,7 +107,8 @@ enum LoadStatus {
 impl DocumentLoader {
     /// Starts loading a script or URL hash. A manifest is applied to a new cluster with `seed`.
     pub(crate) fn new(text: &str, seed: u64, library: &Library) -> Result<Self, OpenError> {
-        let (mut is_truncated, hash) = (false, text.trim().trim_start_matches('#'));
+        let mut is_truncated = false;
+        let hash = text.trim().trim_start_matches('#');
         let mut id = SmolStr::default();
         let script = if let Some(manifest) = hash.strip_prefix("yaml=") {
             apply_script("manifest.yaml", &unescape(manifest), seed)
@@ -231,7 +232,8 @@ impl DocumentLoader {
                 script.steps.truncate(length);
                 script.beats.clear();
             }
-            let (runner, length) = (Box::new(ScriptRunner::switched_on(&script)), script.length());
+            let runner = Box::new(ScriptRunner::switched_on(&script));
+            let length = script.length();
             self.stage = LoadStage::Replaying { runner, script: Box::new(script), length, next: 0 };
             return LoadStatus::InProgress;
         }

@@ -170,7 +170,8 @@ pub(super) fn user_action(causes: &[Step]) -> Option<&ActivityEvent> {
 
 /// Returns the record that led to `record`.
 fn cause_of(id: RecordId, record: &Entry, ctx: InspectContext<'_>) -> RecordId {
-    let (records, earlier) = (ctx.session.timeline(), Earlier { ctx, before: id });
+    let records = ctx.session.timeline();
+    let earlier = Earlier { ctx, before: id };
     let trigger = records.get(record.causes.trigger);
     // Neither the terminal's previous write nor the line that this one waited for is its cause.
     if is_by_terminal(record, ctx) {
@@ -211,14 +212,16 @@ pub(super) fn last_write(
     key: &Key,
     ctx: InspectContext<'_>,
 ) -> Option<RecordId> {
-    let (records, key) = (ctx.session.timeline(), apiserver::key_of(resource, key));
+    let records = ctx.session.timeline();
+    let key = apiserver::key_of(resource, key);
     let is_match = |id: &RecordId| records.get(*id).is_some_and(|it| written_key(it) == Some(&key));
     records.writes_before(id).take(SEARCH_MAX).map(|write| write.record).find(is_match)
 }
 
 /// Returns the record of an object's write at `revision`.
 pub(super) fn write_at(revision: u64, id: &ObjectId, ctx: InspectContext<'_>) -> Option<RecordId> {
-    let (records, key) = (ctx.session.timeline(), store_key(ctx.pictures.keys(), id)?);
+    let records = ctx.session.timeline();
+    let key = store_key(ctx.pictures.keys(), id)?;
     let is_match = |id: &RecordId| records.get(*id).is_some_and(|it| written_key(it) == Some(&key));
     records.writes(revision).map(|write| write.record).find(is_match)
 }

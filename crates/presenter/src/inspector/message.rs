@@ -112,7 +112,8 @@ fn raft_message(
         fields.push(("context", format_smolstr!("{:?}", message.context), terms::CONTEXT));
     }
     if let Some(snapshot) = &message.snapshot {
-        let (term, index) = (snapshot.last.term, snapshot.last.index);
+        let term = snapshot.last.term;
+        let index = snapshot.last.index;
         fields.push(("snapshot", format_smolstr!("{term}/{index}"), terms::SNAPSHOT));
     }
     let when = |at: Time| SmolStr::from(orrery_view::format::instant(instant(cluster, at)));

@@ -184,7 +184,8 @@ impl Inspector {
     /// Keeps the full cause chain while the user rewinds along it, even to before the object
     /// existed.
     fn keep_causes(&mut self, view: &mut InspectorView, session: &Session) {
-        let (branch, here) = (session.active(), session.cluster().moment().position);
+        let branch = session.active();
+        let here = session.cluster().moment().position;
         match &self.causes {
             Some((subject, cached_branch, causes))
                 if (subject, *cached_branch) == (&view.subject, branch)
@@ -298,8 +299,8 @@ impl Inspector {
                 let Location::Part(host, part) = location else {
                     return ViewKey::Component(location.clone(), (None, None), 0, 0, None);
                 };
-                let (pictures, pod) =
-                    (ctx.pictures, component::object_of(ctx.pictures, host, *part));
+                let pictures = ctx.pictures;
+                let pod = component::object_of(ctx.pictures, host, *part);
                 let state = component::host_key(ctx, host);
                 let revision = pictures.stored(&pod).map_or(0, |(kv, _)| kv.mod_revision);
                 let events = pictures.events_of(&pod).len();

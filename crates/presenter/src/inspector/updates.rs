@@ -63,7 +63,8 @@ fn of_node(old: &Node, new: &Node) -> Option<StateChange> {
 }
 
 fn of_pod(old: &Object, new: &Object) -> Option<StateChange> {
-    let (before, after) = (old.get::<Pod>()?, new.get::<Pod>()?);
+    let before = old.get::<Pod>()?;
+    let after = new.get::<Pod>()?;
     let is_disrupted =
         |pod: &Pod| pod.condition("DisruptionTarget").is_some_and(|it| it.status == "True");
     let is_deleted =

@@ -87,7 +87,8 @@ pub(crate) fn components(cluster: &Cluster, host: HostId) -> Option<NodeComponen
     if !cluster.has_kubelet(host) {
         return None;
     }
-    let (unit, is_booting) = (cluster.runtime_unit(host), cluster.is_booting(host));
+    let unit = cluster.runtime_unit(host);
+    let is_booting = cluster.is_booting(host);
     let down = |unit| if cluster.is_failing(host, unit) { Failed } else { Stopped };
     let kubelet = match cluster.kubelet(host) {
         Some(kubelet) if kubelet.cut_off().is_some() => NoApi,
@@ -123,7 +124,8 @@ pub(crate) fn components(cluster: &Cluster, host: HostId) -> Option<NodeComponen
 
 /// Returns the state of the kube-proxy pod that is bound to a host, if there is one.
 fn proxy_pod(cluster: &Cluster, host: HostId) -> Option<PodDisplayState> {
-    let (keys, name) = (cluster.store()?.keys(), cluster.topology().name(host));
+    let keys = cluster.store()?.keys();
+    let name = cluster.topology().name(host);
     objects_with_prefix(keys, Resource::PODS, "kube-system/kube-proxy-").find_map(|object| {
         let pod = object.get::<Pod>().filter(|pod| pod.spec.node_name == *name)?;
         Some(pods::status(&object, pod).0)

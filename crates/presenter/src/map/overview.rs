@@ -71,7 +71,8 @@ impl LargeMap {
     }
 
     fn overview(&self, cx: Context<'_>, selected: Option<&ObjectId>) -> Option<Overview> {
-        let (loads, cluster) = (cx.pictures.loads()?, cx.session.cluster());
+        let loads = cx.pictures.loads()?;
+        let cluster = cx.session.cluster();
         let workloads = workloads(loads, cx.pictures);
         let own: Vec<&ObjectId> = workloads.keys().filter(|id| !id.is_system()).collect();
         let colored = match (&self.query.coloring, &own[..]) {
@@ -148,7 +149,8 @@ fn zones(loads: &NodeLoads, cluster: &Cluster, counts: Option<&[PodCounts]>) -> 
     let workers = cluster.topology().workers().zip(&cluster.config().workers);
     for (host, machine) in workers.filter(|(host, _)| cluster.is_shown(*host)) {
         let at = usize::from(host.0);
-        let (load, node) = (&loads.nodes[at], loads.nodes[at].node.as_ref());
+        let load = &loads.nodes[at];
+        let node = loads.nodes[at].node.as_ref();
         let zone = node.map_or_else(|| machine.zone().unwrap_or_default(), |node| &node.zone);
         zones.entry(zone).or_default().push(Cell {
             name: machine.name.clone(),
@@ -165,7 +167,8 @@ fn zones(loads: &NodeLoads, cluster: &Cluster, counts: Option<&[PodCounts]>) -> 
 /// Returns the pods without a node by reason, which a challenge hides.
 fn pending(loads: &NodeLoads, hides_reasons: bool) -> Vec<PendingPods> {
     let group = |(reason, pods): (&SmolStr, &orrery_sim::VecSet<ObjectId>)| {
-        let (count, example) = (pods.len() as u32, pods.iter().next()?.clone());
+        let count = pods.len() as u32;
+        let example = pods.iter().next()?.clone();
         Some(PendingPods { reason: reason.clone(), count, example })
     };
     let mut groups: Vec<PendingPods> = loads.pending.iter().filter_map(group).collect();

@@ -179,7 +179,9 @@ impl PictureTracker {
         if is_other_session {
             objects::assign_colors(&keys, &mut self.owners);
         }
-        let (mut touched, mut pods, first) = (VecSet::new(), Vec::new(), out.len());
+        let mut touched = VecSet::new();
+        let mut pods = Vec::new();
+        let first = out.len();
         for (_, old, new) in keys.changes_since(&before) {
             let [old, new] = [old, new].map(object_of);
             self.count(old.as_ref(), new.as_ref(), cluster);
@@ -272,7 +274,8 @@ impl PictureTracker {
 
     /// Replaces the pods of the picture with those of the sample.
     fn resample(&mut self, touched: &mut VecSet<SmolStr>, out: &mut Vec<PictureChange>) {
-        let (keys, mut kept) = (self.keys.clone(), VecSet::new());
+        let keys = self.keys.clone();
+        let mut kept = VecSet::new();
         self.pods_by_node = VecMap::new();
         touched.extend(self.current.workers.keys().cloned());
         for pod in objects_with_prefix(&keys, Resource::PODS, "") {

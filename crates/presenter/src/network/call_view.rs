@@ -127,7 +127,8 @@ impl Call {
 
     /// Returns the call as a walkthrough: one step per hop, with consecutive rules merged.
     pub(crate) fn walkthrough(&self, cluster: &Cluster) -> WalkthroughView {
-        let (topology, target) = (cluster.topology(), self.target(cluster));
+        let topology = cluster.topology();
+        let target = self.target(cluster);
         let host = topology.name(self.host);
         let mut steps: Vec<Step> = Vec::new();
         for timed in &self.hops {

@@ -161,7 +161,9 @@ impl Calls {
     /// Follows triggers back from a hop to the previous hop or to the calling program.
     fn cause(&self, from: RecordId, host: HostId, hop: &Hop, session: &Session) -> HopCause {
         let is_end = matches!(hop, Hop::Answered(..) | Hop::Failed(_));
-        let (mut at, mut pod, mut has_resumed) = (from, None, false);
+        let mut at = from;
+        let mut pod = None;
+        let mut has_resumed = false;
         let mut run_id = from;
         for _ in 0..CAUSES_MAX {
             if let Some(call_id) = self.by_last_hop.get(&at)

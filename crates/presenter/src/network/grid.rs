@@ -180,7 +180,8 @@ impl<'a> GridBuilder<'a> {
             else {
                 continue;
             };
-            let (cell, is_wanted) = (&mut cells[index], wanted.as_ref() == Some(&pod.name));
+            let cell = &mut cells[index];
+            let is_wanted = wanted.as_ref() == Some(&pod.name);
             let has_capacity = cell.pods.len() < PODS_MAX && !columns[index].name.is_empty();
             if !has_capacity {
                 cell.more += 1;
@@ -319,8 +320,8 @@ impl<'a> GridBuilder<'a> {
             Hop::Rule(rule) => Some(rule.to_smolstr()),
             _ => None,
         });
-        let (hits, picks) =
-            (hits.collect::<Vec<_>>(), path.map_or("", |path| path.chosen_address.as_str()));
+        let hits = hits.collect::<Vec<_>>();
+        let picks = path.map_or("", |path| path.chosen_address.as_str());
         let matched = MatchedRules { rules: &hits, endpoint_ip: picks };
         let sender = self.selected.map(|(_, call)| cluster.topology().name(call.host));
         let target = self.selected.and_then(|(_, call)| call.target(cluster).service);

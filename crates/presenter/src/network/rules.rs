@@ -101,7 +101,8 @@ fn probability(choice: &Written, is_first: bool) -> RuleMatch {
 
 /// Summarizes nftables mode, where one rule selects among all endpoints of a Service.
 fn from_nftables(table: &nftables::Table, matched: MatchedRules<'_>) -> Vec<Chain> {
-    let (text, mut name) = (table.to_string(), SmolStr::default());
+    let text = table.to_string();
+    let mut name = SmolStr::default();
     let mut chains = Vec::new();
     for line in text.lines().map(str::trim) {
         if let Some(chain) = line.strip_prefix("chain ") {

@@ -32,10 +32,8 @@ pub(super) fn blocks(cluster: &Cluster, lang: Lang) -> Vec<Block> {
         .available_workers()
         .take(1)
         .map(|(name, _)| run_button(dashboards::CLOUD_ADD[lang], format!("cloud add {name}")));
-    let (title, text) = (
-        dashboards::cloud_price(&price.to_string()).plain(lang),
-        dashboards::cloud_spent(&cost.to_string()).plain(lang),
-    );
+    let title = dashboards::cloud_price(&price.to_string()).plain(lang);
+    let text = dashboards::cloud_spent(&cost.to_string()).plain(lang);
     let disks = cloud.disks().take(ROWS_MAX).map(|(name, it)| {
         let volume = Cell::link(name, ObjectId::new("PersistentVolume", "", name));
         vec![

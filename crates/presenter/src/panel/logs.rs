@@ -27,10 +27,12 @@ type LogMatch = (Time, SeekTo, Cell, String);
 
 /// Returns the panel with the lines that match `filter`.
 pub(super) fn panel(session: &Session, filter: &Filter, lang: Lang) -> Panel {
-    let (cluster, [source, minutes]) = (session.cluster(), &filter.selected);
+    let cluster = session.cluster();
+    let [source, minutes] = &filter.selected;
     let period =
         minutes.parse::<u8>().map_or(Duration::MAX, |it| Duration::from_secs(u64::from(it) * 60));
-    let (mut search, mut found) = (Search::new(&filter.search), Vec::<LogMatch>::new());
+    let mut search = Search::new(&filter.search);
+    let mut found = Vec::<LogMatch>::new();
     if source != "components" {
         found.extend(cluster.search_logs(&mut search, LINES_MAX).into_iter().map(|line| {
             let pod = ObjectId::pod(line.pod.namespace(), line.pod.name());

@@ -174,7 +174,8 @@ fn services(ctx: &MachineContext<'_>, lang: Lang) -> Vec<Block> {
 /// Returns the call chain from kubelet to container, highlighted as far as the current CRI call
 /// goes.
 pub(super) fn runtime(kubelet: &Kubelet, lang: Lang) -> Vec<Block> {
-    let (engine, call) = (kubelet.runtime().engine, kubelet.runtime_call());
+    let engine = kubelet.runtime().engine;
+    let call = kubelet.runtime_call();
     let all: Vec<&str> = ["kubelet", "CRI"].iter().chain(engine.chain()).copied().collect();
     let highlighted = match call {
         None => 0,

@@ -77,8 +77,8 @@ impl Panels {
         running: Option<u64>,
     ) -> Panel {
         let cluster = session.cluster();
-        let (key, state) =
-            ((topic.clone(), lang, session.done().len()), (cluster.record_hash(), cluster.now()));
+        let key = (topic.clone(), lang, session.done().len());
+        let state = (cluster.record_hash(), cluster.now());
         self.cache.retain(|cache| {
             cache.state == state || running.is_some_and(|frame| frame < cache.frame + CACHE_FRAMES)
         });

@@ -35,10 +35,8 @@ pub(super) fn panel(cluster: &Cluster, filter: &Filter, lang: Lang) -> Panel {
     };
     let objects =
         all_served(cluster, resource).filter(|it| namespace == "*" || it.namespace() == namespace);
-    let (mut table, mut search) = (
-        server.table(resource, objects, cluster.now(), Clock::default()),
-        Search::new(&filter.search),
-    );
+    let mut table = server.table(resource, objects, cluster.now(), Clock::default());
+    let mut search = Search::new(&filter.search);
     table.rows.retain(|row| {
         let labels = row.object.meta().labels.iter().map(|(key, value)| format!("{key}={value} "));
         search.is_empty() || search.finds(&[&row.cells.join(" "), &labels.collect::<String>()])

@@ -166,8 +166,8 @@ fn assumed_behavior_is_named_and_its_commands_override_it() {
         "cluster teaching\n$ kubectl create deployment shop --image=acme/shop:1 --port=8080\n\
          $ kubectl run web --image=nginx\nwait 5s",
     );
-    let (shop, web) =
-        (ObjectId::new("Deployment", "default", "shop"), ObjectId::new("Pod", "default", "web"));
+    let shop = ObjectId::new("Deployment", "default", "shop");
+    let web = ObjectId::new("Pod", "default", "web");
     let topic = |id: &ObjectId| Topic::Behavior(id.clone().into());
     check(&session, &topic(&shop), &["`acme/shop:1` is assumed", "port 8080", "Start slowly"]);
     check(&session, &topic(&web), &["!assumed", "Crash", "!Start slowly", "!Reset"]);

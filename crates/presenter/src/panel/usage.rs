@@ -58,7 +58,8 @@ impl Samples {
         filter: &Filter,
         lang: Lang,
     ) -> Vec<Block> {
-        let (cluster, mut search) = (session.cluster(), Search::new(&filter.search));
+        let cluster = session.cluster();
+        let mut search = Search::new(&filter.search);
         let (topology, Some(nodes)) = (cluster.topology(), cluster.collection(Resource::NODES))
         else {
             return vec![Block::Note(dashboards::NO_API[lang].into())];
@@ -115,10 +116,8 @@ impl Samples {
         let cluster = session.cluster();
         let node_pods: Vec<_> =
             pods(cluster).filter(|pod| pod.spec.node_name == node.name()).collect();
-        let (allocatable, requested) = (
-            amounts(&node.status.allocatable),
-            sum(node_pods.iter().map(|it| amounts(&pod_requests(&it.spec)))),
-        );
+        let allocatable = amounts(&node.status.allocatable);
+        let requested = sum(node_pods.iter().map(|it| amounts(&pod_requests(&it.spec))));
         let left = [0, 1].map(|at| allocatable[at].saturating_sub(requested[at]).max(0));
         let free_slots =
             node.status.allocatable.get("pods").map_or(0, Quantity::value) - node_pods.len() as i64;
@@ -178,8 +177,9 @@ impl Samples {
                 checkpoint.last_kubelet(host).map(|kubelet| kubelet.clone().used(checkpoint.now()));
             used.unwrap_or_default()
         };
-        let (mut time, mut later, mut series) =
-            (session.cluster().now(), measure(session.cluster()), Vec::new());
+        let mut time = session.cluster().now();
+        let mut later = measure(session.cluster());
+        let mut series = Vec::new();
         for checkpoint in session.past() {
             let span = time.since(checkpoint.now());
             if span < GAP || series.len() == POINTS_MAX {
@@ -233,7 +233,8 @@ fn gauges(
     let [requested, limit] =
         [pod_requests, pod_limits].map(|of| sum(pods.iter().map(|pod| amounts(&of(&pod.spec)))));
     let used = series.first().map_or([0; 2], |point| point.1);
-    let (from, to) = (series.last().map_or(cluster.now(), |point| point.0), cluster.now());
+    let from = series.last().map_or(cluster.now(), |point| point.0);
+    let to = cluster.now();
     let gauge = |at: usize| {
         let scale = scales[at];
         let percent =

@@ -102,8 +102,10 @@ pub(super) fn blocks(cluster: &Cluster, subject: &Subject, lang: Lang) -> Option
         _ => return None,
     };
     let host = cluster.topology().host(name)?;
-    let (components, is_up) = (nodes::components(cluster, host)?, cluster.network().is_up(host));
-    let (state, text) = (components.state(*part), |texts: Texts| texts[lang]);
+    let components = nodes::components(cluster, host)?;
+    let is_up = cluster.network().is_up(host);
+    let state = components.state(*part);
+    let text = |texts: Texts| texts[lang];
     let note = match state {
         _ if !is_up => Some(POWERED_OFF),
         ComponentState::Running | ComponentState::Starting | ComponentState::Hidden => None,
@@ -126,7 +128,8 @@ pub(super) fn blocks(cluster: &Cluster, subject: &Subject, lang: Lang) -> Option
     })];
     blocks.extend(note.map(|note| {
         let title = format!("{}: {}", components.name(*part), stage::component_state(state)[lang]);
-        let (state, text) = (Some(nodes::display_state(state)), text(note).into());
+        let state = Some(nodes::display_state(state));
+        let text = text(note).into();
         Block::Card(vec![Block::Headline(Headline { state, title, text, ..Headline::default() })])
     }));
     if let (Part::Runtime, ComponentState::Running, Some(kubelet)) =

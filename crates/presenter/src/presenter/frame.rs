@@ -298,7 +298,8 @@ impl Presenter {
 
     pub(crate) fn clock(&self) -> ClockView {
         let cluster = self.session.cluster();
-        let (here, head) = (cluster.moment(), self.session.head());
+        let here = cluster.moment();
+        let head = self.session.head();
         ClockView {
             position: here.position,
             position_end: head.position,

@@ -284,7 +284,8 @@ pub(crate) fn awaits_timeout(cluster: &Cluster) -> bool {
 
 /// Returns a fingerprint of the member state that the invariants depend on.
 fn fingerprint(view: &View<'_, Proposal<Stored>>) -> [u64; 8] {
-    let (storage, state) = (view.storage(), view.storage().hard_state());
+    let storage = view.storage();
+    let state = view.storage().hard_state();
     let Some(node) = view.node() else {
         return [state.term, state.commit, storage.last_index(), state.vote, 0, 0, 0, 0];
     };

@@ -22,7 +22,8 @@ const WEB: &str = "cluster bare qps=1000\nnodes 120 zones=3\n\
 #[test]
 fn counts_follow_a_rollout_and_a_lost_zone_in_both_directions() {
     let mut page = Page::opened(WEB);
-    let (before, position) = (page.overview().clone(), page.clock.position);
+    let before = page.overview().clone();
+    let position = page.clock.position;
     assert_eq!((before.zones.len(), before.totals().pods), (3, [240, 0, 0, 0, 0]));
     assert!(before.has_stand_ins && before.colored.as_ref().is_some_and(|it| it.id.name == "web"));
 
@@ -173,7 +174,8 @@ fn playback_takes_longer_slices_only_when_it_is_far_behind() {
         page.host.run(Duration::from_millis(millis));
         page.host.session.cluster().moment().position - before
     };
-    let (short, long) = (events(999), events(1000));
+    let short = events(999);
+    let long = events(1000);
     assert!(short > 0 && long >= 4 * short, "{short} and {long}");
 }
 

@@ -340,7 +340,8 @@ fn causes_of_a_pod_exclude_sibling_pods() {
 #[test]
 fn compared_branch_follows_the_displayed_time() {
     let mut page = Page::with_storefront();
-    let (diverged, end) = (page.clock.time - Duration::from_secs(4), page.clock.time);
+    let diverged = page.clock.time - Duration::from_secs(4);
+    let end = page.clock.time;
     page.seek(SeekTo::Time(diverged));
     page.send(Intent::Fault(Fault::StopHost("node-2".into())));
     page.play(8);

@@ -31,8 +31,10 @@ fn lesson(page: &mut Page, entry: &ExampleView) -> String {
     if page.player.is_some() {
         // A later step of the course would give a prediction away.
         page.perform(Intent::Player(PlayerAction::Next));
-        let (player, map) = (page.player.as_ref().unwrap(), placeholder(&page.picture));
-        let (steps, view) = (player.total, player.step.shows.first().map_or("", |it| it));
+        let player = page.player.as_ref().unwrap();
+        let map = placeholder(&page.picture);
+        let steps = player.total;
+        let view = player.step.shows.first().map_or("", |it| it);
         return format!(
             "{about}      steps: {steps},\n      view: \"{view}\",\n      map: \"{map}\",\n"
         );
@@ -50,7 +52,8 @@ fn lesson(page: &mut Page, entry: &ExampleView) -> String {
         }
     }
     let map = placeholder(&page.picture);
-    let (steps, view) = (steps.len(), &first.view);
+    let steps = steps.len();
+    let view = &first.view;
     format!("{about}      steps: {steps},\n      view: \"{view}\",\n      map: \"{map}\",\n")
 }
 

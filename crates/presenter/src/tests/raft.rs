@@ -324,7 +324,8 @@ fn restore_lesson_recovers_the_backup() {
 #[test]
 fn user_cluster_is_paused_during_the_sandbox() {
     let mut page = Page::in_raft(Config::teaching(7));
-    let (before, shown) = (page.clock.clone(), page.picture.masters.clone());
+    let before = page.clock.clone();
+    let shown = page.picture.masters.clone();
     page.perform(Intent::Troupe(SandboxMembers::Alone(9)));
     assert_eq!((page.raft.members.len(), page.raft.troupe), (9, SandboxMembers::Alone(9)));
     page.perform(Intent::Bench(false));

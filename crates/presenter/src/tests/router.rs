@@ -56,7 +56,8 @@ struct Tab {
 
 impl Tab {
     fn new(has_failed: bool) -> Self {
-        let (local, (requests, responses)) = (server(), Default::default());
+        let local = server();
+        let (requests, responses) = Default::default();
         let worker = Rc::new(Worker { server: server(), requests, responses, has_failed });
         let local = Remote::start(move |it| local.lock().unwrap().handle(it), 7, String::new());
         let port = Rc::downgrade(&worker);

@@ -129,7 +129,8 @@ fn a_link_opens_with_the_same_colors() {
         let workloads = page.picture.objects.values().filter(|it| it.slot.is_some());
         workloads.map(|it| (it.id.name.clone(), it.slot)).collect::<Vec<_>>()
     };
-    let (mut page, mut other) = (Page::new(), Page::new());
+    let mut page = Page::new();
+    let mut other = Page::new();
     page.run("kubectl create deployment web --image=nginx");
     page.run("kubectl create deployment api --image=nginx");
     other.open(page.host.report());

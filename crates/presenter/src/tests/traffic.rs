@@ -167,7 +167,8 @@ fn a_pod_serves_until_the_target_port_moves() {
 fn a_stale_rule_is_drawn_on_one_clock_and_a_sleep_fixes_it() {
     let text = manifest("", PROBE);
     let mut page = open(&text, "", RESTART);
-    let (failed, end) = (page.traffic.requests.failed, page.clock.time);
+    let failed = page.traffic.requests.failed;
+    let end = page.clock.time;
     assert!(failed > 5 && page.lanes.requests.failed() == failed, "{failed}");
 
     let failure = page.show_failure(2);

@@ -75,11 +75,12 @@ fn raft_captions_hold_against_the_members() {
     let mut seen = BTreeSet::new();
     for seed in 0..6 {
         let size = [3, 5][seed as usize % 2];
-        let (mut page, mut rng) =
-            (Page::in_raft(Config::etcd(seed, size, 9 - size)), Rng::new(seed));
+        let mut page = Page::in_raft(Config::etcd(seed, size, 9 - size));
+        let mut rng = Rng::new(seed);
         for _ in 0..600 {
             page.perform(random_raft_intent(&page.raft, &mut rng));
-            let (caption, raft) = (page.caption(), page.raft.clone());
+            let caption = page.caption();
+            let raft = page.raft.clone();
             let names = words(&caption).filter(|it| it.len() == 2 && it.starts_with('m'));
             let member = |name| raft.members.iter().find(|it| it.name == name).expect(&caption);
             let members: Vec<&RaftMember> = names.map(member).collect();
@@ -200,7 +201,8 @@ fn assert_sentences_hold(page: &mut Page) {
 #[test]
 fn banners_and_explanations_hold_against_the_cluster() {
     for seed in 0..4 {
-        let (mut page, mut rng) = (web(seed), Rng::new(seed));
+        let mut page = web(seed);
+        let mut rng = Rng::new(seed);
         for _ in 0..14 {
             page.play(1 + rng.below(40));
             assert_sentences_hold(&mut page);

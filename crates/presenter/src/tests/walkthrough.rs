@@ -56,7 +56,8 @@ fn lesson_starts_at_its_first_step_and_is_saved() {
     assert_eq!(page.clock.position, walkthrough(&page).steps[1].position);
     let workspace = Workspace { selected: Some(Subject::Script), ..Workspace::default() };
     let saved = page.host.save(&workspace, OpenAt::Current);
-    let (steps, position) = (walkthrough(&page).steps, page.clock.position);
+    let steps = walkthrough(&page).steps;
+    let position = page.clock.position;
     let other = Page::opened(saved.hash);
     assert_eq!((walkthrough(&other).steps, other.clock.position), (steps, position));
 }

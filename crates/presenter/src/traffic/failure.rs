@@ -126,8 +126,10 @@ pub(super) fn view(
     findings: &Findings,
     hides_causes: bool,
 ) -> (FailureView, Option<Fix>, RootCause) {
-    let (failure, explanation) = (&findings.failure, explain(findings));
-    let (request, symptom) = (failure.index + 1, explanation.symptom);
+    let failure = &findings.failure;
+    let explanation = explain(findings);
+    let request = failure.index + 1;
+    let symptom = explanation.symptom;
     let address = super::entry::address(&findings.cluster, &failure.plan);
     let head = FailureView { number, request, address, symptom, ..FailureView::default() };
     if hides_causes {
@@ -195,7 +197,8 @@ fn diagram(findings: &Findings, now: Time) -> Option<Diagram> {
     let lanes: Vec<DiagramLane> = lanes.into_iter().flatten().collect();
     let sent = millis(hop.sent);
     let times = || lanes.iter().flat_map(|lane| lane.changes.iter().copied()).chain([0, sent]);
-    let (from, to) = (times().min()?, times().max()?);
+    let from = times().min()?;
+    let to = times().max()?;
     let margin = ((to - from) / 3).max(MARGIN_MIN);
     Some(Diagram {
         service: service.name().to_owned(),

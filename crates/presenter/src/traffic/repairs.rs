@@ -26,7 +26,7 @@ impl Repairs {
 
     /// Returns the advice, followed by a sentence for each repair that is not known to work.
     pub(super) fn with_caveats(&self, advice: &Bilingual) -> Bilingual {
-        Lang::ALL.map(|lang| {
+        [Lang::En, Lang::Ko].map(|lang| {
             let caveats =
                 self.tried.iter().filter_map(|(it, verdict)| verdict.caveat(lang.pick(it)));
             let mut sentences = vec![lang.pick(advice).clone()];

@@ -112,7 +112,8 @@ fn with_fix(commands: &[IssuedCommand], fix: &Edit) -> Option<(usize, Vec<Issued
     // Creation times are whole seconds.
     let created = fix.workload.meta().creation_timestamp?.time() + Duration::from_secs(1);
     let before = &commands[..commands.partition_point(|it| it.at.time <= created)];
-    let (mut all, mut first) = (commands.to_vec(), None);
+    let mut all = commands.to_vec();
+    let mut first = None;
     for (at, issued) in all.iter_mut().enumerate() {
         if let Command::Write { name, text } = &*issued.command.clone()
             && let Some(text) = (fix.manifest)(text)

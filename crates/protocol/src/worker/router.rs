@@ -63,7 +63,8 @@ impl Router {
     }
 
     fn start_worker(&self, seed: u64, intents: Vec<Intent>) -> Option<Candidate> {
-        let (port, [examples, descriptions]) = ((self.spawn)()?, self.files.clone());
+        let port = (self.spawn)()?;
+        let [examples, descriptions] = self.files.clone();
         port.post(&encode(&Request::Start { seed, examples }));
         port.post(&encode(&Request::Describe(descriptions)));
         Some(Candidate { client: Client::new(port, intents), held: Vec::new(), percent: 0 })

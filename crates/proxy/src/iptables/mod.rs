@@ -88,8 +88,8 @@ impl Tables {
             let matches = vec![state("NEW", false), Match::Comment(Str::new_static(comment))];
             Rule { matches, target: Target::Chain(chain.into()), ..Rule::default() }
         };
-        let (balancer, portals) =
-            ("kubernetes load balancer firewall", "kubernetes service portals");
+        let balancer = "kubernetes load balancer firewall";
+        let portals = "kubernetes service portals";
         let external = "kubernetes externally-visible service portals";
         let filter = &mut self.filter;
         filter.add("INPUT", new(balancer, FIREWALL));

@@ -261,7 +261,8 @@ impl fmt::Display for Listed<'_> {
             false => range.to_string(),
         };
         let (from, is_not) = from.unwrap_or((Cidr::ALL, false));
-        let (from, to) = (range(from), range(to.unwrap_or(Cidr::ALL)));
+        let from = range(from);
+        let to = range(to.unwrap_or(Cidr::ALL));
         let protocol = protocol.map_or(0, Protocol::number);
         let not = if is_not { '!' } else { ' ' };
         write!(f, "{:<9}  {protocol:<4} -- {not}{from:<19}  {to:<19} ", target.name())?;

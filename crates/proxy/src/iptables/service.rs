@@ -77,7 +77,8 @@ impl ServiceRuleWriter<'_> {
 
     /// Writes the rules that send traffic for the port's IPs and node port to its chains.
     fn write_capture_rules(&self, tables: &mut Tables) {
-        let (port, nat) = (self.port, &mut tables.nat);
+        let port = self.port;
+        let nat = &mut tables.nat;
         let to = |chain: &Str| Target::Chain(chain.clone());
         if !self.lacks_endpoints(port.internal_local) {
             let chain = to(self.internal());
@@ -105,7 +106,8 @@ impl ServiceRuleWriter<'_> {
     /// Writes the filter rules: reject or drop traffic without endpoints, drop disallowed sources,
     /// and accept health checks.
     fn write_filter_rules(&self, tables: &mut Tables) {
-        let (port, filter) = (self.port, &mut tables.filter);
+        let port = self.port;
+        let filter = &mut tables.filter;
         let (target, message) = match self.reachable.exists {
             true => (Target::Drop, self.comment("has no local endpoints")),
             false => (Target::Reject, self.comment("has no endpoints")),
@@ -141,7 +143,8 @@ impl ServiceRuleWriter<'_> {
     /// Writes the masquerade rule for off-cluster traffic to the cluster IP, and the external and
     /// firewall chains.
     fn write_external_rules(&self, tables: &mut Tables) {
-        let (port, nat) = (self.port, &mut tables.nat);
+        let port = self.port;
+        let nat = &mut tables.nat;
         if !self.lacks_endpoints(port.internal_local)
             && let Some(pods) = self.node.pods
         {
@@ -202,7 +205,8 @@ impl ServiceRuleWriter<'_> {
         self.write_balancing_rules(&self.cluster, &self.reachable.cluster, tables);
         self.write_balancing_rules(&self.local, &self.reachable.local, tables);
         for endpoint in &self.reachable.all {
-            let (chain, protocol) = (self.endpoint_chain(endpoint), self.port.protocol);
+            let chain = self.endpoint_chain(endpoint);
+            let protocol = self.port.protocol;
             let hairpin = self.endpoint_rule(self.name.clone()).from(endpoint.ip.into());
             let mark = Target::Chain(Str::new_static(MARK));
             tables.nat.add(&chain, Rule { target: mark, ..hairpin });
@@ -210,7 +214,8 @@ impl ServiceRuleWriter<'_> {
             if self.port.affinity.is_some() {
                 rule = rule.with(Match::Learn(chain.clone()));
             }
-            let (protocol, target) = (Some(protocol), Target::Send(endpoint.clone()));
+            let protocol = Some(protocol);
+            let target = Target::Send(endpoint.clone());
             let rule = rule.with(Match::Header(self.port.protocol, None));
             tables.nat.add(&chain, Rule { protocol, target, ..rule });
         }

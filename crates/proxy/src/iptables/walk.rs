@@ -36,7 +36,8 @@ struct Traversal<'a> {
 impl Tables {
     /// Evaluates the rules on the first packet of a connection.
     pub fn pass(&self, flow: Flow, node: &Node, kernel: &mut Kernel) -> Passage {
-        let (packet, hits) = (Packet::new(flow), Vec::new());
+        let packet = Packet::new(flow);
+        let hits = Vec::new();
         let mut traversal = Traversal { node, kernel, packet, is_masqueraded: false, hits };
         let fate = traversal.run(self);
         Passage { fate, is_masqueraded: traversal.is_masqueraded, hits: traversal.hits }
@@ -71,7 +72,8 @@ impl Traversal<'_> {
                 continue;
             }
             if self.kernel.is_tracing && !matches!(rule.target, Target::None | Target::Return) {
-                let (table, rule) = (table.name, rule.line(chain));
+                let table = table.name;
+                let rule = rule.line(chain);
                 self.hits.push(Hit { table, chain: chain.into(), rule });
             }
             match &rule.target {

@@ -68,7 +68,8 @@ impl Table {
             };
             (map.iter().map(entry).collect::<Vec<_>>(), 1)
         };
-        let (portal, port) = (format!("{PORTAL} : verdict"), "inet_proto . inet_service : verdict");
+        let portal = format!("{PORTAL} : verdict");
+        let port = "inet_proto . inet_service : verdict";
         let comment = "vmap to drop or reject packets to services with no endpoints";
         write_set_or_map(
             f,

@@ -195,7 +195,8 @@ fn sources(ranges: &[Cidr]) -> String {
 
 fn range((first, last): (u32, u32)) -> String {
     let size = u64::from(last - first) + 1;
-    let (from, to) = (std::net::Ipv4Addr::from_bits(first), std::net::Ipv4Addr::from_bits(last));
+    let from = std::net::Ipv4Addr::from_bits(first);
+    let to = std::net::Ipv4Addr::from_bits(last);
     match size {
         1 => from.to_string(),
         _ if size.is_power_of_two() && u64::from(first) % size == 0 => {

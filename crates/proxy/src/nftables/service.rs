@@ -126,7 +126,8 @@ impl ServiceRuleWriter<'_> {
     }
 
     fn write_endpoint_rules(&self, table: &mut Table) {
-        let (port, reachable) = (self.port, &self.reachable);
+        let port = self.port;
+        let reachable = &self.reachable;
         for (chain, endpoints) in
             [(&self.cluster, &reachable.cluster), (&self.local, &reachable.local)]
         {

@@ -45,7 +45,8 @@ struct Traversal<'a> {
 impl Table {
     /// Evaluates the rules on the first packet of a connection.
     pub fn pass(&self, flow: Flow, node: &Node, kernel: &mut Kernel) -> Passage {
-        let (packet, hits) = (Packet::new(flow), Vec::new());
+        let packet = Packet::new(flow);
+        let hits = Vec::new();
         let mut traversal =
             Traversal { table: self, node, kernel, packet, is_masqueraded: false, hits };
         let fate = traversal.run();
@@ -59,7 +60,8 @@ impl Table {
     }
 
     fn lookup(&self, map: MapName, flow: Flow) -> Option<&Entry> {
-        let (portal, port) = ((flow.to, flow.protocol, flow.port), (flow.protocol, flow.port));
+        let portal = (flow.to, flow.protocol, flow.port);
+        let port = (flow.protocol, flow.port);
         match map {
             MapName::Services => self.services.get(&portal),
             MapName::NoEndpointServices => self.no_endpoint_services.get(&portal),
@@ -136,7 +138,8 @@ impl Traversal<'_> {
 
     /// Applies a rule to the packet, or returns `None` if it does not match.
     fn evaluate(&mut self, rule: &Rule) -> Option<Next> {
-        let (flow, node) = (self.packet.flow, self.node);
+        let flow = self.packet.flow;
+        let node = self.node;
         let goes_to = |ips: &[Ipv4Addr]| ips.contains(&flow.to);
         let is_match = match rule {
             Rule::MarkStrangers(pods) => {

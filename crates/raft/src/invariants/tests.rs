@@ -68,8 +68,10 @@ fn detects_log_violations() {
         let [a, b, c] = [0, 1, 2].map(|i| node(i as u64 + 1, logs[i].0, logs[i].1));
         assert_eq!(violated_rules(&mut History::new(), &[&a, &b, &c]), rules, "{logs:?}");
     };
-    let (log_inv, matching) = (Rule::LogInv, Rule::LogMatching);
-    let (quorum, safety) = (Rule::QuorumLog, Rule::StateMachineSafety);
+    let log_inv = Rule::LogInv;
+    let matching = Rule::LogMatching;
+    let quorum = Rule::QuorumLog;
+    let safety = Rule::StateMachineSafety;
     check([(&[2, 2], 3), (&[2, 2], 2), (&[2], 2)], &[]);
     check([(&[2, 2], 3), (&[2, 2], 3), (&[], 1)], &[]);
     check([(&[2, 3, 3], 2), (&[2, 4], 2), (&[2, 2, 2], 2)], &[]);
@@ -83,7 +85,8 @@ fn detects_log_violations() {
 
 #[test]
 fn detects_leader_violations() {
-    let (one, two) = (leader(node(1, &[2, 2], 3)), leader(node(2, &[2, 2], 3)));
+    let one = leader(node(1, &[2, 2], 3));
+    let two = leader(node(2, &[2, 2], 3));
     let three = node(3, &[2, 2], 3);
     assert_eq!(violated_rules(&mut History::new(), &[&one, &three]), []);
     // Two leaders in one term are detected even if they are never observed together.

@@ -82,7 +82,8 @@ mod tests {
             let joint = JointConfig { incoming: half(), outgoing: half() };
             let swapped =
                 JointConfig { incoming: joint.outgoing.clone(), outgoing: joint.incoming.clone() };
-            let (yes, no) = (rng.below(64), rng.below(64));
+            let yes = rng.below(64);
+            let no = rng.below(64);
             let vote = |id: u64| match (yes >> id & 1, no >> id & 1) {
                 (1, _) => Some(true),
                 (_, 1) => Some(false),

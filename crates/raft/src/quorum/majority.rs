@@ -60,7 +60,8 @@ impl MajorityConfig {
         if self.0.is_empty() {
             return VoteResult::Won;
         }
-        let (mut granted, mut missing) = (0, 0);
+        let mut granted = 0;
+        let mut missing = 0;
         for &id in &self.0 {
             match vote(id) {
                 Some(true) => granted += 1,

@@ -56,7 +56,8 @@ fn a_majority_elects() {
         }
         assert_eq!((candidate.role(), candidate.term()), (role, term), "{voters} {responses:?}");
     };
-    let (yes, no) = (true, false);
+    let yes = true;
+    let no = false;
     check(1, &[], Leader, 2);
     check(3, &[], Candidate, 2);
     check(3, &[(2, yes)], Leader, 2);
@@ -111,7 +112,8 @@ fn election_timeout_is_randomized_each_term() {
         }
         process_ready(&mut follower);
     }
-    let (min, max) = (timeouts.iter().min(), timeouts.iter().max());
+    let min = timeouts.iter().min();
+    let max = timeouts.iter().max();
     assert_eq!((min, max), (Some(&10), Some(&19)));
     follower.set_randomized_election_timeout(1);
     let term = follower.term();
@@ -245,7 +247,8 @@ fn restart_recovers_only_persisted_state() {
     cluster.node(1).propose(data("lost")).unwrap();
     let one = cluster.nodes.remove(0);
     assert_eq!((one.last_index(), one.stable_index()), (4, 3));
-    let (term, vote) = (one.term(), one.vote());
+    let term = one.term();
+    let vote = one.vote();
     let restarted = RawNode::new(config(1), one.into_storage(), Rng::new(9)).unwrap();
     assert_eq!((restarted.term(), restarted.vote(), restarted.role()), (term, vote, Follower));
     assert_eq!((restarted.last_index(), restarted.commit_index()), (3, 3));

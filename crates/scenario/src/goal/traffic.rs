@@ -48,7 +48,8 @@ impl TrafficFilter {
     /// Returns the figure; `None` if no traffic was started, or none was answered for a latency.
     pub(super) fn value(&self, cluster: &Cluster) -> Option<f64> {
         let traffic = Some(cluster.steady_traffic()).filter(|it| !it.streams.is_empty())?;
-        let (report, path) = (traffic.report(), self.figure.split('.').collect::<Vec<_>>());
+        let report = traffic.report();
+        let path = self.figure.split('.').collect::<Vec<_>>();
         let value = report.at_path(&path).to_json().parse().ok();
         value.or((path[0] == "causes").then_some(0.0))
     }

@@ -45,7 +45,9 @@ pub fn check_lesson(script: &Script) -> LessonReport {
     script.beats.iter().for_each(|step| check_texts(step, &mut report));
     let mut runner = ScriptRunner::new(script);
     let mut lesson_steps = script.beats.iter().filter(|step| step.at.is_none());
-    let (mut current, mut task_start, mut solution) = (None, None, Vec::new());
+    let mut current = None;
+    let mut task_start = None;
+    let mut solution = Vec::new();
     let mut printed = Vec::new();
     for step in &script.steps {
         if let (Action::Beat(_), Some(ended)) = (&step.action, current) {
@@ -144,7 +146,8 @@ fn check_texts(step: &LessonStep, report: &mut LessonReport) {
         report.fail(step.line, "the choices have other values in en than in ko".into());
     }
     if en.hints.len() != ko.hints.len() {
-        let (en, ko) = (en.hints.len(), ko.hints.len());
+        let en = en.hints.len();
+        let ko = ko.hints.len();
         report.fail(step.line, format!("the task has {en} hints in en and {ko} in ko"));
     } else if en.hint_checks != ko.hint_checks {
         report.fail(step.line, "the hints are for other checks in en than in ko".into());

@@ -118,7 +118,8 @@ fn deflated(data: &[u8], strategy: i32) -> Vec<u8> {
 fn inflated(data: &[u8]) -> Result<(Vec<u8>, bool), Unreadable> {
     let mut state = DecompressorOxide::new();
     let mut out = DICTIONARY.to_vec();
-    let (mut read, mut written) = (0, DICTIONARY.len());
+    let mut read = 0;
+    let mut written = DICTIONARY.len();
     loop {
         out.resize((out.len() * 2).min(DICTIONARY.len() + TEXT_MAX), 0);
         let flags = TINFL_FLAG_USING_NON_WRAPPING_OUTPUT_BUF;

@@ -73,7 +73,8 @@ struct SavedBranch {
 impl Migration {
     /// `has_tasks` marks an attempt at a lesson, whose checks would refuse an added profile.
     pub(crate) fn new(version: &str, has_tasks: bool) -> Self {
-        let (has_contexts, branches) = (version != WITHOUT_CONTEXTS, vec![SavedBranch::default()]);
+        let has_contexts = version != WITHOUT_CONTEXTS;
+        let branches = vec![SavedBranch::default()];
         let refuses_open_quotes = matches!(version.as_bytes(), [b'0', b'.', b'0'..=b'7', b'.', ..]);
         let refuses_endless = refuses_open_quotes || version.starts_with("0.8.");
         Self {
@@ -214,7 +215,8 @@ impl Migration {
 
     /// Starts a branch at the session's current moment on `parent`.
     fn fork(&mut self, session: &mut Session, parent: BranchId) -> Result<(), ()> {
-        let (here, shared) = (session.cluster().moment(), session.done().len());
+        let here = session.cluster().moment();
+        let shared = session.done().len();
         let issued = session.branches().get(parent).ok_or(())?.issued_by(here);
         if !session.note_branch(parent, here, issued.saturating_sub(shared)) {
             return Err(());
@@ -229,7 +231,8 @@ impl Migration {
 
     /// Replaces the stale names in a command. A command line names them in a comment.
     fn convert(&mut self, command: &Command, cluster: &Cluster, context: &Context) -> Command {
-        let (branch, context) = (self.branches.len() - 1, self.has_contexts.then_some(context));
+        let branch = self.branches.len() - 1;
+        let context = self.has_contexts.then_some(context);
         match command {
             // `eval` gives the old error, where the quote would swallow the lines that follow.
             Command::Type { line }
@@ -313,7 +316,8 @@ impl Migration {
         cluster: &Cluster,
         context: Option<&Context>,
     ) -> (String, Vec<&'a str>) {
-        let (mut out, mut stale) = (String::new(), Vec::new());
+        let mut out = String::new();
+        let mut stale = Vec::new();
         let Some(branch) = self.branches.get_mut(branch) else { return (text.to_owned(), stale) };
         for part in split_names(text) {
             let recorded = context.map(|it| it.objects.iter().find(|object| object.name == part));

@@ -32,7 +32,8 @@ impl std::fmt::Display for Difference {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         let display =
             |line: &Option<String>| line.clone().unwrap_or_else(|| "(nothing)".to_owned());
-        let (expected, found) = (display(&self.expected), display(&self.found));
+        let expected = display(&self.expected);
+        let found = display(&self.found);
         write!(f, "  {}\n    expected: {expected}\n    found:    {found}", self.what)
     }
 }

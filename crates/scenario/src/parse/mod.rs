@@ -435,7 +435,9 @@ impl<'a> Lines<'a> {
 
 /// Parses the output below a command: all of it, unless a line varies, and the lines that do not.
 fn expected_output(lines: &mut Lines<'_>) -> (Option<String>, String) {
-    let (mut expected, mut differed, mut stable) = (None, false, String::new());
+    let mut expected = None;
+    let mut differed = false;
+    let mut stable = String::new();
     while let Some(next) = lines.clone().next() {
         let Some(output) = next.strip_prefix('|').or_else(|| next.strip_prefix('~')) else {
             break;

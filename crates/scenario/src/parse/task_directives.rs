@@ -117,7 +117,8 @@ fn add_attempt(
     action: Action,
 ) -> Result<(), ScriptError> {
     if name.text != "then" {
-        let (line, solves) = (name.line, name.text == "also");
+        let line = name.line;
+        let solves = name.text == "also";
         task.attempts.push(Attempt { line, source: String::new(), solves, actions: Vec::new() });
     }
     let attempt = task.attempts.last_mut();

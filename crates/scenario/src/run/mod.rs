@@ -140,7 +140,8 @@ impl ScriptRunner {
 
     /// Writes a file to the working directory.
     pub(super) fn write(&mut self, name: &str, text: &str) {
-        let (name, text) = (name.to_owned(), text.to_owned());
+        let name = name.to_owned();
+        let text = text.to_owned();
         self.session.execute(Command::Write { name, text });
     }
 

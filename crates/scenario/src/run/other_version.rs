@@ -13,7 +13,8 @@ impl ScriptRunner {
 
     /// Replaces the stale generated names in a text that was saved with the session.
     pub fn rebind(&mut self, text: &str) -> String {
-        let (branch, cluster) = (self.session.active(), self.session.cluster());
+        let branch = self.session.active();
+        let cluster = self.session.cluster();
         let rebound = self.migration.as_mut().map(|it| it.rebind(text, branch, cluster, None).0);
         rebound.unwrap_or_else(|| text.to_owned())
     }

@@ -249,7 +249,8 @@ impl Setup {
         if count > WORKERS_MAX {
             return Err(token.error(format!("expected at most {WORKERS_MAX} nodes")));
         }
-        let (mut machine, mut zones) = (Machine::new(""), 0);
+        let mut machine = Machine::new("");
+        let mut zones = 0;
         while let Some(token) = tokens.next() {
             if let Some(number) = token.strip_prefix("zones=") {
                 zones = number.number()?;

@@ -163,7 +163,8 @@ impl Task {
     /// Returns the task with the values that [`Task::baseline`] read when it began.
     #[must_use]
     pub fn with_baseline(&self, baseline: &[String]) -> Self {
-        let (mut task, mut values) = (self.clone(), baseline.iter());
+        let mut task = self.clone();
+        let mut values = baseline.iter();
         for check in task.checks.iter_mut().filter(|check| check.is_kept) {
             if let Condition::State(goal) = &mut check.condition {
                 goal.require(values.next().cloned().unwrap_or_default());

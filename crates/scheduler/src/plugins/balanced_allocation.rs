@@ -54,10 +54,8 @@ fn balance(requested: CpuMemory, allocatable: &Resources) -> i64 {
     let deviation = if allocatable.milli_cpu == 0 || allocatable.memory == 0 {
         0.0
     } else {
-        let (cpu, memory) = (
-            fraction(requested.milli_cpu, allocatable.milli_cpu),
-            fraction(requested.memory, allocatable.memory),
-        );
+        let cpu = fraction(requested.milli_cpu, allocatable.milli_cpu);
+        let memory = fraction(requested.memory, allocatable.memory);
         ((cpu - memory) / 2.0).abs()
     };
     ((1.0 - deviation) * SCORE_MAX as f64) as i64

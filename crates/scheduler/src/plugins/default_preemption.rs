@@ -104,7 +104,8 @@ fn find_candidates(input: &mut PostFilterContext<'_>) -> (Vec<Candidate>, Diagno
     let offset = input.rng.below(slots.len() as u64) as usize;
     let by_percentage = slots.len() * CANDIDATES_PERCENTAGE / 100;
     let limit = by_percentage.max(CANDIDATES_MIN).min(slots.len());
-    let (mut non_violating, mut violating) = (Vec::new(), Vec::new());
+    let mut non_violating = Vec::new();
+    let mut violating = Vec::new();
     let (before, from) = slots.split_at(offset);
     if !ctx.cache.has_pod_below(ctx.pod.priority()) {
         let no_victims = |slot: &u32| diagnosis.refuse(*slot, Status::unresolvable(NO_VICTIMS));
@@ -132,7 +133,8 @@ fn select_victims(
     ctx: &Ctx<'_>,
     info: &NodeInfo,
 ) -> Result<Candidate, Status> {
-    let (node, priority) = (&info.name, ctx.pod.priority());
+    let node = &info.name;
+    let priority = ctx.pod.priority();
     let lower_priority = info.pods().iter().filter(|pod| pod.priority < priority);
     let mut lower_priority: Vec<Victim> = lower_priority.map(|pod| Victim::of(ctx, pod)).collect();
     if lower_priority.is_empty() {
@@ -269,7 +271,8 @@ mod tests {
         budgets: &[Budget],
     ) -> Result<String, String> {
         let cache = cache(&[plain_node("a", ""), plain_node("b", "")], existing);
-        let (empty, pod) = (Collection::default(), PodInfo::new(pod.clone()));
+        let empty = Collection::default();
+        let pod = PodInfo::new(pod.clone());
         let pods = existing.iter().map(|pod| pod.object().clone()).collect();
         let listers = Listers { pods: &pods, budgets, ..Listers::of(&empty) };
         let ctx = Ctx { pod: &pod, cache: &cache, listers };
@@ -292,7 +295,8 @@ mod tests {
             assert_eq!(victims.as_deref(), Ok(expected));
         };
         // The node with the lower-priority victim wins, whatever the victim count.
-        let (low, high) = (pod_requesting("low", "b", 4, 1), pod_requesting("high", "a", 4, 9));
+        let low = pod_requesting("low", "b", 4, 1);
+        let high = pod_requesting("high", "a", 4, 9);
         check(&[high, low], "b: low");
         // Higher-priority pods are reprieved first.
         let three = [

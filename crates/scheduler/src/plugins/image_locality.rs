@@ -89,10 +89,8 @@ mod tests {
     #[test]
     fn scores_by_image_size_and_spread() {
         let has = |images: &str| format!("}}, status: {{images: [{images}]");
-        let (big, small) = (
-            "{names: [big:1], sizeBytes: 1048576000}",
-            "{names: [r/s:latest], sizeBytes: 41943040}",
-        );
+        let big = "{names: [big:1], sizeBytes: 1048576000}";
+        let small = "{names: [r/s:latest], sizeBytes: 41943040}";
         let both = has(&format!("{big}, {small}"));
         let nodes = [both.as_str(), &has(small), "", ""];
         let check = |pod: &str, expected: &[i64]| {

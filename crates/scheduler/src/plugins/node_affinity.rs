@@ -200,7 +200,8 @@ mod tests {
         }
         check("", false);
         check("{}", false);
-        let (met, unmet) = (expression("disk", "Exists", ""), expression("none", "Exists", ""));
+        let met = expression("disk", "Exists", "");
+        let unmet = expression("none", "Exists", "");
         check(&format!("{unmet}, {met}"), true);
         check(
             "{matchExpressions: [{key: disk, operator: Exists}, {key: none, operator: Exists}]}",
@@ -225,7 +226,8 @@ mod tests {
             assert_eq!(found, expected.map(|names| names.map(named)).map_err(Into::into));
         };
         let name = |names: &str| format!("{{key: metadata.name, operator: In, values: [{names}]}}");
-        let (a, ab) = (name("a"), name("a, b"));
+        let a = name("a");
+        let ab = name("a, b");
         check(&format!("{{matchFields: [{ab}, {a}]}}"), Ok(Some(&["a"])));
         check(&format!("{{matchFields: [{a}]}}, {{matchFields: [{ab}]}}"), Ok(Some(&["a", "b"])));
         check(&format!("{{matchFields: [{a}]}}, {{matchExpressions: [{a}]}}"), Ok(None));

@@ -60,8 +60,8 @@ impl Plugin for NodeResourcesFit {
         Hint::queue_if(match event {
             Event::AssignedPodDeleted(_) => true,
             Event::AssignedPodUpdated { before, after } => {
-                let (before, after) =
-                    (Needs::of(before.meta(), before), Needs::of(after.meta(), after));
+                let before = Needs::of(before.meta(), before);
+                let after = Needs::of(after.meta(), after);
                 any_requested_increased(wanted, &before.requests, &after.requests)
             }
             Event::PodUpdated { before, after } => !crate::pod::has_same_needs(before, after),
@@ -109,7 +109,9 @@ impl Fit<'_> {
     /// need no search for what they lack.
     #[inline]
     fn has_room(&self, node: &NodeInfo) -> bool {
-        let (wanted, has, taken) = (self.0, &node.allocatable, &node.requested);
+        let wanted = self.0;
+        let has = &node.allocatable;
+        let taken = &node.requested;
         !is_full(node)
             && wanted.milli_cpu <= has.milli_cpu - taken.milli_cpu
             && wanted.memory <= has.memory - taken.memory
@@ -143,7 +145,8 @@ pub fn shortages<'a>(
     wanted: &'a Resources,
     node: &'a NodeInfo,
 ) -> impl Iterator<Item = Shortage<'a>> {
-    let (has, taken) = (&node.allocatable, &node.requested);
+    let has = &node.allocatable;
+    let taken = &node.requested;
     let common = [
         ("cpu", wanted.milli_cpu, has.milli_cpu, taken.milli_cpu),
         ("memory", wanted.memory, has.memory, taken.memory),
@@ -171,7 +174,9 @@ impl PreScore for NodeResourcesFit {
 
 impl Score for LeastAllocated {
     fn score(&self, node: &NodeInfo) -> i64 {
-        let (pod, used, has) = (self.0, node.used, &node.allocatable);
+        let pod = self.0;
+        let used = node.used;
+        let has = &node.allocatable;
         let parts = [
             free_percentage(used.milli_cpu + pod.milli_cpu, has.milli_cpu),
             free_percentage(used.memory + pod.memory, has.memory),
@@ -246,7 +251,8 @@ mod tests {
 
     #[test]
     fn reports_every_insufficient_resource() {
-        let (resolvable, unresolvable) = (Code::Unschedulable, Code::UnschedulableAndUnresolvable);
+        let resolvable = Code::Unschedulable;
+        let unresolvable = Code::UnschedulableAndUnresolvable;
         check("", Ok(()));
         check("cpu: '1', memory: 8Gi", Ok(()));
         check("cpu: 1001m", Err(("Insufficient cpu", resolvable)));

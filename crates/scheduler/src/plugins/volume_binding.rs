@@ -89,7 +89,8 @@ impl PreBind for VolumeBinding {
                     ((*claim).clone(), value)
                 }
             };
-            let (resource, key) = (object.resource(), object.key());
+            let resource = object.resource();
+            let key = object.key();
             let body = Payload::Object(Object::load(resource, &value).at_revision(object.revision));
             Call::Update { resource, key, part: Part::Main, body }
         });
@@ -282,7 +283,9 @@ mod tests {
             all
         };
         let empty = Collection::default();
-        let (volumes, classes, stored) = (collect(&volumes), collect(&classes), collect(claims));
+        let volumes = collect(&volumes);
+        let classes = collect(&classes);
+        let stored = collect(claims);
         let listers = Listers {
             claims: &stored,
             volumes: &volumes,

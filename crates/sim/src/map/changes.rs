@@ -74,7 +74,8 @@ impl<'a, K: Ord + Clone, V: Clone + PartialEq> Iterator for Changes<'a, K, V> {
             let order = self.align()?;
             let old = if order.is_le() { pop_entry(&mut self.old) } else { None };
             let new = if order.is_ge() { pop_entry(&mut self.new) } else { None };
-            let (before, after) = (old.map(|(_, value)| value), new.map(|(_, value)| value));
+            let before = old.map(|(_, value)| value);
+            let after = new.map(|(_, value)| value);
             if before != after {
                 return Some((&new.or(old)?.0, before, after));
             }

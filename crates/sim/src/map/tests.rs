@@ -24,7 +24,8 @@ fn assert_reads_match(map: &Map<u64, u64>, model: &BTreeMap<u64, u64>, from: u64
     let at = position.map_or(map.len(), |(at, _)| at);
     assert_eq!(map.clone().nth_mut(at).copied(), model.get(&from).copied());
     let bounds = (Bound::Excluded(from), Bound::Excluded(to + 1));
-    let (mut ours, mut theirs) = (map.range(bounds), model.range(bounds));
+    let mut ours = map.range(bounds);
+    let mut theirs = model.range(bounds);
     while ours.len() > 0 {
         assert_eq!((ours.next(), ours.next_back()), (theirs.next(), theirs.next_back()));
     }
@@ -35,10 +36,12 @@ fn assert_reads_match(map: &Map<u64, u64>, model: &BTreeMap<u64, u64>, from: u64
 fn behaves_like_a_btree_map_while_it_grows_and_empties() {
     for keys in [10, 300, 6000] {
         let mut rng = Rng::new(keys);
-        let (mut map, mut model) = (Map::new(), BTreeMap::new());
+        let mut map = Map::new();
+        let mut model = BTreeMap::new();
         let mut earlier = (map.clone(), model.clone());
         for step in 0..120_000 {
-            let (key, is_growing) = (rng.below(keys), step % 60_000 < 10_000);
+            let key = rng.below(keys);
+            let is_growing = step % 60_000 < 10_000;
             match rng.below(100) {
                 0..10 => assert_eq!(map.get(&key), model.get(&key)),
                 10..20 => assert_eq!(

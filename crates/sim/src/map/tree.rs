@@ -30,7 +30,8 @@ pub(super) enum Node<K, V> {
 /// Searches a sorted slice. Unlike `binary_search_by`, it stops at a match, which saves comparing
 /// long keys.
 fn search<T>(items: &[T], compare: impl Fn(&T) -> Ordering) -> Result<usize, usize> {
-    let (mut low, mut high) = (0, items.len());
+    let mut low = 0;
+    let mut high = items.len();
     while low < high {
         let middle = (low + high) / 2;
         match compare(&items[middle]) {
@@ -112,7 +113,8 @@ impl<K, V> Map<K, V> {
     where
         K: Borrow<Q>,
     {
-        let (mut tree, mut before) = (self, 0);
+        let mut tree = self;
+        let mut before = 0;
         loop {
             match tree.root.as_deref().ok_or(0usize)? {
                 Node::Leaf(leaf) => {
@@ -163,7 +165,8 @@ impl<K: Ord + Clone, V: Clone> Map<K, V> {
         let previous = self.insert_below(entry);
         if let Some((bound, upper)) = self.split() {
             let len = self.len + upper.len;
-            let (bounds, children) = ([bound].into(), vec![std::mem::take(self), upper]);
+            let bounds = [bound].into();
+            let children = vec![std::mem::take(self), upper];
             *self = Self::of(Node::Branch { bounds, children }, len);
         }
         previous
@@ -210,10 +213,11 @@ impl<K: Ord + Clone, V: Clone> Map<K, V> {
                 (upper[0].0.clone(), upper.len(), Node::Leaf(upper))
             }
             Node::Branch { bounds, children } => {
-                let (children, at) = (split_off_half(children), children.len() - 1);
-                let all = std::mem::replace(bounds, spliced(bounds, at, children.len(), None));
+                let upper = split_off_half(children);
+                let at = children.len() - 1;
+                let all = std::mem::replace(bounds, spliced(bounds, at, upper.len(), None));
                 let bounds = spliced(&all, 0, at + 1, None);
-                (all[at].clone(), total_len(&children), Node::Branch { bounds, children })
+                (all[at].clone(), total_len(&upper), Node::Branch { bounds, children: upper })
             }
         };
         self.len -= len;

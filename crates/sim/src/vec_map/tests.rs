@@ -8,7 +8,9 @@ use crate::Rng;
 #[test]
 fn random_operations_match_btree_map() {
     for keys in [3, 40, 600] {
-        let (mut rng, mut map, mut model) = (Rng::new(keys), VecMap::new(), BTreeMap::new());
+        let mut rng = Rng::new(keys);
+        let mut map = VecMap::new();
+        let mut model = BTreeMap::new();
         for step in 0..6000_u64 {
             let key = rng.below(keys);
             // The map alternately grows and shrinks, so chunks are split and emptied.
@@ -42,7 +44,8 @@ fn random_operations_match_btree_map() {
 
 #[test]
 fn equality_and_order_ignore_how_a_set_was_built() {
-    let (up, down): (VecSet<u32>, VecSet<u32>) = ((0..100).collect(), (0..100).rev().collect());
+    let up: VecSet<u32> = (0..100).collect();
+    let down: VecSet<u32> = (0..100).rev().collect();
     assert_eq!((&up, up.cmp(&down)), (&down, Ordering::Equal));
     assert!(up < VecSet::from([1]));
     assert_eq!(format!("{down:?}"), format!("{:?}", (0..100).collect::<BTreeSet<_>>()));

@@ -118,7 +118,8 @@ impl<'a> Observer<'a> {
 
     /// Advances time. Returns whether a pod of the workload was created or went away.
     pub(crate) fn advance(&mut self, driver: &mut Driver, length: Duration) -> bool {
-        let (until, mut has_changed) = (driver.cluster.now() + length, false);
+        let until = driver.cluster.now() + length;
+        let mut has_changed = false;
         while driver.cluster.step(until, &mut ()) {
             // The history keeps only its latest failures, so each event's are read at once.
             let history = &driver.cluster.steady_traffic().history;
@@ -153,7 +154,8 @@ impl<'a> Observer<'a> {
     }
 
     fn take_census(&mut self, driver: &Driver) {
-        let (tested, now) = (self.tested, driver.cluster.now());
+        let tested = self.tested;
+        let now = driver.cluster.now();
         self.census =
             Census::take(driver, &tested.input, tested.workload(), self.selector.as_ref());
         self.facts.has_restarts = self.has_restarts();

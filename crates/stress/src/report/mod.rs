@@ -164,7 +164,8 @@ fn summary(rows: &[Row], lang: Lang) -> String {
 }
 
 fn finding(test: &StressTest, workload: usize, cause: Cause, lang: Lang) -> Option<Finding> {
-    let (table, name) = (&test.tables[workload], &test.names[workload].shown);
+    let table = &test.tables[workload];
+    let name = &test.names[workload].shown;
     let runs = || {
         table.outcomes().filter_map(|(disruption, seed, outcome)| {
             Some((disruption, seed, outcome, outcome.incident(cause)?))

@@ -42,7 +42,8 @@ pub(super) fn build(
         let disruptions = table.tested.options.disruptions.iter();
         disruptions.map(|it| row::build(table, worst.workload, *it, lang).0).collect()
     };
-    let (before, after) = (rows(original), rows(table));
+    let before = rows(original);
+    let after = rows(table);
     let shown = before.iter().position(|it| it.disruption == worst.disruption)?;
     let [old_result, new_result] = results([&before[shown], &after[shown]], lang);
     let input = &original.tested.input;
@@ -110,7 +111,8 @@ fn results(rows: [&Row; 2], lang: Lang) -> [String; 2] {
 fn also(before: &[Row], after: &[Row], (shown, name): (RunId, &str), lang: Lang) -> String {
     let severity = |row: &Row| row.runs.iter().map(|it| weight(it.mark)).sum::<u32>();
     let failing = |row: &Row| row.runs.iter().filter(|it| it.mark != Mark::NoFailure).count();
-    let (mut better, mut worse) = (Vec::new(), Vec::new());
+    let mut better = Vec::new();
+    let mut worse = Vec::new();
     for (old, new) in before.iter().zip(after) {
         let title = *lang.pick(&texts::disruption(old.disruption)[0]);
         if severity(new) > severity(old) {

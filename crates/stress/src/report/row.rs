@@ -58,8 +58,8 @@ fn main_causes(outcomes: &[&Outcome]) -> Vec<Cause> {
 fn verdict_of(outcomes: &[&Outcome], disruption: Disruption, lang: Lang) -> String {
     let mark = outcomes.iter().map(|it| it.run.mark).max().unwrap_or(Mark::NoFailure);
     let worst = || outcomes.iter().filter(|it| it.run.mark == mark);
-    let (count, all) =
-        (worst().count().to_string(), texts::count(lang, outcomes.len(), texts::runs));
+    let count = worst().count().to_string();
+    let all = texts::count(lang, outcomes.len(), texts::runs);
     let longest = |length: fn(&Outcome) -> Duration| {
         texts::duration(lang, worst().map(|it| length(it)).max().unwrap_or_default())
     };

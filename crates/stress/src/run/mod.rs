@@ -265,7 +265,8 @@ impl Run<'_> {
     }
 
     fn is_recovered(&self) -> bool {
-        let (census, workload) = (self.census(), self.tested.workload());
+        let census = self.census();
+        let workload = self.tested.workload();
         match self.disruption {
             Disruption::RollingUpdate => {
                 let old = census.pods.iter().filter(|it| it.meta().annotation(RELEASE).is_none());
@@ -288,7 +289,8 @@ impl Run<'_> {
     /// Returns whether a broken release has stalled or is complete: no pod has come or gone for
     /// longer than a new one takes to become available.
     fn has_release_ended(&self) -> bool {
-        let (census, now) = (self.census(), self.driver.cluster.now());
+        let census = self.census();
+        let now = self.driver.cluster.now();
         let mut new = census.pods.iter().filter(|it| census::is_broken(it)).peekable();
         let has_run_for = |pod: &Object, length: Duration| {
             let initialized = pod.get::<Pod>().filter(|it| it.status.phase == "Running");

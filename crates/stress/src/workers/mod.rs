@@ -92,8 +92,8 @@ pub(crate) fn required_labels(item: &Item) -> Vec<(&str, &str)> {
     let terms = [of_pod, of_volume].map(|it| it.at("nodeSelectorTerms").items().first());
     let is_common = |value: &str| matches!(value, "linux" | "amd64");
     for rule in terms.into_iter().flatten().flat_map(|it| it.at("matchExpressions").items()) {
-        let (key, values) =
-            (rule.at("key").text(), rule.at("values").items().iter().map(Value::text));
+        let key = rule.at("key").text();
+        let values = rule.at("values").items().iter().map(Value::text);
         match rule.at("operator").text() {
             "In" if values.clone().any(is_common) => {}
             "In" if [ZONE_LABEL, HOSTNAME].contains(&key) => {

@@ -135,7 +135,8 @@ pub(crate) struct Downloads {
 /// Returns the address that a call reads, if a browser could fetch it.
 fn url_of(call: &NetCall) -> Option<Str> {
     let NetRequest::Http(fetch) = &call.request else { return None };
-    let (host, request) = (&fetch.host, &fetch.request);
+    let host = &fetch.host;
+    let request = &fetch.request;
     let port = if fetch.port == 443 { String::new() } else { format!(":{}", fetch.port) };
     let mark = if request.query.is_empty() { "" } else { "?" };
     let url = format!("https://{host}{port}{}{mark}{}", request.path, request.query);

@@ -36,8 +36,8 @@ impl<'t> Flags<'t> {
     ///
     /// Fails at a flag that is unknown, lacks its value or is not simulated.
     pub fn parse<'a>(self, args: &[&'a str]) -> Result<Args<'a>, FlagError> {
-        let (mut parser, mut parsed) =
-            (Parser::from_vec(args.to_vec(), self.style), Args::default());
+        let mut parser = Parser::from_vec(args.to_vec(), self.style);
+        let mut parsed = Args::default();
         while let Some(arg) = parser.next() {
             let (name, is_long) = match arg {
                 Arg::Short(name) => (name, false),
@@ -50,7 +50,8 @@ impl<'t> Flags<'t> {
             };
             let entry = self.tables.iter().find_map(|table| table.get(name));
             let entry = entry.ok_or_else(|| self.unknown(name, is_long))?;
-            let (program, typed) = (self.program, || self.spell(name, is_long));
+            let program = self.program;
+            let typed = || self.spell(name, is_long);
             if entry.support == Support::NotSimulated {
                 let message = format_declined!("{program}: {} is not simulated", typed());
                 return Err(FlagError { message, code: NOT_SIMULATED });
@@ -89,7 +90,8 @@ impl<'t> Flags<'t> {
     }
 
     fn missing_value(self, name: &str, is_long: bool) -> FlagError {
-        let (program, typed) = (self.program, self.spell(name, is_long));
+        let program = self.program;
+        let typed = self.spell(name, is_long);
         let message = match (self.style, is_long) {
             (Style::Pflag, _) => format!("flag needs an argument: {typed}"),
             (_, true) => format!("{program}: option '{typed}' requires an argument"),
@@ -106,7 +108,8 @@ mod tests {
     const FILE: &str = "[tool]\nunknown 3\nhonored n|lines= i|in-place? q\nunsimulated z|zero\n";
 
     fn parse(line: &str) -> Result<Args<'_>, (i32, String)> {
-        let (tables, args) = ([Table::of(FILE, "tool")], line.split(' ').collect::<Vec<_>>());
+        let tables = [Table::of(FILE, "tool")];
+        let args = line.split(' ').collect::<Vec<_>>();
         Flags::new("tool", &tables, Style::Gnu).parse(&args).map_err(|it| (it.code, it.message))
     }
 

@@ -154,8 +154,8 @@ pub struct Args<'a> {
 
 impl<'a> Args<'a> {
     pub fn parse(args: &[&'a str], syntax: Syntax<'_>) -> Self {
-        let (mut parser, mut parsed) =
-            (Parser::from_vec(args.to_vec(), syntax.style), Self::default());
+        let mut parser = Parser::from_vec(args.to_vec(), syntax.style);
+        let mut parsed = Self::default();
         while let Some(arg) = parser.next() {
             let (name, is_long) = match arg {
                 Arg::Short(name) => (name, false),

@@ -402,7 +402,8 @@ impl Machine {
         self.backoff = None;
         if let Some(process) = self.get_mut(id) {
             // The files that the process has open stay on the host that it leaves.
-            let (origin, io) = (process.attachment.env_id, &mut process.io);
+            let origin = process.attachment.env_id;
+            let io = &mut process.io;
             let others = io.others.iter_mut().map(|(_, sink)| sink);
             for sink in [&mut io.out, &mut io.err].into_iter().chain(others) {
                 if let Sink::File(path) = sink

@@ -39,7 +39,8 @@ impl Jar {
             let fields: Vec<&str> = line.trim_start_matches(HTTP_ONLY).split('\t').collect();
             if let [domain, _, path, secure, expires, name, value] = fields[..] {
                 let [domain, path, name, value] = [domain, path, name, value].map(str::to_owned);
-                let (is_secure, is_http_only) = (secure == "TRUE", line.starts_with(HTTP_ONLY));
+                let is_secure = secure == "TRUE";
+                let is_http_only = line.starts_with(HTTP_ONLY);
                 let expires = expires.parse().unwrap_or(0);
                 self.add(
                     Cookie { domain, path, is_secure, is_http_only, expires, name, value },
@@ -96,7 +97,8 @@ impl Jar {
             .to_owned();
         for Cookie { domain, path, is_secure, is_http_only, expires, name, value } in &self.0 {
             let prefix = if *is_http_only { HTTP_ONLY } else { "" };
-            let (has_subdomains, is_secure) = (flag(domain.starts_with('.')), flag(*is_secure));
+            let has_subdomains = flag(domain.starts_with('.'));
+            let is_secure = flag(*is_secure);
             text += &format!(
                 "{prefix}{domain}\t{has_subdomains}\t{path}\t{is_secure}\t{expires}\t{name}\t{value}\n"
             );

@@ -250,7 +250,8 @@ impl Fetch {
     fn set_url(&mut self, url: &str) -> Option<()> {
         let url = url.split('#').next().unwrap_or_default();
         let rest = url.strip_prefix("http://").or_else(|| url.strip_prefix("https://"));
-        let (rest, previous_host) = (rest.unwrap_or(url), self.host.clone());
+        let rest = rest.unwrap_or(url);
+        let previous_host = self.host.clone();
         self.tls.0 = url.starts_with("https://");
         let (address, target) = rest.split_at(rest.find(['/', '?']).unwrap_or(rest.len()));
         let (login, address) = address.rsplit_once('@').unwrap_or(("", address));
@@ -337,7 +338,9 @@ impl Fetch {
     pub fn connect_host(&self) -> &str {
         let found = self.command.flags("resolve").into_iter().find_map(|(_, rule)| {
             let mut parts = rule.trim_start_matches('+').splitn(3, ':');
-            let (host, port, ip) = (parts.next()?, parts.next()?, parts.next()?);
+            let host = parts.next()?;
+            let port = parts.next()?;
+            let ip = parts.next()?;
             let is_match = host == "*" || host.eq_ignore_ascii_case(&self.host);
             (is_match && port.parse() == Ok(self.port)).then_some(ip)
         });
@@ -350,7 +353,8 @@ impl Fetch {
         request
             .headers
             .insert(0, (Str::new_static("authorization"), through.authorization.clone()));
-        let ((host, port), original) = (through.server.clone(), Some(self.clone().into()));
+        let (host, port) = through.server.clone();
+        let original = Some(self.clone().into());
         Self { host, port, request, tls: (true, true), original, ..Self::default() }
     }
 

@@ -99,7 +99,9 @@ fn named_files(args: &[&str], env: ClientEnv<'_>) -> Result<Vec<(String, Str)>, 
     let values =
         args.iter().flat_map(|arg| arg.strip_prefix("-f").unwrap_or(arg).split(['=', ',']));
     let names = values.filter(|name| !name.is_empty()).chain(is_kustomized.then_some("."));
-    let (mut found, mut roots, mut bytes) = (Vec::new(), Vec::new(), 0);
+    let mut found = Vec::new();
+    let mut roots = Vec::new();
+    let mut bytes = 0;
     for name in names {
         let path = absolute_path(&env.shell.cwd, name);
         let Ok(entry) = env.files.stat(&path) else { continue };

@@ -112,7 +112,8 @@ pub struct ClientEnv<'a> {
 impl<'a> ClientEnv<'a> {
     /// Returns the environment of the process that is running in `world`.
     pub fn of(world: &'a dyn World, shell: &'a Shell, stdin: Option<&'a str>) -> Self {
-        let (env, now) = (world.process_env(), world.now());
+        let env = world.process_env();
+        let now = world.now();
         Self { files: world, shell, stdin, flavour: env.flavour, now, address: &env.address }
     }
 

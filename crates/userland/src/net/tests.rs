@@ -54,7 +54,8 @@ fn a_redirect_keeps_credentials_only_on_the_same_host() {
         let response =
             HttpResponse { location: location.into(), ..HttpResponse::new(code, "", "") };
         let next = fetch("curl -L -u a:b -d x web/docs/a?q").redirected(&response).expect(location);
-        let (url, request) = (next.url(), &next.request);
+        let url = next.url();
+        let request = &next.request;
         assert_eq!([&request.method, url.as_str(), request.header("authorization")], expected);
     };
     check(301, "b", ["GET", "http://web/docs/b", "Basic YTpi"]);

@@ -23,7 +23,8 @@ pub fn percent_encoded(text: &str) -> String {
 /// Returns the choices of a range such as `01-20`, without its brackets.
 fn range(text: &str) -> Option<Vec<String>> {
     let (first, last) = text.split_once('-')?;
-    let (width, numbers) = (first.len(), first.parse::<u32>().ok()?..=last.parse().ok()?);
+    let width = first.len();
+    let numbers = first.parse::<u32>().ok()?..=last.parse().ok()?;
     let all = numbers.take(URLS_MAX + 1).map(|number| format!("{number:00$}", width.min(10)));
     Some(all.collect()).filter(|all: &Vec<_>| !all.is_empty())
 }
@@ -38,7 +39,8 @@ pub(super) fn expand(urls: &[Str]) -> Result<Vec<Str>, String> {
 }
 
 fn expand_one(url: &str, limit: usize) -> Result<Vec<Str>, String> {
-    let (mut all, mut rest) = (vec![String::new()], url);
+    let mut all = vec![String::new()];
+    let mut rest = url;
     while !rest.is_empty() {
         let (choices, after) = match rest.find(['[', '{']).unwrap_or(rest.len()) {
             0 if rest.starts_with('{') => {

@@ -32,7 +32,8 @@ pub(super) fn configure(
         env.read(name).map(Some).ok_or_else(missing)
     };
     let data = read("post-file|body-file")?.or(command.value("post-data|body-data").map(Str::from));
-    let (authorities, certificate) = (read("ca-certificate")?, read("certificate")?);
+    let authorities = read("ca-certificate")?;
+    let certificate = read("certificate")?;
     (command.tls_files.authorities, command.tls_files.certificate) = (authorities, certificate);
     let method = match () {
         () if data.is_some() => "POST",
@@ -195,7 +196,8 @@ impl Report<'_> {
 
     /// Prints a result as GNU Wget does.
     fn gnu(&mut self, result: &NetResult, files: &mut dyn Files) -> Next {
-        let (fetch, host) = (self.fetch, &self.fetch.host);
+        let fetch = self.fetch;
+        let host = &self.fetch.host;
         let keeps = self.command.flags("n").contains(&("n", "c")) || self.command.has("no-clobber");
         if let Some(name) = self.file_name().filter(|it| keeps && self.would_clobber(it, files)) {
             self.detail(format!("File '{name}' already there; not retrieving.\n\n"));
@@ -271,7 +273,8 @@ impl Report<'_> {
 
     /// Retries the request if tries are left.
     fn gnu_retry(&mut self) -> Next {
-        let (tried, tries) = (self.fetch.retries + 1, self.command.number("t|tries").unwrap_or(20));
+        let tried = self.fetch.retries + 1;
+        let tries = self.command.number("t|tries").unwrap_or(20);
         if tries != 0 && tried >= tries {
             return Next::Exit(4);
         }
@@ -282,7 +285,9 @@ impl Report<'_> {
 
     fn gnu_response(&mut self, response: &HttpResponse, files: &mut dyn Files) -> Next {
         let HttpResponse { code, media_type, body, location, .. } = response;
-        let (time, phrase, url) = (gnu_time(self.now), reason_phrase(*code), self.fetch.url());
+        let time = gnu_time(self.now);
+        let phrase = reason_phrase(*code);
+        let url = self.fetch.url();
         let has_headers = self.command.has("S|server-response");
         let status = if has_headers { String::new() } else { format!("{code} {phrase}") };
         self.detail(format!("connected.\nHTTP request sent, awaiting response... {status}\n"));
@@ -297,7 +302,8 @@ impl Report<'_> {
             self.log(format!("{limit} redirections exceeded.\n"));
             return Next::Exit(8);
         }
-        let (is_spider, len) = (self.command.has("spider"), orrery_api::bytes::len(body));
+        let is_spider = self.command.has("spider");
+        let len = orrery_api::bytes::len(body);
         if *code >= 400 {
             self.log(match is_spider {
                 true => "Remote file does not exist -- broken link!!!\n".to_owned(),
@@ -352,7 +358,8 @@ fn gnu_progress(len: usize) -> String {
     let line = |start: usize| {
         let dot = |at| if (start + at + 1) * 1024 <= len { '.' } else { ' ' };
         let groups = (0..5).map(|group| (0..10).map(|at| dot(group * 10 + at)).collect::<String>());
-        let (dots, end) = (groups.collect::<Vec<_>>().join(" "), (start + 50) * 1024);
+        let dots = groups.collect::<Vec<_>>().join(" ");
+        let end = (start + 50) * 1024;
         let (percent, rest) =
             if end > len { (100, '=') } else { (end / 1024 * 100 / (len / 1024), ' ') };
         format!("{start:>6}K {dots}{percent:>3}%  100M{rest}0s\n")

@@ -23,7 +23,9 @@ pub(super) fn write_out(fetch: &Fetch, outcome: Outcome, now: Time, output: &mut
     let head =
         outcome.0.map(|(_, it)| response_lines(it, now, (is_http2, true))).unwrap_or_default();
     let format = format.replace("\\n", "\n").replace("\\t", "\t").replace("\\r", "\r");
-    let (mut rest, mut stream, mut bytes) = (format.as_str(), Stream::Out, 0);
+    let mut rest = format.as_str();
+    let mut stream = Stream::Out;
+    let mut bytes = 0;
     while let Some((text, after)) = rest.split_once('%') {
         output.push((stream, text.to_owned()));
         let between = |open| after.strip_prefix(open).and_then(|it: &str| it.split_once('}'));

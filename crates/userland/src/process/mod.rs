@@ -462,7 +462,8 @@ impl Process {
         let kind = kernel.world.stat(&path).map_or(FileKind::Dir, |entry| entry.kind);
         let len = kind.stored_bytes() as usize;
         // A truncated file is read from the start.
-        let (mut from, mut text) = (if at > len { 0 } else { at }, String::new());
+        let mut from = if at > len { 0 } else { at };
+        let mut text = String::new();
         for piece in kind.pieces() {
             text += piece.get(from..).unwrap_or_default();
             from = from.saturating_sub(piece.len());

@@ -18,7 +18,8 @@ pub(crate) fn signal_number(signal: &str) -> i32 {
 
 /// Returns the name of a signal given as `9`, `KILL` or `sigkill`.
 pub(crate) fn signal_name(text: &str) -> Option<&'static str> {
-    let (mut names, text) = (SIGNALS.split(' '), text.to_uppercase());
+    let mut names = SIGNALS.split(' ');
+    let text = text.to_uppercase();
     match text.parse() {
         Ok(number) => names.nth(number),
         Err(_) => names.find(|name| *name == text.trim_start_matches("SIG")),
@@ -50,7 +51,8 @@ impl Process {
             _ if matches!(signal, "CHLD" | "CONT" | "URG" | "WINCH") => {}
             _ if stops(signal) => self.is_stopped |= !is_pid1,
             Some(Task::Forever(Some((after, code)))) if self.is_last_command() => {
-                let (after, code) = (*after, *code);
+                let after = *after;
+                let code = *code;
                 self.work.push(Work::ExitAfter(after, code));
                 (self.task, self.is_stopped) = (None, false);
             }

@@ -37,7 +37,8 @@ impl Process {
                 text.push_str(&more);
                 unseen += more.len();
                 // While input keeps coming, it doubles between runs, so the total time is linear.
-                let (is_flowing, len) = (!is_eof && !more.is_empty(), text.len());
+                let is_flowing = !is_eof && !more.is_empty();
+                let len = text.len();
                 if is_flowing && (EAGER_BYTES..=BYTES_MAX).contains(&len) && 2 * unseen < len {
                     self.task = Some(Task::Tool(argv, input, printed, unseen));
                     return Flow::Blocked;

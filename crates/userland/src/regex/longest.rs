@@ -38,7 +38,9 @@ impl Alternatives {
         let from = text[..found.start].char_indices().next_back().map(|(at, _)| at);
         let variants = self.compiled[usize::from(from.is_some())]
             .get_or_init(|| self.compile(if from.is_some() { "." } else { "" }));
-        let (from, mut end, mut best) = (from.unwrap_or(0), found.end, first);
+        let from = from.unwrap_or(0);
+        let mut end = found.end;
+        let mut best = first;
         for captures in variants.iter().filter_map(|it| it.captures(&text[from..])) {
             let ranges = captures.iter().map(|it| it.map(|it| from + it.start()..from + it.end()));
             let mut groups: Groups = ranges.collect();
@@ -62,7 +64,9 @@ impl Alternatives {
 
 /// Returns, for each `|`, the starts of the branches before it in its alternation.
 fn earlier_branches(source: &str) -> Vec<Vec<usize>> {
-    let (mut all, mut open, mut brackets) = (Vec::new(), vec![vec![0]], 0);
+    let mut all = Vec::new();
+    let mut open = vec![vec![0]];
+    let mut brackets = 0;
     let mut bytes = source.bytes().enumerate();
     while let Some((at, byte)) = bytes.next().filter(|_| all.len() < VARIANTS_MAX) {
         match (byte, open.last_mut()) {

@@ -52,7 +52,8 @@ impl Regex {
             perl::translate(text)
                 .ok_or(declined!("this lookaround or backreference is not simulated"))?
         } else {
-            let (extended, out) = (syntax != Syntax::Basic, String::new());
+            let extended = syntax != Syntax::Basic;
+            let out = String::new();
             let mut translator =
                 Translator { rest: text, syntax, extended, is_start: true, groups: 0, out };
             loop {
@@ -317,7 +318,8 @@ mod tests {
     #[test]
     fn lookaround_narrows_a_perl_match() {
         let found = |pattern| {
-            let (regex, text) = (Regex::compile(pattern, Syntax::Perl, false)?, "a=1,b=22,");
+            let regex = Regex::compile(pattern, Syntax::Perl, false)?;
+            let text = "a=1,b=22,";
             Ok(regex.find_all(text).map(|it| &text[it[0].clone().unwrap()]).collect::<Vec<_>>())
         };
         assert_eq!(found(r"b=\K\d+"), Ok::<_, &str>(vec!["22"]));

@@ -8,9 +8,15 @@ pub(super) const REPORTED: &str = "reported";
 
 /// Translates a pattern. Returns `None` if it has lookaround of another kind.
 pub(super) fn translate(pattern: &str) -> Option<String> {
-    let (mut before, mut from, mut to, mut after) = ("", 0, pattern.len(), "");
-    let (mut depth, mut opened, mut has_branches) = (0_usize, 0, false);
-    let (mut chars, mut in_brackets) = (pattern.char_indices(), false);
+    let mut before = "";
+    let mut from = 0;
+    let mut to = pattern.len();
+    let mut after = "";
+    let mut depth = 0_usize;
+    let mut opened = 0;
+    let mut has_branches = false;
+    let mut chars = pattern.char_indices();
+    let mut in_brackets = false;
     while let Some((at, c)) = chars.next() {
         match c {
             '\\' => match chars.next() {

@@ -31,7 +31,8 @@ impl Process {
     /// Runs the commands that a tool has left, and then restores its exit code.
     pub(crate) fn start_batch(&mut self, commands: Vec<Vec<Str>>) {
         if !commands.is_empty() {
-            let (commands, code) = (commands.into(), self.shell.code);
+            let commands = commands.into();
+            let code = self.shell.code;
             self.work.push(Work::Batch(Batch { commands, code, ..Batch::default() }.into()));
         }
     }
@@ -77,7 +78,8 @@ fn commands(args: &Args<'_>, text: &str) -> Result<VecDeque<Vec<Str>>, String> {
     let mut budget = Budget::default();
     let mut charge = |bytes| budget.allocate(bytes).map_err(|limit| limit.to_string());
     // The items, and the index of the first item of each line.
-    let (mut items, mut starts) = (Vec::<Str>::new(), Vec::new());
+    let mut items = Vec::<Str>::new();
+    let mut starts = Vec::new();
     for line in text.split_terminator(delimiter.as_deref().unwrap_or("\n")) {
         let start = items.len();
         match delimiter {
@@ -121,7 +123,9 @@ fn commands(args: &Args<'_>, text: &str) -> Result<VecDeque<Vec<Str>>, String> {
 
 /// Appends the items of a line without their quotes. Blanks separate items if it `splits`.
 fn split_quoted(line: &str, splits: bool, items: &mut Vec<Str>) -> Result<(), String> {
-    let (mut chars, mut item, mut quote) = (line.chars(), None::<String>, None);
+    let mut chars = line.chars();
+    let mut item = None::<String>;
+    let mut quote = None;
     while let Some(c) = chars.next() {
         orrery_sim::budget::check_size(items.len() * ITEM_BYTES).map_err(|it| it.to_string())?;
         match (c, quote) {

@@ -40,7 +40,8 @@ fn expand_text(text: &str, budget: &mut Budget) -> Result<Vec<String>, Exceeded>
         let Some((inner, after)) = group else { continue };
         let Some(alternatives) = alternatives(inner, budget) else { continue };
         budget.enter()?;
-        let (suffixes, mut all) = (expand_text(after, budget)?, Vec::new());
+        let suffixes = expand_text(after, budget)?;
+        let mut all = Vec::new();
         for alternative in alternatives? {
             for inner in expand_text(&alternative, budget)? {
                 for suffix in &suffixes {
@@ -74,7 +75,9 @@ fn alternatives(inner: &str, budget: &mut Budget) -> Option<Result<Vec<String>, 
     if let Some((from, to)) = inner.split_once("..") {
         return range(from, to, budget);
     }
-    let (mut all, mut depth, mut start) = (Vec::new(), 0, 0);
+    let mut all = Vec::new();
+    let mut depth = 0;
+    let mut start = 0;
     for (at, c) in inner.char_indices() {
         match c {
             '{' => depth += 1,

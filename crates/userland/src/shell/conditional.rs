@@ -28,7 +28,8 @@ fn plain(text: &str) -> Word {
 impl ShellParser<'_> {
     /// Parses tests joined by `operator`, which is `||` or the tighter `&&`.
     pub(super) fn conditional(&mut self, operator: &str) -> Result<Script, SyntaxError> {
-        let (mut parts, mut connector) = (Vec::new(), Connector::And);
+        let mut parts = Vec::new();
+        let mut connector = Connector::And;
         loop {
             let part = if operator == "||" { self.conditional("&&")? } else { self.test()? };
             parts.push((connector, part));
@@ -60,7 +61,8 @@ impl ShellParser<'_> {
     }
 
     fn operands(&mut self) -> Result<Script, SyntaxError> {
-        let (mut words, line) = (vec![plain("[[")], self.line());
+        let mut words = vec![plain("[[")];
+        let line = self.line();
         while words.len() <= 3 && self.keyword() != "]]" {
             let word = match words.get(2).map(literal) {
                 Some("=~") => self.regex_word()?,
@@ -83,7 +85,8 @@ impl ShellParser<'_> {
 
     /// Parses the right side of `=~`, which includes `|` and anything in parentheses.
     fn regex_word(&mut self) -> Result<Word, SyntaxError> {
-        let (mut word, mut depth) = (Word::new(), 0_usize);
+        let mut word = Word::new();
+        let mut depth = 0_usize;
         loop {
             word.extend(self.word_until(&METACHARACTERS)?);
             match self.rest().bytes().next() {

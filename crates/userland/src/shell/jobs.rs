@@ -40,7 +40,8 @@ impl Process {
 
     /// Prints and removes finished jobs. With `all`, also prints running jobs.
     pub(crate) fn report_jobs(&mut self, all: bool, kernel: &mut Kernel<'_>) {
-        let (count, mut output) = (self.background_jobs.len(), String::new());
+        let count = self.background_jobs.len();
+        let mut output = String::new();
         for (at, job) in std::mem::take(&mut self.background_jobs).into_iter().enumerate() {
             let mark = match count - at {
                 1 => '+',

@@ -56,7 +56,9 @@ impl Process {
         };
         let changed = self.shell.limits.changed.iter().find(|(other, _)| other == letter);
         let [soft, hard] = changed.map_or(*initial, |(_, values)| *values);
-        let (dialect, is_hard, is_soft) = (self.shell.dialect, args.has('H'), args.has('S'));
+        let dialect = self.shell.dialect;
+        let is_hard = args.has('H');
+        let is_soft = args.has('S');
         let value = match args.operands.first().copied() {
             None => {
                 let value = if is_hard { hard } else { soft };

@@ -438,7 +438,9 @@ impl ShellParser<'_> {
     }
 
     fn simple(&mut self) -> Result<Script, SyntaxError> {
-        let (mut words, mut redirects, line) = (Vec::new(), Vec::new(), self.line());
+        let mut words = Vec::new();
+        let mut redirects = Vec::new();
+        let line = self.line();
         loop {
             self.skip_blanks();
             if let Some(redirect) = self.redirect()? {

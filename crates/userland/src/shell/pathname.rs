@@ -10,7 +10,8 @@ use orrery_sim::budget::{Budget, Exceeded};
 pub fn expand_glob(files: &dyn Files, cwd: &str, pattern: &str) -> Result<Vec<String>, Exceeded> {
     /// The steps charged for listing a directory.
     const LIST_STEPS: u64 = 1000;
-    let (mut found, mut budget) = (vec![String::new()], Budget::default());
+    let mut found = vec![String::new()];
+    let mut budget = Budget::default();
     let parts: Vec<&str> = pattern.split('/').collect();
     for (at, part) in parts.iter().enumerate() {
         let slash = if at + 1 < parts.len() { "/" } else { "" };

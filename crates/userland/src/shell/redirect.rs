@@ -92,7 +92,8 @@ impl ShellParser<'_> {
             Some((end, next)) if end == line_end => next,
             _ => (line_end + 1).min(self.text.len()),
         };
-        let (mut text, mut at) = (String::new(), from);
+        let mut text = String::new();
+        let mut at = from;
         self.has_open_heredoc = true;
         while at < self.text.len() {
             let line = self.text[at..].split_inclusive('\n').next().unwrap_or_default();

@@ -99,7 +99,8 @@ pub struct Shell {
 impl Shell {
     /// Returns the prefix of error messages.
     pub fn error_prefix(&self) -> String {
-        let (name, line) = (&self.name, self.line.max(1));
+        let name = &self.name;
+        let line = self.line.max(1);
         match self.dialect {
             Dialect::Interactive | Dialect::Ash => format!("{name}: "),
             Dialect::Bash => format!("{name}: line {line}: "),
@@ -167,7 +168,8 @@ impl Shell {
             name.len() + keys + var.list.as_deref().map_or(var.text.len(), list_size)
         };
         let others = self.vars.iter().filter(|(other, _)| **other != name);
-        let (before, bytes) = (self.vars.get(&name), size(&name, &var));
+        let before = self.vars.get(&name);
+        let bytes = size(&name, &var);
         if before.is_none() && self.vars.len() >= VARIABLES_MAX {
             let limit =
                 format_declined!("simulation limit exceeded: more than {VARIABLES_MAX} variables");

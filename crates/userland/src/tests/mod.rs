@@ -128,11 +128,13 @@ impl World for FakeWorld {
 /// Runs a script for at most `secs` seconds. Returns its output and, if it exited, its exit code
 /// and run time in milliseconds.
 fn run(script: &str, dialect: Dialect, secs: u64) -> (String, Option<(i32, u64)>) {
-    let (mut world, mut machine) = (FakeWorld::new(), Machine::default());
+    let mut world = FakeWorld::new();
+    let mut machine = Machine::default();
     let shell = Shell { dialect, name: "sh".into(), cwd: "/".into(), ..Shell::default() };
     let name = if dialect == Dialect::Bash { "bash" } else { "sh" };
     let argv = [name, "-c", script].map(Str::from);
-    let (start, end) = (world.now, world.now + Duration::from_secs(secs));
+    let start = world.now;
+    let end = world.now + Duration::from_secs(secs);
     let id = machine.start(Attachment::default(), shell, &argv, &Input::Null);
     loop {
         machine.run(&mut world);
@@ -275,7 +277,8 @@ fn work_per_instant_is_bounded() {
 #[test]
 fn steady_loops_are_detected() {
     let steady = |script: &str| {
-        let (mut world, mut machine) = (FakeWorld::new(), Machine::default());
+        let mut world = FakeWorld::new();
+        let mut machine = Machine::default();
         let shell = Shell { dialect: Dialect::Ash, cwd: "/".into(), ..Shell::default() };
         machine.start(
             Attachment::default(),
@@ -298,7 +301,8 @@ fn steady_loops_are_detected() {
 
 #[test]
 fn shell_blocks_until_line_is_complete() {
-    let (mut world, mut machine) = (FakeWorld::new(), Machine::default());
+    let mut world = FakeWorld::new();
+    let mut machine = Machine::default();
     let shell = Shell { dialect: Dialect::Ash, cwd: "/".into(), ..Shell::default() };
     let id = machine.start_shell(Attachment::default(), shell, &Input::Open);
     machine.run(&mut world);
@@ -313,7 +317,8 @@ fn shell_blocks_until_line_is_complete() {
 #[test]
 fn signals_are_handled() {
     let killed = |script: &str, signal: &str, secs: u64| {
-        let (mut world, mut machine) = (FakeWorld::new(), Machine::default());
+        let mut world = FakeWorld::new();
+        let mut machine = Machine::default();
         let shell = Shell { dialect: Dialect::Ash, cwd: "/".into(), ..Shell::default() };
         let argv = ["sh", "-c", script].map(Str::from);
         let id = machine.start(Attachment::default(), shell, &argv, &Input::Null);

@@ -28,12 +28,14 @@ pub(super) fn base64(call: &mut Call<'_>) -> ToolResult {
         return Ok(1);
     }
     if args.has('d') {
-        let (ignores_garbage, is_code) = (args.has('i'), |c: char| "+/=".contains(c));
+        let ignores_garbage = args.has('i');
+        let is_code = |c: char| "+/=".contains(c);
         text.retain(|c| c != '\n' && (!ignores_garbage || c.is_ascii_alphanumeric() || is_code(c)));
         return decode(call, &text);
     }
     // Until EOF, only complete groups of three bytes are encoded.
-    let (bytes, is_complete) = (from_text(&text), call.input.is_none_or(|(_, is_eof)| is_eof));
+    let bytes = from_text(&text);
+    let is_complete = call.input.is_none_or(|(_, is_eof)| is_eof);
     let len = if is_complete { bytes.len() } else { bytes.len() / 3 * 3 };
     let encoded = coding::encode(&bytes[..len]);
     for line in encoded.as_bytes().chunks(if width == 0 { usize::MAX } else { width }) {
@@ -68,7 +70,8 @@ fn decode(call: &mut Call<'_>, mut text: &str) -> ToolResult {
 /// Implements `sha256sum [-c] [FILE]...` and `md5sum`.
 pub(super) fn checksum(call: &mut Call<'_>) -> ToolResult {
     use sha2::Digest;
-    let (args, is_md5) = (call.options, call.name == "md5sum");
+    let args = call.options;
+    let is_md5 = call.name == "md5sum";
     let digest = |text: &str| -> String {
         let bytes = match is_md5 {
             true => md5::Md5::digest(from_text(text)).to_vec(),
@@ -147,7 +150,8 @@ pub(super) fn od(call: &mut Call<'_>) -> ToolResult {
             _ => format!(" {value:0width$o}"),
         }
     };
-    let (mut previous, mut repeats) = (&[][..], 0);
+    let mut previous = &[][..];
+    let mut repeats = 0;
     for (at, row) in bytes.chunks(16).enumerate() {
         repeats = if std::mem::replace(&mut previous, row) == row && !args.has('v') {
             repeats + 1
@@ -198,7 +202,8 @@ pub(super) fn gzip(call: &mut Call<'_>) -> ToolResult {
             (_, Some(stem)) => format!("{stem}.tar"),
             _ => return call.fail(2, &format!("{name}: unknown suffix -- ignored")),
         };
-        let (source, path) = (call.path(name), call.path(&target));
+        let source = call.path(name);
+        let path = call.path(&target);
         if !args.has('f') && call.world.entry(&path).is_ok() {
             return call.fail(2, &format!("{target} already exists;\tnot overwritten"));
         }
@@ -268,7 +273,8 @@ pub(super) fn dd(call: &mut Call<'_>) -> ToolResult {
         }
     };
     let (kind, read) = slice(&source, skipped, wanted);
-    let (mut written, mut code) = (read, 0);
+    let mut written = read;
+    let mut code = 0;
     let to = value("of=").filter(|to| *to != "/dev/stdout");
     let result = match to {
         None => kind.read().map(|text| call.print(text)),

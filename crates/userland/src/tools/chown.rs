@@ -29,7 +29,8 @@ pub(super) fn chown(call: &mut Call<'_>) -> ToolResult {
     for name in names {
         let changed = call.tree(name, args.has('R')).into_iter().try_for_each(|path| {
             let entry = call.world.entry(&path)?;
-            let (owner, group) = (ids[0].unwrap_or(entry.owner), ids[1].unwrap_or(entry.group));
+            let owner = ids[0].unwrap_or(entry.owner);
+            let group = ids[1].unwrap_or(entry.group);
             call.world.set_owner(&path, owner, group)
         });
         if let Err(error) = changed {

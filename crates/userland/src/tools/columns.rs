@@ -23,7 +23,8 @@ pub(super) fn cut(call: &mut Call<'_>) -> ToolResult {
     let Some(ranges) = list.split([',', ' ']).map(range).collect::<Option<Vec<_>>>() else {
         return call.fail_usage("fields are numbered from 1");
     };
-    let (is_complement, has_fields) = (args.has("complement"), args.has('f'));
+    let is_complement = args.has("complement");
+    let has_fields = args.has('f');
     let is_selected = |at: usize| ranges.iter().any(|it| it.contains(&(at + 1))) != is_complement;
     let delimiter = args.value('d').map_or("\t", |it| if it.is_empty() { "\0" } else { it });
     if delimiter.chars().count() > 1 && !call.is_busybox() {
@@ -60,8 +61,8 @@ pub(super) fn paste(call: &mut Call<'_>) -> ToolResult {
     let delimiters: Vec<char> =
         unescape(args.value('d').unwrap_or("\t"), false).0.chars().collect();
     let join = |cells: &mut dyn Iterator<Item = &str>| {
-        let (mut line, mut delimiters) =
-            (cells.next().unwrap_or("").to_owned(), delimiters.iter().cycle());
+        let mut line = cells.next().unwrap_or("").to_owned();
+        let mut delimiters = delimiters.iter().cycle();
         for cell in cells {
             line.extend(delimiters.next().filter(|it| **it != '\0'));
             line += cell;
@@ -92,7 +93,8 @@ pub(super) fn column(call: &mut Call<'_>) -> ToolResult {
         return call.fail(2, declined!("filling columns without -t is not simulated"));
     }
     let (texts, all_read) = call.file_contents(&args.operands, false)?;
-    let (mut rows, mut widths) = (Vec::new(), Vec::new());
+    let mut rows = Vec::new();
+    let mut widths = Vec::new();
     for line in texts.iter().flat_map(|(_, text)| lines(text)).filter(|it| !it.trim().is_empty()) {
         let cells: Vec<&str> = match args.value('s') {
             Some(separators) => line.split(|c| separators.contains(c)).collect(),
@@ -128,7 +130,8 @@ pub(super) fn fold(call: &mut Call<'_>) -> ToolResult {
         return call.fail(1, &format!("invalid number of columns: '{given}'"));
     };
     let (texts, all_read) = call.file_contents(&call.options.operands, true)?;
-    let (mut out, mut column) = (String::new(), 0);
+    let mut out = String::new();
+    let mut column = 0;
     for c in texts.iter().flat_map(|(_, text)| text.chars()) {
         let advance = |column: usize| if c == '\t' { column / 8 * 8 + 8 } else { column + 1 };
         if c != '\n' && column > 0 && advance(column) > width {

@@ -29,7 +29,8 @@ pub(super) fn copy(call: &mut Call<'_>) -> ToolResult {
         let reason = if found.is_ok() { FsError::NotDir } else { FsError::NotFound };
         return call.fail(1, &format!("target '{to}': {reason}"));
     }
-    let (mut pairs, mut asked) = (Vec::new(), 0);
+    let mut pairs = Vec::new();
+    let mut asked = 0;
     for name in from {
         let last = name.trim_end_matches('/').rsplit('/').next().unwrap_or_default();
         let to = if is_into { format!("{}/{last}", to.trim_end_matches('/')) } else { to.into() };
@@ -64,8 +65,10 @@ pub(super) fn copy(call: &mut Call<'_>) -> ToolResult {
 
 /// Copies one file or directory. Prints an error and returns `false` on failure.
 fn copy_operand(call: &mut Call<'_>, from: &str, to: &str) -> bool {
-    let (args, moves) = (call.options, call.name == "mv");
-    let (source, target) = (call.path(from), call.path(to));
+    let args = call.options;
+    let moves = call.name == "mv";
+    let source = call.path(from);
+    let target = call.path(to);
     let is_recursive = moves || args.has("r|a");
     let follows = !is_recursive || args.has('L') || from.ends_with(['/', '.']);
     let entry = match call.entry(from, follows) {
@@ -91,8 +94,10 @@ fn copy_operand(call: &mut Call<'_>, from: &str, to: &str) -> bool {
 }
 
 fn copy_tree(call: &mut Call<'_>, from: &str, to: &str, entry: Entry) -> bool {
-    let (args, moves) = (call.options, call.name == "mv");
-    let (mut stack, mut is_first) = (vec![(from.to_owned(), to.to_owned(), entry)], true);
+    let args = call.options;
+    let moves = call.name == "mv";
+    let mut stack = vec![(from.to_owned(), to.to_owned(), entry)];
+    let mut is_first = true;
     while let Some((from, to, entry)) = stack.pop() {
         if let Err(error) = create(call, &call.path(&to), &entry) {
             let action = match () {
@@ -108,7 +113,8 @@ fn copy_tree(call: &mut Call<'_>, from: &str, to: &str, entry: Entry) -> bool {
         }
         let children = entry.is_dir().then(|| call.world.list(&call.path(&from)).ok()).flatten();
         for (name, entry) in children.unwrap_or_default().into_iter().rev() {
-            let (from, to) = (format!("{from}/{name}"), format!("{to}/{name}"));
+            let from = format!("{from}/{name}");
+            let to = format!("{to}/{name}");
             let followed = args.has('L').then(|| call.entry(&from, true).ok()).flatten();
             stack.push((from, to, followed.unwrap_or(entry)));
         }
@@ -144,7 +150,8 @@ fn create(call: &mut Call<'_>, path: &str, entry: &Entry) -> Result<(), FsError>
 
 /// Applies `-m`, `-o` and `-g` of `install`.
 fn set_attributes(call: &mut Call<'_>, path: &str) -> Result<(), FsError> {
-    let (args, entry) = (call.options, call.world.entry(path)?);
+    let args = call.options;
+    let entry = call.world.entry(path)?;
     call.world.set_mode(path, args.value('m').and_then(|it| parse_mode(it, 0)).unwrap_or(0o755))?;
     let id = |letter: char, file: &str, old: u32| match args.value(letter) {
         Some(name) => {

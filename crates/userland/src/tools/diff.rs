@@ -28,7 +28,8 @@ pub(super) fn diff(call: &mut Call<'_>) -> ToolResult {
         None if !text.is_empty() => format!("{text}{UNTERMINATED}"),
         stripped => stripped.unwrap_or(text).to_owned(),
     };
-    let (context, is_busybox) = (args.value("u|U|unified"), call.is_busybox());
+    let context = args.value("u|U|unified");
+    let is_busybox = call.is_busybox();
     let text = if args.has('q') {
         format!("Files {first} and {second} differ\n")
     } else if context.is_some() || is_busybox {
@@ -86,9 +87,11 @@ fn shortest(old: &[&str], new: &[&str]) -> Option<Vec<Block>> {
             false => common[at + width].max(common[at + 1]),
         };
     }
-    let (mut all, mut block) = (Vec::new(), Block { same: false, old: 0..0, new: 0..0 });
+    let mut all = Vec::new();
+    let mut block = Block { same: false, old: 0..0, new: 0..0 };
     loop {
-        let (i, j) = (block.old.end, block.new.end);
+        let i = block.old.end;
+        let j = block.new.end;
         if old.get(i) == new.get(j) {
             let next = Block { same: false, old: i + 1..i + 1, new: j + 1..j + 1 };
             let done = std::mem::replace(&mut block, next);

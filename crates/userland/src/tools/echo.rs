@@ -31,7 +31,8 @@ pub(crate) fn echo(call: &mut Call<'_>) -> ToolResult {
 /// Interprets backslash escapes. In a format, an octal number needs no leading 0. The flag is
 /// `false` if `\c` suppresses further output.
 pub(crate) fn unescape(text: &str, is_format: bool) -> (String, bool) {
-    let (mut out, mut rest) = (Vec::new(), text);
+    let mut out = Vec::new();
+    let mut rest = text;
     while let Some((before, after)) = rest.split_once('\\') {
         out.extend_from_slice(&from_text(before));
         let (skipped, radix, digits_max) = match after.bytes().next().unwrap_or(b' ') {
@@ -88,7 +89,8 @@ pub(crate) fn seq(call: &mut Call<'_>) -> ToolResult {
     if let Err(limit) = check_len(usize::try_from(len).unwrap_or(usize::MAX)) {
         return call.fail(1, &limit);
     }
-    let (width, format) = (if args.has('w') { width } else { 0 }, args.value('f'));
+    let width = if args.has('w') { width } else { 0 };
+    let format = args.value('f');
     for at in 0..=steps {
         let text = match format {
             Some(format) => format_once(format, &mut [nth(at).as_str().into()].into_iter()),

@@ -139,7 +139,8 @@ pub(crate) fn rmdir(call: &mut Call<'_>) -> ToolResult {
 /// Implements `rm [-rf] FILE...`.
 pub(crate) fn rm(call: &mut Call<'_>) -> ToolResult {
     let args = call.options;
-    let (forced, recursive) = (args.has('f'), args.has('r'));
+    let forced = args.has('f');
+    let recursive = args.has('r');
     if args.operands.is_empty() && !forced {
         return call.fail_missing("operand");
     }
@@ -287,7 +288,8 @@ pub(crate) fn mktemp(call: &mut Call<'_>) -> ToolResult {
     let Some(end) = template.rfind(&"X".repeat(3)).map(|at| at + 3) else {
         return call.fail(1, &format!("too few X's in template '{template}'"));
     };
-    let (stem, tail) = (template[..end].trim_end_matches('X'), &template[end..]);
+    let stem = template[..end].trim_end_matches('X');
+    let tail = &template[end..];
     let dir = args.value('p').or((args.has('t') || args.operands.is_empty()).then_some("/tmp"));
     let dir = dir.map(|dir| format!("{}/", dir.trim_end_matches('/'))).unwrap_or_default();
     let suffix = args.value("suffix").unwrap_or_default();

@@ -16,7 +16,9 @@ use orrery_sim::declined;
 pub(crate) fn cat(call: &mut Call<'_>) -> ToolResult {
     let args = call.options;
     let is_plain = call.name != "cat" || args.flags.is_empty();
-    let (mut code, mut number, mut was_blank) = (0, 0, false);
+    let mut code = 0;
+    let mut number = 0;
+    let mut was_blank = false;
     for name in if args.operands.is_empty() { &["-"] } else { &args.operands[..] } {
         if call.is_output_full() {
             break;
@@ -29,7 +31,8 @@ pub(crate) fn cat(call: &mut Call<'_>) -> ToolResult {
             continue;
         }
         let text = if args.has("A|v|e|t") { visible(text) } else { text.to_string() };
-        let (shows_tabs, shows_ends) = (args.has("A|T|t"), args.has("A|E|e"));
+        let shows_tabs = args.has("A|T|t");
+        let shows_ends = args.has("A|E|e");
         for line in text.split_inclusive('\n') {
             let is_blank = line == "\n";
             if std::mem::replace(&mut was_blank, is_blank) && is_blank && args.has('s') {
@@ -63,7 +66,8 @@ fn visible(text: &str) -> String {
 /// Implements `head [-n [-]N] [-c [-]N] [FILE]...` and `tail [-n [+]N] [-c [+]N] [FILE]...`.
 pub(crate) fn head_or_tail(call: &mut Call<'_>) -> ToolResult {
     let args = call.options;
-    let (by_bytes, is_head) = (args.has('c'), call.name == "head");
+    let by_bytes = args.has('c');
+    let is_head = call.name == "head";
     let amount = args.value(if by_bytes { 'c' } else { 'n' }).unwrap_or("10");
     let Some(count) = parse_count(amount) else {
         let unit = if by_bytes { "bytes" } else { "lines" };
@@ -108,7 +112,9 @@ pub(crate) fn part<'a>(bytes: &'a [u8], is_head: bool, amount: &str, by_bytes: b
 /// Implements `tr [-dsc] SET1 [SET2]`.
 pub(crate) fn tr(call: &mut Call<'_>) -> ToolResult {
     let args = call.options;
-    let (complements, deletes, squeezes) = (args.has('c'), args.has('d'), args.has('s'));
+    let complements = args.has('c');
+    let deletes = args.has('d');
+    let squeezes = args.has('s');
     let (from, to) = match args.operands[..] {
         [] => return call.fail_missing("operand"),
         [from] if deletes || squeezes => (from, ""),
@@ -129,7 +135,8 @@ pub(crate) fn tr(call: &mut Call<'_>) -> ToolResult {
         let found = from.iter().rposition(|known| *known == c);
         if complements { found.is_none().then_some(usize::MAX) } else { found }
     };
-    let (mut out, mut last) = (String::new(), None);
+    let mut out = String::new();
+    let mut last = None;
     for c in text.chars() {
         let found = position(c);
         if deletes && found.is_some() {
@@ -165,7 +172,8 @@ fn expand_set(text: &str) -> Result<Vec<char>, Exceeded> {
     const HYPHEN: char = '\u{ffff}';
     let text = CLASSES.iter().fold(text.to_owned(), |text, (name, set)| text.replace(name, set));
     let text = unescape(&text.replace(r"\-", "\u{ffff}"), true).0;
-    let (mut all, mut rest) = (Vec::new(), &text.chars().collect::<Vec<char>>()[..]);
+    let mut all = Vec::new();
+    let mut rest = &text.chars().collect::<Vec<char>>()[..];
     loop {
         check_size(all.len() * size_of::<char>())?;
         rest = match rest {
@@ -273,7 +281,8 @@ pub(crate) fn nl(call: &mut Call<'_>) -> ToolResult {
         return call.fail(2, declined!("this numbering is not simulated"));
     };
     let (texts, all_read) = call.file_contents(&args.operands, true)?;
-    let (mut next, separator) = (u64::from(first), args.value('s').unwrap_or("\t"));
+    let mut next = u64::from(first);
+    let separator = args.value('s').unwrap_or("\t");
     for line in texts.iter().flat_map(|(_, text)| lines(text)) {
         if line.is_empty() && style == "t" {
             call.print(" ".repeat(usize::from(width) + separator.len()) + "\n");

@@ -95,7 +95,8 @@ impl<'a> Search<'a> {
     }
 
     fn alternatives(&mut self) -> Result<Expression<'a>, String> {
-        let (mut any, mut all) = (Vec::new(), Vec::new());
+        let mut any = Vec::new();
+        let mut all = Vec::new();
         while self.rest.first().is_some_and(|next| *next != ")") {
             if self.eat(&["-o", "-or"]) {
                 any.push(Expression::All(std::mem::take(&mut all)));
@@ -129,7 +130,8 @@ impl<'a> Search<'a> {
         if entry.support == Support::NotSimulated {
             return Err(format_declined!("{flag} is not simulated"));
         }
-        let (name, missing) = (entry.name(), format!("missing argument to `{flag}'"));
+        let name = entry.name();
+        let missing = format!("missing argument to `{flag}'");
         let value = if entry.arity == Arity::Value { self.take().ok_or(&missing)? } else { "" };
         let invalid = format!("invalid argument `{value}' to `{flag}'");
         self.has_action |= matches!(name, "print" | "print0" | "delete" | "exec");

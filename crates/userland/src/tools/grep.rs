@@ -39,7 +39,8 @@ pub(super) fn grep(call: &mut Call<'_>) -> ToolResult {
         call.output.clear();
     }
     let has_names = (names.len() > 1 || names != operands || args.has('H')) && !args.has('h');
-    let (mut found_any, is_inverted) = (false, args.has('v'));
+    let mut found_any = false;
+    let is_inverted = args.has('v');
     for (name, text) in &texts {
         let name = if name.is_empty() { "(standard input)" } else { name };
         let label = if has_names { name } else { "" };
@@ -81,7 +82,8 @@ fn format_matches(
     [before, after]: [usize; 2],
 ) -> String {
     let mut out = String::new();
-    let (mut last, mut next) = (None, 0);
+    let mut last = None;
+    let mut next = 0;
     for (at, line) in lines.iter().enumerate() {
         while hits.get(next).is_some_and(|hit| hit.saturating_add(after) < at) {
             next += 1;

@@ -26,13 +26,15 @@ pub(super) fn hexdump(call: &mut Call<'_>) -> ToolResult {
 
 /// Formats 16 bytes a line. Without `shows_all`, a `*` stands for lines like the one before.
 fn canonical(bytes: &[u8], shows_all: bool) -> String {
-    let (mut out, mut previous) = (String::new(), &[][..]);
+    let mut out = String::new();
+    let mut previous = &[][..];
     for (at, line) in bytes.chunks(16).enumerate() {
         if std::mem::replace(&mut previous, line) == line && !shows_all {
             out += if out.ends_with("*\n") { "" } else { "*\n" };
             continue;
         }
-        let (mut digits, mut letters) = (String::new(), String::new());
+        let mut digits = String::new();
+        let mut letters = String::new();
         for (column, byte) in line.iter().enumerate() {
             _ = write!(digits, "{}{byte:02x} ", if column == 8 { " " } else { "" });
             letters.push(if matches!(byte, b' '..=b'~') { char::from(*byte) } else { '.' });

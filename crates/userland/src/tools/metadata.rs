@@ -34,7 +34,9 @@ pub(super) fn ls(call: &mut Call<'_>) -> ToolResult {
         human_readable: args.has('h'),
         busybox: call.is_busybox(),
     };
-    let (mut code, mut operands, failure) = (0, Vec::new(), if options.busybox { 1 } else { 2 });
+    let mut code = 0;
+    let mut operands = Vec::new();
+    let failure = if options.busybox { 1 } else { 2 };
     for name in &names {
         let follows = args.has('L') || !args.has("l|n|d|F") || name.ends_with('/');
         match call.entry(name, follows).or_else(|_| call.entry(name, false)) {
@@ -94,7 +96,8 @@ pub(super) fn ls(call: &mut Call<'_>) -> ToolResult {
 
 /// Returns the entries that `ls` shows of a directory, in order.
 fn children(call: &Call<'_>, name: &str) -> Result<Vec<(Str, Entry)>, FsError> {
-    let (args, path) = (call.options, call.path(name));
+    let args = call.options;
+    let path = call.path(name);
     let mut children = call.world.list(&path)?;
     children.retain(|(name, _)| !name.starts_with('.') || args.has("a|A"));
     for (name, entry) in children.iter_mut().filter(|_| args.has('L')) {
@@ -175,7 +178,9 @@ fn lines(
     let widest = |at: usize| rows.iter().map(|row| row[at].len()).max().unwrap_or(0).min(64);
     let [a, b, c, d] = if options.busybox { [4, 8, 8, 9] } else { [0, 1, 2, 3].map(widest) };
     let line = |((name, entry), [links, owner, group, size]): (&(Str, Entry), &[String; 4])| {
-        let (mode, time, mark) = (format_mode(entry), format_mtime(entry), mark(entry));
+        let mode = format_mode(entry);
+        let time = format_mtime(entry);
+        let mark = mark(entry);
         format!("{mode} {links:>a$} {owner:<b$} {group:<c$} {size:>d$} {time} {name}{mark}\n")
     };
     files.iter().zip(&rows).map(line).collect()
@@ -191,7 +196,8 @@ pub(super) fn human_size(bytes: u64, is_busybox: bool) -> String {
     let Some(power) = (1..5).rfind(|power| bytes >> (10 * power) > 0) else {
         return bytes.to_string();
     };
-    let (unit, letter) = (1_u64 << (10 * power), &"KMGT"[power - 1..power]);
+    let unit = 1_u64 << (10 * power);
+    let letter = &"KMGT"[power - 1..power];
     let tenths = bytes.saturating_mul(10);
     match if is_busybox { (tenths / (unit / 2)).div_ceil(2) } else { tenths.div_ceil(unit) } {
         100.. if !is_busybox => format!("{}{letter}", bytes.div_ceil(unit)),
@@ -288,14 +294,16 @@ fn stat_field(call: &Call<'_>, letter: char, name: &str, entry: &Entry) -> Optio
 
 /// Implements `du [-achms] [-d DEPTH] [FILE]...`.
 pub(super) fn du(call: &mut Call<'_>) -> ToolResult {
-    let (args, is_busybox) = (call.options, call.is_busybox());
+    let args = call.options;
+    let is_busybox = call.is_busybox();
     let depth_max = args.value('d').and_then(|depth| depth.parse().ok()).unwrap_or(usize::MAX);
     let depth_max = if args.has('s') { 0 } else { depth_max };
     let line = |blocks: u64, name: &str| match () {
         () if args.has('h') => format!("{}\t{name}\n", human_size(blocks << 10, is_busybox)),
         () => format!("{}\t{name}\n", blocks.div_ceil(if args.has('m') { 1024 } else { 1 })),
     };
-    let (mut total, mut code) = (0, 0);
+    let mut total = 0;
+    let mut code = 0;
     for name in if args.operands.is_empty() { &["."] } else { &args.operands[..] } {
         let entry = match call.entry(name, true) {
             Ok(entry) => entry,
@@ -328,7 +336,8 @@ pub(super) fn du(call: &mut Call<'_>) -> ToolResult {
 
 /// Implements `readlink [-efm] FILE...` and `realpath`.
 pub(super) fn readlink(call: &mut Call<'_>) -> ToolResult {
-    let (args, is_realpath) = (call.options, call.name == "realpath");
+    let args = call.options;
+    let is_realpath = call.name == "realpath";
     let mut code = i32::from(args.operands.is_empty());
     for name in &args.operands {
         let link = |path: &str| read_link(&*call.world, path);

@@ -287,7 +287,8 @@ impl<'a> Call<'a> {
 
     /// Returns the entry of a file that the user may read.
     fn readable(&self, name: &str) -> Result<crate::files::Entry, FsError> {
-        let (entry, env) = (self.world.entry(&self.path(name))?, self.world.process_env());
+        let entry = self.world.entry(&self.path(name))?;
+        let env = self.world.process_env();
         let is_allowed = entry.allows((env.uid, env.gid), &env.groups, 4);
         is_allowed.then_some(entry).ok_or(FsError::PermissionDenied)
     }
@@ -314,7 +315,8 @@ impl<'a> Call<'a> {
         if names.is_empty() {
             return Ok((vec![(String::new(), read(self)?.into())], true));
         }
-        let (mut file_contents, mut all_read) = (Vec::new(), true);
+        let mut file_contents = Vec::new();
+        let mut all_read = true;
         let mut bytes = 0;
         for name in names {
             if bytes > BYTES_MAX {

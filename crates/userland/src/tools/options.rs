@@ -83,7 +83,8 @@ pub(crate) fn normalize(name: &str, args: &[Str]) -> Option<Vec<Str>> {
         }
         "ps" if !args.first()?.starts_with('-') => splice(0, &[format!("-{}", args[0]).into()]),
         "tar" if !args.first()?.starts_with('-') => {
-            let (mut rest, mut all) = (args[1..].iter().cloned(), Vec::new());
+            let mut rest = args[1..].iter().cloned();
+            let mut all = Vec::new();
             for letter in args[0].chars() {
                 all.push(format!("-{letter}").into());
                 all.extend("fC".contains(letter).then(|| rest.next()).flatten());

@@ -53,7 +53,8 @@ pub(crate) fn printf(call: &mut Call<'_>) -> ToolResult {
 /// Formats values like `printf`, repeating the format until all are consumed.
 pub(crate) fn sprintf(format: &str, values: &[Str]) -> Result<String, String> {
     let (format, _) = unescape(format, true);
-    let (mut out, mut left) = (String::new(), values.iter().map(|it| Argument::from(it.as_str())));
+    let mut out = String::new();
+    let mut left = values.iter().map(|it| Argument::from(it.as_str()));
     loop {
         let before = left.len();
         out += &format_once(&format, &mut left)?;
@@ -70,7 +71,8 @@ pub(crate) fn format_once(
     format: &str,
     values: &mut dyn Iterator<Item = Argument>,
 ) -> Result<String, String> {
-    let (mut out, mut rest) = (String::new(), format);
+    let mut out = String::new();
+    let mut rest = format;
     let mut next = || values.next().unwrap_or_else(|| "".into());
     while let Some((start, after)) = rest.split_once('%') {
         out.push_str(start);
@@ -129,7 +131,8 @@ fn convert(spec: &str, kind: char, value: &Argument) -> Result<String, String> {
     let (flags, size) =
         spec.split_at(spec.find(|c| "123456789.".contains(c)).unwrap_or(spec.len()));
     let (width, precision) = size.split_once('.').map_or((size, None), |(a, b)| (a, Some(b)));
-    let (width, precision) = (parse_len(width)?, precision.map(parse_len).transpose()?);
+    let width = parse_len(width)?;
+    let precision = precision.map(parse_len).transpose()?;
     let number = || value.number.ok_or_else(|| format!("{}: invalid number", value.text));
     let integer = || value.text.parse::<i64>().or_else(|_| number().map(|it| it as i64));
     let places = precision.unwrap_or(6);

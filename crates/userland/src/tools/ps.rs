@@ -33,7 +33,8 @@ const COLUMNS: [(&str, &str, i8, i8); 17] = [
 
 /// Implements `ps [aux] [-ef] [-p PID] [-o COLUMN[=HEADER],...]`.
 pub(super) fn ps(call: &mut Call<'_>) -> ToolResult {
-    let (args, is_busybox) = (call.options, call.is_busybox());
+    let args = call.options;
+    let is_busybox = call.is_busybox();
     let format = match args.values('o').join(",") {
         format if !format.is_empty() => format,
         _ if is_busybox => "pid,user,time,args".into(),
@@ -60,7 +61,8 @@ pub(super) fn ps(call: &mut Call<'_>) -> ToolResult {
     }
     let line = |cell: &dyn Fn(&str, &str) -> String, is_left_aligned: bool| {
         let cells = columns.iter().map(|(name, header, width)| {
-            let (text, len) = (cell(name, header), header.len().max(width.unsigned_abs().into()));
+            let text = cell(name, header);
+            let len = header.len().max(width.unsigned_abs().into());
             if *width < 0 || is_left_aligned {
                 format!("{text:<0$}", len.min(64))
             } else {
@@ -97,7 +99,8 @@ pub(super) fn ps(call: &mut Call<'_>) -> ToolResult {
 /// Returns a column that does not name the process or its user.
 fn status_cell(name: &str, (command, status): (&str, ProcessStatus), is_bsd: bool) -> String {
     let program = command.split([' ', ':']).next().and_then(|path| path.rsplit('/').next());
-    let (program, seconds) = (program.unwrap_or_default(), status.cpu_time.as_secs());
+    let program = program.unwrap_or_default();
+    let seconds = status.cpu_time.as_secs();
     let permille = status.memory / (MEMORY_KIB << 10).div_ceil(1000);
     match name {
         "ppid" => status.parent.to_string(),

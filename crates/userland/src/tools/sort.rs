@@ -33,7 +33,8 @@ pub(super) fn sort(call: &mut Call<'_>) -> ToolResult {
         let order = |key: &Key| key.order(key.extract(a, separator), key.extract(b, separator));
         keys.iter().map(order).find(|order| order.is_ne()).unwrap_or(Ordering::Equal)
     };
-    let (is_stable, is_reversed) = (args.has("u|s"), args.has('r'));
+    let is_stable = args.has("u|s");
+    let is_reversed = args.has('r');
     lines.shared_sort_by(|a, b| match compare(a, b) {
         Ordering::Equal if !is_stable && is_reversed => b.cmp(a),
         Ordering::Equal if !is_stable => a.cmp(b),
@@ -165,7 +166,8 @@ pub(super) fn uniq(call: &mut Call<'_>) -> ToolResult {
     }
     let (texts, all_read) = call.file_contents(&args.operands, false)?;
     let lines: Vec<&str> = texts.iter().flat_map(|(_, text)| lines(text)).collect();
-    let (ignores_case, mut out) = (args.has('i'), String::new());
+    let ignores_case = args.has('i');
+    let mut out = String::new();
     for group in lines.chunk_by(|a, b| a == b || ignores_case && a.eq_ignore_ascii_case(b)) {
         if args.has(if group.len() == 1 { 'd' } else { 'u' }) {
             continue;
@@ -187,9 +189,11 @@ pub(super) fn comm(call: &mut Call<'_>) -> ToolResult {
     }
     let (texts, _) = call.file_contents(&args.operands, false)?;
     let [(_, first), (_, second)] = &texts[..] else { return Ok(1) };
-    let (mut left, mut right) = (lines(first).peekable(), lines(second).peekable());
+    let mut left = lines(first).peekable();
+    let mut right = lines(second).peekable();
     let is_shown = ['1', '2', '3'].map(|column| !args.has(column));
-    let (mut out, mut is_paired) = (String::new(), true);
+    let mut out = String::new();
+    let mut is_paired = true;
     loop {
         let (column, line) = match (left.peek(), right.peek()) {
             (Some(a), Some(b)) if a == b => (2, left.next().and(right.next())),

@@ -136,7 +136,8 @@ pub(super) fn printenv(call: &mut Call<'_>) -> ToolResult {
 }
 
 pub(super) fn pwd(call: &mut Call<'_>) -> ToolResult {
-    let (cwd, link) = (&call.shell.cwd, |path: &str| read_link(&*call.world, path));
+    let cwd = &call.shell.cwd;
+    let link = |path: &str| read_link(&*call.world, path);
     let resolved = call.options.has('P').then(|| resolve_symlinks(cwd, link).ok()).flatten();
     call.print(format!("{}\n", resolved.as_deref().unwrap_or(cwd)));
     Ok(0)

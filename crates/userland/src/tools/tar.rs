@@ -46,7 +46,9 @@ pub(super) fn tar(call: &mut Call<'_>) -> ToolResult {
 }
 
 fn pack(call: &mut Call<'_>, args: &Args<'_>, cwd: &str, archive: Option<String>) -> ToolResult {
-    let (mut text, mut code, mut listed) = (String::new(), 0, String::new());
+    let mut text = String::new();
+    let mut code = 0;
+    let mut listed = String::new();
     let mut has_warned = false;
     for name in &args.operands {
         let path = crate::files::absolute_path(cwd, name);
@@ -118,7 +120,8 @@ fn append_member(text: &mut String, name: &str, entry: &Entry) -> Result<(), Str
         FileKind::Dir | FileKind::Link(_) => Str::default(),
         kind => kind.read().map_err(FsError::message)?,
     };
-    let (is_dir, len) = (entry.is_dir(), from_text(&body).len());
+    let is_dir = entry.is_dir();
+    let len = from_text(&body).len();
     let name = if is_dir { format!("{name}/") } else { name.to_owned() };
     // A name over 100 bytes is split across the prefix and name fields.
     let fits = |at: &usize| (1..=155).contains(at) && (1..=100).contains(&(name.len() - at - 1));

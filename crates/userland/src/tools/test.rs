@@ -140,7 +140,8 @@ pub(super) fn expr(call: &mut Call<'_>) -> ToolResult {
     let value = match &args[..] {
         ["length", text] => text.chars().count().to_string(),
         ["substr", text, from, len] => {
-            let (from, len) = (from.parse().unwrap_or(1_usize), len.parse().unwrap_or(0));
+            let from = from.parse().unwrap_or(1_usize);
+            let len = len.parse().unwrap_or(0);
             text.chars().skip(from.saturating_sub(1)).take(len).collect()
         }
         [text, ":", pattern] => {

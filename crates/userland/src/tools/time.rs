@@ -109,7 +109,8 @@ fn strftime(format: &str, time: Timestamp, nanos: u64) -> Result<String, char> {
     };
     let month = time.to_string().get(5..7).unwrap_or_default().to_owned();
     let hour = time.0.rem_euclid(DAY) / 3600;
-    let (mut out, mut rest) = (String::new(), format);
+    let mut out = String::new();
+    let mut rest = format;
     while let Some((before, after)) = rest.split_once('%') {
         let flag = after.chars().next().filter(|c| "-:369".contains(*c));
         let mut chars = after[usize::from(flag.is_some())..].chars();

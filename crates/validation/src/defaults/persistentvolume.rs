@@ -39,7 +39,8 @@ pub(super) fn claim_spec(spec: &mut Value) {
 /// pkg/api/persistentvolumeclaim/util.go EnforceDataSourceBackwardsCompatibility and
 /// NormalizeDataSources.
 pub(super) fn normalize_data_sources(spec: &mut Value, old: &Value) {
-    let (source, reference) = (spec.at("dataSource").clone(), spec.at("dataSourceRef").clone());
+    let source = spec.at("dataSource").clone();
+    let reference = spec.at("dataSourceRef").clone();
     let had_source = !old.at("dataSource").is_null() || !old.at("dataSourceRef").is_null();
     let is_allowed = had_source
         || matches!(

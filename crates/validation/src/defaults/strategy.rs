@@ -206,7 +206,8 @@ fn zero_status(resource: Resource) -> Value {
 /// Restores the value of `old` at `path` in `object`, removing the field if `old` lacks it.
 fn keep(object: &mut Value, old: &Value, path: &[&str]) {
     let (last, parent) = path.split_last().expect("path is not empty");
-    let (kept, current) = (old.at_path(path), object.at_path(path));
+    let kept = old.at_path(path);
+    let current = object.at_path(path);
     if kept == current {
         return;
     }
@@ -344,7 +345,8 @@ fn service_update(spec: &mut Value, old: &Value) {
 /// Derives `clusterIPs` from `clusterIP` when a create sets, or an update changes, only the latter.
 /// Models pkg/registry/core/service/storage/alloc.go NormalizeClusterIPs.
 fn normalize_cluster_ips(spec: &mut Value, old: &Value) {
-    let (cluster_ip, list) = (spec.at("clusterIP").clone(), spec.at("clusterIPs").clone());
+    let cluster_ip = spec.at("clusterIP").clone();
+    let list = spec.at("clusterIPs").clone();
     if old.is_null() {
         if !cluster_ip.is_empty() && list.is_empty() {
             *spec.entry("clusterIPs") = vec![cluster_ip].into();

@@ -41,7 +41,8 @@ fn create(job: &Field, errors: &mut Errors) {
 /// Checks that the pod hostname of the highest index is a DNS label. Models
 /// validateNameAllowsCompletions.
 fn name_allows_completions(job: &Field, errors: &mut Errors) {
-    let (metadata, spec) = (job.at("metadata"), job.at("spec"));
+    let metadata = job.at("metadata");
+    let spec = job.at("spec");
     let completions = spec.at("completions").int().unwrap_or(0);
     if spec.at("completionMode").text() == "Indexed" && completions > 0 {
         let name = metadata.at("name");
@@ -56,7 +57,8 @@ fn name_allows_completions(job: &Field, errors: &mut Errors) {
 /// Models ValidateJobUpdate.
 fn update(job: &Field, old: &Field, errors: &mut Errors) {
     meta::update(&job.at("metadata"), &old.at("metadata"), errors);
-    let (spec, old_spec) = (job.at("spec"), old.at("spec"));
+    let spec = job.at("spec");
+    let old_spec = old.at("spec");
     job_spec(&spec, errors);
     completions_update(&spec, &old_spec, errors);
     let selector = spec.at("selector");
@@ -83,7 +85,8 @@ fn completions_update(spec: &Field, old: &Field, errors: &mut Errors) {
         return require_immutable(spec, old, &["completions"], errors);
     }
     let completions = spec.at("completions");
-    let (new_count, old_count) = (completions.int(), old.at("completions").int());
+    let new_count = completions.int();
+    let old_count = old.at("completions").int();
     if new_count.is_some() && new_count != old_count && new_count != spec.at("parallelism").int() {
         let detail = "can only be modified in tandem with spec.parallelism";
         errors.invalid(&completions, &completions, detail);
@@ -262,7 +265,8 @@ fn completion_mode(spec: &Field, errors: &mut Errors) {
 
 /// Validates the limits of an Indexed Job.
 fn indexed(spec: &Field, errors: &mut Errors) {
-    let (completions, failed) = (spec.at("completions"), spec.at("maxFailedIndexes"));
+    let completions = spec.at("completions");
+    let failed = spec.at("maxFailedIndexes");
     if !completions.is_set() {
         errors.required(&completions, "when completion mode is Indexed");
     }

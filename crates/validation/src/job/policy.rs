@@ -36,7 +36,8 @@ fn failure_rule(rule: &Field, spec: &Field, errors: &mut Errors) {
         }
         _ => required_one_of(&action, &["Count", "FailIndex", "FailJob", "Ignore"], errors),
     }
-    let (codes, conditions) = (rule.at("onExitCodes"), rule.at("onPodConditions"));
+    let codes = rule.at("onExitCodes");
+    let conditions = rule.at("onPodConditions");
     if codes.is_set() {
         exit_codes(&codes, spec, errors);
     }
@@ -124,7 +125,8 @@ pub(super) fn success(spec: &Field, errors: &mut Errors) {
 }
 
 fn success_rule(rule: &Field, completions: i64, errors: &mut Errors) {
-    let (count, indexes) = (rule.at("succeededCount"), rule.at("succeededIndexes"));
+    let count = rule.at("succeededCount");
+    let indexes = rule.at("succeededIndexes");
     if !count.is_set() && !indexes.is_set() {
         let detail = "at least one of succeededCount or succeededIndexes must be specified";
         errors.required(rule, detail);
@@ -156,7 +158,8 @@ fn success_rule(rule: &Field, completions: i64, errors: &mut Errors) {
 
 /// Counts the indexes in a list such as `1,3-5`. Models validateIndexesFormat.
 fn count_indexes(text: &str, completions: i64) -> Result<i64, String> {
-    let (mut total, mut last) = (0, None);
+    let mut total = 0;
+    let mut last = None;
     for interval in text.split(',').filter(|_| !text.is_empty()) {
         let (first, end) = parse_index_interval(interval, completions)?;
         check_increasing(last, first)?;

@@ -23,7 +23,8 @@ pub(super) fn validate(affinity: &Field, errors: &mut Errors) {
 /// Checks that `matchLabelKeys` and `mismatchLabelKeys` are well-formed and disjoint, and that the
 /// selector does not repeat a `matchLabelKeys` entry.
 fn label_keys(term: &Field, errors: &mut Errors) {
-    let (match_keys, mismatch_keys) = (term.at("matchLabelKeys"), term.at("mismatchLabelKeys"));
+    let match_keys = term.at("matchLabelKeys");
+    let mismatch_keys = term.at("mismatchLabelKeys");
     let selector = term.at("labelSelector");
     for keys in [&match_keys, &mismatch_keys] {
         if !keys.is_empty() && !selector.is_set() {
@@ -110,7 +111,8 @@ fn node_term(term: &Field, strict: bool, errors: &mut Errors) {
 
 /// Models ValidateNodeSelectorRequirement.
 fn node_requirement(requirement: &Field, strict: bool, errors: &mut Errors) {
-    let (operator, values) = (requirement.at("operator"), requirement.at("values"));
+    let operator = requirement.at("operator");
+    let values = requirement.at("values");
     match operator.text() {
         "In" | "NotIn" if values.is_empty() => {
             errors.required(&values, "must be specified when `operator` is 'In' or 'NotIn'");
@@ -137,7 +139,8 @@ fn node_requirement(requirement: &Field, strict: bool, errors: &mut Errors) {
 
 /// Models ValidateNodeFieldSelectorRequirement.
 fn node_field_requirement(requirement: &Field, errors: &mut Errors) {
-    let (operator, values) = (requirement.at("operator"), requirement.at("values"));
+    let operator = requirement.at("operator");
+    let values = requirement.at("values");
     match operator.text() {
         "In" | "NotIn" if values.len() != 1 => {
             let detail =

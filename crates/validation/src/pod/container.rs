@@ -66,7 +66,8 @@ pub(super) fn host_ports(containers: &Field, only: Option<usize>, errors: &mut E
             let Some(number) = port.at("hostPort").as_int().filter(|number| *number != 0) else {
                 continue;
             };
-            let (protocol, ip) = (port.at("protocol").text(), port.at("hostIP").text());
+            let protocol = port.at("protocol").text();
+            let ip = port.at("hostIP").text();
             let key = format!("{protocol}/{ip}/{number}");
             if taken.contains(&key) {
                 // Upstream checks each init container as a list of one, so the path has index 0.
@@ -82,7 +83,8 @@ pub(super) fn host_ports(containers: &Field, only: Option<usize>, errors: &mut E
 
 /// Validates a container's restart policy and restart rules. Models validateContainerRestartPolicy.
 pub(super) fn restart_policy(container: &Field, errors: &mut Errors) {
-    let (policy, rules) = (container.at("restartPolicy"), container.at("restartPolicyRules"));
+    let policy = container.at("restartPolicy");
+    let rules = container.at("restartPolicyRules");
     const POLICIES: [&str; 3] = ["Always", "Never", "OnFailure"];
     if policy.is_set() && !POLICIES.contains(&policy.text()) {
         errors.not_supported(&policy, policy.text(), &POLICIES);
@@ -103,7 +105,8 @@ pub(super) fn restart_policy(container: &Field, errors: &mut Errors) {
 }
 
 fn restart_rule(rule: &Field, errors: &mut Errors) {
-    let (action, codes) = (rule.at("action"), rule.at("exitCodes"));
+    let action = rule.at("action");
+    let codes = rule.at("exitCodes");
     const ACTIONS: [&str; 2] = ["Restart", "RestartAllContainers"];
     if !ACTIONS.contains(&action.text()) {
         errors.not_supported(&action, action.text(), &ACTIONS);
@@ -111,7 +114,8 @@ fn restart_rule(rule: &Field, errors: &mut Errors) {
     if !codes.is_set() {
         return errors.required(&codes, "must be specified");
     }
-    let (operator, values) = (codes.at("operator"), codes.at("values"));
+    let operator = codes.at("operator");
+    let values = codes.at("values");
     if !matches!(operator.text(), "In" | "NotIn") {
         errors.not_supported(&operator, operator.text(), &["In", "NotIn"]);
     }
@@ -162,7 +166,8 @@ fn mounts(container: &Field, context: &PodContext, errors: &mut Errors) {
     let mut paths = VecSet::new();
     for (index, value) in mounts.value.items().iter().enumerate() {
         let mount = mounts.index(index);
-        let (name, path) = (mount.at("name"), mount.at("mountPath"));
+        let name = mount.at("name");
+        let path = mount.at("mountPath");
         if name.is_empty() {
             errors.required(&name, "");
         }
@@ -201,7 +206,8 @@ fn mount_options(
     errors: &mut Errors,
 ) {
     let part = |name| mounts.called(name, value.at(name));
-    let (sub_path, expression) = (part("subPath"), part("subPathExpr"));
+    let sub_path = part("subPath");
+    let expression = part("subPathExpr");
     descending_path(&sub_path, sub_path.text(), errors);
     if !expression.is_empty() {
         if !sub_path.is_empty() {
@@ -252,11 +258,14 @@ fn devices(container: &Field, context: &PodContext, errors: &mut Errors) {
     let devices = container.at("volumeDevices");
     let mount_names = field_values(container, "volumeMounts", "name");
     let mount_paths = field_values(container, "volumeMounts", "mountPath");
-    let (mut paths, mut names) = (VecSet::new(), VecSet::new());
+    let mut paths = VecSet::new();
+    let mut names = VecSet::new();
     for (index, value) in devices.value.items().iter().enumerate() {
         let device = devices.index(index);
-        let (name, path) = (device.at("name"), device.at("devicePath"));
-        let (name_text, path_text) = (value.at("name").text(), value.at("devicePath").text());
+        let name = device.at("name");
+        let path = device.at("devicePath");
+        let name_text = value.at("name").text();
+        let path_text = value.at("devicePath").text();
         if name.is_empty() {
             errors.required(&name, "");
         }
@@ -302,8 +311,8 @@ fn devices(container: &Field, context: &PodContext, errors: &mut Errors) {
 fn resize_policy(policies: &Field, context: &PodContext, errors: &mut Errors) {
     let mut seen = VecSet::new();
     for (index, value) in policies.value.items().iter().enumerate() {
-        let (resource, policy) =
-            (value.at("resourceName").text(), value.at("restartPolicy").text());
+        let resource = value.at("resourceName").text();
+        let policy = value.at("restartPolicy").text();
         if !seen.insert(resource) {
             errors.duplicate(&policies.index(index), resource, "");
         }

@@ -99,7 +99,8 @@ pub(super) fn sources(sources: &Field, errors: &mut Errors) {
 
 /// Validates a `fieldRef`. Models validateObjectFieldSelector.
 pub(super) fn field_ref(reference: &Field, allowed: &[&str], errors: &mut Errors) {
-    let (version, path) = (reference.at("apiVersion"), reference.at("fieldPath"));
+    let version = reference.at("apiVersion");
+    let path = reference.at("fieldPath");
     for needed in [&version, &path] {
         if needed.is_empty() {
             return errors.required(needed, "");
@@ -131,7 +132,8 @@ pub(super) fn field_ref(reference: &Field, allowed: &[&str], errors: &mut Errors
 
 /// Validates a `resourceFieldRef`. Models validateContainerResourceFieldSelector.
 pub(super) fn resource_ref(reference: &Field, in_volume: bool, errors: &mut Errors) {
-    let (container, resource) = (reference.at("containerName"), reference.at("resource"));
+    let container = reference.at("containerName");
+    let resource = reference.at("resource");
     let name = resource.text();
     let is_huge_pages =
         name.starts_with("requests.hugepages-") || name.starts_with("limits.hugepages-");
@@ -207,7 +209,8 @@ fn value_from(source: &Field, has_value: bool, errors: &mut Errors) {
 
 /// Models validateConfigMapKeySelector and validateSecretKeySelector.
 fn key_ref(reference: &Field, errors: &mut Errors) {
-    let (name, key) = (reference.at("name"), reference.at("key"));
+    let name = reference.at("name");
+    let key = reference.at("key");
     errors.each(&name, text::dns1123_subdomain(name.text()));
     if key.is_empty() {
         errors.required(&key, "");

@@ -74,7 +74,8 @@ fn create(pod: &Field, errors: &mut Errors) {
 
 /// Models validatePodMetadataAndSpec.
 fn metadata_and_spec(pod: &Field, errors: &mut Errors) {
-    let (metadata, spec) = (pod.at("metadata"), pod.at("spec"));
+    let metadata = pod.at("metadata");
+    let spec = pod.at("spec");
     meta::create(&metadata, true, text::name_is_subdomain, errors);
     annotations(&metadata.at("annotations"), &spec, errors);
     let name = metadata.at("name");

@@ -96,7 +96,8 @@ fn handler(parent: &Field, kinds: &[&str], context: &PodContext, errors: &mut Er
 }
 
 fn http_get(action: &Field, errors: &mut Errors) {
-    let (path, scheme) = (action.at("path"), action.at("scheme"));
+    let path = action.at("path");
+    let scheme = action.at("scheme");
     if path.is_empty() {
         errors.required(&path, "");
     }

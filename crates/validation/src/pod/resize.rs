@@ -19,7 +19,8 @@ pub(crate) fn resize(pod: &Field, old: &Field, errors: &mut Errors) {
         *errors = Errors::default();
         return errors.forbidden(pod, reason);
     }
-    let (spec, old_spec) = (pod.at("spec"), old.at("spec"));
+    let spec = pod.at("spec");
+    let old_spec = old.at("spec");
     let class = old.value.at_path(&["status", "qosClass"]).text();
     if class != QosClass::of_value(spec.value).as_str() {
         errors.invalid(&spec, class, "Pod QOS Class may not change as a result of resizing");
@@ -33,7 +34,8 @@ pub(crate) fn resize(pod: &Field, old: &Field, errors: &mut Errors) {
     }
     for list in ["initContainers", "containers"] {
         for (new, old) in spec.at(list).items().zip(old_spec.at(list).items()) {
-            let (new, old) = (new.at("resources"), old.value.at("resources"));
+            let new = new.at("resources");
+            let old = old.value.at("resources");
             forbid_removal(&new, old, "resource", errors);
         }
     }
@@ -66,7 +68,8 @@ fn is_supported(old: &Value) -> bool {
 
 /// Models validatePodLevelResourcesResize.
 fn pod_level_resources(spec: &Field, old_spec: &Field, errors: &mut Errors) {
-    let (new, old) = (spec.at("resources"), old_spec.value.at("resources"));
+    let new = spec.at("resources");
+    let old = old_spec.value.at("resources");
     if !old.is_null() {
         if new.value.is_null() {
             return errors.forbidden(&new, "pod-level resources cannot be removed");
@@ -93,7 +96,8 @@ fn forbid_removal(new: &Field, old: &Value, subject: &str, errors: &mut Errors) 
 fn container_ordering(spec: &Field, old_spec: &Field, errors: &mut Errors) -> bool {
     let mut all_same = true;
     for list in ["containers", "initContainers"] {
-        let (new, old) = (spec.at(list), old_spec.at(list));
+        let new = spec.at(list);
+        let old = old_spec.at(list);
         if new.len() != old.len() {
             errors.forbidden(&new, &format!("{list} may not be added or removed on resize"));
             all_same = false;

@@ -73,7 +73,8 @@ fn check(
     context: &PodContext,
     errors: &mut Errors,
 ) {
-    let (limits, requests) = (resources.at("limits"), resources.at("requests"));
+    let limits = resources.at("limits");
+    let requests = resources.at("requests");
     for (name, field) in limits.entries() {
         limit(&field, name, name_check, errors);
     }
@@ -127,7 +128,8 @@ fn request(requests: &Field, limits: &Field, name: &str, errors: &mut Errors) {
 fn claims(claims: &Field, context: &PodContext, errors: &mut Errors) {
     let mut seen = VecSet::new();
     for claim in claims.items() {
-        let (name, request) = (claim.at("name").text(), claim.at("request"));
+        let name = claim.at("name").text();
+        let request = claim.at("request");
         if name.is_empty() {
             errors.required(&claim, "");
             continue;

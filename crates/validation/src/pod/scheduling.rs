@@ -37,7 +37,8 @@ pub(super) fn topology_spread(constraints: &Field, errors: &mut Errors) {
         if skew.int().unwrap_or(0) <= 0 {
             errors.invalid(&skew, skew.int().unwrap_or(0), NOT_POSITIVE);
         }
-        let (key, action) = (constraint.at("topologyKey"), constraint.at("whenUnsatisfiable"));
+        let key = constraint.at("topologyKey");
+        let action = constraint.at("whenUnsatisfiable");
         if key.is_empty() {
             errors.required(&key, "can not be empty");
         }
@@ -58,7 +59,8 @@ pub(super) fn topology_spread(constraints: &Field, errors: &mut Errors) {
 pub(super) fn gates(gates: &Field, errors: &mut Errors) {
     let mut seen = VecSet::new();
     for gate in gates.value.items().iter().enumerate() {
-        let (field, name) = (gates.index(gate.0), gate.1.at("name").text());
+        let field = gates.index(gate.0);
+        let name = gate.1.at("name").text();
         errors.each_of(&field, name, text::qualified_name(name));
         if !seen.insert(name) {
             errors.duplicate(&field, name, "");
@@ -67,8 +69,10 @@ pub(super) fn gates(gates: &Field, errors: &mut Errors) {
 }
 
 fn toleration(toleration: &Field, errors: &mut Errors) {
-    let (key, operator) = (toleration.at("key"), toleration.at("operator"));
-    let (value, effect) = (toleration.at("value"), toleration.at("effect"));
+    let key = toleration.at("key");
+    let operator = toleration.at("operator");
+    let value = toleration.at("value");
+    let effect = toleration.at("effect");
     if !key.is_empty() {
         errors.each(&key, text::qualified_name(key.text()));
     } else if operator.text() != "Exists" {
@@ -122,7 +126,8 @@ fn topology_spread_options(constraint: &Field, errors: &mut Errors) {
             errors.not_supported(&policy, policy.text(), &["Honor", "Ignore"]);
         }
     }
-    let (keys, labels) = (constraint.at("matchLabelKeys"), constraint.at("labelSelector"));
+    let keys = constraint.at("matchLabelKeys");
+    let labels = constraint.at("labelSelector");
     if !keys.is_empty() && !labels.is_set() {
         errors.forbidden(&keys, "must not be specified when labelSelector is not set");
     }

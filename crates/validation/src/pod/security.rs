@@ -88,7 +88,8 @@ fn seccomp(profile: &Field, errors: &mut Errors) {
     if !profile.is_set() {
         return;
     }
-    let (kind, local) = (profile.at("type"), profile.at("localhostProfile"));
+    let kind = profile.at("type");
+    let local = profile.at("localhostProfile");
     if kind.is_empty() {
         errors.required(&kind, "type is required when seccompProfile is set");
     } else {
@@ -112,7 +113,8 @@ fn app_armor(profile: &Field, errors: &mut Errors) {
     }
     /// PATH_MAX minus the terminating NUL.
     const PROFILE_BYTES_MAX: usize = 4095;
-    let (kind, local) = (profile.at("type"), profile.at("localhostProfile"));
+    let kind = profile.at("type");
+    let local = profile.at("localhostProfile");
     match kind.text() {
         "Localhost" => {
             let name = local.text();

@@ -100,7 +100,8 @@ pub(super) fn host_network_ports(spec: &Field, is_pod: bool, errors: &mut Errors
     for container in spec.at("containers").items() {
         for port in container.at("ports").items() {
             let number = |name| port.at(name).int().unwrap_or(0);
-            let (host_port, container_port) = (number("hostPort"), number("containerPort"));
+            let host_port = number("hostPort");
+            let container_port = number("containerPort");
             if (is_pod || host_port != 0) && host_port != container_port {
                 let detail = "must match `containerPort` when `hostNetwork` is true";
                 errors.invalid(&port.at("hostPort"), host_port, detail);

@@ -11,10 +11,12 @@ use orrery_api::{Codec, Value};
 use orrery_sim::VecSet;
 
 pub(super) fn update(pod: &Field, old: &Field, errors: &mut Errors) {
-    let (metadata, old_metadata) = (pod.at("metadata"), old.at("metadata"));
+    let metadata = pod.at("metadata");
+    let old_metadata = old.at("metadata");
     meta::update(&metadata, &old_metadata, errors);
     update::annotations(&metadata.at("annotations"), &old_metadata.at("annotations"), errors);
-    let (status, old_status) = (pod.at("status"), old.at("status"));
+    let status = pod.at("status");
+    let old_status = old.at("status");
     conditions(&metadata, status.value.at("conditions"), errors);
     if pod.value.at_path(&["spec", "nodeName"]).text()
         != old.value.at_path(&["spec", "nodeName"]).text()

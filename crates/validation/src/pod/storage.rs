@@ -85,7 +85,8 @@ pub(super) fn glusterfs(source: &Field, errors: &mut Errors) {
 
 /// Validates a `flocker` source.
 pub(super) fn flocker(source: &Field, errors: &mut Errors) {
-    let (name, uuid) = (source.at("datasetName"), source.at("datasetUUID"));
+    let name = source.at("datasetName");
+    let uuid = source.at("datasetUUID");
     match (name.is_empty(), uuid.is_empty()) {
         (true, true) => errors.required(source, "one of datasetName and datasetUUID is required"),
         (false, false) => {
@@ -111,7 +112,8 @@ pub(super) fn cinder(source: &Field, errors: &mut Errors) {
 /// Validates a `quobyte` source.
 pub(super) fn quobyte(source: &Field, errors: &mut Errors) {
     const PAIRS: &str = "must be a host:port pair or multiple pairs separated by commas";
-    let (registry, tenant) = (source.at("registry"), source.at("tenant"));
+    let registry = source.at("registry");
+    let tenant = source.at("tenant");
     if registry.is_empty() {
         errors.required(&registry, PAIRS);
     } else if tenant.text().len() >= 65 {
@@ -128,7 +130,9 @@ pub(super) fn quobyte(source: &Field, errors: &mut Errors) {
 
 /// Validates an `fc` source.
 pub(super) fn fibre_channel(source: &Field, errors: &mut Errors) {
-    let (names, ids, lun) = (source.at("targetWWNs"), source.at("wwids"), source.at("lun"));
+    let names = source.at("targetWWNs");
+    let ids = source.at("wwids");
+    let lun = source.at("lun");
     match (names.is_empty(), ids.is_empty()) {
         (true, true) => {
             let detail = "must specify either targetWWNs or wwids, but not both";
@@ -178,7 +182,8 @@ pub(super) fn azure_disk(source: &Field, errors: &mut Errors) {
             errors.not_supported(&field, field.text(), &values);
         }
     }
-    let (kind, uri) = (source.at("kind"), source.at("diskURI"));
+    let kind = source.at("kind");
+    let uri = source.at("diskURI");
     if kind.is_set() {
         let (prefix, pattern) = match kind.text() {
             "Managed" => ("/subscriptions/", MANAGED),

@@ -19,8 +19,10 @@ const FORBIDDEN_UPDATE: &str = "pod updates may not change fields other than \
     `spec.terminationGracePeriodSeconds` (allow it to be set to 1 if it was previously negative)";
 
 pub(super) fn update(pod: &Field, old: &Field, errors: &mut Errors) {
-    let (metadata, spec) = (pod.at("metadata"), pod.at("spec"));
-    let (old_metadata, old_spec) = (old.at("metadata"), old.at("spec"));
+    let metadata = pod.at("metadata");
+    let spec = pod.at("spec");
+    let old_metadata = old.at("metadata");
+    let old_spec = old.at("spec");
     meta::update(&metadata, &old_metadata, errors);
     super::metadata_and_spec(pod, errors);
     annotations(&metadata.at("annotations"), &old_metadata.at("annotations"), errors);
@@ -48,7 +50,8 @@ pub(super) fn update(pod: &Field, old: &Field, errors: &mut Errors) {
 /// Validates an update of the `ephemeralcontainers` subresource: containers may be added, but not
 /// changed or removed. Models ValidatePodEphemeralContainersUpdate.
 pub(crate) fn ephemeral(pod: &Field, old: &Field, errors: &mut Errors) {
-    let (metadata, old_metadata) = (pod.at("metadata"), old.at("metadata"));
+    let metadata = pod.at("metadata");
+    let old_metadata = old.at("metadata");
     meta::update(&metadata, &old_metadata, errors);
     super::metadata_and_spec(pod, errors);
     annotations(&metadata.at("annotations"), &old_metadata.at("annotations"), errors);
@@ -216,7 +219,8 @@ fn restore(value: &mut Value, old: &Value, name: &str) {
 /// may only be narrowed.
 fn mask_gated(masked: &mut Value, spec: &Field, old_spec: &Field, errors: &mut Errors) {
     let old = old_spec.value;
-    let (selector, old_selector) = (spec.at("nodeSelector"), old_spec.at("nodeSelector"));
+    let selector = spec.at("nodeSelector");
+    let old_selector = old_spec.at("nodeSelector");
     let is_unchanged =
         |(key, value): (&orrery_api::Str, Field)| selector.value.at(key) == value.value;
     if !old_selector.entries().all(is_unchanged) {
@@ -270,7 +274,8 @@ fn has_only_additions(new: &Value, old: &Value) -> bool {
     const PARTS: [&str; 2] = ["matchExpressions", "matchFields"];
     let empty = |term: &Value| PARTS.iter().all(|part| term.at(part).items().is_empty());
     let has_old_prefix = |part: &&str| {
-        let (new, old) = (new.at(part).items(), old.at(part).items());
+        let new = new.at(part).items();
+        let old = old.at(part).items();
         new.len() >= old.len() && new.iter().zip(old).all(|(new, old)| semantically_equal(new, old))
     };
     if empty(old) { empty(new) } else { PARTS.iter().all(has_old_prefix) }

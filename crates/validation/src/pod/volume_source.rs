@@ -118,7 +118,8 @@ fn host_path(source: &Field, errors: &mut Errors) {
         "FileOrCreate",
         "Socket",
     ];
-    let (path, kind) = (source.at("path"), source.at("type"));
+    let path = source.at("path");
+    let kind = source.at("type");
     if path.is_empty() {
         return errors.required(&path, "");
     }
@@ -185,7 +186,8 @@ fn downward_api_file(source: &Field, file: &orrery_api::Value, errors: &mut Erro
         errors.required(&path, "");
     }
     local_path(&path, errors);
-    let (field, resource) = (part("fieldRef"), part("resourceFieldRef"));
+    let field = part("fieldRef");
+    let resource = part("resourceFieldRef");
     if field.is_set() {
         field_ref(&field, &FIELDS, errors);
         if resource.is_set() {
@@ -273,7 +275,8 @@ fn token(volume: &Field, source: &Field, errors: &mut Errors) {
 }
 
 fn trust_bundle(source: &Field, errors: &mut Errors) {
-    let (name, signer) = (source.at("name"), source.at("signerName"));
+    let name = source.at("name");
+    let signer = source.at("signerName");
     match (name.is_set(), signer.is_set()) {
         (true, true) => {
             let bad_value = Json(go::compact(&go::CLUSTER_TRUST_BUNDLE, source.value));

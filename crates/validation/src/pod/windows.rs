@@ -75,7 +75,8 @@ pub(super) fn options(options: &Field, errors: &mut Errors) {
 pub(super) fn host_processes(spec: &Field, errors: &mut Errors) {
     const PATH: [&str; 3] = ["securityContext", "windowsOptions", "hostProcess"];
     let pod_value = spec.value.at_path(&PATH).as_bool();
-    let (mut containers, mut processes) = (0, 0);
+    let mut containers = 0;
+    let mut processes = 0;
     for list in CONTAINER_LISTS {
         for container in spec.at(list).items() {
             let container_value = container.value.at_path(&PATH).as_bool();

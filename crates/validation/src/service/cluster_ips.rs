@@ -48,7 +48,8 @@ pub(super) fn check_update(spec: &Field, old: &Field, errors: &mut Errors) {
     if external(spec) || external(old) {
         return;
     }
-    let (headless, was_headless) = (is_headless(spec.value), is_headless(old.value));
+    let headless = is_headless(spec.value);
+    let was_headless = is_headless(old.value);
     if !(headless && was_headless) {
         list_update(spec, old, "clusterIPs", "clusterIP", errors);
     }
@@ -59,7 +60,8 @@ pub(super) fn check_update(spec: &Field, old: &Field, errors: &mut Errors) {
 
 fn list_update(spec: &Field, old: &Field, name: &str, singular: &str, errors: &mut Errors) {
     let list = spec.at(name);
-    let (new_items, old_items) = (list.value.items(), old.value.at(name).items());
+    let new_items = list.value.items();
+    let old_items = old.value.at(name).items();
     let first_changed =
         !new_items.is_empty() && !old_items.is_empty() && new_items[0] != old_items[0];
     if new_items.len() == old_items.len() {

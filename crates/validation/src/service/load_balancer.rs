@@ -59,12 +59,14 @@ pub(super) fn class(spec: &Field, errors: &mut Errors) {
 
 /// Forbids changes to `loadBalancerClass` and `healthCheckNodePort` while they are in use.
 pub(super) fn check_update(spec: &Field, old: &Field, errors: &mut Errors) {
-    let (new_class, old_class) = (spec.at("loadBalancerClass"), old.at("loadBalancerClass"));
+    let new_class = spec.at("loadBalancerClass");
+    let old_class = old.at("loadBalancerClass");
     if is_load_balancer(spec) && is_load_balancer(old) && new_class.value != old_class.value {
         errors.invalid(&new_class, &new_class, "may not change once set");
     }
     class(spec, errors);
-    let (port, old_port) = (spec.at("healthCheckNodePort"), old.at("healthCheckNodePort"));
+    let port = spec.at("healthCheckNodePort");
+    let old_port = old.at("healthCheckNodePort");
     let has_health_check = needs_health_check(spec.value) && needs_health_check(old.value);
     if has_health_check && port.int().unwrap_or(0) != old_port.int().unwrap_or(0) {
         errors.forbidden(&port, meta::IMMUTABLE);
@@ -118,7 +120,8 @@ pub(super) fn status(service: &Field, old: &Field, errors: &mut Errors) {
 }
 
 fn ingress(ingress: &Field, errors: &mut Errors) {
-    let (address, mode) = (ingress.at("ip"), ingress.at("ipMode"));
+    let address = ingress.at("ip");
+    let mode = ingress.at("ipMode");
     if !address.is_empty() {
         ip::check(&address, errors);
     }

@@ -19,7 +19,8 @@ fn create(service: &Field, errors: &mut Errors) {
     topology_annotations(&metadata.at("annotations"), errors);
     let spec = service.at("spec");
     let headless = is_headless(spec.value);
-    let (kind, list) = (spec.at("type"), spec.at("ports"));
+    let kind = spec.at("type");
+    let list = spec.at("ports");
     if list.is_empty() && !headless && kind.text() != "ExternalName" {
         errors.required(&list, "");
     }
@@ -57,7 +58,8 @@ fn create(service: &Field, errors: &mut Errors) {
 /// Models ValidateServiceUpdate.
 fn update(service: &Field, old: &Field, errors: &mut Errors) {
     meta::update(&service.at("metadata"), &old.at("metadata"), errors);
-    let (spec, old_spec) = (service.at("spec"), old.at("spec"));
+    let spec = service.at("spec");
+    let old_spec = old.at("spec");
     cluster_ips::check_update(&spec, &old_spec, errors);
     load_balancer::check_update(&spec, &old_spec, errors);
     create(service, errors);
@@ -99,7 +101,8 @@ fn ports(ports: &Field, errors: &mut Errors) {
     let mut names = VecSet::new();
     for (index, value) in ports.value.items().iter().enumerate() {
         let port = ports.index(index);
-        let (field, name) = (port.at("name"), value.at("name").text());
+        let field = port.at("name");
+        let name = value.at("name").text();
         if name.is_empty() && ports.len() > 1 {
             errors.required(&field, "");
         } else if !name.is_empty() {

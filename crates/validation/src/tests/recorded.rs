@@ -34,7 +34,9 @@ fn is_unrelated(output: &str) -> bool {
 #[test]
 fn create_errors_match_recordings() {
     let dir = recordings("kubectl");
-    let (mut matched, mut rejected, mut mismatches) = (0, 0, Vec::new());
+    let mut matched = 0;
+    let mut rejected = 0;
+    let mut mismatches = Vec::new();
     let mut cases: Vec<_> = std::fs::read_dir(dir).unwrap().map(|e| e.unwrap().path()).collect();
     cases.shared_sort();
     for path in cases {

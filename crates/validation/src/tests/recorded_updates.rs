@@ -63,7 +63,9 @@ impl Store {
 
 /// Splits a command line into arguments and removes quotes.
 fn split_args(command: &str) -> Vec<String> {
-    let (mut args, mut arg, mut quoted) = (Vec::new(), String::new(), None);
+    let mut args = Vec::new();
+    let mut arg = String::new();
+    let mut quoted = None;
     for c in command.chars() {
         match (quoted, c) {
             (None, ' ') if !arg.is_empty() => args.push(std::mem::take(&mut arg)),
@@ -170,7 +172,9 @@ fn normalize(text: &str) -> String {
 #[test]
 fn update_errors_match_recordings() {
     let dir = recordings("kubectl");
-    let (mut matched, mut total, mut mismatches) = (0, 0, Vec::new());
+    let mut matched = 0;
+    let mut total = 0;
+    let mut mismatches = Vec::new();
     let mut cases: Vec<_> = std::fs::read_dir(dir).unwrap().map(|e| e.unwrap().path()).collect();
     cases.shared_sort();
     for path in cases {

@@ -24,10 +24,12 @@ struct Entry {
 
 /// Parses the entries of a table file.
 fn entries(text: &str) -> Vec<Entry> {
-    let (mut entries, mut current) = (Vec::<Entry>::new(), Entry::default());
+    let mut entries = Vec::<Entry>::new();
+    let mut current = Entry::default();
     let mut lines = text.lines();
     while let Some(line) = lines.next() {
-        let (verb, rest) = (line.chars().next().unwrap_or(' '), line.get(2..).unwrap_or(""));
+        let verb = line.chars().next().unwrap_or(' ');
+        let rest = line.get(2..).unwrap_or("");
         match verb {
             'g' => {
                 let manifest: Vec<_> = lines.by_ref().take_while(|line| !line.is_empty()).collect();

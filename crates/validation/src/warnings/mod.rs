@@ -73,7 +73,8 @@ fn workload(resource: Resource, root: &Field, warnings: &mut Warnings) {
 
 /// Models pkg/apis/batch job strategy warningsForJob.
 fn job(spec: &Field, warnings: &mut Warnings) {
-    let (completions, parallelism) = (spec.at("completions"), spec.at("parallelism"));
+    let completions = spec.at("completions");
+    let parallelism = spec.at("parallelism");
     if spec.at("completionMode").text() == "Indexed"
         && completions.int().is_some_and(|count| count > 100_000)
         && parallelism.int().is_some_and(|count| count > 10_000)
@@ -144,7 +145,8 @@ fn claim_spec(spec: &Field, warnings: &mut Warnings) {
 
 /// Models pkg/api/persistentvolume GetWarningsForPersistentVolume.
 fn volume(root: &Field, warnings: &mut Warnings) {
-    let (metadata, spec) = (root.at("metadata"), root.at("spec"));
+    let metadata = root.at("metadata");
+    let spec = root.at("spec");
     let annotations = metadata.at("annotations");
     let class = annotations.key("volume.beta.kubernetes.io/storage-class");
     if class.is_set() {

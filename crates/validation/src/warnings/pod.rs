@@ -55,7 +55,8 @@ const NO_SELECTOR: &str = "a null labelSelector results in matching no pod";
 
 /// Adds the warnings for a pod or pod template.
 pub(super) fn collect(pod: &Field, warnings: &mut Warnings) {
-    let (metadata, spec) = (pod.at("metadata"), pod.at("spec"));
+    let metadata = pod.at("metadata");
+    let spec = pod.at("spec");
     placement(&spec, warnings);
     let annotations = metadata.at("annotations");
     for (key, text) in DEPRECATED_ANNOTATIONS {
@@ -138,7 +139,8 @@ fn placement(spec: &Field, warnings: &mut Warnings) {
         invalid_label_values(&term, warnings);
     }
     for constraint in spec.at("topologySpreadConstraints").items() {
-        let (key, selector) = (constraint.at("topologyKey"), constraint.at("labelSelector"));
+        let key = constraint.at("topologyKey");
+        let selector = constraint.at("labelSelector");
         if let Some(text) = deprecated_label(key.text()) {
             warnings.add(&key, &format!("{} is {text}", key.text()));
         }
@@ -187,7 +189,8 @@ fn container(container: &Field, warnings: &mut Warnings) {
             continue;
         }
         // A value that extends the previous definition through `$(NAME)` is intentional.
-        let (value, reference) = (variable.value.at("value").text(), format!("$({name})"));
+        let value = variable.value.at("value").text();
+        let reference = format!("$({name})");
         let hides = variable.at("valueFrom").is_set() || value == reference;
         if hides || !value.contains(&reference) {
             let text = "which may be dropped when using apply";
@@ -237,7 +240,8 @@ fn ports(containers: &[Field], warnings: &mut Warnings) {
                 if !same("containerPort", other) || !same("protocol", other) {
                     continue;
                 }
-                let (a, b) = (number(port.value), number(other));
+                let a = number(port.value);
+                let b = number(other);
                 let problem = if a == b && same("hostIP", other) {
                     "duplicate"
                 } else if a == 0 || b == 0 {

@@ -83,9 +83,12 @@ impl Path {
             };
             let _ = write!(out, "M{:.1} {:.1}", first.x, first.y);
             for corner in leg.windows(3) {
-                let (before, at, after) = (corner[0], corner[1], corner[2]);
+                let before = corner[0];
+                let at = corner[1];
+                let after = corner[2];
                 let r = radius.min(before.distance(at) / 2.0).min(at.distance(after) / 2.0);
-                let (into, from) = (toward(at, before, r), toward(at, after, r));
+                let into = toward(at, before, r);
+                let from = toward(at, after, r);
                 let _ = write!(
                     out,
                     "L{:.1} {:.1}Q{:.1} {:.1} {:.1} {:.1}",

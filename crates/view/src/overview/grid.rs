@@ -123,14 +123,16 @@ impl Grid {
             order::sort_by_key(&mut order, |entry| *entry);
         }
         let left = self.width.saturating_sub(self.per_row() * self.pitch).div_ceil(2);
-        let (mut placement, mut top) = (Placement::default(), MARGIN);
+        let mut placement = Placement::default();
+        let mut top = MARGIN;
         for members in order.chunk_by(|a, b| a.0 == b.0) {
             if let Some(group) = members[0].0 {
                 top += LABEL;
                 placement.groups.push((group, members.len(), top));
             }
             for ((_, cell), at) in members.iter().zip(0..) {
-                let (column, row) = (at % self.per_row(), at / self.per_row());
+                let column = at % self.per_row();
+                let row = at / self.per_row();
                 placement.cells.push((*cell, left + column * self.pitch, top + row * self.row()));
             }
             top += (members.len() as u32).div_ceil(self.per_row()) * self.row();

@@ -192,7 +192,8 @@ impl Totals {
 
     /// Returns the share of the pods that are ready and new, in percent, during a rollout.
     pub fn updated_percent(&self) -> Option<u32> {
-        let (new, old) = (self.count(PodState::Ready), self.count(PodState::Old));
+        let new = self.count(PodState::Ready);
+        let old = self.count(PodState::Old);
         (old > 0).then(|| new * 100 / (new + old))
     }
 }

@@ -102,7 +102,8 @@ impl RingLayout {
 
     /// Returns the unit vector from one member to another.
     pub fn direction(&self, (from, to): (usize, usize)) -> Point {
-        let (from, to) = (self.seat(from), self.seat(to));
+        let from = self.seat(from);
+        let to = self.seat(to);
         let length = from.distance(to).max(1.0);
         Point { x: (to.x - from.x) / length, y: (to.y - from.y) / length }
     }

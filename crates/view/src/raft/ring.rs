@@ -50,7 +50,8 @@ pub fn seat(at: usize, count: usize) -> Point {
         _ => &NONAGON,
     };
     let (x, y) = corners[at % corners.len()];
-    let (x, y) = (f64::from(x) / 1000.0, f64::from(y) / 1000.0);
+    let x = f64::from(x) / 1000.0;
+    let y = f64::from(y) / 1000.0;
     let (width, height) = RING;
     let radius = member_radius(count);
     let margin = radius + 22.0;
@@ -73,11 +74,13 @@ pub const fn member_radius(count: usize) -> f64 {
 /// other's. Messages keep to the right, so that a request and its response do not overlap.
 pub fn on_way((from, to): (Point, Point), radius: f64, fraction: f64) -> Point {
     const OFFSET: f64 = 12.0;
-    let (dx, dy) = (to.x - from.x, to.y - from.y);
+    let dx = to.x - from.x;
+    let dy = to.y - from.y;
     let length = from.distance(to).max(1.0);
     let gap = ((radius + 32.0) / length).min(0.45);
     let along = gap + fraction.clamp(0.0, 1.0) * (1.0 - 2.0 * gap);
-    let (offset_x, offset_y) = (-dy / length * OFFSET, dx / length * OFFSET);
+    let offset_x = -dy / length * OFFSET;
+    let offset_y = dx / length * OFFSET;
     Point { x: from.x + dx * along + offset_x, y: from.y + dy * along + offset_y }
 }
 
@@ -102,8 +105,10 @@ mod tests {
 
     #[test]
     fn messages_go_from_edge_to_edge_and_keep_right() {
-        let (a, b) = (Point { x: 100.0, y: 100.0 }, Point { x: 500.0, y: 100.0 });
-        let (start, end) = (on_way((a, b), 46.0, 0.0), on_way((a, b), 46.0, 1.0));
+        let a = Point { x: 100.0, y: 100.0 };
+        let b = Point { x: 500.0, y: 100.0 };
+        let start = on_way((a, b), 46.0, 0.0);
+        let end = on_way((a, b), 46.0, 1.0);
         assert!(start.x > a.x + 46.0 && end.x < b.x - 46.0);
         assert!(start.y > a.y, "to the right of the direction of travel");
         assert!(on_way((b, a), 46.0, 0.5).y < a.y);

@@ -54,7 +54,8 @@ impl RequestsLane {
         let mut marks: Vec<FailureMark> = Vec::new();
         let failing = self.counts.iter().enumerate().filter(|(_, it)| it[1] > 0);
         for ((at, [_, failed]), &first) in failing.zip(&self.first_failures) {
-            let (x, count) = (self.x(scale, at), u64::from(*failed));
+            let x = self.x(scale, at);
+            let count = u64::from(*failed);
             match marks.last_mut() {
                 _ if !(0.0..=scale.width).contains(&x) => {}
                 Some(last) if x - last.x < MARK_GAP_PX => last.count += count,

@@ -80,7 +80,9 @@ pub fn LargeMap() -> impl IntoView {
         redraws: redraw::RedrawQueue::new(),
     };
     Effect::new(move || {
-        let (coloring, node, search) = (map.coloring.get(), map.node.get(), map.search.get());
+        let coloring = map.coloring.get();
+        let node = map.node.get();
+        let search = map.search.get();
         untrack(|| page.send(Intent::Overview(OverviewQuery { coloring, node, search })));
     });
     // Another cluster, or another moment, may lack the zone.

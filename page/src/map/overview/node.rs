@@ -23,7 +23,8 @@ use orrery_view::subject::Subject;
 #[component]
 pub(super) fn NodeCard(map: MapState, name: SmolStr) -> impl IntoView {
     let page = map.page;
-    let (workers, pods) = (page.store.workers, page.store.pods_of(Some(name.clone())));
+    let workers = page.store.workers;
+    let pods = page.store.pods_of(Some(name.clone()));
     let name = StoredValue::new(name);
     // The worker arrives in the picture after the card has opened.
     let worker = memo(move || {

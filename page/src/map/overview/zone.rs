@@ -55,7 +55,8 @@ impl Block {
     }
 
     fn on_key(self, event: &KeyboardEvent) {
-        let (page, key) = (self.map.page, event.key());
+        let page = self.map.page;
+        let key = event.key();
         if key == "Enter" {
             return self.zoom_in();
         }
@@ -85,7 +86,8 @@ impl Block {
     /// Returns the style that places the tooltip above the cursor, relative to the whole map.
     fn tip_style(self, canvas: &Element) -> Option<String> {
         let (x, y) = self.placement.with(|it| it.corner(self.cursor.get()?))?;
-        let (cells, map) = (dom::rect(canvas), dom::rect(&canvas.closest(".large").ok()??));
+        let cells = dom::rect(canvas);
+        let map = dom::rect(&canvas.closest(".large").ok()??);
         let at = (cells.x + f64::from(x) - map.x) / map.w;
         Some(format!("--at:{at:.3};top:{}px", cells.y + f64::from(y) - map.y))
     }
@@ -137,7 +139,9 @@ pub(super) fn ZoneBlock(
 /// Redraws the canvas at once for a new layout, theme or language, and in turn for new counts.
 fn keep_drawn(block: Block, palette: Memo<Palette>, element: NodeRef<html::Canvas>) {
     let Block { map, zone, grid, placement, .. } = block;
-    let (page, redraw, is_queued) = (map.page, Trigger::new(), StoredValue::new(false));
+    let page = map.page;
+    let redraw = Trigger::new();
+    let is_queued = StoredValue::new(false);
     Effect::new(move || {
         palette.track();
         let cells = zone.with(|zone| zone.cells.len());
@@ -157,8 +161,10 @@ fn keep_drawn(block: Block, palette: Memo<Palette>, element: NodeRef<html::Canva
         if !dom::root_is("data-theme", theme) {
             dom::set_root("data-theme", theme);
         }
-        let (grid, placement) = (grid.get(), placement.read());
-        let (zone, palette) = (zone.read_untracked(), palette.get_untracked());
+        let grid = grid.get();
+        let placement = placement.read();
+        let zone = zone.read_untracked();
+        let palette = palette.get_untracked();
         let drawing = ZoneDrawing::new(&zone, grid, &placement, palette, page.lang.get());
         canvas::draw(&element, (grid.width, placement.height), &drawing);
     });

@@ -119,7 +119,8 @@ impl StageLayout {
         let (_, content) = content(input);
         let grid = Grid::new(input, content.w);
         let plan = Plan::choose(input, &grid);
-        let (above, card) = (Self::above_workers(input, plan.density), plan.card(input, &grid));
+        let above = Self::above_workers(input, plan.density);
+        let card = plan.card(input, &grid);
         let workers = grid.rects(input.workers, Rect { y: above.height, h: card.h, ..content });
         let end = workers.last().map_or(above.height, Rect::bottom);
         Self {
@@ -136,7 +137,8 @@ impl StageLayout {
 
     /// Lays out everything above the workers, which start at the returned `height`.
     pub(super) fn above_workers(input: &StageInput, density: Density) -> Self {
-        let ((width, content), Spacing { hub, bus, gap, .. }) = (content(input), density.spacing());
+        let (width, content) = content(input);
+        let Spacing { hub, bus, gap, .. } = density.spacing();
         let row = |y: f64, h: f64| Rect { y, h, ..content };
         let tracks = if density == Density::Roomy { tracks(input.masters, content.w) } else { 1 };
         // The title goes beside the highest track if the first master is wide enough.
@@ -260,7 +262,8 @@ fn lane(input: &StageInput, area: Rect, density: Density) -> LaneBox {
     let free = area.w - if stacked { 50.0 } else { 140.0 };
     let tiles = |width: f64| (width / LANE_TILE).floor().max(1.0) as usize;
     // A message gets at least half of the space.
-    let (tiles_max, tiles_alone_max) = (tiles(free / 2.0), tiles(free));
+    let tiles_max = tiles(free / 2.0);
+    let tiles_alone_max = tiles(free);
     LaneBox { rect: Rect { h, ..area }, tiles_max, tiles_alone_max, stacked }
 }
 

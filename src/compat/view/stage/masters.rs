@@ -54,7 +54,8 @@ pub(super) struct Masters {
 impl Masters {
     /// Lays out `count` masters with up to `pods` pods each, from the top edge of `area`.
     pub(super) fn new(count: usize, pods: usize, area: Rect, density: Density) -> Self {
-        let (n, gap) = (count.max(1) as f64, card_gap(area.w));
+        let n = count.max(1) as f64;
+        let gap = card_gap(area.w);
         let w = ((area.w - (n - 1.0) * gap) / n).min(MASTER_MAX);
         let start = area.x + (area.w - n * w - (n - 1.0) * gap) / 2.0;
         let form = match density {

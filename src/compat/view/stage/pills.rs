@@ -37,7 +37,8 @@ impl Heading {
     pub fn along(path: &Path, fraction: f64) -> Self {
         let here = path.at((fraction - 0.01).max(0.0));
         let next = path.at((fraction + 0.01).min(1.0));
-        let (dx, dy) = (next.x - here.x, next.y - here.y);
+        let dx = next.x - here.x;
+        let dy = next.y - here.y;
         match (dx.abs() >= dy.abs(), dx >= 0.0, dy >= 0.0) {
             (true, true, _) => Self::Right,
             (true, false, _) => Self::Left,
@@ -138,7 +139,8 @@ mod tests {
             ..StageInput::default()
         };
         let layout = StageLayout::new(&StageInput { has_components: true, ..input });
-        let (top, bottom) = (layout.masters[0].card.bottom(), layout.workers[0].y);
+        let top = layout.masters[0].card.bottom();
+        let bottom = layout.workers[0].y;
         let pills = vec![pill(1, 195.0, top), pill(2, 195.0, top), pill(3, 195.0, bottom)];
         let placed = arrange(pills, &layout);
         for pill in &placed {

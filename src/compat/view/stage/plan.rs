@@ -101,7 +101,8 @@ impl Plan {
 
     fn fill(self, input: &StageInput, grid: &Grid) -> Card {
         let mut contents = self.contents(input, grid);
-        let (room, w) = (self.room(input, grid), contents.pods.w);
+        let room = self.room(input, grid);
+        let w = contents.pods.w;
         let tile = match TileSize::fitting(input.pods_most, w, room.max(0.0)) {
             TileSize::Count => preferred_tile(input, w),
             _ if input.pods_most > TILES_MAX => TileSize::Count,

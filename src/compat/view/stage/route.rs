@@ -110,7 +110,8 @@ fn card_entry(layout: &StageLayout, index: usize) -> (f64, Vec<Point>) {
 
 /// Returns the wire from the top of one master to the top of another.
 pub fn raft(layout: &StageLayout, from: usize, to: usize) -> Path {
-    let (a, b) = (card(layout, from), card(layout, to));
+    let a = card(layout, from);
+    let b = card(layout, to);
     let y = layout.track_y(from, to);
     // Each end is offset toward the other member, so that messages from the left and from the right
     // do not meet at one point.
@@ -144,7 +145,8 @@ pub fn local(layout: &StageLayout, index: usize, from: Part, to: Part) -> Option
         (Part::Controllers, _) => {
             // The wire goes around the scheduler, along the edge of the card.
             let x = api.x - 3.0;
-            let (top, bottom) = (api.centre().y, controllers.centre().y);
+            let top = api.centre().y;
+            let bottom = controllers.centre().y;
             Some(Path::through(&[
                 Point::new(api.x, top),
                 Point::new(x, top),
@@ -205,7 +207,8 @@ mod tests {
         let layout = layout(712.0, 3);
         let api = RouteEnd::Master(2, Part::Apiserver);
         let path = route(&layout, api, RouteEnd::Worker(0)).expect("a route");
-        let (start, end) = (path.at(0.0), path.at(1.0));
+        let start = path.at(0.0);
+        let end = path.at(1.0);
         assert_eq!(start.y, layout.masters[2].card.bottom());
         assert_eq!(end, Point::new(layout.workers[0].middle(), layout.workers[0].y));
         let back = route(&layout, RouteEnd::Worker(0), api).expect("a route");

@@ -47,7 +47,8 @@ impl Roving {
         let keys = &self.rows[row];
         let first = keys.iter().position(|key| matches!(key, MapKey::Pod(_) | MapKey::Count(..)));
         let first = first.filter(|_| matches!(keys[0], MapKey::Host(_)))?;
-        let (columns, last) = (self.columns.max(1), keys.len() - 1);
+        let columns = self.columns.max(1);
+        let last = keys.len() - 1;
         let line = |column: usize| (column - first) / columns;
         match direction {
             Direction::Down if column < first => keys.get(first),

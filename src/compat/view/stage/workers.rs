@@ -78,7 +78,8 @@ impl Grid {
     pub(super) fn rects(&self, count: usize, row: Rect) -> Vec<Rect> {
         let start = row.x + (row.w + self.gap - self.columns as f64 * (self.w + self.gap)) / 2.0;
         let rect = |index: usize| {
-            let (column, line) = ((index % self.columns) as f64, (index / self.columns) as f64);
+            let column = (index % self.columns) as f64;
+            let line = (index / self.columns) as f64;
             let y = row.y + line * (row.h + self.row_gap);
             Rect::new(start + column * (self.w + self.gap), y, self.w, row.h)
         };

@@ -210,8 +210,10 @@ fn pair_items<'v>(
         named.shared_sort_by(|(a, _), (b, _)| a.cmp(b));
         Ok(named)
     };
-    let (old, new) = (by_key(old)?, by_key(new)?);
-    let (mut old, mut new) = (old.into_iter().peekable(), new.into_iter().peekable());
+    let old = by_key(old)?;
+    let new = by_key(new)?;
+    let mut old = old.into_iter().peekable();
+    let mut new = new.into_iter().peekable();
     let mut pairs = Vec::new();
     loop {
         let order = match (old.peek(), new.peek()) {
@@ -235,7 +237,8 @@ fn diff_lists_of_maps(
     options: DiffOptions,
     retain_keys: bool,
 ) -> Result<ListDiff, PatchError> {
-    let (mut items, mut deletions) = (Vec::new(), Vec::new());
+    let mut items = Vec::new();
+    let mut deletions = Vec::new();
     for pair in pair_items(old, new, key)? {
         match pair {
             (Some(before), Some(after)) => {

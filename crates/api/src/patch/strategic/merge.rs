@@ -107,7 +107,8 @@ fn merge_ordered_lists(
         let key = key.ok_or_else(malformed)?;
         let (inner, strategy, _) = schema.field(key);
         let merge_key = if let PatchStrategy::Merge(key) = strategy { key } else { "" };
-        let (old, new) = (original.get(key).cloned(), patch.remove(key));
+        let old = original.get(key).cloned();
+        let new = patch.remove(key);
         old.iter().chain(&new).try_for_each(|list| expect_list(list).map(drop))?;
         check_order(new.as_ref().map_or(&[], Value::items), order, merge_key)?;
         let merged = match (&old, &new) {
@@ -199,7 +200,8 @@ fn merge_field(
     schema: PatchSchema,
     target: MergeTarget,
 ) -> Result<(), PatchError> {
-    let (mut key, mut deletes) = (key.as_str(), false);
+    let mut key = key.as_str();
+    let mut deletes = false;
     if key.starts_with(DELETE_FROM_LIST) {
         if target == MergeTarget::Patch {
             original.insert(key, change.clone());
@@ -299,8 +301,8 @@ fn list(
     };
     let key = if kind == Some("object") { key } else { "" };
     let (patch_items, server_only) = partition(merged, &change, key)?;
-    let (patch_items, server_only) =
-        (sorted(patch_items, &change, key)?, sorted(server_only, &old, key)?);
+    let patch_items = sorted(patch_items, &change, key)?;
+    let server_only = sorted(server_only, &old, key)?;
     interleaved(server_only, patch_items, &old, key)
 }
 
@@ -311,7 +313,9 @@ fn apply_list_directives(
     change: &[Value],
     key: &str,
 ) -> Result<(Vec<Value>, Vec<Value>), PatchError> {
-    let (mut deleted, mut plain, mut replace) = (Vec::new(), Vec::new(), false);
+    let mut deleted = Vec::new();
+    let mut plain = Vec::new();
+    let mut replace = false;
     for item in change {
         match item.at(PATCH) {
             Value::Null => plain.push(item.clone()),

@@ -21,7 +21,8 @@ const REPLACE: &str = "replace";
 
 /// Applies a strategic merge patch to `object`.
 pub fn apply(resource: Resource, object: &Value, patch: &Value) -> Result<Value, PatchError> {
-    let (object, patch) = (fields(object)?, fields(patch)?);
+    let object = fields(object)?;
+    let patch = fields(patch)?;
     merge::maps(object, patch, PatchSchema::of(resource), merge::MergeTarget::Object)
         .map(Value::from)
 }
@@ -32,7 +33,8 @@ pub fn two_way(
     original: &Value,
     modified: &Value,
 ) -> Result<Value, PatchError> {
-    let (original, modified) = (fields(original)?, fields(modified)?);
+    let original = fields(original)?;
+    let modified = fields(modified)?;
     diff::maps(&original, &modified, PatchSchema::of(resource), diff::DiffOptions::ALL)
         .map(Value::from)
 }
@@ -49,7 +51,8 @@ pub fn three_way(
     overwrite: bool,
 ) -> Result<Value, PatchError> {
     let schema = PatchSchema::of(resource);
-    let (original, modified) = (fields(original)?, fields(modified)?);
+    let original = fields(original)?;
+    let modified = fields(modified)?;
     let current = fields(current)?;
     let additions = diff::DiffOptions { deletions: false, ..diff::DiffOptions::ALL };
     let deletions = diff::DiffOptions { additions: false, ..diff::DiffOptions::ALL };
@@ -60,7 +63,8 @@ pub fn three_way(
         let plain = diff::DiffOptions { order: false, ..diff::DiffOptions::ALL };
         let changed = diff::maps(&original, &current, schema, plain)?;
         if diff::has_conflicts(&patch, &changed, schema) {
-            let (patch, changed) = (patch.into(), changed.into());
+            let patch = patch.into();
+            let changed = changed.into();
             return Err(PatchError::Conflict { patch, changed });
         }
     }

@@ -40,7 +40,8 @@ pub(super) fn sorted(
     key: &str,
 ) -> Result<Vec<Value>, PatchError> {
     let positions = ItemPositions::of(order, key)?;
-    let (mut deleted, mut kept) = (Vec::new(), Vec::new());
+    let mut deleted = Vec::new();
+    let mut kept = Vec::new();
     for item in items {
         merge_key_value(&item, key)?;
         let is_deletion = !key.is_empty() && item.at(PATCH).text() == DELETE;
@@ -62,8 +63,8 @@ pub(super) fn interleaved(
 ) -> Result<Vec<Value>, PatchError> {
     let positions = ItemPositions::of(on_server, key)?;
     let mut all = Vec::with_capacity(server_only.len() + patch_items.len());
-    let (mut server_only, mut patch_items) =
-        (server_only.into_iter().peekable(), patch_items.into_iter().peekable());
+    let mut server_only = server_only.into_iter().peekable();
+    let mut patch_items = patch_items.into_iter().peekable();
     while let (Some(server_item), Some(patch_item)) = (server_only.peek(), patch_items.peek()) {
         let first = match (positions.get(server_item, key), positions.get(patch_item, key)) {
             (Some(server_item), Some(patch_item)) => server_item < patch_item,

@@ -93,11 +93,12 @@ pub(super) fn validate_namespace(
     let name = namespace.at_path(&["metadata", "name"]).text();
     let mut errors = Errors::default();
     let root = Field::root(namespace);
-    let (metadata, label_values) = (root.at("metadata"), root.at("metadata").value.at("labels"));
+    let metadata = root.at("metadata");
+    let label_values = root.at("metadata").value.at("labels");
     let field = metadata.called("labels", label_values);
     for mode in ["enforce", "audit", "warn"] {
-        let (level, version) =
-            (format!("{LABEL_PREFIX}{mode}"), format!("{LABEL_PREFIX}{mode}-version"));
+        let level = format!("{LABEL_PREFIX}{mode}");
+        let version = format!("{LABEL_PREFIX}{mode}-version");
         if let Some(value) = labels.get(&level).filter(|value| !LEVELS.contains(&value.as_str())) {
             let detail = format!("must be one of {}", LEVELS.join(", "));
             errors.invalid(&field.key(&level), value.as_str(), detail);

@@ -38,7 +38,8 @@ pub(crate) fn check_policy_expressions(policy: &Value) -> Vec<Cause> {
         check(&annotation.at("valueExpression"), env_with(&composed), &kinds, &mut errors);
     }
     for mutation in spec.at("mutations").items() {
-        let (patch, config) = (mutation.at("jsonPatch"), mutation.at("applyConfiguration"));
+        let patch = mutation.at("jsonPatch");
+        let config = mutation.at("applyConfiguration");
         check(&patch.at("expression"), env_with(&composed), &["list(JSONPatch)"], &mut errors);
         check(&config.at("expression"), env_with(&composed), &["Object"], &mut errors);
     }

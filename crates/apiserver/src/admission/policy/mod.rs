@@ -72,7 +72,8 @@ fn matching_policies(
             let names =
                 (policy.name().into(), binding.at_path(&["metadata", "name"]).text().into());
             let params = params(spec.at("paramKind"), binding_spec.at("paramRef"), attributes, ctx);
-            let (spec, binding) = (spec.clone(), binding_spec.clone());
+            let spec = spec.clone();
+            let binding = binding_spec.clone();
             policies_found.push(BoundPolicy { names, spec, binding, resource, params });
         }
     }
@@ -202,7 +203,8 @@ fn params(
     if kind.is_null() || param_ref.is_null() {
         return Ok(vec![Val::Null]);
     }
-    let (version, name) = (kind.at("apiVersion").text(), kind.at("kind").text());
+    let version = kind.at("apiVersion").text();
+    let name = kind.at("kind").text();
     let custom = || {
         let served = custom::served(ctx.cache);
         let mut resources = served.iter().map(|served| served.resource);

@@ -55,7 +55,8 @@ pub(crate) fn mutate(
             ));
         }
     }
-    let (mut is_changed, mut reinvocations) = (false, Vec::new());
+    let mut is_changed = false;
+    let mut reinvocations = Vec::new();
     for bound in &policies {
         for (at, params) in bound.params.iter().flatten().enumerate() {
             let (policy, binding) = bound.names.clone();

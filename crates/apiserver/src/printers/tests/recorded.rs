@@ -18,7 +18,8 @@ fn split_cells(line: &str) -> Vec<String> {
 fn printed_table(step: &RecordedStep) -> Option<(Resource, bool)> {
     let mut arguments = step.command.strip_prefix("kubectl get ")?.split(' ');
     let resource = Resource::named(arguments.next()?)?;
-    let (wide, has_output_flag) = (step.command.contains("-o wide"), step.command.contains("-o "));
+    let wide = step.command.contains("-o wide");
+    let has_output_flag = step.command.contains("-o ");
     let has_printer =
         PRINTERS.iter().any(|(of, _)| *of == resource) || layout::of(resource).is_some();
     (has_printer && (wide || !has_output_flag)).then_some((resource, wide))
@@ -84,7 +85,8 @@ fn normalized(object: &Object, wide: bool) -> Vec<String> {
 
 #[test]
 fn rows_match_recordings() {
-    let (mut found, mut all) = (0, 0);
+    let mut found = 0;
+    let mut all = 0;
     for (name, steps) in cases() {
         for object in recorded_objects(&steps) {
             let Some(_) = PRINTERS.iter().find(|(of, _)| *of == object.resource()) else {

@@ -25,7 +25,8 @@ pub(super) fn run(
     library: &mut dyn Library,
     dot: &TemplateValue,
 ) -> (String, Result<()>) {
-    let (location, variables) = ((0, &"" as &dyn Display), vec![("$", dot.clone())]);
+    let location = (0, &"" as &dyn Display);
+    let variables = vec![("$", dot.clone())];
     let mut run =
         ExecState { template, name, runtime, library, location, variables, out: String::new() };
     let result = run.walk(&template.nodes, dot);
@@ -49,7 +50,8 @@ impl<'a> ExecState<'a> {
         let before = &self.template.source[..at];
         let line = 1 + before.matches('\n').count();
         let byte = at - before.rfind('\n').map_or(0, |end| end + 1);
-        let (file, name) = (&self.template.file, quote(self.name));
+        let file = &self.template.file;
+        let name = quote(self.name);
         Err(format!("template: {file}:{line}:{byte}: executing {name} at <{context}>: {reason}"))
     }
 
@@ -361,12 +363,14 @@ impl<'a> ExecState<'a> {
                     if matches!(name.as_str(), "AsMap" | "YAML")
                         && self.runtime.values.contains(&found) =>
                 {
-                    let (method, at) = (format!("Values.{name}"), self.location);
+                    let method = format!("Values.{name}");
+                    let at = self.location;
                     self.eval_call((&method, Some(found)), &[], None, &NIL, at)?
                 }
                 TemplateValue::Dict(_) => self.runtime.get_or_zero(&found, name),
                 TemplateValue::Object(..) => {
-                    let (method, at) = (self.method(&found, name)?, self.location);
+                    let method = self.method(&found, name)?;
+                    let at = self.location;
                     self.eval_call((&method, Some(found)), &[], None, &NIL, at)?
                 }
                 TemplateValue::Data(Value::Null) => return self.fail(nil_pointer(name)),

@@ -68,14 +68,16 @@ fn equal(first: &TemplateValue, rest: &[TemplateValue]) -> Result<bool> {
         return Err("missing argument for comparison".into());
     }
     for other in rest {
-        let (a, b) = (first.value(), other.value());
+        let a = first.value();
+        let b = other.value();
         let either_is_nil = a.is_null() || b.is_null();
         let to_text = |value: &Value| format::sprintf("%s", &[TemplateValue::Data(value.clone())]);
         if basic_kind(first) != basic_kind(other) && !either_is_nil {
             return Err(incompatible(first, other));
         }
         if basic_kind(first).is_none() && !either_is_nil {
-            let (kind, other_kind) = (first.go_type(), other.go_type());
+            let kind = first.go_type();
+            let other_kind = other.go_type();
             return Err(match kind == other_kind {
                 true => format!("non-comparable type {}: {other_kind}", to_text(&b)?),
                 false => format!(

@@ -90,7 +90,9 @@ impl GoTemplate {
         let dot = TemplateValue::Data(value.clone());
         let (mut out, result) = self.runtime.clone().execute(&mut Kubectl, ROOT, &dot);
         let Err(reason) = result else { return Ok(out) };
-        let (source, raw, object) = (&self.source, value.to_json(), printed(value));
+        let source = &self.source;
+        let raw = value.to_json();
+        let object = printed(value);
         out += &format!(
             "Error executing template: {reason}. Printing more information for debugging the \
              template:\n\ttemplate was:\n\t\t{source}\n\traw data was:\n\t\t{raw}\n\tobject given \

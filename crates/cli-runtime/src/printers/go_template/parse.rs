@@ -320,7 +320,8 @@ impl<'a> Parser<'a> {
     /// Parses a term and the field accesses that follow it.
     fn operand(&mut self) -> Result<Option<Arg>> {
         let Some(mut arg) = self.term()? else { return Ok(None) };
-        let (at, mut path) = (self.peek().at, Vec::new());
+        let at = self.peek().at;
+        let mut path = Vec::new();
         while self.peek().kind == TokenKind::Field {
             path.push(self.take().text[1..].to_owned());
         }

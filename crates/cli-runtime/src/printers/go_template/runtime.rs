@@ -64,7 +64,8 @@ impl Runtime {
                 all.insert(Str::new_static(name), (signature, is_builtin));
             }
         }
-        let (budget, templates) = (Budget::default(), VecMap::new());
+        let budget = Budget::default();
+        let templates = VecMap::new();
         Self {
             budget,
             values: vec![],
@@ -81,7 +82,8 @@ impl Runtime {
     pub fn parse(&mut self, file: &str, source: &str) -> Result<(), String> {
         let (nodes, defined) =
             parse::template(source, self).map_err(|reason| format!("{file}:{reason}"))?;
-        let (file, source) = (Str::from(file), Str::from(source));
+        let file = Str::from(file);
+        let source = Str::from(source);
         let named = |nodes| Arc::new(Named { file: file.clone(), source: source.clone(), nodes });
         self.templates.insert(file.clone(), named(nodes));
         for (name, nodes) in defined.iter() {
@@ -224,7 +226,8 @@ impl Runtime {
             return Ok(value.value());
         }
         self.budget.enter()?;
-        let (mut fields, mut items) = (Fields::new(), Vec::new());
+        let mut fields = Fields::new();
+        let mut items = Vec::new();
         for (key, member) in self.members(value) {
             // Steps bound the size of the copy, which may repeat a shared member many times.
             self.budget.step(8 + (key.text().len() + member.text().len()) as u64 / 4)?;

@@ -133,7 +133,8 @@ impl<'a> ActionParser<'a> {
     }
 
     fn quoted(&mut self, quote: char) -> Result<()> {
-        let (mut text, mut chars) = (String::new(), self.rest.char_indices().skip(1));
+        let mut text = String::new();
+        let mut chars = self.rest.char_indices().skip(1);
         loop {
             match chars.next() {
                 None | Some((_, '\n')) => return Err("unterminated quoted string".into()),

@@ -127,7 +127,8 @@ impl Totals {
 
     fn to_value(&self) -> Value {
         let number = |count: u64| Value::from(count as i64);
-        let (mut causes, mut symptoms) = (Value::map::<&str, 0>([]), Value::map::<&str, 0>([]));
+        let mut causes = Value::map::<&str, 0>([]);
+        let mut symptoms = Value::map::<&str, 0>([]);
         self.tally.causes.iter().for_each(|(cause, it)| *causes.entry(cause.name()) = number(it.0));
         self.tally.symptoms.iter().for_each(|(name, it)| *symptoms.entry(name) = number(*it));
         let latencies = PERCENTILES
@@ -173,7 +174,8 @@ pub(super) fn to_value(streams: &[Stream]) -> Value {
 
 /// Returns the report of one stream as text.
 pub(super) fn to_text(stream: &Stream) -> String {
-    let (totals, plan) = (Totals::of([stream]), &stream.plan);
+    let totals = Totals::of([stream]);
+    let plan = &stream.plan;
     let state = if stream.is_running { "running" } else { "stopped" };
     let mut text = format!(
         "Target:          {} in namespace {} ({state})\n",

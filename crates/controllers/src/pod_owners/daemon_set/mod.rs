@@ -140,7 +140,8 @@ impl<'a> DaemonSetSync<'a> {
         let nodes = view.caches.of(Resource::NODES).objects();
         let mut targets: Vec<Target<'a>> = nodes.iter().map(evaluate).collect();
         let order = |pod: &Object| (!body(pod).is_assigned(), pod.meta().creation_timestamp);
-        let (newest, now) = (Str::from(hash), Timestamp::at(view.now));
+        let newest = Str::from(hash);
+        let now = Timestamp::at(view.now);
         let min_ready_seconds = view.min_ready_seconds();
         for (object, state) in pods {
             let object: &'a Object = object;
@@ -167,7 +168,8 @@ impl<'a> DaemonSetSync<'a> {
 
     /// Creates and deletes pods so that every eligible node runs one. Models podsShouldBeOnNode.
     fn manage(&self, failures: &mut Map<Str, FailedPodBackoff>, plan: &mut Plan) {
-        let (mut missing, mut surplus) = (Vec::new(), Vec::new());
+        let mut missing = Vec::new();
+        let mut surplus = Vec::new();
         for &Target { name, node, should_run, may_stay, ref pods } in &self.targets {
             let Some(node) = node else { continue };
             if pods.is_empty() {
@@ -256,7 +258,8 @@ impl<'a> DaemonSetSync<'a> {
         node: &str,
         failures: &mut Map<Str, FailedPodBackoff>,
     ) -> Option<Duration> {
-        let (now, [first, longest]) = (self.view.now, BACKOFF_RANGE);
+        let now = self.view.now;
+        let [first, longest] = BACKOFF_RANGE;
         let generation =
             self.view.value.at_path(&["status", "observedGeneration"]).as_int().unwrap_or(0);
         let is_fresh = |last: &&FailedPodBackoff| {

@@ -37,7 +37,8 @@ impl<'a> DaemonSetSync<'a> {
     /// Returns a node's new and old pod; `None` if there are several of either. Models
     /// findUpdatedPodsOnNode.
     fn pair(pods: &[DaemonPod<'a>]) -> Option<(Option<DaemonPod<'a>>, Option<DaemonPod<'a>>)> {
-        let (mut new, mut old) = (None, None);
+        let mut new = None;
+        let mut old = None;
         for &pod in pods.iter().filter(|pod| !pod.meta().is_deleting()) {
             if (if pod.is_new { &mut new } else { &mut old }).replace(pod).is_some() {
                 return None;
@@ -48,7 +49,9 @@ impl<'a> DaemonSetSync<'a> {
 
     /// Deletes all unavailable old pods, then available ones as far as `unavailable_max` allows.
     fn replace(&self, unavailable_max: i32) -> Vec<Action> {
-        let (mut missing, mut broken, mut candidates) = (0, Vec::new(), Vec::new());
+        let mut missing = 0;
+        let mut broken = Vec::new();
+        let mut candidates = Vec::new();
         for target in self.targets.iter().filter(|it| !it.pods.is_empty()) {
             match Self::pair(&target.pods) {
                 Some((Some(new), None)) => missing += i32::from(!new.is_available),
@@ -70,9 +73,12 @@ impl<'a> DaemonSetSync<'a> {
     /// Creates new pods next to old ones, up to `surge_max`, and deletes old pods whose replacement
     /// is available. An unavailable old pod gets its replacement regardless of the limit.
     fn surge(&self, desired: i32, surge_max: i32) -> Vec<Action> {
-        let (mut surging, mut available) = (0, 0);
-        let (mut replaced, mut unwanted) = (Vec::new(), Vec::new());
-        let (mut broken, mut candidates) = (Vec::new(), Vec::new());
+        let mut surging = 0;
+        let mut available = 0;
+        let mut replaced = Vec::new();
+        let mut unwanted = Vec::new();
+        let mut broken = Vec::new();
+        let mut candidates = Vec::new();
         for target in &self.targets {
             let Some((new, old)) = Self::pair(&target.pods) else {
                 surging += 1;

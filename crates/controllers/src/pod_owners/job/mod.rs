@@ -143,7 +143,8 @@ impl JobOutcome {
 
 impl<'a> Job<'a> {
     fn of(view: &OwnerView<'a>, finalizer_removals: &'a [Uid]) -> Self {
-        let (spec, status) = (view.value.at("spec"), view.value.at("status"));
+        let spec = view.value.at("spec");
+        let status = view.value.at("status");
         let alive = view.pods.iter().filter(|pod| !body(pod).is_terminal());
         let (terminating, active): (Vec<&Object>, Vec<&Object>) =
             alive.partition(|pod| pod.meta().is_deleting());

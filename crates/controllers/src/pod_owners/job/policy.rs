@@ -61,7 +61,8 @@ fn matched(rule: &Value, status: &Value, pod: &Object) -> Option<String> {
         let is_match = code.as_int().is_some_and(|code| code != 0)
             && (name.is_null() || name == container.at("name"))
             && is_listed == (codes.at("operator").text() == "In");
-        let (name, code) = (container.at("name").text(), code.as_int().unwrap_or(0));
+        let name = container.at("name").text();
+        let code = code.as_int().unwrap_or(0);
         is_match
             .then(|| format!("Container {name} for pod {} failed with exit code {code}", pod.key()))
     })

@@ -86,7 +86,8 @@ impl<'a> Tally<'a> {
         finalizer_removals: &'a [Uid],
         is_active: impl Fn(i64) -> bool,
     ) -> Self {
-        let (spec, status) = (view.value.at("spec"), view.value.at("status"));
+        let spec = view.value.at("spec");
+        let status = view.value.at("status");
         let end = spec.at("completions").as_int().unwrap_or(0);
         let set = |field: &str| Indexes::parse(status.at(field).text(), end);
         let is_indexed = spec.at("completionMode").text() == "Indexed";

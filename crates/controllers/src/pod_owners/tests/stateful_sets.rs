@@ -129,7 +129,8 @@ fn a_pod_is_not_created_while_its_claim_is_terminating() {
 fn the_deleted_claim_of_a_pending_pod_is_created_again() {
     let mut world = world(0);
     world.create(set_with_a_claim());
-    let (claims, key) = (Resource::PERSISTENTVOLUMECLAIMS, Key::new("default", "data-web-0"));
+    let claims = Resource::PERSISTENTVOLUMECLAIMS;
+    let key = Key::new("default", "data-web-0");
     let sync = |world: &mut World| {
         world.run(1000);
         run(world, "web-0", "Pending", false);

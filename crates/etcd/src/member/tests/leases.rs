@@ -102,7 +102,8 @@ fn leases_do_not_expire_without_a_leader() {
 fn leases_are_listed_and_bounded() {
     let mut cluster = TestCluster::new(1);
     cluster.run(Duration::from_secs(3));
-    let (one, other) = (grant(&mut cluster, 0, 60), grant(&mut cluster, 0, 0));
+    let one = grant(&mut cluster, 0, 60);
+    let other = grant(&mut cluster, 0, 0);
     assert_eq!(
         remaining(&mut cluster, 0, other).map(|(remaining, _)| remaining),
         Some(1),

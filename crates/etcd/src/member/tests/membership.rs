@@ -112,7 +112,8 @@ fn no_change_may_cost_the_quorum() {
     let mut cluster = TestCluster::new(3);
     cluster.run(Duration::from_secs(9));
     let leader = cluster.leader().unwrap();
-    let (down, up) = ((leader + 1) % 3, (leader + 2) % 3);
+    let down = (leader + 1) % 3;
+    let up = (leader + 2) % 3;
     cluster.stop(down);
     cluster.run(Duration::from_secs(2));
     assert_eq!(cluster.add_member(7, false), Err(Error::Unhealthy));

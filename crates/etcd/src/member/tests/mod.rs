@@ -89,7 +89,8 @@ impl TestCluster {
         let disk = (**disk).clone();
         let client_urls = vec![format!("https://10.0.0.{at}:2379").into()];
         let identity = Identity { name: format!("m{at}").into(), client_urls };
-        let (settings, initial_members) = (self.settings.clone(), self.initial_members.clone());
+        let settings = self.settings.clone();
+        let initial_members = self.initial_members.clone();
         self.members[at] = Ok(Member::new((id, identity), settings, initial_members, disk, rng));
         self.push(Duration::ZERO, at, Input::Start);
     }

@@ -167,7 +167,8 @@ fn move_leader_transfers_leadership() {
     let mut cluster = TestCluster::new(3);
     cluster.run(Duration::from_secs(3));
     let old = cluster.leader().unwrap();
-    let (new, other) = ((old + 1) % 3, (old + 2) % 3);
+    let new = (old + 1) % 3;
+    let other = (old + 2) % 3;
     let to = |at: usize| Request::MoveLeader { to: at as u64 + 1 };
     assert_eq!(cluster.call(other, to(new)).map(drop), Err(Error::NotLeader));
     assert_eq!(cluster.call(old, to(8)).map(drop), Err(Error::BadTransferee));

@@ -98,7 +98,8 @@ impl Session<'_> {
                 done("USE")
             }
             ["create", "database" | "schema", ..] => {
-                let (name, path) = (name(2), format!("{}/{}", self.root, name(2)));
+                let path = format!("{}/{}", self.root, name(2));
+                let name = name(2);
                 if self.files.create_dir(&path).is_err() && !is_lenient {
                     return Err(match self.dialect {
                         Dialect::MySql => format!(

@@ -34,8 +34,12 @@ impl Token {
 
 /// Splits a text into statements. Returns the line on which each starts, and its tokens.
 pub(super) fn statements(text: &str, dialect: Dialect) -> Vec<(usize, Vec<Token>)> {
-    let (mut all, mut current) = (Vec::new(), Vec::<Token>::new());
-    let (mut rest, mut delimiter, mut line, mut first_line) = (text, ";", 1, 1);
+    let mut all = Vec::new();
+    let mut current = Vec::<Token>::new();
+    let mut rest = text;
+    let mut delimiter = ";";
+    let mut line = 1;
+    let mut first_line = 1;
     while let Some(c) = rest.chars().next() {
         let up_to = |end: &str, from: usize| {
             rest[from..].find(end).map_or(rest.len(), |at| from + at + end.len())
@@ -110,7 +114,8 @@ fn dollar_tag(text: &str) -> Option<&str> {
 /// Reads the text between the quotation marks at the start of `text`. Returns the bytes that it
 /// spans, and its value.
 fn quoted(text: &str, mark: char, dialect: Dialect) -> (usize, String) {
-    let (mut inner, mut chars) = (String::new(), text.char_indices().skip(1).peekable());
+    let mut inner = String::new();
+    let mut chars = text.char_indices().skip(1).peekable();
     while let Some((at, c)) = chars.next() {
         match c {
             '\\' if dialect == Dialect::MySql => inner.extend(chars.next().map(|(_, c)| c)),
@@ -125,7 +130,9 @@ fn quoted(text: &str, mark: char, dialect: Dialect) -> (usize, String) {
 
 /// Splits tokens at the commas outside of parentheses.
 pub(super) fn split_commas(tokens: &[Token]) -> Vec<&[Token]> {
-    let (mut depth, mut from, mut all) = (0, 0, Vec::new());
+    let mut depth = 0;
+    let mut from = 0;
+    let mut all = Vec::new();
     for (at, token) in tokens.iter().enumerate() {
         match token {
             Token::Punct('(') => depth += 1,

@@ -37,7 +37,8 @@ impl Runtime {
     ) -> Result<(), String> {
         let Self { pods, disks, .. } = self;
         let pod_runtime = Arc::make_mut(pods.entry_or(pod, Arc::default));
-        let (name, started) = (process_env.name.clone(), process_env.started);
+        let name = process_env.name.clone();
+        let started = process_env.started;
         pod_runtime.has_shared_disks |=
             process_env.mounts.iter().any(|mount| Disks::is_shared(&mount.disk));
         let attempt = pod_runtime.latest(&name).map_or(0, |container| container.attempt);

@@ -361,7 +361,8 @@ impl Runtime {
             return Vec::new();
         }
         self.with_interpreter(pod, now, |_, _| ());
-        let (uid, pod) = (pod, self.pod_mut(pod));
+        let uid = pod;
+        let pod = self.pod_mut(pod);
         let mut ended = Vec::new();
         for container in &mut pod.containers {
             if let Some(ending) = container.ending().filter(|ending| ending.at <= now) {

@@ -226,7 +226,7 @@ impl<'a> Seen<'a> {
             (event.message.to_string(), tells_of_limit(&event.message))
         } else {
             let with_log = failure(&event.message);
-            (with_log.output, with_log.has_met_limit())
+            (with_log.output, with_log.has_met_limit)
         };
         match self.of_handler(Part::Program, probe) {
             Some(failure) if !event.message.ends_with("the application is not ready") => {

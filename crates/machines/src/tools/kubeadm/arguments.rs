@@ -44,7 +44,8 @@ pub(super) fn is_default(name: &str, value: &str) -> bool {
 
 /// Returns the tables of the command that `args` name and of its parents.
 fn tables_of(args: &[&str]) -> Vec<Table> {
-    let (mut command, mut tables) = ("kubeadm".to_owned(), vec![Table::of(SUPPORT, "kubeadm")]);
+    let mut command = "kubeadm".to_owned();
+    let mut tables = vec![Table::of(SUPPORT, "kubeadm")];
     for (at, arg) in args.iter().enumerate() {
         let follows_flag = at > 0 && ["-v", "--v", "--config"].contains(&args[at - 1]);
         if !arg.starts_with('-') && !follows_flag && command.len() < 50 {
@@ -82,7 +83,8 @@ impl<'a> KubeadmArgs<'a> {
 
     /// Removes the flags that restate a default, and the node name.
     fn without_defaults(&mut self, args: &[&'a str], ctx: &MachineContext<'_>) -> Vec<&'a str> {
-        let (mut kept, mut rest) = (Vec::new(), args);
+        let mut kept = Vec::new();
+        let mut rest = args;
         while let [arg, tail @ ..] = rest {
             let flag = arg.strip_prefix("--").unwrap_or_default();
             let ((name, value), after) = match (flag.split_once('='), tail) {

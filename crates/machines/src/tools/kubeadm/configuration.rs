@@ -51,7 +51,8 @@ pub(super) fn read(
     }
     let mut all = Vec::new();
     for mut value in documents.into_iter().map(|it| it.value).filter(|it| !it.is_null()) {
-        let (version, kind) = (value.at("apiVersion").text(), value.at("kind").text());
+        let version = value.at("apiVersion").text();
+        let kind = value.at("kind").text();
         if version.is_empty() || kind.is_empty() {
             return Err(format!(
                 "invalid configuration for GroupVersionKind {version}, Kind={kind}: kind and \
@@ -105,7 +106,8 @@ pub(super) fn load(
         _ => &INIT_KINDS,
     };
     for document in read(path, &mut parsed.warnings, ctx)? {
-        let (version, kind) = (document.at("apiVersion").text(), document.at("kind").text());
+        let version = document.at("apiVersion").text();
+        let kind = document.at("kind").text();
         if !is_strict && !kinds.contains(&kind) {
             let text = format!(
                 "[config] WARNING: Ignored configuration document with GroupVersionKind {version}, \
@@ -165,7 +167,9 @@ impl Checker<'_, '_, '_> {
     }
 
     fn check(&mut self, path: &str, key: &str, value: &Value) -> Result<(), String> {
-        let (kind, prefix, entry) = (self.kind, format!("{path}."), self.table.get(path));
+        let kind = self.kind;
+        let prefix = format!("{path}.");
+        let entry = self.table.get(path);
         if entry.is_none() && !self.table.entries().any(|it| it.names.starts_with(&prefix)) {
             let reason = format!("strict decoding error: unknown field {}", quote(path));
             let text = format!(

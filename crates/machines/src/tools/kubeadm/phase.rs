@@ -197,7 +197,8 @@ impl<'a, 'b> PhaseRunner<'a, 'b> {
         }
         let chosen = CERTIFICATES.iter().filter(|(name, ..)| part == "all" || part == *name);
         for (name, file, is_authority) in chosen.clone() {
-            let (certificate, key) = (format!("{PKI}/{file}.crt"), format!("{PKI}/{file}.key"));
+            let certificate = format!("{PKI}/{file}.crt");
+            let key = format!("{PKI}/{file}.key");
             if self.has(&certificate) {
                 self.print(&match is_authority {
                     true => format!("[certs] Using existing {file} certificate authority\n"),
@@ -226,7 +227,8 @@ impl<'a, 'b> PhaseRunner<'a, 'b> {
 
     /// Returns the line that lists a serving certificate's SANs; empty for other certificates.
     fn names(&self, name: &str, file: &str) -> String {
-        let (host, ip) = (self.ctx.hostname, &self.info.ip);
+        let host = self.ctx.hostname;
+        let ip = &self.info.ip;
         match name {
             "apiserver" => server_names(self.info),
             "etcd-server" | "etcd-peer" => format!(

@@ -131,7 +131,8 @@ fn kubelet_error(parsed: &KubeadmArgs<'_>, ctx: &MachineContext<'_>) -> Option<S
                       file not found in $PATH";
         return Some(reason.to_owned());
     }
-    let (kubelet, local) = (packages::version("kubelet", ctx.files), kubeadm_version(ctx));
+    let kubelet = packages::version("kubelet", ctx.files);
+    let local = kubeadm_version(ctx);
     let wanted = parsed.value("kubernetes-version").map(|it| it.trim_start_matches('v'));
     let cluster = wanted.filter(|it| it.starts_with("1.")).unwrap_or(&local);
     (parsed.words.first() == Some(&"init") && parse_version(&kubelet).1 > parse_version(cluster).1).then(|| {

@@ -110,7 +110,8 @@ pub(super) fn of_arguments(
 /// Refuses valid settings with which the simulation cannot run a cluster.
 pub(super) fn check_simulated(info: &MachineInfo, ctx: &MachineContext<'_>) -> Result<(), String> {
     let Some(it) = &info.installation else { return Ok(()) };
-    let (mode, balancer) = (it.proxy.at("mode").text(), &info.balancer_ip);
+    let mode = it.proxy.at("mode").text();
+    let balancer = &info.balancer_ip;
     let own_ca = Authority::of_cluster(ctx.info).own();
     let subject = if !is_release(&info.version) {
         format!("Kubernetes v{}", info.version)
@@ -236,7 +237,8 @@ fn tokens(
     let flag = |name| parsed.value(name).map(Value::from).unwrap_or_default();
     let from_flags = [Value::map([("token", flag("token")), ("ttl", flag("token-ttl"))])];
     let listed = parsed.document("InitConfiguration").at("bootstrapTokens").items();
-    let (mut all, mut rng) = (Vec::new(), ctx.rng.split("configured bootstrap tokens"));
+    let mut all = Vec::new();
+    let mut rng = ctx.rng.split("configured bootstrap tokens");
     for item in if listed.is_empty() { &from_flags } else { listed } {
         let token = match item.at("token").text() {
             "" if all.is_empty() => generated.clone(),

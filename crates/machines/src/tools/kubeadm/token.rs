@@ -67,7 +67,8 @@ pub(super) fn parse_duration_flag(text: &str, flag: &str) -> Result<Duration, St
             quote(text)
         )
     };
-    let (mut seconds, mut rest) = (0_u64, text);
+    let mut seconds = 0_u64;
+    let mut rest = text;
     while !rest.is_empty() && rest != "0" {
         let digits = rest.bytes().take_while(u8::is_ascii_digit).count();
         let number: u64 = rest[..digits].parse().map_err(|_| invalid())?;

@@ -378,7 +378,8 @@ const BAD_SIGNATURE: [&str; 4] = [
 /// Runs `openssl verify -CAfile AUTHORITY CERTIFICATE...`.
 pub(super) fn verify(args: &Args<'_>, ctx: &MachineContext<'_>) -> ToolResult {
     let authority = args.value("CAfile").and_then(|name| ctx.read(name)).unwrap_or_default();
-    let (name, key) = (subject_of(&authority), public_key_of(&authority).unwrap_or_default());
+    let name = subject_of(&authority);
+    let key = public_key_of(&authority).unwrap_or_default();
     let mut result = ToolResult::default();
     for file in &args.operands {
         let Some(text) = ctx.read(file) else {

@@ -155,7 +155,8 @@ fn x509(args: &Args<'_>, ctx: &MachineContext<'_>) -> ToolResult {
     let Certificate { not_before, not_after, .. } = &certificate;
     let subject = issue::subject_of(&text).unwrap_or_default();
     let issuer = issue::issuer_of(&text).unwrap_or_default();
-    let (start_date, expiry) = (date(*not_before), date(*not_after));
+    let start_date = date(*not_before);
+    let expiry = date(*not_after);
     let mut out = String::new();
     for (flag, _) in &args.flags {
         out += &match *flag {

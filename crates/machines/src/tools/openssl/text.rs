@@ -53,7 +53,8 @@ fn extensions(text: &str) -> Vec<Extension> {
 
 fn extension(bytes: &[u8]) -> Option<Extension> {
     let parts = der::all(bytes);
-    let ((_, id), (_, octets)) = (parts.first()?, parts.last()?);
+    let (_, id) = parts.first()?;
+    let (_, octets) = parts.last()?;
     let (_, value, _) = der::split(octets)?;
     let (short, long, body) = match id {
         [0x55, 0x1d, 14] => {
@@ -196,8 +197,8 @@ mod tests {
     #[test]
     fn extensions_are_selected_by_name() {
         let now = Time::from_secs(1_798_000_000);
-        let (subject, authority) =
-            (DistinguishedName::new("kube-apiserver"), DistinguishedName::new("kubernetes"));
+        let subject = DistinguishedName::new("kube-apiserver");
+        let authority = DistinguishedName::new("kubernetes");
         let mut certificate = Certificate::new(subject, authority, CertUsage::Server, now);
         certificate.names = vec!["kubernetes".into()];
         certificate.addresses = vec![[10, 96, 0, 1]];

@@ -72,8 +72,10 @@ pub(super) fn install(specs: &[&str], args: &Args<'_>, ctx: &MachineContext<'_>)
     let needed = DEPENDENCIES.iter().filter(|(name, needed)| {
         is_named(name) && current(name).is_none() && current(needed).is_none()
     });
-    let (mut out, mut notes) = (READING_LISTS.to_owned(), String::new());
-    let (mut chosen, mut found) = (Vec::<Package>::new(), 0);
+    let mut out = READING_LISTS.to_owned();
+    let mut notes = String::new();
+    let mut chosen = Vec::<Package>::new();
+    let mut found = 0;
     for spec in specs.iter().chain(needed.map(|(_, needed)| needed)) {
         let wanted = match resolve(spec, ctx) {
             Ok(Some(wanted)) => wanted,
@@ -157,7 +159,9 @@ fn unpack(
     mut packages: Vec<Package>,
     ctx: &MachineContext<'_>,
 ) -> ToolResult {
-    let (mut effects, mut starts, mut setup) = (Vec::new(), Vec::new(), String::new());
+    let mut effects = Vec::new();
+    let mut starts = Vec::new();
+    let mut setup = String::new();
     let duration = INSTALL_TIME * (chosen.len() as u32);
     for package in chosen {
         let Package { name, version, .. } = &package;

@@ -110,7 +110,8 @@ fn mark(command: &str, names: &[&str], ctx: &MachineContext<'_>) -> ToolResult {
         let held = packages.iter().filter(|package| package.is_held);
         return ToolResult::stdout(held.map(|it| format!("{}\n", it.name)).collect::<String>());
     }
-    let (hold, mut out) = (command == "hold", String::new());
+    let hold = command == "hold";
+    let mut out = String::new();
     for name in names {
         let Some(package) = packages.iter_mut().find(|package| package.name == *name) else {
             return ToolResult::failed(100, format!("E: Unable to locate package {name}\n"));
@@ -138,7 +139,8 @@ fn madison(names: &[&str], ctx: &MachineContext<'_>) -> ToolResult {
 fn policy(names: &[&str], ctx: &MachineContext<'_>) -> ToolResult {
     let mut out = String::new();
     for name in names {
-        let (all, current) = (available(name, ctx.files), matching(&[name], ctx).pop());
+        let all = available(name, ctx.files);
+        let current = matching(&[name], ctx).pop();
         let current = current.map(|it| it.version);
         let Some(newest) = all.first().map(|it| &it.0).or(current.as_ref()) else { continue };
         let current = current.as_deref().unwrap_or("(none)");
@@ -153,7 +155,8 @@ fn policy(names: &[&str], ctx: &MachineContext<'_>) -> ToolResult {
 }
 
 fn list(patterns: &[&str], args: &Args<'_>, ctx: &MachineContext<'_>) -> ToolResult {
-    let (mut out, installed) = ("Listing... Done\n".to_owned(), matching(patterns, ctx));
+    let mut out = "Listing... Done\n".to_owned();
+    let installed = matching(patterns, ctx);
     for it in &installed {
         out += &format!("{}/now {} amd64 [installed]\n", it.name, it.version);
     }

@@ -68,7 +68,8 @@ fn read(ctx: &MachineContext<'_>) -> Result<Vec<Source>, String> {
 
 /// Returns apt's error if it cannot fetch or verify a repository's package list.
 fn fetch_error(source: &Source, ctx: &MachineContext<'_>) -> Option<String> {
-    let (url, suite) = (source.url.trim_end_matches('/'), source.suite.trim_end_matches('/'));
+    let url = source.url.trim_end_matches('/');
+    let suite = source.suite.trim_end_matches('/');
     let minor = url.strip_prefix(KUBERNETES_URL).and_then(|it| it.strip_suffix("/deb"));
     let is_gone = url.contains("apt.kubernetes.io") || url.contains("packages.cloud.google.com");
     let (signer, key_id) = match minor {
@@ -110,16 +111,19 @@ pub(super) fn update(ctx: &MachineContext<'_>) -> ToolResult {
         Ok(sources) => sources,
         Err(error) => return ToolResult::failed(100, error),
     };
-    let (mut out, mut errors) = (String::new(), String::new());
+    let mut out = String::new();
+    let mut errors = String::new();
     let mut effects = vec![Effect::Remove(LISTS.to_owned())];
     for (source, number) in sources.iter().zip(1..) {
-        let (list, error) = (list_path(&source.url), fetch_error(source, ctx));
+        let list = list_path(&source.url);
+        let error = fetch_error(source, ctx);
         let verb = match &error {
             Some(_) => "Err",
             None if ctx.files.entry(&list).is_ok() => "Hit",
             None => "Get",
         };
-        let (url, suite) = (source.url.trim_end_matches('/'), source.suite.trim_end_matches('/'));
+        let url = source.url.trim_end_matches('/');
+        let suite = source.suite.trim_end_matches('/');
         out += &format!("{verb}:{number} {url} {suite} InRelease\n");
         effects.extend(error.is_none().then(|| Effect::Put(list.into(), Entry::text(""))));
         errors.extend(error);

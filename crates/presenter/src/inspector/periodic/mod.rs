@@ -103,7 +103,8 @@ impl Earlier<'_> {
         else {
             return None;
         };
-        let (object, chosen) = (id_from_store_key(key)?, &decision.result);
+        let object = id_from_store_key(key)?;
+        let chosen = &decision.result;
         let makes_room = match object.kind.as_str() {
             "Pod" => *change == KeyChange::Deleted,
             "Node" => *chosen == Decided::Chosen(object.name),
@@ -208,7 +209,8 @@ impl Earlier<'_> {
     /// Returns whether a record is a fault that can stop the heartbeats of `node`.
     fn silences(self, record: &Entry, node: &str) -> bool {
         let topology = self.ctx.session.cluster().topology();
-        let (host, balancer) = (topology.host(node), topology.balancer());
+        let host = topology.host(node);
+        let balancer = topology.balancer();
         // Heartbeats travel from a worker to the load balancer, and from there to a master.
         let is_hop = |name: &str| {
             topology.host(name).is_some_and(|it| it == balancer || topology.is_master(it))
@@ -269,7 +271,8 @@ fn is_related(other: &ObjectId, object: &ObjectId, controller: &str) -> bool {
         _ if other.namespace != object.namespace => false,
         "Pod" if object.kind == "Pod" => stem(other) == stem(object),
         kind if kind == "Pod" || WORKLOAD_KINDS.contains(&kind) => {
-            let (other_stem, stem) = (stem(other), stem(object));
+            let other_stem = stem(other);
+            let stem = stem(object);
             other.name.starts_with(object.name.as_str())
                 || object.name.starts_with(other.name.as_str())
                 || other_stem == stem

@@ -44,7 +44,8 @@ impl Inspected {
 
     fn of(runner: ScriptRunner) -> Self {
         let session = runner.into_session();
-        let (mut pictures, mut history) = (PictureTracker::default(), History::default());
+        let mut pictures = PictureTracker::default();
+        let mut history = History::default();
         pictures.update(session.cluster());
         history.update(&session);
         Self { session, pictures, history }
@@ -158,12 +159,14 @@ fn pods_affected(mut runner: ScriptRunner, fault: &str) -> usize {
     assert_eq!(cluster.pods().count(), 4);
     let mut affected = 0;
     for pod in cluster.pods() {
-        let (id, node) = (pod.object(), pod.node.as_deref().unwrap());
+        let id = pod.object();
+        let node = pod.node.as_deref().unwrap();
         let is_marked = cluster.chain(&id).iter().any(|step| step.contains("node lifecycle"));
         if node == "node-2" {
             cluster.check(&id, "You stopped node-2", &others);
         } else if is_marked {
-            let (root, host) = (&cluster.chain(&id)[0], fault.split(' ').nth(1).unwrap());
+            let root = &cluster.chain(&id)[0];
+            let host = fault.split(' ').nth(1).unwrap();
             assert!(root.starts_with("You "), "{root}");
             cluster.check(&id, host, &["node-2"]);
             affected += 1;

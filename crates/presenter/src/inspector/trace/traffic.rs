@@ -214,7 +214,8 @@ fn korean(error: &CallError) -> SmolStr {
 /// Describes a NetworkPolicy refusal in Korean.
 fn policy(refusal: &Refusal) -> SmolStr {
     let names: Vec<&str> = refusal.policies.iter().map(|key| key.name()).collect();
-    let (names, pod) = (Josa::Subject.join(&names.join(", ")), refusal.pod.name());
+    let names = Josa::Subject.join(&names.join(", "));
+    let pod = refusal.pod.name();
     let way = if refusal.way == Way::Into { "ingress" } else { "egress" };
     let reason = match refusal.is_closed {
         true => "트래픽은 모두 차단됩니다",

@@ -85,8 +85,10 @@ fn check(name: &str) {
     let path = format!("{CASES}/{name}.case");
     let text = std::fs::read_to_string(&path).unwrap();
     let mut runner = ScriptRunner::new(&Script::parse(&text).0);
-    let (mut so_far, mut played) = (String::new(), 0);
-    let (mut panel, mut failures) = (Vec::new(), Vec::new());
+    let mut so_far = String::new();
+    let mut played = 0;
+    let mut panel = Vec::new();
+    let mut failures = Vec::new();
     for (number, line) in (1..).zip(text.lines()) {
         let mut fail = |actual: String| failures.push(format!("{path}:{number}: {actual}"));
         match line.split_at_checked(3).unwrap_or_default() {
@@ -95,7 +97,8 @@ fn check(name: &str) {
                 assert_eq!(errors, []);
                 script.steps[played..].iter().for_each(|step| _ = runner.play(step));
                 played = script.steps.len();
-                let (subject, session) = (row.split(" | ").next().unwrap(), runner.session());
+                let subject = row.split(" | ").next().unwrap();
+                let session = runner.session();
                 let topic = topic(session, subject);
                 let [en, ko] = [Lang::En, Lang::Ko].map(|lang| {
                     let mut blocks = tried(session, &topic, lang);

@@ -64,7 +64,8 @@ impl Transition<'_> {
     /// Explains a completed write to the disk.
     pub(super) fn persisted(self) -> RaftStep {
         let Self { cluster, name, before, after, voters, quorum } = self;
-        let (old, new) = (before.storage(), after.storage());
+        let old = before.storage();
+        let new = after.storage();
         let index = new.last_index();
         let term = new.term(index).ok();
         if (old.last_index(), old.term(index).ok()) == (index, term) {
@@ -104,7 +105,8 @@ impl Transition<'_> {
 
     /// Explains that a follower's commit index has advanced, if it has.
     pub(super) fn learned_commit(self, leader: &str) -> Option<RaftStep> {
-        let (old, index) = (self.before.commit_index(), self.after.commit_index());
+        let old = self.before.commit_index();
+        let index = self.after.commit_index();
         let step = RaftStep::new(texts::learns_commit(self.name, leader, index));
         (index > old).then(|| self.staged(step, WriteStage::Commit, old + 1..=index))
     }

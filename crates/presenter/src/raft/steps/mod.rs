@@ -114,7 +114,8 @@ fn explain_members(before: &Cluster, session: &Session) -> Option<RaftStep> {
     let transition = |at: u8| {
         let member = cluster.etcd(at)?;
         let voters = member.state().membership.voters().count();
-        let (before, after) = (before.etcd(at)?.node(), member.node());
+        let before = before.etcd(at)?.node();
+        let after = member.node();
         let name = name(cluster.topology().master(at));
         Some(Transition { cluster, name, before, after, voters, quorum: voters / 2 + 1 })
     };
@@ -123,7 +124,8 @@ fn explain_members(before: &Cluster, session: &Session) -> Option<RaftStep> {
         Record::Message(message)
             if [port::ETCD_PEER, port::ETCD_CLIENT].contains(&message.to.port) =>
         {
-            let (at, sender) = (message.to.host.0 as u8, name(message.from.host));
+            let at = message.to.host.0 as u8;
+            let sender = name(message.from.host);
             let member = transition(at)?;
             if cluster.is_paused(Component::Etcd(at)) {
                 return Some(RaftStep::new(texts::paused(member.name, sender)));
@@ -277,7 +279,8 @@ fn timers(cluster: &Cluster) -> Option<RaftStep> {
         it.randomized_election_timeout().saturating_sub(it.election_elapsed())
     });
     let timer = |node: &&Node| {
-        let (name, timeout) = (name_of(cluster, node.id()), node.randomized_election_timeout());
+        let name = name_of(cluster, node.id());
+        let timeout = node.randomized_election_timeout();
         texts::timer(&name, node.election_elapsed().min(timeout), timeout).brief_in_both()
     };
     let mut timers: Vec<Bilingual<SmolStr>> = nodes.iter().take(LISTED_MAX).map(timer).collect();

@@ -270,7 +270,8 @@ fn a_control_follows_its_field_and_the_next_step_ignores_it() {
 fn an_added_annotation_is_named_and_keeps_a_task_open() {
     let mut page = Page::at_task();
     page.enter("kubectl annotate pods --all orrery.sim/status=200; kubectl create namespace dev");
-    let (step, last) = (page.step(), page.step().checks[2].as_ref().unwrap());
+    let step = page.step();
+    let last = page.step().checks[2].as_ref().unwrap();
     assert!(step.phase == Phase::Working && step.texts[1].goals[2].contains("orrery.sim/"));
     assert_eq!((last.holds, last.value[0].as_str()), (false, "orrery.sim/status"));
     page.enter("kubectl annotate pods --all orrery.sim/status-");

@@ -199,7 +199,8 @@ impl InteractionEnv {
 
     fn raft_log(&mut self, at: usize) -> CommandResult {
         let storage = self.members[at].node.storage();
-        let (first, last) = (storage.first_index(), storage.last_index());
+        let first = storage.first_index();
+        let last = storage.last_index();
         if last < first {
             let empty = format_args!("log is empty: first index={first}, last index={last}");
             self.output.print(empty);

@@ -239,7 +239,8 @@ mod tests {
         let rest = "whenUnsatisfiable: DoNotSchedule, labelSelector: {matchLabels: {app: web}}";
         let both = format!("{{topologyKey: {key}, {rest}}}, {{topologyKey: {HOSTNAME}, {rest}}}");
         let pod = pod(&format!("{{spec: {{topologySpreadConstraints: [{both}]}}}}"));
-        let (mut counts, mut additions) = (VecMap::new(), 0);
+        let mut counts = VecMap::new();
+        let mut additions = 0;
         with_ctx(&pod, cache, |ctx| {
             let constraints = Constraints::of(ctx, WhenUnsatisfiable::DoNotSchedule);
             constraints.count(cache, &constraints.list[0], &mut |domain, pods| {
@@ -253,7 +254,8 @@ mod tests {
     #[test]
     fn zones_are_counted_without_visiting_nodes() {
         let cache = cluster(0);
-        let (by_zone, by_node) = (count(&cache, ZONE), count(&cache, "rack"));
+        let by_zone = count(&cache, ZONE);
+        let by_node = count(&cache, "rack");
         assert_eq!(by_zone.0, by_node.0);
         assert_eq!((by_zone.1, by_node.1), (6, 23));
     }

@@ -93,7 +93,8 @@ impl Score for SpreadScorer<'_> {
     }
 
     fn normalize(&self, nodes: &[&NodeInfo], scores: &mut [i64]) {
-        let (mut min, mut max) = (i64::MAX, 0);
+        let mut min = i64::MAX;
+        let mut max = 0;
         for (node, score) in nodes.iter().zip(&*scores) {
             if !self.constraints.ignores(node) {
                 (min, max) = (min.min(*score), max.max(*score));

@@ -104,8 +104,8 @@ fn check_values(command: &mut FetchArgs) -> Result<(), ProgramState> {
     const NUMBERS: &str = "m|connect-timeout|max-redirs|retry|retry-delay|retry-max-time";
     let fail = |code, text: &str| failed(error_text(command, &(code, text.to_owned())), code);
     if let Some((name, _)) = command.flags(NUMBERS).iter().find(|it| it.1.parse::<f64>().is_err()) {
-        let (dashes, problem) =
-            (&"--"[..name.len().min(2)], "expected a proper numerical parameter");
+        let dashes = &"--"[..name.len().min(2)];
+        let problem = "expected a proper numerical parameter";
         return Err(failed(format!("curl: option {dashes}{name}: {problem}\n{TRY_HELP}"), 2));
     }
     if command.value("u").is_some_and(|login| !login.contains(':')) {
@@ -176,7 +176,8 @@ fn read_file(name: &str, env: ClientEnv<'_>, bytes: &mut usize) -> Result<Str, P
 
 /// Joins the values of `--data` and its variants, reading those that name a file.
 fn read_data(command: &FetchArgs, env: Option<ClientEnv<'_>>) -> Result<String, ProgramState> {
-    let (mut parts, mut len) = (Vec::new(), 0);
+    let mut parts = Vec::new();
+    let mut len = 0;
     for (flag, value) in command.flags(DATA_FLAGS) {
         if flag == "data-urlencode" {
             let at = value.find('=').or_else(|| value.find('@'));
@@ -356,7 +357,8 @@ impl Report<'_> {
         response: &HttpResponse,
         files: &mut dyn Files,
     ) -> Result<Option<Fetch>, Failure> {
-        let (fetch, command) = (self.fetch, self.command);
+        let fetch = self.fetch;
+        let command = self.command;
         let lines = response_lines(response, self.now, (self.is_http2(response), true));
         self.trace(&(joined("< ", &lines, "\r\n") + "< \r\n"));
         let head = joined("", &lines, "\r\n") + "\r\n";
@@ -425,7 +427,8 @@ impl Report<'_> {
     /// Announces a retry after this exit code and HTTP status, and returns its delay. Returns
     /// `None` if curl does not retry.
     fn retry_delay(&mut self, code: i32, status: u16) -> Option<Duration> {
-        let (command, retries) = (self.command, self.fetch.retries);
+        let command = self.command;
+        let retries = self.fetch.retries;
         let left = command.number("retry")?.checked_sub(retries).filter(|left| *left > 0)?;
         let limit = command.number("retry-max-time").filter(|seconds| *seconds > 0);
         let is_late =

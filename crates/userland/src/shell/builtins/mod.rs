@@ -48,8 +48,10 @@ impl Process {
                 return true;
             }
         };
-        let (first, is_bash) = (options.operands.first().copied(), self.shell.dialect.is_bash());
-        let (mut code, mut result) = (0, Ok(()));
+        let first = options.operands.first().copied();
+        let is_bash = self.shell.dialect.is_bash();
+        let mut code = 0;
+        let mut result = Ok(());
         match name {
             ":" => {}
             "[[" if self.shell.dialect == Dialect::Dash && !kernel.world.has_program(name) => {

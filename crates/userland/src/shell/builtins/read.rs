@@ -48,7 +48,9 @@ impl Process {
         let names = args.value('a').iter().chain(&args.operands).map(|it| Str::from(*it)).collect();
         let delimiter = args.value('d').map_or('\n', |it| it.chars().next().unwrap_or('\0'));
         let count = args.value('n').and_then(|count| count.parse().ok()).unwrap_or(usize::MAX);
-        let (is_raw, end, text) = (args.has('r'), (delimiter, count), String::new());
+        let is_raw = args.has('r');
+        let end = (delimiter, count);
+        let text = String::new();
         self.task = Some(Task::Read(Read { names, target, is_raw, end, text }.into()));
     }
 
@@ -63,10 +65,8 @@ impl Process {
         kernel.pipes.consume_eof(input.filter(|_| record.is_none()));
         let record = record.unwrap_or_default();
         let is_complete = record.ends_with(read.end.0) || record.chars().count() == read.end.1;
-        let (line, is_all) = (
-            record.strip_suffix(read.end.0).unwrap_or(&record),
-            matches!(read.target, Target::Lines(_)),
-        );
+        let line = record.strip_suffix(read.end.0).unwrap_or(&record);
+        let is_all = matches!(read.target, Target::Lines(_));
         let backslashes = line.len() - line.trim_end_matches('\\').len();
         let continues = is_all || !read.is_raw && backslashes % 2 == 1;
         read.text += if is_all { &record } else { &line[..line.len() - usize::from(continues)] };

@@ -48,13 +48,15 @@ impl Process {
         results: &[Str],
         kernel: &mut Kernel<'_>,
     ) -> Result<Expansion, ExpandError> {
-        let (shell, files) = (&mut self.shell, &*kernel.world);
+        let shell = &mut self.shell;
+        let files = &*kernel.world;
         let mut expander = Expander { shell, files, results, used: 0, bytes: 0 };
         let expansion = Self::expand_with(&mut expander, script);
         let bytes = expander.bytes;
         kernel.bytes = kernel.bytes.saturating_add(bytes);
         // A recursive function keeps what each of its levels has expanded.
-        let (height, levels) = (self.work.len(), &mut self.expanded_bytes);
+        let height = self.work.len();
+        let levels = &mut self.expanded_bytes;
         while levels.pop_if(|(at, _)| *at > height).is_some() {}
         let sibling = levels.pop_if(|(at, _)| *at == height).map_or(0, |(_, bytes)| bytes);
         let total = levels.last().map_or(0, |(_, bytes)| *bytes).saturating_add(bytes);
@@ -160,7 +162,8 @@ impl Process {
 
     /// Runs `argv`: expands aliases, then tries functions, builtins and programs.
     pub(crate) fn run_argv(&mut self, argv: &[Str], kernel: &mut Kernel<'_>) {
-        let (mut argv, mut aliases) = (argv.to_vec(), self.shell.aliases.clone());
+        let mut argv = argv.to_vec();
+        let mut aliases = self.shell.aliases.clone();
         // An alias is not expanded again within its own replacement.
         while let Some(replacement) = argv.first().and_then(|name| aliases.remove(name)) {
             if replacement.contains(|c| SPECIAL.contains(c) && !" ,[]{}!^".contains(c)) {

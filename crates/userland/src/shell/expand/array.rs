@@ -49,7 +49,8 @@ impl Var {
 
     /// Sets or removes an element.
     pub fn set_element(&mut self, key: &str, value: Option<Str>) {
-        let (mut keys, mut values) = (self.keys(), self.values().to_vec());
+        let mut keys = self.keys();
+        let mut values = self.values().to_vec();
         let found = keys.iter().position(|known| known == key);
         let own_bucket = bucket(key);
         let follows = |known: &Str| match self.is_associative {
@@ -95,7 +96,8 @@ impl ElementAssignment {
             _ => None,
         })?;
         let value = Part::Plain(after.strip_prefix("+=").or(after.strip_prefix('='))?.into());
-        let (appends, last) = (after.starts_with('+'), Part::Plain(before.into()));
+        let appends = after.starts_with('+');
+        let last = Part::Plain(before.into());
         let value = [value].into_iter().chain(parts.split_off(at + 1)).collect();
         parts[at] = last;
         Some(Self { name: name.into(), index: parts, appends, value })

@@ -187,7 +187,8 @@ impl Expander<'_> {
 
     /// Expands words into program arguments.
     pub(super) fn words(&mut self, words: &[Word]) -> Result<Vec<Str>> {
-        let (mut all, mut budget): (Vec<Str>, _) = (Vec::new(), Budget::default());
+        let mut all: Vec<Str> = Vec::new();
+        let mut budget = Budget::default();
         for word in words {
             if is_declaration(&words[0])
                 && let Some((name, appends, value)) = assignment(word)
@@ -266,7 +267,8 @@ impl Expander<'_> {
     ) -> Result<()> {
         let ifs = self.shell.vars.get("IFS").map_or(Str::new_static(" \t\n"), |it| it.text.clone());
         let ifs: String = ifs.chars().take(IFS_MAX).collect();
-        let (mut rest, mut follows_blank) = (text, false);
+        let mut rest = text;
+        let mut follows_blank = false;
         while !rest.is_empty() {
             let (piece, after) =
                 rest.split_at(rest.find(|c| ifs.contains(c)).unwrap_or(rest.len()));

@@ -74,7 +74,8 @@ impl Expander<'_> {
 
     /// Returns the range that `:FROM:COUNT` selects among `len` items.
     fn slice(&mut self, len: usize, from: &Word, count: Option<&Word>) -> Result<Range<usize>> {
-        let (len, from) = (len as i64, self.arithmetic(from)?);
+        let len = len as i64;
+        let from = self.arithmetic(from)?;
         let from = if from < 0 { (len + from).max(0) } else { from.min(len) };
         let end = match count.map(|count| self.arithmetic(count)).transpose()? {
             Some(count) if count < 0 => len + count,
@@ -87,7 +88,8 @@ impl Expander<'_> {
     /// Applies an operator to a value, which is `None` if it is unset.
     // long: one arm for each parameter expansion operator.
     fn apply(&mut self, name: &str, value: Option<String>, op: &ParamOp) -> Result<String> {
-        let (is_set, value) = (value.is_some(), value.unwrap_or_default());
+        let is_set = value.is_some();
+        let value = value.unwrap_or_default();
         if !is_set && self.shell.options.nounset && !matches!(op, ParamOp::Fallback(..)) {
             return Err(ExpandError::Fail(format!("{name}: unbound variable")));
         }

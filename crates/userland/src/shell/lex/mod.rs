@@ -266,7 +266,8 @@ impl<'a> ShellParser<'a> {
     /// Parses double-quoted text up to `end`, or to the end of input if `end` is `None`.
     fn quoted(&mut self, word: &mut WordBuilder, end: Option<char>) -> Result<(), SyntaxError> {
         let mut text = String::new();
-        let (before, start) = (word.parts.len(), self.at);
+        let before = word.parts.len();
+        let start = self.at;
         loop {
             let Some(c) = self.rest().chars().next() else {
                 match end {

@@ -410,7 +410,8 @@ impl Process {
         kernel: &mut Kernel<'_>,
     ) {
         let Node::While(_, condition, _) = &**script else { return };
-        let (now, version) = (kernel.world.now(), kernel.world.version());
+        let now = kernel.world.now();
+        let version = kernel.world.version();
         let files = version.wrapping_sub(kernel.world.call_count());
         let effects = (files, *kernel.last_pid, kernel.pipes.activity());
         let mut idle_period = None;

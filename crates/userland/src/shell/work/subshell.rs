@@ -11,7 +11,8 @@ use orrery_sim::{Map, format_declined};
 impl Process {
     /// Forks the commands of a pipeline, connects them and waits for them.
     pub(super) fn pipe(&mut self, parts: &[Script], kernel: &mut Kernel<'_>) {
-        let (mut ids, mut input) = (Vec::new(), self.io.input);
+        let mut ids = Vec::new();
+        let mut input = self.io.input;
         for (at, part) in parts.iter().enumerate() {
             let is_last = at + 1 == parts.len();
             let pipe = if is_last { None } else { Some(kernel.pipes.open(true)) };

@@ -10,7 +10,8 @@ pub(super) fn identifier(text: &str) -> &str {
 
 /// Parses the string literal at the start of `text`. Returns its value and its length with quotes.
 pub(super) fn string_literal(text: &str, quote: char) -> Option<(String, usize)> {
-    let (mut out, mut chars) = (String::new(), text.char_indices().skip(1));
+    let mut out = String::new();
+    let mut chars = text.char_indices().skip(1);
     while let Some((at, c)) = chars.next() {
         match c {
             c if c == quote => return Some((out, at + 1)),
@@ -39,7 +40,8 @@ pub(super) fn string_literal(text: &str, quote: char) -> Option<(String, usize)>
 
 /// Returns the length of the regex literal at the start of `text`, with its slashes.
 pub(super) fn regex_literal_len(text: &str) -> Option<usize> {
-    let (mut chars, mut in_brackets) = (text.char_indices().skip(1), false);
+    let mut chars = text.char_indices().skip(1);
+    let mut in_brackets = false;
     while let Some((at, c)) = chars.next() {
         match c {
             '/' if !in_brackets => return Some(at + 1),

@@ -18,7 +18,8 @@ use crate::shell::lex::is_name;
 /// Implements `awk [-F SEPARATOR] [-v NAME=VALUE] PROGRAM [FILE | NAME=VALUE]...`.
 pub(super) fn awk(call: &mut Call<'_>) -> ToolResult {
     let args = call.options;
-    let (mut operands, mut source) = (args.operands.clone(), String::new());
+    let mut operands = args.operands.clone();
+    let mut source = String::new();
     for name in args.values('f') {
         match call.read(name) {
             Ok(text) => source.extend([&text, "\n"]),

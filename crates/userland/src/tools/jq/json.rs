@@ -113,7 +113,8 @@ pub(super) fn unescape(text: &str) -> Option<(char, &str)> {
         return ESCAPES.iter().find_map(|(letter, c)| Some((*c, text.strip_prefix(*letter)?)));
     };
     let unit = |text: &str| u16::from_str_radix(text.get(..4)?, 16).ok();
-    let (first, rest) = (unit(digits)?, &digits[4..]);
+    let first = unit(digits)?;
+    let rest = &digits[4..];
     let second = rest.strip_prefix("\\u").and_then(unit);
     let c = char::decode_utf16([first].into_iter().chain(second)).next()?.unwrap_or('\u{fffd}');
     Some((c, &rest[6 * (c.len_utf16() - 1)..]))
@@ -149,8 +150,8 @@ impl<'a> Reader<'a> {
     fn error(&mut self, message: &str) -> String {
         let at_end = if self.next().is_none() { " at EOF" } else { "" };
         let read = &self.text[..self.text.len() - self.rest.len()];
-        let (line, column) =
-            (read.split('\n').count(), read.rsplit('\n').next().unwrap_or("").len());
+        let line = read.split('\n').count();
+        let column = read.rsplit('\n').next().unwrap_or("").len();
         format!("{message}{at_end} at line {line}, column {column}")
     }
 
@@ -183,7 +184,8 @@ impl<'a> Reader<'a> {
             () if self.eat('{') => '}',
             () => return self.literal(),
         };
-        let (mut keys, mut items) = (Vec::new(), Vec::new());
+        let mut keys = Vec::new();
+        let mut items = Vec::new();
         while !self.eat(close) {
             if !items.is_empty() && !self.eat(',') {
                 return Err(self.unexpected("Expected separator between values"));

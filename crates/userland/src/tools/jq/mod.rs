@@ -109,7 +109,9 @@ fn read_inputs(
                 .inputs
                 .extend(lines.map(|(line, number)| (line.into(), name.clone(), number)));
         } else {
-            let (mut reader, mut before, mut lines) = (Reader::new(text), text.as_str(), 0);
+            let mut reader = Reader::new(text);
+            let mut before = text.as_str();
+            let mut lines = 0;
             while let Some(value) = reader.read() {
                 lines += before[..before.len() - reader.rest.len()].matches('\n').count();
                 before = reader.rest;
@@ -167,7 +169,8 @@ pub(super) fn jq(call: &mut Call<'_>) -> ToolResult {
     };
     let mut evaluator = Evaluator::new(&program, &globals);
     evaluator.now = call.world.now().as_micros() as f64 / 1e6;
-    let (mut read, mut all_read) = (Ok(()), true);
+    let mut read = Ok(());
+    let mut all_read = true;
     if !args.has('n') || program.reads_inputs {
         let streams = !args.has('s') && !program.reads_inputs && args.operands.is_empty();
         let mut texts;
@@ -206,8 +209,10 @@ fn process(call: &mut Call<'_>, evaluator: &mut Evaluator, args: &Args) -> i32 {
     let layout = Layout { indent, sorts_keys: args.has('S'), is_ascii: args.has('a') };
     let is_raw = args.has("r|j|raw-output0") && !layout.is_ascii;
     let end = if args.has("raw-output0") { "\0" } else { &"\n"[usize::from(args.has('j'))..] };
-    let (mut code, has_null_input) = (if args.has('e') { 4 } else { 0 }, args.has('n'));
-    let (mut out, mut errors) = (String::new(), String::new());
+    let mut code = if args.has('e') { 4 } else { 0 };
+    let has_null_input = args.has('n');
+    let mut out = String::new();
+    let mut errors = String::new();
     let mut next = if has_null_input { Some(Json::Null) } else { evaluator.next_input() };
     while let Some(input) = next {
         let (items, mut outcome) = evaluator.run(&input.into());

@@ -217,7 +217,8 @@ impl Json {
                 pairs.find(|order| order.is_ne()).unwrap_or(a.items.len().cmp(&b.items.len()))
             }
             (Self::Object(_), Self::Object(_)) => {
-                let (a, b) = (self.sorted_entries(), other.sorted_entries());
+                let a = self.sorted_entries();
+                let b = other.sorted_entries();
                 a.iter().map(|it| &it.0).cmp(b.iter().map(|it| &it.0)).then_with(|| {
                     let mut pairs = a.iter().zip(&b).map(|(a, b)| a.1.compare(&b.1));
                     pairs.find(|order| order.is_ne()).unwrap_or(Ordering::Equal)

@@ -119,7 +119,9 @@ fn eval(call: &mut Call<'_>, args: &Args, expression: &str) -> Result<(), String
         evaluator.inputs.push_back(Default::default());
     }
     let layout = Layout { indent: " ".repeat(indent), ..Layout::default() };
-    let (mut out, mut has_match, mut has_collection) = (String::new(), false, false);
+    let mut out = String::new();
+    let mut has_match = false;
+    let mut has_collection = false;
     let mut end = Ok(());
     while let Some(input) = evaluator.next_input().filter(|_| end.is_ok()) {
         let (items, outcome) = evaluator.run(&Item::root(input));

@@ -13,7 +13,8 @@ use crate::files::{FileKind, FsError};
 /// Implements `sed [OPTION]... SCRIPT [FILE]...`.
 pub(super) fn sed(call: &mut Call<'_>) -> ToolResult {
     let args = call.options;
-    let (mut operands, mut parts) = (args.operands.clone(), Vec::new());
+    let mut operands = args.operands.clone();
+    let mut parts = Vec::new();
     for (flag, value) in &args.flags {
         match (*flag, call.read(value)) {
             ("e", _) => parts.push((*value).into()),

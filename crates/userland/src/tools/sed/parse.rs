@@ -98,8 +98,11 @@ impl<'a> Parser<'a> {
     }
 
     fn script(&mut self) -> Result<Vec<SedCommand>, String> {
-        let (mut commands, mut budget) = (Vec::<SedCommand>::new(), Budget::default());
-        let (mut blocks, mut labels, mut jumps) = (Vec::new(), VecMap::new(), Vec::new());
+        let mut commands = Vec::<SedCommand>::new();
+        let mut budget = Budget::default();
+        let mut blocks = Vec::new();
+        let mut labels = VecMap::new();
+        let mut jumps = Vec::new();
         loop {
             self.rest = self.rest.trim_start_matches([';', ' ', '\n', '\t']);
             if self.rest.is_empty() {
@@ -115,7 +118,8 @@ impl<'a> Parser<'a> {
             if matches!(from, Some(Address::Line(0))) && !matches!(to, Some(Address::Matching(_))) {
                 return Err("invalid usage of line address 0".into());
             }
-            let (is_negated, at) = (self.eat('!'), commands.len());
+            let is_negated = self.eat('!');
+            let at = commands.len();
             self.rest = self.rest.trim_start_matches(' ');
             let letter = self.take().ok_or("missing command")?;
             let action = self.action(letter)?;
@@ -225,7 +229,10 @@ impl<'a> Parser<'a> {
 
     fn substitution(&mut self) -> Result<Substitution, String> {
         let (source, with) = self.pair(true).ok_or("unterminated `s' command")?;
-        let (mut first, mut is_global, mut prints, mut ignores_case) = (1, false, false, false);
+        let mut first = 1;
+        let mut is_global = false;
+        let mut prints = false;
+        let mut ignores_case = false;
         loop {
             first = self.number().unwrap_or(first);
             if self.rest.is_empty() || self.rest.starts_with([';', '\n', '}', '#']) {
@@ -259,7 +266,8 @@ impl<'a> Parser<'a> {
 
     /// Parses text up to a delimiter, and replaces escaped delimiters and control characters.
     fn delimited(&mut self, delimiter: char, is_regex: bool) -> Option<String> {
-        let (mut text, mut bracket_start) = (String::new(), None);
+        let mut text = String::new();
+        let mut bracket_start = None;
         loop {
             match self.take()? {
                 '\n' => return None,

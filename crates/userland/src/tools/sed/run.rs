@@ -98,9 +98,11 @@ impl<'a> Editor<'a> {
     }
 
     fn cycle(&mut self) -> Result<End, Exceeded> {
-        let (script, mut next) = (self.script, 0);
+        let script = self.script;
+        let mut next = 0;
         while let Some(command) = script.get(next) {
-            let (at, spaces) = (next, self.pattern.len() + self.hold.len());
+            let at = next;
+            let spaces = self.pattern.len() + self.hold.len();
             check_size(spaces + self.out.len() + self.appended.len())?;
             self.budget.step(1)?;
             next += 1;

@@ -21,7 +21,8 @@ impl Substitution {
         budget: &mut Budget,
     ) -> Result<Option<String>, Exceeded> {
         budget.step(self.regex.steps(line))?;
-        let (mut out, mut copied) = (String::new(), None);
+        let mut out = String::new();
+        let mut copied = None;
         let count = if self.is_global { usize::MAX } else { self.first.max(1) };
         for ((groups, range, steps), number) in
             self.regex.find_all_with_steps(line).take(count).zip(1..)
@@ -42,9 +43,11 @@ impl Substitution {
     /// Appends the replacement of one match.
     fn expand(&self, line: &str, groups: &Groups, out: &mut String) -> Result<(), Exceeded> {
         let group = |at: usize| groups.get(at).cloned().flatten().map_or("", |range| &line[range]);
-        let (mut chars, mut buffer) = (self.with.chars(), [0; 4]);
+        let mut chars = self.with.chars();
+        let mut buffer = [0; 4];
         // `\U` and `\L` last until `\E`; `\u` and `\l` convert one character.
-        let (mut case, mut next_case) = ('E', None);
+        let mut case = 'E';
+        let mut next_case = None;
         while let Some(c) = chars.next() {
             let is_escaped = c == '\\';
             let text = match if is_escaped { chars.next().unwrap_or(c) } else { c } {

@@ -87,7 +87,8 @@ pub(super) fn control_plane(
     if parsed.skips("control-plane") {
         return script;
     }
-    let (stamp, version) = (dir_timestamp(ctx), format!("v{version}"));
+    let stamp = dir_timestamp(ctx);
+    let version = format!("v{version}");
     script = script.print(&format!(
         "[upgrade/control-plane] {heading}...\n[upgrade/staticpods] Writing new Static Pod manifests \
          to \"/etc/kubernetes/tmp/kubeadm-upgraded-manifests{}\"\n",
@@ -176,7 +177,8 @@ fn preflight(
         Ok(version) => version,
         Err(reason) => return Ok(script.fail(&failed(&reason)).finish()),
     };
-    let (cluster, local_version) = (state::cluster_version(ctx), kubeadm_version(ctx));
+    let cluster = state::cluster_version(ctx);
+    let local_version = kubeadm_version(ctx);
     let script = script.print(&format!(
         "[upgrade/preflight] You have chosen to upgrade the cluster version to {}\n[upgrade/versions] \
          Cluster version: v{cluster}\n[upgrade/versions] kubeadm version: v{local_version}\n",

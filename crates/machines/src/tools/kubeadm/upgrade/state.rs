@@ -166,9 +166,11 @@ pub(super) fn enforce_version_policies(
     is_forced: bool,
 ) -> Result<(), String> {
     let name = quote(&format!("v{target}"));
-    let (new, old, kubeadm) =
-        (parse_version(target), parse_version(cluster), parse_version(local_version));
-    let (mut fatal, mut skippable) = (Vec::new(), Vec::new());
+    let new = parse_version(target);
+    let old = parse_version(cluster);
+    let kubeadm = parse_version(local_version);
+    let mut fatal = Vec::new();
+    let mut skippable = Vec::new();
     if new.1 > old.1 + 1 {
         fatal.push(format!(
             "Specified version to upgrade to {name} is too high; kubeadm can upgrade only 1 minor \

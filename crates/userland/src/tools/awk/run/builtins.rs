@@ -38,8 +38,8 @@ impl AwkInterpreter<'_> {
                 Val::Text(chars.map(|(c, _)| c).collect())
             }
             "index" => {
-                let (text, part) =
-                    (text(self, 0).unwrap_or_default(), text(self, 1).unwrap_or_default());
+                let part = text(self, 1).unwrap_or_default();
+                let text = text(self, 0).unwrap_or_default();
                 let found = text.find(&part).map_or(0, |at| text[..at].chars().count() + 1);
                 Val::Num(found as f64)
             }
@@ -152,7 +152,8 @@ impl AwkInterpreter<'_> {
             ("", None) => _ = text.chars().all(|c| push(c.encode_utf8(&mut [0; 4]), 0)),
             (_, None) => _ = text.split(separator).all(|field| push(field, 0)),
             (_, Some(regex)) => {
-                let (mut from, mut steps) = (0, 0);
+                let mut from = 0;
+                let mut steps = 0;
                 for (_, range, more) in regex.find_all_with_steps(text) {
                     steps += more;
                     // An empty match separates nothing, but its search may have read far.
@@ -174,12 +175,15 @@ impl AwkInterpreter<'_> {
         let [pattern, with, target @ ..] = args else { return Val::Num(0.0) };
         let record = Expr::Field(Expr::Number(0.0).into());
         let target = target.first().unwrap_or(&record);
-        let (with, text) = (self.value(with).text(), self.value(target).text());
+        let with = self.value(with).text();
+        let text = self.value(target).text();
         let Some(regex) = self.regex(pattern).filter(|regex| self.step(regex.steps(&text))) else {
             return Val::Num(0.0);
         };
         let references = with.matches('&').count();
-        let (mut out, mut from, mut count) = (String::new(), 0, 0);
+        let mut out = String::new();
+        let mut from = 0;
+        let mut count = 0;
         for (_, range, searched) in regex.find_all_with_steps(&text) {
             out += &text[from..range.start];
             let bytes =

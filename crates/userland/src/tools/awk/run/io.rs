@@ -42,7 +42,8 @@ impl<'a> AwkInterpreter<'a> {
                 }
             }
         }
-        let (text, separator) = (self.unread, self.variable("RS"));
+        let text = self.unread;
+        let separator = self.variable("RS");
         let end = match separator.chars().count() {
             // Blank lines separate paragraphs.
             0 => text

@@ -75,7 +75,8 @@ impl<'a> Parser<'a> {
 
     fn nested<T>(&mut self, parse: &dyn Fn(&mut Self) -> ParseResult<T>) -> ParseResult<T> {
         self.budget.enter().map_err(|limit| limit.to_string())?;
-        let (names, parsed) = (self.scope.len(), parse(self));
+        let names = self.scope.len();
+        let parsed = parse(self);
         self.scope.truncate(names);
         self.budget.leave();
         parsed
@@ -166,7 +167,8 @@ impl<'a> Parser<'a> {
 
     /// Parses a definition, after `def`. A parameter `$x` is short for `x as $x`.
     fn function(&mut self, is_recursive: bool) -> ParseResult<Function> {
-        let (name, mut given) = (self.name()?, Vec::new());
+        let name = self.name()?;
+        let mut given = Vec::new();
         if self.eat("(") {
             while given.is_empty() || self.eat(";") {
                 given.push(self.name()?);
@@ -201,7 +203,8 @@ impl<'a> Parser<'a> {
             }
             () => return self.syntax_error(),
         };
-        let (mut pattern, mut count) = (Vec::new(), 0);
+        let mut pattern = Vec::new();
+        let mut count = 0;
         while count == 0 || self.eat(",") {
             let key: Json = match self.peek().chars().next() {
                 _ if close == "]" => count.into(),

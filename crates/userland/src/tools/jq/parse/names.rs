@@ -32,7 +32,8 @@ impl Parser<'_> {
         if self.scope.iter().any(|known| known.0 == name && known.1 == arity) {
             return Ok(Filter::Call(name, args));
         }
-        let (is_yq, signature) = (self.dialect == Dialect::Yq, format!("{name}/{arity}"));
+        let is_yq = self.dialect == Dialect::Yq;
+        let signature = format!("{name}/{arity}");
         let table = Table::of(SUPPORT, if is_yq { "yq operators" } else { "jq functions" });
         match table.support(&name) {
             Some(Support::NotSimulated) => return Err(format_declined!("{name} is not simulated")),

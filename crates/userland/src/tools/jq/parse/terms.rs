@@ -89,7 +89,8 @@ impl Parser<'_> {
     }
 
     fn condition(&mut self) -> ParseResult {
-        let (condition, then) = (self.pipe_until("then")?, self.pipe()?);
+        let condition = self.pipe_until("then")?;
+        let then = self.pipe()?;
         let otherwise = match () {
             () if self.eat("elif") => self.nested(&Self::condition)?,
             () if self.eat("else") => self.pipe_until("end")?,

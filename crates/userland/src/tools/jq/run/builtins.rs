@@ -34,7 +34,8 @@ impl Evaluator<'_> {
                 (0.0..node.items.len() as f64).contains(at).into()
             }
             ("has", _, [key]) => {
-                let (input, key) = (input.type_name(), key.type_name());
+                let input = input.type_name();
+                let key = key.type_name();
                 return Err(format!("Cannot check whether {input} has a {key} key").into());
             }
             ("error", ..) => return Err(Stop::Error(input.clone())),
@@ -127,7 +128,8 @@ impl Evaluator<'_> {
             return all.iter().try_fold(Json::Null, |sum, item| self.operate("+", &sum, item));
         }
         let (left, right) = all.split_at(all.len() / 2);
-        let (left, right) = (self.add(left)?, self.add(right)?);
+        let left = self.add(left)?;
+        let right = self.add(right)?;
         self.operate("+", &left, &right)
     }
 }

@@ -84,7 +84,8 @@ impl<'p> Evaluator<'p> {
         is_optional: bool,
         out: &mut Vec<Item>,
     ) -> Outcome {
-        let (keys, is_optional) = (keys?, is_optional || self.is_yq());
+        let keys = keys?;
+        let is_optional = is_optional || self.is_yq();
         for_each(targets, &mut |target| {
             let count = keys.as_ref().map_or(target.value.items().len(), Vec::len);
             self.step(1 + count * (1 + target.path.as_ref().map_or(0, |path| path.len())))?;
@@ -141,7 +142,8 @@ impl<'p> Evaluator<'p> {
                 position(*index, len).ok_or("Out of bounds negative array index".to_owned())?,
             ),
             (Json::Array(_), Json::Object(_)) => {
-                let (range, mut part) = (slice_range(key, len)?, self.index(root, key)?);
+                let range = slice_range(key, len)?;
+                let mut part = self.index(root, key)?;
                 self.set_path(&mut part, rest, new)?;
                 let items = root.items();
                 let items = [&items[..range.start], part.items(), &items[range.end..]].concat();
@@ -206,7 +208,8 @@ impl<'p> Evaluator<'p> {
             out.extend(operands.is_empty().then(|| input.clone()));
         }
         for operand in operands {
-            let (mut root, mut deleted) = (input.value.clone(), Vec::new());
+            let mut root = input.value.clone();
+            let mut deleted = Vec::new();
             for target in targets {
                 let path = path_of(target)?;
                 let old = self.get_path(&root, path)?;

@@ -106,7 +106,8 @@ impl Evaluator<'_> {
             let string = found.map_or(Json::Null, |it| it.as_str().into());
             Json::record(keys, vec![Json::Number(offset), length.into(), string, last])
         };
-        let (mut all, mut searches) = (Vec::new(), regex.captures_iter(text));
+        let mut all = Vec::new();
+        let mut searches = regex.captures_iter(text);
         while all.is_empty() || flags.contains('g') {
             self.step(
                 8 * regex.captures_len() + text.len().saturating_mul(64 + pattern.len()) / 512,
