@@ -27,8 +27,10 @@ impl Repairs {
     /// Returns the advice, followed by a sentence for each repair that is not known to work.
     pub(super) fn with_caveats(&self, advice: &Bilingual) -> Bilingual {
         [Lang::En, Lang::Ko].map(|lang| {
-            let caveats =
-                self.tried.iter().filter_map(|(it, verdict)| verdict.caveat(lang.pick(it)));
+            let caveats = self
+                .tried
+                .iter()
+                .filter_map(|(it, verdict)| verdict.caveat(lang.pick(it).as_str()));
             let mut sentences = vec![lang.pick(advice).clone()];
             sentences.extend(caveats.map(|it| it.plain(lang)));
             sentences.join(" ").trim_start().to_owned()
