@@ -58,7 +58,7 @@ fn problems_have_their_lines() {
         block("", "kubectl get pod absent"),
         block("fails", "kubectl get pod absent"),
         block("fails", "kubectl get nodes"),
-        block("fails", "docker build -t web ."),
+        block("fails", "docker run web"),
         block("skip", "kubectl get pod absent"),
         block("", "kubectl describe node <node-name>"),
         block("separate", "kubectl create namespace lab"),
@@ -69,7 +69,7 @@ fn problems_have_their_lines() {
     let parts = [
         "a.md:3: exit code 1: kubectl get pod absent\n    Error from server (NotFound)",
         "a.md:11: the block is marked `fails`, but it succeeded",
-        "a.md:15: not simulated: docker build",
+        "a.md:15: not simulated: docker run",
         "a.md:23: the reader must fill in <node-name>",
         "a.md:32: warning: taken for output and not run: meshctl",
         "a.md:34: warning: not in a code block, so not run: kubectl delete ns lab",

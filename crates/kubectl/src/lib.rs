@@ -19,6 +19,7 @@ pub mod certificate;
 pub mod change;
 pub mod cluster_info;
 pub mod command;
+pub mod completion;
 pub mod config;
 pub mod cordon;
 pub mod cp;

@@ -7,9 +7,9 @@ use super::guest::Guest;
 use super::step::{Ctx, Flow, Next, Stop};
 use super::{
     alpha, annotate, api_resources, api_versions, apply, attach, auth, autoscale, certificate,
-    change, cluster_info, cordon, cp, create, debug, delete, describe, diff, drain, edit, events,
-    exec, explain, expose, get, global_options, kustomize, label, logs, patch, plugin,
-    port_forward, proxy, raw, rediscover, replace, rollout, run, scale, set, taint, top,
+    change, cluster_info, completion, cordon, cp, create, debug, delete, describe, diff, drain,
+    edit, events, exec, explain, expose, get, global_options, kustomize, label, logs, patch,
+    plugin, port_forward, proxy, raw, rediscover, replace, rollout, run, scale, set, taint, top,
     unsupported, version, wait,
 };
 use orrery_cli_runtime::text::Text;
@@ -110,7 +110,7 @@ pub const COMMANDS: &[&Subcommand] = &[
     &proxy::COMMAND,
     &global_options::COMMAND,
     &plugin::COMMAND,
-    &unsupported::COMPLETION,
+    &completion::COMMAND,
     &cp::COMMAND,
     &debug::COMMAND,
     &unsupported::KUBERC_SET,

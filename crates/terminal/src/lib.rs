@@ -86,7 +86,8 @@ pub const PROMPT: &str = "$ ";
 /// Maximum number of queued lines.
 const QUEUED_MAX: usize = 10_000;
 /// The API server's URL in the kubeconfig.
-const SERVER: &str = "https://127.0.0.1:6443";
+#[doc(hidden)]
+pub const SERVER: &str = "https://127.0.0.1:6443";
 
 /// An input to the terminal.
 #[derive(Clone, Debug)]

@@ -478,7 +478,15 @@ impl userland::World for Workstation {
             _ if self.current_env_id > 0 && host::is_tool(name) => {
                 return self.request_from_host(id, argv, input);
             }
-            "docker" | "git" | "kind" | "minikube" => {
+            "kind" if input.is_none() && orrery_helm::reads_stdin(args) => {
+                return ProgramState::NeedsStdin;
+            }
+            "kind" => {
+                let file = |arg: &Str| shell.read_fd_file(arg.trim_start_matches("--config="));
+                let substituted = args.iter().find_map(file).map(Str::as_str);
+                return self.request_from_host(id, argv, substituted.or(input));
+            }
+            "docker" | "git" | "minikube" => {
                 return self.request_from_host(id, argv, input);
             }
             "killall" | "pgrep" | "pidof" | "pkill" => {

@@ -3,10 +3,10 @@
 use orrery_machines::tools::ToolResult;
 use orrery_sim::format_declined;
 
-const BUILT: &str = "Skip this step, and put the image on the nodes by its name: minikube image \
+use super::adoption::KEPT;
+
+const BY_NAME: &str = "Skip this step, and put the image on the nodes by its name: minikube image \
      load IMAGE. An image profile describes what its program does.";
-const KEPT: &str = "The cluster keeps running. Remove what you created with kubectl delete, or \
-     reset the cluster in the page.";
 const IMAGES: &str = "List a node's images with: minikube ssh -- crictl images";
 const NODES: &str = "List this cluster's nodes with: kubectl get nodes. A set-up script chooses \
      their number and names.";
@@ -29,8 +29,7 @@ pub(super) fn refusal(program: &str, args: &[&str]) -> ToolResult {
 
 fn docker(words: &[&str]) -> &'static str {
     match words {
-        [.., "build" | "buildx" | "tag" | "push" | "save" | "load" | "commit"] => BUILT,
-        [.., "pull"] => "Skip this step: a node pulls an image when a pod needs it.",
+        [.., "buildx" | "save" | "load" | "commit"] => BY_NAME,
         ["images" | "image" | "rmi", ..] => IMAGES,
         [.., "run" | "create"] => "Run the image in a pod: kubectl run NAME --image=IMAGE",
         [.., "exec" | "attach"] => {
@@ -44,9 +43,6 @@ fn docker(words: &[&str]) -> &'static str {
         [.., "cp"] => "Copy a file to a node with: scp FILE NODE:PATH",
         [.., "stop" | "kill" | "rm" | "restart"] => {
             "Stop a node with ssh NODE poweroff, or a pod with kubectl delete pod POD."
-        }
-        ["login" | "logout"] => {
-            "Give pods a registry's password with: kubectl create secret docker-registry"
         }
         _ => "The workstation runs no containers. Use kubectl for pods, and ssh NODE for a node.",
     }
@@ -66,11 +62,6 @@ fn git(words: &[&str]) -> &'static str {
 
 fn kind(words: &[&str]) -> &'static str {
     match words {
-        ["create", ..] => {
-            "Skip this step: a cluster is already running, and kubectl get nodes lists its \
-             nodes. For a default StorageClass, as kind has, run: minikube start"
-        }
-        ["delete", ..] => KEPT,
         ["get", "nodes"] => NODES,
         ["load", ..] => "Load an image by its name with: kind load docker-image IMAGE",
         _ => ONE_CLUSTER,
@@ -79,9 +70,9 @@ fn kind(words: &[&str]) -> &'static str {
 
 fn minikube(words: &[&str]) -> &'static str {
     match words {
-        ["stop" | "delete" | "pause" | "unpause"] => KEPT,
+        ["pause" | "unpause"] => KEPT,
         ["dashboard"] => "The page's map shows the cluster, and so does: kubectl get all -A",
-        ["docker-env" | "podman-env" | "cache"] | ["image", "build"] => BUILT,
+        ["podman-env" | "cache"] => BY_NAME,
         ["image", ..] => IMAGES,
         ["node" | "config"] => NODES,
         ["profile" | "update-context"] => ONE_CLUSTER,

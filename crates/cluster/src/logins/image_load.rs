@@ -9,6 +9,7 @@ use orrery_sim::support::Table;
 use orrery_sim::{HostId, declined};
 use orrery_userland::getopt::{Flags, Style};
 
+use super::script::{Outcome, noted};
 use crate::Cluster;
 
 /// Maximum number of images in one command.
@@ -16,17 +17,14 @@ const IMAGES_MAX: usize = 32;
 
 impl Cluster {
     /// Runs the command of `kind` or `minikube`, with the arguments after its name.
-    pub(super) fn run_image_load(&mut self, program: &str, rest: &[&str]) -> ToolResult {
+    pub(super) fn run_image_load(&mut self, program: &str, rest: &[&str]) -> Outcome {
         let name = if program == "kind" { "kind load docker-image" } else { "minikube image load" };
         let tables = [Table::of(include_str!("image_load.support"), name)];
-        let args = match Flags::new(program, &tables, Style::Pflag).parse(rest) {
-            Ok(args) => args,
-            Err(error) => return error.into(),
-        };
-        match self.load_images(&args.operands, &args.values("nodes")) {
-            Ok(()) => ToolResult::default(),
-            Err(reason) => ToolResult::failed(1, format!("{program}: {reason}\n")),
-        }
+        let args = Flags::new(program, &tables, Style::Pflag).parse(rest)?;
+        let loaded = self.load_images(&args.operands, &args.values("nodes"));
+        loaded.map_err(|reason| ToolResult::failed(1, format!("{program}: {reason}\n")))?;
+        let images = args.operands.join(", ");
+        Ok(noted(&format!("Orrery loaded {images} by name only, without contents.")))
     }
 
     /// Loads images onto the nodes in these comma-separated lists, or onto all that are on.

@@ -5,14 +5,19 @@
 //! Invariant: a machine that no user has logged in to costs nothing, and one that is not inspected
 //! costs almost nothing.
 
+mod adoption;
 mod alternatives;
 mod detours;
+mod docker;
 mod image_load;
+mod kind;
 mod minikube;
+mod script;
 mod ssh;
 
 use std::sync::Arc;
 
+use self::kind::Caller;
 use super::host_config::HostState;
 use super::topology::port;
 use super::{AnySink, Cluster, bootstrap};
@@ -69,22 +74,22 @@ impl Cluster {
                         self.data_plane(sink).run_traffic_command(&args[1..]),
                         Duration::from_millis(1),
                     ),
-                    "minikube" => match self.run_minikube(&args[1..]) {
-                        Ok(result) => (result, TOOL_DURATION_MIN),
-                        Err(failure) => self.apply_tool_effects(failure, from, record, sink),
-                    },
                     "docker" if machine_id > 0 => {
                         self.run_tool((&args, &cwd, input), from, record, sink)
                     }
-                    name @ ("docker" | "git" | "kind") => {
+                    name @ ("docker" | "git" | "kind" | "minikube") => {
                         let args: Vec<&str> = args[1..].iter().map(Str::as_str).collect();
-                        let result = match (name, &args[..]) {
-                            ("kind", ["load", "docker-image", rest @ ..]) => {
-                                self.run_image_load(name, rest)
-                            }
-                            _ => alternatives::refusal(name, &args),
+                        let caller = Caller { host: from, cwd: &cwd, stdin: input.as_deref() };
+                        let outcome = match name {
+                            "docker" => docker::run(&args),
+                            "kind" => self.run_kind(&args, caller),
+                            "minikube" => self.run_minikube(&args, from),
+                            _ => Err(alternatives::refusal(name, &args)),
                         };
-                        self.apply_tool_effects(result, from, record, sink)
+                        match outcome {
+                            Ok(result) => (result, TOOL_DURATION_MIN),
+                            Err(failure) => self.apply_tool_effects(failure, from, record, sink),
+                        }
                     }
                     name @ ("scp" | "ssh" | "ssh-copy-id") => {
                         let args: Vec<&str> = args[1..].iter().map(Str::as_str).collect();

@@ -65,7 +65,7 @@ fn a_program_declines_something_and_a_text_does_not() {
         "etcdctl lock a",
         "etcdctl user add jane",
         "etcdutl migrate",
-        "kubectl completion bash",
+        "kubectl kuberc view",
         "helm rollback --help > /dev/null; helm plugin list",
         "ssh node-1 useradd --system jane; git status",
         "echo | sed 'w a' 2> /dev/null",

@@ -7,8 +7,9 @@ use orrery_machines::tools::ToolResult;
 use orrery_sim::format_declined;
 use orrery_userland::getopt::Args;
 
-use super::{Outcome, echo, exiting, printed, run_script, table};
+use super::{exiting, table};
 use crate::Cluster;
+use crate::logins::script::{Outcome, echo, kubectl, printed, run_script};
 
 const INGRESS: &str = include_str!("../../../../../examples/ingress-nginx.yaml");
 const ADMISSION: &str = include_str!("ingress-admission.yaml");
@@ -114,10 +115,6 @@ impl Addon {
         kubectl("delete --ignore-not-found", &self.manifest(primary))
             + &echo(&format!("* The '{}' addon is disabled", self.name()))
     }
-}
-
-fn kubectl(verb: &str, manifest: &str) -> String {
-    format!("kubectl {verb} -f - >/dev/null <<'MANIFEST'\n{manifest}MANIFEST\n")
 }
 
 impl Cluster {

@@ -7,7 +7,7 @@ mod addons;
 mod service;
 mod start;
 
-use orrery_api::{Key, Object, Resource, Str};
+use orrery_api::Resource;
 use orrery_machines::tools::ToolResult;
 use orrery_sim::HostId;
 use orrery_sim::support::Table;
@@ -15,27 +15,30 @@ use orrery_terminal::HostResult;
 use orrery_userland::Stream;
 use orrery_userland::getopt::{Args, Flags, Style};
 
+use super::adoption::{KEPT, remove_contexts};
+use super::docker::{self, ON_NODES};
+use super::script::{Outcome, exec, note, noted, printed, run_script};
 use super::{alternatives, shell_word};
 use crate::Cluster;
 
 const SUPPORT: &str = include_str!("minikube.support");
 const VERSION: &str = "v1.36.0";
+const DEFAULT_PROFILE: &str = "minikube";
 const HELP: &str = "In Orrery, minikube acts on the cluster that is already running.
 
-  start                           Add a default StorageClass
+  start                           Add a context and a default StorageClass
+  delete                          Remove that context
   status                          Show the state of each node
   ip                              Print a node's address
   service NAME [--url] | list     Show the URLs of node ports
   addons list | enable | disable  Manage ingress, metrics-server and storage
   tunnel                          Give LoadBalancer Services an address
   image load IMAGE                Put an image on the nodes
+  docker-env                      Let docker build put its images on the nodes
   ssh [-n NODE] [COMMAND]         Log in to a node
   kubectl -- ARGS                 Run kubectl
   version                         Print the version
 ";
-
-/// What the process does next, or its failure.
-type Outcome = Result<HostResult, ToolResult>;
 
 impl Cluster {
     /// Returns the node called `minikube`, or else the first worker or master that runs containers.
@@ -45,13 +48,12 @@ impl Cluster {
         candidates.into_iter().flatten().find(|host| self.has_kubelet(*host))
     }
 
-    pub(super) fn run_minikube(&mut self, args: &[Str]) -> Outcome {
-        let args: Vec<&str> = args.iter().map(Str::as_str).collect();
+    pub(super) fn run_minikube(&mut self, args: &[&str], from: HostId) -> Outcome {
         let mut own = args.iter().take_while(|it| !matches!(**it, "--" | "ssh" | "kubectl"));
         if own.any(|it| matches!(*it, "-h" | "--help")) {
             return Ok(printed(HELP.into()));
         }
-        let operands = parse("minikube", &args)?.operands;
+        let operands = parse("minikube", args)?.operands;
         let Some((command, after)) = operands.split_first() else {
             return Ok(printed(HELP.into()));
         };
@@ -59,7 +61,16 @@ impl Cluster {
         let flags = || parse(&format!("minikube {command}"), &rest);
         match (*command, after) {
             ("help", _) => Ok(printed(HELP.into())),
-            ("start", _) => self.minikube_start(&rest),
+            ("start", _) => self.minikube_start(&rest, from),
+            ("stop", _) => Ok(noted(&format!("* {KEPT}"))),
+            ("delete", _) => {
+                let profile = shell_word(flags()?.value("p").unwrap_or(DEFAULT_PROFILE));
+                Ok(run_script(&(remove_contexts(&profile) + &note(&format!("* {KEPT}")))))
+            }
+            ("config", ["set", _, _]) => {
+                Ok(noted("* Orrery stores no settings of minikube, so this one has no effect"))
+            }
+            ("docker-env", _) => Ok(docker_env(&flags()?)),
             ("status", _) => self.minikube_status(&flags()?),
             ("service", _) => self.minikube_service(&flags()?),
             ("addons", _) => self.minikube_addons(&flags()?),
@@ -77,10 +88,8 @@ impl Cluster {
                 let parts: Vec<&[&str]> = after.splitn(2, |it| *it == "--").collect();
                 Ok(exec(&["kubectl"], &parts.concat()))
             }
-            ("image", ["load", images @ ..]) => {
-                let result = self.run_image_load("minikube", images);
-                Ok(HostResult::Done(result.output, result.code))
-            }
+            ("image", ["load", images @ ..]) => self.run_image_load("minikube", images),
+            ("image", ["build", rest @ ..]) => Ok(docker::build_on_nodes(rest)),
             ("version", _) if is_on(&flags()?, "short") => Ok(printed(format!("{VERSION}\n"))),
             ("version", _) => Ok(printed(format!("minikube version: {VERSION}\n"))),
             _ => Err(alternatives::refusal("minikube", &operands)),
@@ -94,7 +103,7 @@ impl Cluster {
             return self.primary_node().ok_or_else(refusal);
         };
         let host = self.topology.host(name).filter(|it| self.has_kubelet(*it));
-        host.ok_or_else(|| exiting(80, &format!("GUEST_NODE_RETRIEVE: Could not find node {name}")))
+        host.ok_or_else(|| exiting(85, &format!("GUEST_NODE_RETRIEVE: Could not find node {name}")))
     }
 
     /// Returns the primary node, if it is on and an apiserver answers.
@@ -106,10 +115,6 @@ impl Cluster {
         }
         let namespaces = self.list_from_host(self.topology.user_host(), Resource::NAMESPACES);
         namespaces.map(|_| node).ok_or_else(|| exiting(80, "GUEST_STATUS: no API server answers"))
-    }
-
-    fn served_object(&self, resource: Resource, namespace: &str, name: &str) -> Option<&Object> {
-        self.collection(resource)?.get(&Key::new(namespace, name))
     }
 
     fn minikube_status(&self, args: &Args<'_>) -> Outcome {
@@ -150,26 +155,19 @@ fn is_on(args: &Args<'_>, switch: &str) -> bool {
     args.value(switch).is_some_and(|value| value != "false")
 }
 
-fn printed(text: String) -> HostResult {
-    HostResult::Done(vec![(Stream::Out, text)], 0)
+/// Prints the shell code after which `docker build` gives its images to the nodes.
+fn docker_env(args: &Args<'_>) -> HostResult {
+    if is_on(args, "u") {
+        return printed(format!("unset {ON_NODES};\n"));
+    }
+    let notice = "* Orrery has no Docker daemon. Once this shell evaluates the output, docker \
+        build gives the nodes the name of its image\n";
+    let code = format!("export {ON_NODES}={DEFAULT_PROFILE};\n");
+    HostResult::Done(vec![(Stream::Err, notice.into()), (Stream::Out, code)], 0)
 }
 
 fn exiting(code: i32, reason: &str) -> ToolResult {
     ToolResult::failed(code, format!("X Exiting due to {reason}\n"))
-}
-
-fn exec(command: &[&str], args: &[&str]) -> HostResult {
-    HostResult::Exec(command.iter().chain(args).map(|it| (*it).to_owned()).collect())
-}
-
-/// Continues as a shell script, which ends at its first failure.
-fn run_script(script: &str) -> HostResult {
-    exec(&["bash", "-c"], &[&format!("set -e\n{script}")])
-}
-
-/// Returns the line of a script that prints a text.
-fn echo(text: &str) -> String {
-    format!("echo {}\n", shell_word(text))
 }
 
 /// Draws a table whose first row is its heading.

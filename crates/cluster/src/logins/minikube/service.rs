@@ -1,12 +1,14 @@
 //! `minikube service`: the URLs of node ports. curl takes the place of the browser.
 
-use orrery_api::{Object, Resource, Value};
+use orrery_api::labels::Selector;
+use orrery_api::{Codec, Object, Resource, StrMap, Value};
 use orrery_machines::tools::ToolResult;
 use orrery_sim::format_declined;
 use orrery_userland::getopt::Args;
 
-use super::{Outcome, echo, exiting, is_on, printed, run_script, table};
+use super::{exiting, is_on, table};
 use crate::Cluster;
+use crate::logins::script::{Outcome, echo, printed, run_script};
 
 /// Fetches a page, and retries while the Service's pods start.
 const BROWSER: &str = "curl -sS -m 10 --retry 10 --retry-delay 3 --retry-connrefused";
@@ -37,12 +39,24 @@ impl Cluster {
         if is_on(args, "url") {
             return Ok(printed(urls.join("\n") + "\n"));
         }
+        if let Some(service) = services.first().filter(|it| !self.selects_pods(it)) {
+            let reason = format!("no running pod for service {} found", service.name());
+            return Err(exiting(115, &format!("SVC_UNREACHABLE: service not available: {reason}")));
+        }
         let mut script = echo(listing.trim_end());
         if let Some(url) = urls.first() {
             script += &echo(&format!("* Opening {url} with curl instead of a browser..."));
             script += &format!("{BROWSER} {url}\n");
         }
         Ok(run_script(&script))
+    }
+
+    /// Returns whether a Service selects a pod, which may still be starting.
+    fn selects_pods(&self, service: &Object) -> bool {
+        let labels = StrMap::load(service.to_value().at("spec").at("selector"));
+        let selector = Selector::from_map(&labels);
+        let mut pods = self.collection(Resource::PODS).into_iter().flat_map(|all| all.iter());
+        pods.any(|it| it.namespace() == service.namespace() && selector.matches(&it.meta().labels))
     }
 
     fn chosen_services(&self, args: &Args<'_>) -> Result<Vec<&Object>, ToolResult> {
@@ -59,10 +73,11 @@ impl Cluster {
         }
         let find = |name: &&str| {
             let reason = format!(
-                "SVC_NOT_FOUND: Service '{name}' was not found in '{namespace}' namespace."
+                "SVC_NOT_FOUND: Service '{name}' was not found in '{namespace}' namespace.\n\
+                 Name another namespace with -n, or list all Services with: minikube service list"
             );
             self.served_object(Resource::SERVICES, namespace, name)
-                .ok_or_else(|| exiting(113, &reason))
+                .ok_or_else(|| exiting(115, &reason))
         };
         args.operands.iter().map(find).collect()
     }

@@ -8,13 +8,13 @@ use super::*;
 fn a_failure_marks_its_block_and_stops_nothing() {
     let mut reader = Reader::new(&[
         "kubectl get pod none\necho after",
-        "docker build . || true",
+        "docker run nginx || true",
         "echo it is not simulated",
     ]);
     let failed = reader.run(0);
     check(&failed, Failed, "not found\nafter\n");
     assert_eq!(failed.status[0], "Exit code 1");
-    check(&reader.run(1), NotSimulated, "docker build");
+    check(&reader.run(1), NotSimulated, "docker run");
     reader.send(Intent::Pause);
     check(&reader.run(2), Done, "simulated");
     assert!(reader.host.speed().is_some());

@@ -1,0 +1,158 @@
+//! `kind`, whose clusters are contexts of the running cluster.
+
+use orrery_api::{Resource, Value, quote};
+use orrery_machines::tools::ToolResult;
+use orrery_sim::support::Table;
+use orrery_sim::{HostId, format_declined};
+use orrery_terminal::HostResult;
+use orrery_userland::files::absolute_path;
+use orrery_userland::getopt::{Args, Flags, Style};
+
+use super::adoption::{KEPT, remove_contexts, use_context};
+use super::script::{Outcome, kubectl, note, run_script};
+use super::{alternatives, shell_word};
+use crate::Cluster;
+
+const DEFAULT_NAME: &str = "kind";
+const STORAGE: &str = include_str!("kind-storage.yaml");
+/// The command that prints the contexts that kind has added.
+const CONTEXTS: &str = "kubectl config get-clusters | sed -n '/^kind-/p'";
+
+/// Where a command runs, and what it reads.
+#[derive(Clone, Copy)]
+pub(super) struct Caller<'a> {
+    pub host: HostId,
+    pub cwd: &'a str,
+    pub stdin: Option<&'a str>,
+}
+
+impl Cluster {
+    pub(super) fn run_kind(&mut self, args: &[&str], caller: Caller<'_>) -> Outcome {
+        match args {
+            ["create", "cluster", rest @ ..] => self.kind_create(&parse(rest)?, caller),
+            ["delete", "cluster", rest @ ..] => {
+                let args = parse(rest)?;
+                Ok(delete(&args, &[args.value("n").unwrap_or(DEFAULT_NAME)]))
+            }
+            ["delete", "clusters", rest @ ..] => {
+                let args = parse(rest)?;
+                Ok(delete(&args, &args.operands))
+            }
+            ["get", "clusters", rest @ ..] => Ok(list(&parse(rest)?)),
+            ["load", "docker-image", rest @ ..] => self.run_image_load("kind", rest),
+            _ => Err(alternatives::refusal("kind", args)),
+        }
+    }
+
+    fn kind_create(&self, args: &Args<'_>, caller: Caller<'_>) -> Outcome {
+        let config = match args.value("config") {
+            Some(file) => self.read_kind_config(file, caller)?,
+            None => Value::Null,
+        };
+        let name = args.value("n").or(config.at("name").as_str()).unwrap_or(DEFAULT_NAME);
+        let is_allowed = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || ".-".contains(c);
+        if name.is_empty() || !name.chars().all(is_allowed) {
+            return Err(not_created(&format!(
+                "'{name}' is not a valid cluster name, cluster names must match `^[a-z0-9.-]+$`"
+            )));
+        }
+        if self.list_from_host(caller.host, Resource::NAMESPACES).is_none() {
+            return Err(not_created("Orrery uses the running cluster, and no API server answers"));
+        }
+        let context = format!("kind-{name}");
+        let taken = format!("node(s) already exist for a cluster with the name {}", quote(name));
+        let mut script = format!(
+            "if {CONTEXTS} | grep -qxF {context}; then\n{}exit 1\nfi\n",
+            note(&creation_error(&taken))
+        );
+        script += &note(&self.adoption_notice());
+        if args.has("config") {
+            script += &note(&config_notice(&config));
+        }
+        script += &self.add_context(&context, caller.host).map_err(|it| not_created(&it))?;
+        script += &use_context(&context);
+        script += &self.kind_defaults();
+        script += &note(&format!("Set kubectl context to {}", quote(&context)));
+        Ok(run_with_kubeconfig(args, &script))
+    }
+
+    fn read_kind_config(&self, file: &str, caller: Caller<'_>) -> Result<Value, ToolResult> {
+        let stored = || self.files_of(caller.host)?.get(&absolute_path(caller.cwd, file));
+        let Some(text) = caller.stdin.or_else(|| stored().map(|text| text.as_str())) else {
+            let reason = format!("error reading file: open {file}: no such file or directory");
+            return Err(not_created(&reason));
+        };
+        let (documents, error) = orrery_manifest::read(text);
+        if let Some(error) = error {
+            return Err(not_created(&format!("unable to decode config: {}", error.message)));
+        }
+        Ok(documents.into_iter().next().map(|it| it.value).unwrap_or_default())
+    }
+
+    /// Returns the script that gives the cluster a node for pods and kind's StorageClass.
+    fn kind_defaults(&self) -> String {
+        let Some(primary) = self.primary_node() else {
+            return note("* Adding no StorageClass, because this cluster runs no containers");
+        };
+        let script = self.untaint(self.topology.name(primary));
+        if let Some(class) = self.default_storage_class() {
+            return script + &note(&format!("* Keeping the default StorageClass {class}"));
+        }
+        if self.served_object(Resource::STORAGECLASSES, "", "standard").is_some() {
+            return script + &note("* Keeping the StorageClass standard, which is not the default");
+        }
+        script + &kubectl("apply", STORAGE) + &note("* Added the default StorageClass standard")
+    }
+}
+
+fn parse<'a>(args: &[&'a str]) -> Result<Args<'a>, ToolResult> {
+    let tables = [Table::of(include_str!("kind.support"), "kind")];
+    Ok(Flags::new("kind", &tables, Style::Pflag).parse(args)?)
+}
+
+fn creation_error(reason: &str) -> String {
+    format!("ERROR: failed to create cluster: {reason}")
+}
+
+fn not_created(reason: &str) -> ToolResult {
+    ToolResult::failed(1, creation_error(reason) + "\n")
+}
+
+/// Says what becomes of a configuration. One that changes how the API behaves is declined, because
+/// the commands after it would test another cluster than their author's.
+fn config_notice(config: &Value) -> String {
+    let owners = config.at("nodes").items().iter().chain([config]);
+    let mut patches = owners.flat_map(|it| it.at("kubeadmConfigPatches").items());
+    let changes_api = patches.any(|patch| patch.text().contains("ClusterConfiguration"))
+        || !config.at("featureGates").is_empty()
+        || !config.at("runtimeConfig").is_empty();
+    match changes_api {
+        true => format_declined!("! The control plane's settings in --config are not simulated"),
+        false => "! The cluster keeps its nodes and its network: the labels, mounts, port \
+                  mappings and other settings in --config have no effect here"
+            .to_owned(),
+    }
+}
+
+fn delete(args: &Args<'_>, names: &[&str]) -> HostResult {
+    let contexts: Vec<String> = names.iter().map(|it| shell_word(&format!("kind-{it}"))).collect();
+    let words = if args.has("A") { format!("$({CONTEXTS})") } else { contexts.join(" ") };
+    run_with_kubeconfig(args, &(remove_contexts(&words) + &note(&format!("* {KEPT}"))))
+}
+
+fn list(args: &Args<'_>) -> HostResult {
+    let script = format!(
+        "names=$({CONTEXTS} | cut -d- -f2-)\nif [ -n \"$names\" ]; then\necho \"$names\"\n\
+         else\n{}fi\n",
+        note("No kind clusters found.")
+    );
+    run_with_kubeconfig(args, &script)
+}
+
+/// Continues as a script whose kubectl uses the file of `--kubeconfig`.
+fn run_with_kubeconfig(args: &Args<'_>, script: &str) -> HostResult {
+    match args.value("kubeconfig") {
+        Some(file) => run_script(&format!("export KUBECONFIG={}\n{script}", shell_word(file))),
+        None => run_script(script),
+    }
+}
