@@ -10,7 +10,7 @@ use orrery_api::{Str, Value};
 use orrery_cli_runtime::files::{Files, ROOT};
 use orrery_cli_runtime::{Out, ProcessEvent, screen};
 use orrery_kubectl::command::{self, ResolvedCommand};
-use orrery_kubectl::config::{KubeConfig, NamedEntry, loader};
+use orrery_kubectl::config::{KubeConfig, NamedEntry};
 use orrery_kubectl::process::{Process, ProcessSpec};
 use orrery_kubectl::step::LocalListener;
 use orrery_sim::{Address, Duration, Time, declined};
@@ -84,7 +84,8 @@ impl PodKubectl {
         }
         let default =
             Arc::new(if is_config { KubeConfig::default() } else { in_cluster_config(command) });
-        let config = loader::load(&kubeconfig, &files, &default).unwrap_or(default);
+        let stored = files.get(&kubeconfig).and_then(|text| KubeConfig::read(text).ok());
+        let config = stored.map_or(default, Arc::new);
         let context = config.context(flag("context").unwrap_or(&config.current_context));
         let named = |name| flag(name).or(context.map(|it| it.text(name))).unwrap_or_default();
         let cluster = config.cluster(named("cluster")).map(|it| it.text("server"));
@@ -103,6 +104,7 @@ impl PodKubectl {
             stdin: command.stdin.clone(),
             downloads: Vec::new(),
             files,
+            kubeconfigs: Vec::new(),
             config: config.clone(),
             // The address is chosen when the process first sends a request.
             servers: server.iter().map(|_| (url.into(), Address::default())).collect(),
@@ -138,8 +140,7 @@ impl PodKubectl {
             None => {}
         }
         if let Some(config) = self.process.config() {
-            let text = orrery_manifest::to_yaml(&config.to_value(true));
-            self.output.kubeconfig = Some((self.kubeconfig.clone(), text.into()));
+            self.output.kubeconfig = Some((self.kubeconfig.clone(), config.to_text()));
         }
         match step.exec {
             Some(exec) if exec.host.is_none() => self.output.exec = exec.args.clone(),

@@ -424,6 +424,7 @@ mod tests {
             stdin: None,
             downloads: Vec::new(),
             config: Default::default(),
+            config_files: Default::default(),
             globals: Default::default(),
             field_manager: Str::default(),
             curl_fetch: None,

@@ -11,6 +11,7 @@ use std::net::{IpAddr, Ipv4Addr};
 use std::sync::{Arc, OnceLock};
 
 use super::config::KubeConfig;
+use super::config::files::ConfigFiles;
 use super::create::unstored;
 use super::error::{Error, Unreachable};
 use super::exec::Exec;
@@ -65,6 +66,8 @@ pub struct CommandEnv {
     pub stdin: Option<Str>,
     pub downloads: Vec<Download>,
     pub config: Arc<KubeConfig>,
+    /// The files that `config` comes from.
+    pub config_files: ConfigFiles,
     /// The `curl` request being relayed, if any. Every response is then printed, including errors.
     pub curl_fetch: Option<Arc<orrery_userland::net::Fetch>>,
     /// Local ports that other processes have bound.

@@ -2,12 +2,11 @@
 //!
 //! Models the debugging round tripper of client-go/transport/round_trippers.go.
 
-use super::config::DEFAULT_PATH;
+use super::config::files::ConfigFiles;
 use super::flags::Flags;
 use super::url;
 use orrery_api::quote;
 use orrery_api::rpc::{Call, FieldValidation, Request, Response, ResponseBody};
-use orrery_cli_runtime::files::Files;
 use orrery_cli_runtime::screen::OutputChunk;
 use orrery_sim::{Time, declined};
 use orrery_telemetry::klog;
@@ -19,11 +18,11 @@ pub(crate) const REQUESTS: i64 = 6;
 pub(crate) const PID: u32 = 4242;
 
 /// Returns the lines that precede the first request.
-pub(crate) fn preamble(flags: &Flags, files: &Files) -> Option<OutputChunk> {
+pub(crate) fn preamble(flags: &Flags, files: &ConfigFiles, now: Time) -> Option<OutputChunk> {
     let verbosity = Some(flags.int("v")).filter(|level| *level >= REQUESTS)?;
-    let path = Some(flags.text("kubeconfig")).filter(|path| !path.is_empty());
-    let text = format!("Config loaded from file:  {}", path.unwrap_or(DEFAULT_PATH));
-    let mut lines = klog::line('I', files.now, PID, "loader.go:407", &text);
+    let texts = files.loaded().map(|name| format!("Config loaded from file:  {name}"));
+    let mut lines: String =
+        texts.map(|text| klog::line('I', now, PID, "loader.go:407", &text)).collect();
     if verbosity > REQUESTS {
         lines += declined!(
             "kubectl: the headers and bodies that -v=7 and above add are not simulated\n"

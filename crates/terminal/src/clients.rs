@@ -11,14 +11,13 @@ use super::program::{ClientEvent, ClientProgram};
 use super::world::{ClientLaunch, Workstation};
 use super::{Out, Record};
 use crate::forwarding::Served;
-use crate::tls;
+use crate::{kubeconfig, tls};
 use orrery_api::{Str, quote};
 use orrery_cli_runtime::files::{Files, HOME};
 use orrery_cli_runtime::screen::{OutputChunk, Stream};
 use orrery_cli_runtime::{ProcessEvent, ProcessStep};
 use orrery_etcdctl::snapshot::registry::{self, SnapshotRegistry};
 use orrery_etcdctl::{self as etcdctl, Hosts};
-use orrery_kubectl::config::KubeConfig;
 use orrery_kubectl::process::{self as kubectl, ProcessSpec};
 use orrery_sim::{Address, Duration, Map};
 use orrery_userland::files::{FileKind, Files as _, absolute_path, parent_dir};
@@ -50,8 +49,6 @@ pub(crate) struct Clients {
     pub all: Vec<Client>,
     /// The etcd snapshots that files refer to.
     pub snapshots: SnapshotRegistry,
-    /// The workstation's kubeconfig.
-    pub config: Arc<KubeConfig>,
     /// The number of kubectl and etcdctl processes started so far.
     pub started: u32,
     /// The files in etcd containers, by host.
@@ -67,7 +64,6 @@ impl Clients {
         Self {
             all: Vec::new(),
             snapshots: SnapshotRegistry::default(),
-            config: Arc::new(KubeConfig::administrator(url)),
             started: 0,
             container_files: Map::default(),
             hosts,
@@ -155,14 +151,7 @@ impl Clients {
         let Some(code) = exit else { return };
         let Some(at) = self.all.iter().position(|client| client.id == id) else { return };
         let Client { program: mut ended, env_id, .. } = self.all.remove(at);
-        let written = ended.guest().map(|guest| guest.written()).unwrap_or_default();
-        let code = if write_files(id, written, machine, world) { code } else { 1 };
-        if let Some(config) = ended.config() {
-            match ended.kubectl().and_then(|it| it.kubeconfig_file()) {
-                None if env_id == 0 => self.config = config.clone(),
-                file => world.write_kubeconfig(env_id, file.as_deref(), config),
-            }
-        }
+        let code = if write_files(id, &ended.written(), machine, world) { code } else { 1 };
         for saved in ended.take_saved() {
             self.save_snapshot((ended.container_host(), env_id), saved, world);
         }
@@ -400,17 +389,14 @@ impl Clients {
             args = ["get", "--raw", &fetch.request.path].map(str::to_owned).into();
             curls = Some(Arc::new(fetch));
         }
-        args.splice(0..0, kubeconfig_flag(&args, shell, &files).filter(|_| name == "kubectl"));
-        let (config, servers) = match world.hosts.get(&env_id) {
-            Some(host) => (host.kubeconfig(shell).into(), host.servers.clone()),
-            None => (self.config.clone(), self.servers.clone()),
-        };
+        let servers = world.hosts.get(&env_id).map_or(&self.servers, |host| &host.servers).clone();
         let start = ProcessSpec {
             args,
             stdin: input,
             downloads,
             files,
-            config,
+            kubeconfigs: kubeconfig::names(shell, env_id),
+            config: Arc::default(),
             servers,
             certificates: tls::certificates(&world.hosts),
             number: self.started,
@@ -427,15 +413,6 @@ impl Clients {
         manifests.iter().for_each(|(name, text)| world.shells[at].hints.check_manifest(name, text));
         ClientProgram::Kubectl(process)
     }
-}
-
-/// Returns `$KUBECONFIG` as a flag, if it names one file that exists or that the command creates.
-fn kubeconfig_flag(args: &[String], shell: &Shell, files: &crate::Files) -> Option<String> {
-    let (_, file) = shell.exported().find(|(name, _)| *name == "KUBECONFIG")?;
-    let creates =
-        matches!(args, [config, verb, ..] if config == "config" && verb.starts_with("set"));
-    (!file.contains(':') && (creates || files.get(file).is_some()))
-        .then(|| format!("--kubeconfig={file}"))
 }
 
 /// Returns a machine's files as a process sees them: with its directory and its open streams.

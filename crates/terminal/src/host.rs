@@ -6,11 +6,8 @@
 
 use std::sync::Arc;
 
-use super::world::Workstation;
 use orrery_api::Str;
 use orrery_cli_runtime::files::Files;
-use orrery_kubectl::config::KubeConfig;
-use orrery_manifest as manifest;
 use orrery_sim::support::Table;
 use orrery_sim::{Address, HostId, Time};
 use orrery_userland::getopt::{FlagError, Flags, Style};
@@ -19,8 +16,6 @@ use orrery_userland::{ProcessEnv, Stream};
 
 /// Root's home directory.
 pub const HOME: &str = "/root";
-/// Root's kubeconfig.
-const KUBECONFIG: &str = "/root/.kube/config";
 /// The programs that run as a [`HostRequest`].
 pub const HOST_TOOLS: [&str; 35] = [
     "add-apt-repository",
@@ -174,33 +169,11 @@ pub(crate) fn shell(hostname: &Str, is_interactive: bool) -> Shell {
     shell
 }
 
-impl Workstation {
-    /// Writes a kubeconfig, by default root's on a machine, after kubectl has changed it.
-    pub(crate) fn write_kubeconfig(
-        &mut self,
-        env_id: u16,
-        file: Option<&str>,
-        config: &KubeConfig,
-    ) {
-        let text = manifest::to_yaml(&config.to_value(true));
-        _ = self.files_at_mut(env_id).put(file.unwrap_or(KUBECONFIG), text.into());
-    }
-}
-
 impl RemoteMachine {
     /// Returns the shell prompt for a working directory.
     pub fn prompt(&self, cwd: &str) -> String {
         let below = cwd.strip_prefix(HOME).filter(|rest| rest.is_empty() || rest.starts_with('/'));
         let dir = below.map_or_else(|| cwd.to_owned(), |rest| format!("~{rest}"));
         format!("root@{}:{dir}# ", self.env.hostname)
-    }
-
-    /// Loads the kubeconfig from `$KUBECONFIG` or root's default. Without one, the result has no
-    /// server.
-    pub fn kubeconfig(&self, shell: &Shell) -> KubeConfig {
-        let named = shell.exported().find(|(name, _)| *name == "KUBECONFIG");
-        let file = named.map_or(KUBECONFIG, |(_, file)| file.as_str());
-        let text = self.files.get(file).cloned().unwrap_or_default();
-        KubeConfig::read(&text).unwrap_or_default()
     }
 }

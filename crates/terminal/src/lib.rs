@@ -21,6 +21,7 @@ mod etcdctl_tests;
 mod forwarding;
 mod hints;
 mod host;
+mod kubeconfig;
 mod lines;
 mod message;
 mod packages;
@@ -73,6 +74,7 @@ use orrery_etcd::Backup;
 use orrery_etcd::rpc as store;
 use orrery_etcdctl as etcdctl;
 use orrery_etcdctl::snapshot::registry::{DATABASE, SnapshotFile};
+use orrery_kubectl::config::KubeConfig;
 use orrery_sim::{Address, HostId, Log, Map, Time};
 use orrery_userland::Machine;
 use orrery_userland::files::absolute_path;
@@ -148,6 +150,8 @@ pub struct Terminal {
     timer_at: Option<Time>,
     /// The map that the deprecated `files` returns, cached until the next input.
     home_files: OnceLock<Map<Str, Str>>,
+    /// The workstation's `~/.kube/config`, cached until its files may have changed.
+    parsed_kubeconfig: OnceLock<Arc<KubeConfig>>,
 }
 
 impl Terminal {
@@ -165,7 +169,9 @@ impl Terminal {
             unplaced: Log::default(),
             timer_at: None,
             home_files: OnceLock::new(),
+            parsed_kubeconfig: OnceLock::new(),
         };
+        terminal.create_kubeconfig();
         terminal.start_shell(0, HOME);
         terminal
     }
@@ -249,7 +255,7 @@ impl Terminal {
     }
 
     /// Ends every process of the workstation and opens a new shell, without the user's aliases,
-    /// variables and login. Files and the kubeconfig stay.
+    /// variables and login. Files stay.
     pub fn restart_shell(&mut self) {
         self.machine.clear(0);
         (1..self.world.shells.len()).for_each(|at| self.machine.hang_up(at as u32));
@@ -311,6 +317,7 @@ impl Terminal {
     /// Handles an input and runs everything that is due.
     pub fn handle(&mut self, now: Time, input: Input, out: &mut Out) {
         self.home_files.take();
+        self.parsed_kubeconfig.take();
         self.world.files.now = now;
         self.world.hosts.values_mut().for_each(|host| host.files.now = now);
         self.deliver_call_results(now, out);

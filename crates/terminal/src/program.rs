@@ -3,15 +3,12 @@
 //! Models a client process with its sockets and timers. Invariant: a program is plain data and acts
 //! only when called; an event is handled by the program it belongs to, or by none.
 
-use std::sync::Arc;
-
 use crate::message::Out;
 use orrery_api::Str;
 use orrery_cli_runtime::results::Results;
 use orrery_cli_runtime::{ProcessEvent, ProcessStep};
 use orrery_etcdctl as etcdctl;
 use orrery_kubectl as kubectl;
-use orrery_kubectl::config::KubeConfig;
 use orrery_kubectl::guest::Guest;
 use orrery_kubectl::step::LocalListener;
 use orrery_sim::Time;
@@ -83,9 +80,12 @@ impl ClientProgram {
         if let Self::Kubectl(process) = self { process.guest() } else { None }
     }
 
-    /// Returns the kubeconfig if the program changed it.
-    pub(crate) fn config(&self) -> Option<&Arc<KubeConfig>> {
-        self.kubectl()?.config()
+    /// Returns the paths and texts of the files that an exited program leaves behind.
+    pub(crate) fn written(&mut self) -> Vec<(String, Str)> {
+        match self.guest() {
+            Some(guest) => guest.written().to_vec(),
+            None => self.kubectl().map(|it| it.changed_kubeconfigs()).unwrap_or_default(),
+        }
     }
 
     /// Returns the local ports that it serves, if any.

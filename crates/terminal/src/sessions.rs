@@ -92,6 +92,7 @@ impl Terminal {
     }
 
     pub fn own_files_mut(&mut self) -> &mut Files {
+        self.parsed_kubeconfig.take();
         &mut self.world.files
     }
 

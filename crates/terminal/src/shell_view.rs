@@ -121,11 +121,11 @@ impl<'a> ShellView<'a> {
                 self.1(resource)
             }
             fn contexts(&self) -> Vec<Str> {
-                let contexts = self.0.terminal.clients.config.contexts.iter();
+                let contexts = self.0.terminal.default_kubeconfig().contexts.iter();
                 contexts.map(|context| context.name.clone()).collect()
             }
             fn namespace(&self) -> Str {
-                let config = &self.0.terminal.clients.config;
+                let config = self.0.terminal.default_kubeconfig();
                 let current =
                     config.context(&config.current_context).map_or("", |c| c.text("namespace"));
                 if current.is_empty() { Str::new_static("default") } else { current.into() }

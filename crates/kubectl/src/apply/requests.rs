@@ -30,6 +30,7 @@ impl Requests {
             stdin: None,
             downloads: Vec::new(),
             config: config.clone(),
+            config_files: Default::default(),
             curl_fetch: None,
             ports_in_use: Vec::new(),
             globals: Globals::of(&invocation.flags, config, &[]).ok()?,

@@ -2,8 +2,8 @@
 //!
 //! Models kubectl/pkg/cmd/config/delete_{context,cluster,user}.go.
 
+use super::KubeConfig;
 use super::set::Section;
-use super::{DEFAULT_PATH, KubeConfig};
 use crate::command::{Invocation, Subcommand};
 use crate::error::Error;
 use crate::help;
@@ -40,6 +40,7 @@ fn start(invocation: &Invocation, env: &CommandEnv, section: Section) -> Result<
             _ => Ok(Local::print(help::of(invocation.command), Next::Exit(0))),
         };
     };
+    let file = env.config_files.default_name();
     let mut config: KubeConfig = (*env.config).clone();
     let noun = match section {
         Section::Clusters => "cluster",
@@ -50,9 +51,9 @@ fn start(invocation: &Invocation, env: &CommandEnv, section: Section) -> Result<
     let before = all.len();
     all.retain(|entry| entry.name != *name);
     if all.len() == before {
-        return Err(Error::plain(format!("cannot delete {noun} {name}, not in {DEFAULT_PATH}")));
+        return Err(Error::plain(format!("cannot delete {noun} {name}, not in {file}")));
     }
-    let line = format!("deleted {noun} {name} from {DEFAULT_PATH}");
+    let line = format!("deleted {noun} {name} from {file}");
     if section == Section::Contexts && config.current_context == *name {
         let warning = "warning: this removed your active context, use \"kubectl config \
                        use-context\" to select a different one";

@@ -3,12 +3,8 @@
 //! Models client-go/tools/clientcmd/loader.go. Certificates are kept as written and are not parsed
 //! here.
 
-use std::sync::Arc;
-
-use super::{DEFAULT_PATH, KubeConfig, NamedEntry, get_or_insert};
-use crate::error::Error;
-use orrery_api::{Fields, Value, base64, quote};
-use orrery_cli_runtime::files::Files;
+use super::{KubeConfig, NamedEntry, get_or_insert};
+use orrery_api::{Fields, Value, base64};
 use orrery_manifest as manifest;
 
 impl KubeConfig {
@@ -50,35 +46,14 @@ impl KubeConfig {
     }
 }
 
-pub fn is_default_path(file: &str) -> bool {
-    ["", "~/.kube/config", DEFAULT_PATH].contains(&file)
-}
-
-/// Loads the file that `--kubeconfig` names, or returns `default_config` if the flag is unset or
-/// names the default path and no such file exists.
-pub fn load(
-    file: &str,
-    files: &Files,
-    default_config: &Arc<KubeConfig>,
-) -> Result<Arc<KubeConfig>, Error> {
-    match files.get(file) {
-        None if is_default_path(file) => Ok(default_config.clone()),
-        None => Err(Error::plain(format!("stat {file}: no such file or directory"))),
-        Some(text) => KubeConfig::read(text).map(Arc::new).map_err(|reason| {
-            Error::plain(format!("error loading config file {}: {reason}", quote(file)))
-        }),
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
-    use orrery_manifest::to_yaml;
 
     #[test]
     fn kubeconfig_round_trips_through_yaml() {
         let config = KubeConfig::administrator("https://192.168.1.11:6443");
-        assert_eq!(KubeConfig::read(&to_yaml(&config.to_value(true))), Ok(config));
+        assert_eq!(KubeConfig::read(&config.to_text()), Ok(config));
         assert_eq!(KubeConfig::read(""), Ok(KubeConfig::default()));
         assert!(KubeConfig::read("a: b: c").is_err());
         let malformed =

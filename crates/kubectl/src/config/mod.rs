@@ -1,11 +1,11 @@
 //! The kubeconfig (clusters, users and contexts) and `kubectl config`.
 //!
-//! Models client-go/tools/clientcmd/api/v1 and kubectl/pkg/cmd/config. The default kubeconfig is
-//! kept as data, not as a text file. Invariant: clusters, contexts and users are each sorted by
-//! name, and their names are unique.
+//! Models client-go/tools/clientcmd/api/v1 and kubectl/pkg/cmd/config. Invariant: clusters,
+//! contexts and users are each sorted by name, and their names are unique.
 
 pub mod current_context;
 pub mod delete;
+pub mod files;
 pub mod get_clusters;
 pub mod get_contexts;
 pub mod get_users;
@@ -25,7 +25,7 @@ use super::help;
 use super::task::{Local, Task};
 use orrery_api::{Fields, Str, Value};
 
-/// The path of the default kubeconfig, as shown in messages.
+/// The path of the workstation's kubeconfig.
 pub const DEFAULT_PATH: &str = "/home/user/.kube/config";
 
 /// A parsed kubeconfig.
@@ -107,6 +107,11 @@ impl KubeConfig {
             users: referenced(&self.users, "user"),
             current_context: name.into(),
         }
+    }
+
+    /// Returns the text of its file.
+    pub fn to_text(&self) -> Str {
+        orrery_manifest::to_yaml(&self.to_value(true)).into()
     }
 
     /// Converts to the file format. Secrets are redacted unless `raw` is set.

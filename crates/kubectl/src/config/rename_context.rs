@@ -1,6 +1,6 @@
 //! `kubectl config rename-context OLD NEW`. Models kubectl/pkg/cmd/config/rename_context.go.
 
-use super::{DEFAULT_PATH, KubeConfig, get_or_insert, unexpected_args};
+use super::{KubeConfig, get_or_insert, unexpected_args};
 use crate::command::{Invocation, Subcommand};
 use crate::error::Error;
 use crate::step::CommandEnv;
@@ -18,16 +18,15 @@ pub const COMMAND: Subcommand = Subcommand {
 
 fn start(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
     let [old, new] = &invocation.args[..] else { return Ok(unexpected_args(invocation)) };
+    let file = env.config_files.default_name();
     let mut config: KubeConfig = (*env.config).clone();
     let Some(context) = env.config.context(old) else {
         let old = quote(old);
-        return Err(Error::plain(format!(
-            "cannot rename the context {old}, it's not in {DEFAULT_PATH}"
-        )));
+        return Err(Error::plain(format!("cannot rename the context {old}, it's not in {file}")));
     };
     if env.config.context(new).is_some() {
         return Err(Error::plain(format!(
-            "cannot rename the context {}, the context {} already exists in {DEFAULT_PATH}",
+            "cannot rename the context {}, the context {} already exists in {file}",
             quote(old),
             quote(new)
         )));

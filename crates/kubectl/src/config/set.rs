@@ -102,6 +102,14 @@ impl<'a> Property<'a> {
 }
 
 impl Section {
+    pub fn entries(self, config: &KubeConfig) -> &[super::NamedEntry] {
+        match self {
+            Self::Clusters => &config.clusters,
+            Self::Contexts => &config.contexts,
+            Self::Users => &config.users,
+        }
+    }
+
     /// Returns this section's entries in `config`.
     pub fn entries_mut(self, config: &mut KubeConfig) -> &mut Vec<super::NamedEntry> {
         match self {

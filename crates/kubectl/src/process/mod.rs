@@ -12,8 +12,9 @@ use std::collections::VecDeque;
 use std::sync::{Arc, OnceLock};
 
 use self::recorder::Recorder;
-use super::command::{self, ResolvedCommand};
-use super::config::{self, KubeConfig};
+use super::command::{self, Invocation, ResolvedCommand};
+use super::config::KubeConfig;
+use super::config::files::ConfigFiles;
 use super::error::Error;
 use super::globals::Globals;
 use super::guest::Guest;
@@ -47,6 +48,9 @@ pub struct ProcessSpec {
     pub stdin: Option<Str>,
     pub downloads: Vec<Download>,
     pub files: Files,
+    /// The kubeconfig files to merge, unless `--kubeconfig` names another.
+    pub kubeconfigs: Vec<String>,
+    /// The configuration of a process for which no file is named.
     pub config: Arc<KubeConfig>,
     /// API server addresses, by their URL in a kubeconfig.
     pub servers: Arc<[(Str, Address)]>,
@@ -245,16 +249,9 @@ impl Process {
         self.listener.as_ref()
     }
 
-    /// Returns the absolute path of the file that `--kubeconfig` names, unless the default
-    /// configuration stands in for it.
-    pub fn kubeconfig_file(&self) -> Option<String> {
-        let Ok(ResolvedCommand::Command(invocation)) = command::find(&self.start.args) else {
-            return None;
-        };
-        let file = invocation.flags.text("kubeconfig");
-        let files = &self.start.files;
-        (files.get(file).is_some() || !config::loader::is_default_path(file))
-            .then(|| files.path(file))
+    /// Returns the path and the new text of each kubeconfig file that the command changed.
+    pub fn changed_kubeconfigs(&self) -> Vec<(String, Str)> {
+        self.config.as_ref().map(|new| self.env.config_files.changes(new)).unwrap_or_default()
     }
 
     /// Returns the new kubeconfig if the command changed it.
@@ -469,30 +466,49 @@ impl Process {
     }
 }
 
+/// Returns whether a command shows or edits the kubeconfig, rather than using it.
+fn is_about_config(invocation: &Invocation) -> bool {
+    invocation.command.path.starts_with("config ")
+}
+
+/// Reads and merges the kubeconfig files of a command.
+fn load_config(
+    invocation: &Invocation,
+    spec: &ProcessSpec,
+) -> Result<(ConfigFiles, Arc<KubeConfig>), Error> {
+    let files = match invocation.flags.text("kubeconfig") {
+        "" if spec.kubeconfigs.is_empty() => {
+            return Ok((ConfigFiles::default(), spec.config.clone()));
+        }
+        "" => ConfigFiles::load(&spec.kubeconfigs, &spec.files)?,
+        file if spec.files.get(file).is_none() && !is_about_config(invocation) => {
+            return Err(Error::plain(format!("stat {file}: no such file or directory")));
+        }
+        file => ConfigFiles::load(&[file.to_owned()], &spec.files)?,
+    };
+    let keeps_paths = is_about_config(invocation) && !invocation.flags.is_on("flatten");
+    let config = if keeps_paths { files.merged() } else { files.resolved() };
+    Ok((files, Arc::new(config)))
+}
+
 /// Parses the command line into an environment, a task and initial warnings. Invalid arguments
 /// yield a task that fails when it runs.
 fn prepare_command(
     spec: &ProcessSpec,
     discovered: Option<List<Served>>,
 ) -> (CommandEnv, Task, Vec<OutputChunk>) {
-    let mut config = Ok(spec.config.clone());
     let found = command::find(&spec.args);
-    if let Ok(ResolvedCommand::Command(invocation)) = &found {
-        let file = invocation.flags.text("kubeconfig");
-        config = config::loader::load(file, &spec.files, &spec.config);
-        if config.is_err()
-            && invocation.command.path.starts_with("config set")
-            && !spec.files.has(file)
-        {
-            config = Ok(Arc::default());
-        }
-    }
-    let kubeconfig = config.clone().unwrap_or_default();
+    let loaded = match &found {
+        Ok(ResolvedCommand::Command(invocation)) => load_config(invocation, spec),
+        _ => Ok(Default::default()),
+    };
+    let (config_files, kubeconfig) = loaded.clone().unwrap_or_default();
     let env = |globals| CommandEnv {
         files: spec.files.clone(),
         stdin: spec.stdin.clone(),
         downloads: spec.downloads.clone(),
         config: kubeconfig.clone(),
+        config_files: config_files.clone(),
         curl_fetch: spec.curl_fetch.clone(),
         ports_in_use: spec.ports_in_use.clone(),
         globals,
@@ -519,11 +535,13 @@ fn prepare_command(
     let startup_warnings =
         invocation.flags.deprecations().iter().map(|note| OutputChunk::err(format!("{note}\n")));
     let mut startup_warnings: Vec<OutputChunk> = startup_warnings.collect();
-    let globals = config.and_then(|config| {
+    let globals = loaded.and_then(|(files, config)| {
         startup_warnings.extend(support::check(&invocation)?.into_iter().map(OutputChunk::err));
         let mut globals = Globals::of(&invocation.flags, &config, &spec.servers)?;
-        startup_warnings.extend(verbosity::preamble(&invocation.flags, &spec.files));
-        globals.tls_handshake(&invocation.flags, &config, spec)?;
+        startup_warnings.extend(verbosity::preamble(&invocation.flags, &files, spec.files.now));
+        if !is_about_config(&invocation) {
+            globals.tls_handshake(&invocation.flags, &config, spec)?;
+        }
         Ok(globals)
     });
     match globals {
