@@ -66,7 +66,7 @@ fn start(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
     if flags.is_given("filename") && args.is_empty() {
         return Err(Error::plain("you must specify at least one command for the container"));
     }
-    let Some(pod) = args.first().filter(|_| command_start > 0) else {
+    let Some(pod) = args.first().filter(|pod| command_start > 0 && !pod.is_empty()) else {
         return Err(Error::plain(match flags.is_given("filename") {
             true => declined!("kubectl exec --filename is not simulated"),
             false => "pod, type/name or --filename must be specified",

@@ -86,6 +86,7 @@ fn logs(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
         _ => return Err(invocation.usage(USAGE)),
     };
     let selection = match name {
+        "" if selector.is_empty() => return Err(Error::plain(resources::NO_RESOURCES_MESSAGE)),
         "" => Err(Selector::parse(selector).map_err(|error| Error::plain(error.to_string()))?),
         name => Ok(target(name, env)?),
     };

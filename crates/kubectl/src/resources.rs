@@ -306,6 +306,9 @@ fn target(
     all_namespaces: bool,
 ) -> Result<Target, Error> {
     let resource = env.resource(kind)?;
+    if name.is_empty() {
+        return Err(Error::plain("resource name may not be empty"));
+    }
     if !resource.info().namespaced {
         return Ok(Target::Named(resource, Key::new("", name)));
     }
