@@ -41,7 +41,7 @@ pub(super) fn maps(
 pub(super) fn has_conflicts(left: &Fields, right: &Fields, schema: PatchSchema) -> bool {
     left.iter().any(|(key, left)| {
         let directive = key == PATCH || key == RETAIN_KEYS;
-        let right = right.get(key).filter(|_| !directive);
+        let right = right.get(key).filter(|_| !directive && !schema.replaces_map(key));
         right.is_some_and(|right| {
             let (inner, strategy, _) = schema.field(key);
             values_conflict(left, right, inner, strategy)
@@ -127,6 +127,11 @@ fn diff_field(
 ) -> Result<(), PatchError> {
     let (inner, strategy, retain_keys) = schema.field(key);
     match (old, new) {
+        (Value::Map(_), Value::Map(_)) if schema.replaces_map(key) => {
+            if options.additions {
+                patch.insert(key, new.clone());
+            }
+        }
         (Value::Map(old), Value::Map(new)) => {
             let change = diff_maps(old, new, inner, options, retain_keys)?;
             if !change.is_empty() {

@@ -219,7 +219,7 @@ fn merge_field(
     }
     let old = original.get(key).cloned();
     let merged = match old {
-        Some(old) if same_kind(&old, change) => {
+        Some(old) if same_kind(&old, change) && !schema.replaces_map(key) => {
             let (inner, strategy, _) = schema.field(key);
             match (&old, change) {
                 (Value::Map(old), Value::Map(change)) => {

@@ -109,6 +109,13 @@ impl PatchSchema {
         }
     }
 
+    /// Returns whether a patch replaces the map in the field `name`. Upstream gives the patch
+    /// strategy `replace` to one map only.
+    fn replaces_map(self, name: &str) -> bool {
+        name == "selector"
+            && matches!(self, Self::Struct(ty) if ty.name == "PodDisruptionBudgetSpec")
+    }
+
     fn of_type(ty: &'static Ty) -> Self {
         match ty {
             Ty::Object(id) => Self::Struct(id.get()),
