@@ -104,6 +104,7 @@ impl PodKubectl {
             stdin: command.stdin.clone(),
             downloads: Vec::new(),
             files,
+            search_path: Str::default(),
             kubeconfigs: Vec::new(),
             config: config.clone(),
             // The address is chosen when the process first sends a request.

@@ -428,6 +428,7 @@ mod tests {
             downloads: Vec::new(),
             config: Default::default(),
             config_files: Default::default(),
+            search_path: Str::default(),
             globals: Default::default(),
             field_manager: Str::default(),
             curl_fetch: None,

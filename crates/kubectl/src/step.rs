@@ -68,6 +68,8 @@ pub struct CommandEnv {
     pub config: Arc<KubeConfig>,
     /// The files that `config` comes from.
     pub config_files: ConfigFiles,
+    /// `$PATH`, in which plugins are found.
+    pub search_path: Str,
     /// The `curl` request being relayed, if any. Every response is then printed, including errors.
     pub curl_fetch: Option<Arc<orrery_userland::net::Fetch>>,
     /// Local ports that other processes have bound.

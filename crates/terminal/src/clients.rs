@@ -395,6 +395,7 @@ impl Clients {
             stdin: input,
             downloads,
             files,
+            search_path: shell.get("PATH").into(),
             kubeconfigs: kubeconfig::names(shell, env_id),
             config: Arc::default(),
             servers,

@@ -141,11 +141,14 @@ impl Default for Workstation {
             // The page handles echo and prompts itself.
             has_terminal: false,
         };
+        let mut files = Files::default();
+        // Guides install their plugins here.
+        _ = files.insert_with_parents("/usr/local/bin", Entry::dir());
         Self {
             shells: vec![ShellState::default()],
             current_shell: 0,
             runs: Runs::default(),
-            files: Files::default(),
+            files,
             launches: Vec::new(),
             calls: Vec::new(),
             inflight: Vec::new(),
@@ -309,6 +312,12 @@ impl Workstation {
         ProgramState::External
     }
 
+    /// Returns the command line of the plugin that these arguments of kubectl name.
+    fn kubectl_plugin(&self, args: &[Str], shell: &Shell) -> Option<Vec<Str>> {
+        let files = self.files_at(self.current_env_id);
+        orrery_kubectl::plugin::command_line(args, &shell.get("PATH"), &shell.cwd, files)
+    }
+
     /// Returns the output of `history`.
     fn history(&self) -> String {
         let screen = &self.shells[self.current_shell].screen;
@@ -437,6 +446,11 @@ impl userland::World for Workstation {
         let done = |output, code| ProgramState::Exited { output: vec![output], code };
         let name = argv[0].rsplit('/').next().unwrap_or_default();
         let args = &argv[1..];
+        if name == "kubectl"
+            && let Some(plugin) = self.kubectl_plugin(args, shell)
+        {
+            return ProgramState::Exec(plugin);
+        }
         let env = ClientEnv::of(self, shell, input);
         match name {
             _ if name != argv[0] && !argv[0].starts_with("/usr/") => return ProgramState::NotFound,

@@ -31,6 +31,7 @@ impl Requests {
             downloads: Vec::new(),
             config: config.clone(),
             config_files: Default::default(),
+            search_path: Str::default(),
             curl_fetch: None,
             ports_in_use: Vec::new(),
             globals: Globals::of(&invocation.flags, config, &[]).ok()?,

@@ -48,6 +48,8 @@ pub struct ProcessSpec {
     pub stdin: Option<Str>,
     pub downloads: Vec<Download>,
     pub files: Files,
+    /// `$PATH`, in which plugins are found.
+    pub search_path: Str,
     /// The kubeconfig files to merge, unless `--kubeconfig` names another.
     pub kubeconfigs: Vec<String>,
     /// The configuration of a process for which no file is named.
@@ -509,6 +511,7 @@ fn prepare_command(
         downloads: spec.downloads.clone(),
         config: kubeconfig.clone(),
         config_files: config_files.clone(),
+        search_path: spec.search_path.clone(),
         curl_fetch: spec.curl_fetch.clone(),
         ports_in_use: spec.ports_in_use.clone(),
         globals,
