@@ -105,6 +105,10 @@ impl Source {
     /// kubernetes.io and github.com do not allow requests from other sites, so their files are read
     /// from the repositories behind them.
     pub fn of(url: &str) -> Option<Self> {
+        if let Some(rest) = url.strip_prefix("http://") {
+            // The website redirects to https.
+            return Self::of(&format!("https://{rest}")).filter(|_| is_official_example(url));
+        }
         let (host, path) = split(url)?;
         let segments: Vec<&str> = path.split('?').next()?.splitn(4, '/').collect();
         let website = |language: &str, rest: &[&str]| {
@@ -125,6 +129,15 @@ impl Source {
         };
         Some(Self { host: url.split('/').nth(2)?.to_owned(), url })
     }
+}
+
+/// Returns whether `url` is an example of kubernetes.io.
+pub(super) fn is_official_example(url: &str) -> bool {
+    let secure = url.replacen("http://", "https://", 1);
+    split(&secure).is_some_and(|(host, path)| {
+        matches!(host.trim_start_matches("www."), "k8s.io" | "kubernetes.io")
+            && path.split('/').take(2).any(|segment| segment == "examples")
+    })
 }
 
 /// Returns whether `url` is GitHub's HTML page of a file, which a real kubectl cannot read.
@@ -151,6 +164,8 @@ mod tests {
             assert_eq!(source.url, format!("{RAW}{raw}"));
             assert_eq!(source.host, "raw.githubusercontent.com");
         }
+        let plain = Source::of("http://k8s.io/examples/a.yaml").unwrap();
+        assert_eq!(plain.url, format!("{RAW}{examples}/en/examples/a.yaml"));
         let other = Source::of("https://example.org:8443/a.yaml?b=c").unwrap();
         assert_eq!(other.host, "example.org:8443");
         assert_eq!(other.url, "https://example.org:8443/a.yaml?b=c");
@@ -160,6 +175,7 @@ mod tests {
     fn only_https_addresses_of_public_names_have_a_source() {
         for url in [
             "http://example.org/a",
+            "http://k8s.io/docs/a",
             "https://user:secret@example.org/a",
             "https://example.org\\.example.net/a",
             "https://example.org?.example.net/a",

@@ -20,10 +20,10 @@ use super::hints::Hint;
 use super::world::{ClientLaunch, NetCall};
 use super::{MACHINE, ShellView, Terminal};
 use crate::message::Out;
-use address::{LibraryManifest, is_github_page};
+use address::{LibraryManifest, is_github_page, is_official_example};
 use orrery_api::{HttpResponse, Str, quote};
 use orrery_kubectl::manifests;
-use orrery_sim::{Duration, Map, Time, declined};
+use orrery_sim::{Duration, Map, Time, VecSet, declined};
 use orrery_userland::net::{NetRequest, NetResult, reason_phrase};
 
 /// The simulated time for which a program waits for a download.
@@ -129,6 +129,8 @@ struct Waiting {
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Downloads {
     files: Map<Str, Str>,
+    /// The addresses whose saved copy has had its hint.
+    reused: VecSet<Str>,
     waiting: Vec<Waiting>,
 }
 
@@ -137,10 +139,12 @@ fn url_of(call: &NetCall) -> Option<Str> {
     let NetRequest::Http(fetch) = &call.request else { return None };
     let host = &fetch.host;
     let request = &fetch.request;
-    let port = if fetch.port == 443 { String::new() } else { format!(":{}", fetch.port) };
+    let scheme = if fetch.tls.0 { "https" } else { "http" };
+    let usual_port = if fetch.tls.0 { 443 } else { 80 };
+    let port = if fetch.port == usual_port { String::new() } else { format!(":{}", fetch.port) };
     let mark = if request.query.is_empty() { "" } else { "?" };
-    let url = format!("https://{host}{port}{}{mark}{}", request.path, request.query);
-    (fetch.tls.0 && request.method == "GET" && Source::of(&url).is_some()).then(|| url.into())
+    let url = format!("{scheme}://{host}{port}{}{mark}{}", request.path, request.query);
+    (request.method == "GET" && Source::of(&url).is_some()).then(|| url.into())
 }
 
 impl Terminal {
@@ -206,9 +210,12 @@ impl Terminal {
     /// Resumes a program at once if the outcome is known, and otherwise makes it wait.
     fn download(&mut self, program: Downloader, url: Str, now: Time, out: &mut Out) {
         let outcome = if let Some(text) = self.downloads.files.get(&url).cloned() {
-            // The saved copy is what a user wants to delete, but it may be stale for anything else.
+            // The saved copy may be stale. That does not matter to a user who deletes its objects,
+            // and users do not edit the official examples.
             let deletes = |launch: &ClientLaunch| launch.argv.iter().any(|arg| arg == "delete");
-            if !matches!(&program, Downloader::Kubectl(launch) if deletes(launch)) {
+            let is_wanted = is_official_example(&url)
+                || matches!(&program, Downloader::Kubectl(launch) if deletes(launch));
+            if !is_wanted && self.downloads.reused.insert(url.clone()) {
                 self.hint_about(&program, Hint::SavedCopy);
             }
             Ok(text)
