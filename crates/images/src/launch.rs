@@ -229,7 +229,7 @@ pub(super) fn start_unknown(view: &mut View<'_>, argv: &[Str]) -> ProgramState {
         return servers::start(view, image, timing, &argv[1..]);
     }
     match (config.image.base(), is_main) {
-        (Some(_), _) if matches!(name, "dpkg" | "git" | "vi") => not_simulated(name),
+        (Some(_), _) if matches!(name, "chroot" | "dpkg" | "git" | "vi") => not_simulated(name),
         (_, true)
             if view.process_env().has_terminal && !config.expected.names(name) && name != "app" =>
         {

@@ -5,7 +5,7 @@ use super::view::View;
 use orrery_userland::ProgramState;
 
 /// The files that hold the table.
-pub(crate) const TABLES: [&str; 2] = ["/proc/mounts", "/proc/self/mounts"];
+pub(crate) const TABLES: [&str; 3] = ["/proc/1/mounts", "/proc/mounts", "/proc/self/mounts"];
 /// The files that the runtime mounts from the node.
 const FILES: [&str; 4] =
     ["/etc/hosts", "/dev/termination-log", "/etc/hostname", "/etc/resolv.conf"];

@@ -17,6 +17,7 @@ use orrery_userland::files::{
 };
 use orrery_userland::{self as userland, Attachment, ProcessEntry, ProcessEnv, Stream};
 
+const UNKNOWN_IN_PROC: FsError = FsError::Limit(declined!("this part of /proc is not simulated"));
 /// The directories of every image.
 const STANDARD_DIRS: [&str; 26] = [
     "/bin",
@@ -203,7 +204,7 @@ impl View<'_> {
     fn resolve(&self, path: &str) -> Result<String, FsError> {
         let in_process = path.strip_prefix("/proc/").and_then(|rest| rest.split('/').nth(1));
         if matches!(in_process, Some("root" | "cwd" | "environ" | "cmdline")) {
-            return Err(FsError::Limit(declined!("this part of /proc is not simulated")));
+            return Err(UNKNOWN_IN_PROC);
         }
         resolve_symlinks(path, |path| {
             let entry = match self.backing(path) {
@@ -295,7 +296,9 @@ impl Files for View<'_> {
             }
             Backing::Rootfs => self.rootfs_entry(&path),
         };
-        found.ok_or(FsError::NotFound)
+        // The kernel has many more files than the simulation, and `sysctl` knows its own.
+        let is_kernels = path.starts_with("/proc/") && !path.starts_with("/proc/sys/");
+        found.ok_or(if is_kernels { UNKNOWN_IN_PROC } else { FsError::NotFound })
     }
 
     fn list(&self, path: &str) -> Result<Vec<(Str, Entry)>, FsError> {

@@ -87,7 +87,7 @@ pub use config::{Config, Costs};
 pub use container_events::ContainerEvent;
 pub use input::Input;
 pub use inventory::Seen;
-pub use options::{Options, Threshold};
+pub use options::{Options, Threshold, configuration_keys};
 pub use orrery_api::rpc::Message;
 pub use orrery_images::{Accepted, Disk, Refusal, Reply, ServerId, Untouched};
 pub use pod_traffic::{Call, Calls};

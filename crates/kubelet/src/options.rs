@@ -6,6 +6,13 @@
 use orrery_api::types::ResourceList;
 use orrery_api::{Format, Quantity, Str};
 use orrery_sim::Duration;
+use orrery_sim::support::Table;
+
+/// Returns the support table of a KubeletConfiguration.
+#[doc(hidden)]
+pub fn configuration_keys() -> Table {
+    Table::of(include_str!("configuration.support"), "KubeletConfiguration")
+}
 
 /// The free amount of a resource below which the kubelet evicts pods.
 #[derive(Clone, Copy, PartialEq, Debug)]

@@ -4,9 +4,10 @@ use super::{Image, ImageBase};
 use orrery_userland as userland;
 
 /// BusyBox programs in addition to the common ones.
-const BUSYBOX: [&str; 29] = [
+const BUSYBOX: [&str; 30] = [
     "ash",
     "busybox",
+    "chroot",
     "httpd",
     "ifconfig",
     "ip",
@@ -36,9 +37,9 @@ const BUSYBOX: [&str; 29] = [
     "yes",
 ];
 /// Debian programs in addition to the common ones.
-const DEBIAN: [&str; 16] = [
-    "apt", "apt-get", "bash", "dash", "dpkg", "mount", "nice", "nohup", "perl", "setsid", "sh",
-    "sleep", "tar", "timeout", "xargs", "yes",
+const DEBIAN: [&str; 17] = [
+    "apt", "apt-get", "bash", "chroot", "dash", "dpkg", "mount", "nice", "nohup", "perl", "setsid",
+    "sh", "sleep", "tar", "timeout", "xargs", "yes",
 ];
 /// Common programs that Debian's minimal images lack.
 const NOT_IN_DEBIAN: [&str; 10] =

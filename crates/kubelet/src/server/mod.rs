@@ -8,6 +8,7 @@
 //! time or memory, and at most [`STREAMS_MAX`] requests are open at once.
 
 mod component_log;
+mod configz;
 mod exec;
 mod forward;
 mod log;

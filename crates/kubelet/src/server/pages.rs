@@ -2,7 +2,7 @@
 //!
 //! Models the handlers of pkg/kubelet/server/server.go.
 
-use super::TEXT_PLAIN;
+use super::{TEXT_PLAIN, configz};
 use crate::Kubelet;
 use orrery_api::{HttpRequest, HttpResponse, Object, Value};
 use orrery_images::MACHINE;
@@ -11,7 +11,7 @@ use orrery_sim::Time;
 const JSON: &str = "application/json";
 /// The first segments of the paths that only a real kubelet serves.
 const UNSIMULATED: &str =
-    "checkpoint configz containerLogs debug flagz logs metrics run runningpods stats statusz";
+    "checkpoint containerLogs debug flagz logs metrics run runningpods stats statusz";
 
 impl Kubelet {
     pub(super) fn node_page(&mut self, request: &HttpRequest, now: Time) -> HttpResponse {
@@ -21,6 +21,7 @@ impl Kubelet {
             "/metrics/resource" => self.resource_page(now).into(),
             "/metrics/cadvisor" => self.cadvisor_page(now).into(),
             "/stats/summary" => HttpResponse::new(200, JSON, self.summary(now).to_json_pretty()),
+            "/configz" => HttpResponse::new(200, JSON, configz::page(self.settings()).to_json()),
             "/pods" | "/pods/" => HttpResponse::new(200, JSON, self.pod_list().to_json() + "\n"),
             "/logs/" if request.query.is_empty() => self.log_index(now),
             _ if path.ends_with("healthz") => HttpResponse::new(200, TEXT_PLAIN, "ok"),

@@ -41,7 +41,7 @@ impl Ignored {
     }
 
     fn add_keys(&mut self, parent: &str, config: &Value, usual: &Value) {
-        let table = Table::of(SUPPORT, "KubeletConfiguration");
+        let table = orrery_kubelet::configuration_keys();
         for (key, value) in config.as_map().into_iter().flat_map(|all| all.iter()) {
             let path = format!("{parent}{key}");
             let usual = usual.at(key);
