@@ -99,7 +99,10 @@ impl Program {
         let completes = assumed::runs_to_completion(container, pod, meta);
         if !image.is_assumed() {
             let known = image.known().filter(|known| known.is_own_program(program))?;
-            return Self::of_server(known, &argv, container, pod).filter(|_| !completes);
+            // nginx resolves its upstream hosts as it starts, and fails without them.
+            let forwards = image.files().iter().any(|(_, text)| text.contains("proxy_pass"));
+            let server = Self::of_server(known, &argv, container, pod);
+            return server.filter(|_| !completes && !forwards);
         }
         let is_simulated = program != "app" && launch::is_implemented(base_name(program))
             || image.known().is_some_and(|known| known.like() == "calico");

@@ -66,11 +66,23 @@ const UNPRIVILEGED_NGINX: &[(&str, &str)] = &[
     NGINX[7],
 ];
 
+/// The frontend of kubernetes.io's task on connecting a frontend to a backend.
+const HELLO_FRONTEND: &[(&str, &str)] = &[
+    NGINX[0],
+    NGINX[1],
+    (
+        "/etc/nginx/conf.d/frontend.conf",
+        "server {\n    listen 80;\n\n    location / {\n        \
+         proxy_pass http://hello;\n    }\n}\n",
+    ),
+];
+
 /// Returns an image's commonly inspected files, by absolute path.
 pub(super) fn files(image: Image) -> &'static [(&'static str, &'static str)] {
     match image.name {
         "nginx" => NGINX,
         "nginxinc/nginx-unprivileged" => UNPRIVILEGED_NGINX,
+        "gcr.io/google-samples/hello-frontend" => HELLO_FRONTEND,
         "httpd" => HTTPD,
         "gcr.io/google-samples/kubernetes-bootcamp" | "jocatalin/kubernetes-bootcamp" => &[(
             "/server.js",
