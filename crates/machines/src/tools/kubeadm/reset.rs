@@ -118,9 +118,11 @@ fn remove_etcd_member(ctx: &MachineContext<'_>) -> ToolResult {
         let flags = format!(
             "--cacert={PKI}/etcd/ca.crt --cert={PKI}/etcd/server.crt --key={PKI}/etcd/server.key"
         );
+        // A member that removes itself may stop before it answers.
         script = script.run(&format!(
             "id=$(etcdctl {flags} member list | grep ', {}, ' | cut -d, -f1)\n[ -z \"$id\" ] || \
-             etcdctl {flags} member remove $id >/dev/null",
+             said=$(etcdctl {flags} member remove $id 2>&1) || \
+             case $said in *EOF) ;; *) echo \"$said\" >&2; false;; esac",
             ctx.hostname
         ));
     }
