@@ -27,6 +27,22 @@ crate::texts! {
          \"{directive} {name}\" 줄을 넣으면 만들 수 있습니다.";
     use_node(name: &str) = "Use {name} instead", "대신 {name} 사용";
     recreate_on(name: &str) = "Recreate it for {name}", "{name} 노드로 바꿔 다시 생성";
+    no_namespace(name: &str) = "This cluster has no namespace {name}.",
+        "이 클러스터에는 {name} 네임스페이스가 없습니다.";
+    ADD_NAMESPACE = "Create the namespace", "네임스페이스 만들기";
+    no_context(name: &str) = "The kubeconfig has no context {name}. There is one simulated cluster.",
+        "kubeconfig에 {name} 컨텍스트가 없습니다. 시뮬레이션하는 클러스터는 하나입니다.";
+    ADD_CONTEXT = "Add the context for this cluster", "이 클러스터를 가리키는 컨텍스트 추가";
+    static_pod(name: &str, own: &str) =
+        "A static pod is named after its node, so {name} is called {own} here.",
+        "스태틱 파드의 이름에는 노드 이름이 붙으므로 여기서는 {name} 대신 {own}입니다.";
+    misspelled_flag(name: &str, meant: &str) = "This command has no flag {name}. Did you mean {meant}?",
+        "이 명령에는 {name} 플래그가 없습니다. {meant}의 오타인가요?";
+    misspelled_verb(name: &str, meant: &str) = "kubectl has no command {name}. Did you mean {meant}?",
+        "kubectl에는 {name} 명령이 없습니다. {meant}의 오타인가요?";
+    EXEC_NEEDS_DASHES = "kubectl exec needs -- between the pod and its command.",
+        "kubectl exec에서는 파드 이름과 실행할 명령 사이에 --를 넣어야 합니다.";
+    ADD_DASHES = "Run with --", "--를 넣어 실행";
     LIST_NODES = "List the nodes", "노드 목록 보기";
     no_storage(claim: &str) =
         "No volume fits the claim {claim}, and this cluster has no default StorageClass to create \

@@ -5,6 +5,7 @@ mod assumptions;
 mod keyboard;
 mod nodes;
 mod slips;
+mod surroundings;
 
 use orrery_api::types::Pod;
 use orrery_api::{Object, Resource, Value, volumes};
@@ -12,6 +13,7 @@ use orrery_cluster::Cluster;
 use orrery_i18n::{Bilingual, Lang, Message, hints as texts};
 use orrery_terminal::{Detour, DetourKind, Hint, Line, Run, ShellView, Stream};
 
+pub use self::nodes::machine_like;
 pub use self::slips::meant_command;
 use crate::{Context, claim, is_drill_unsolved, needs};
 
@@ -21,6 +23,8 @@ const LINES_MAX: u64 = 200;
 const HINTS_MAX: usize = 3;
 /// Maximum number of hints for one command that are about assumptions.
 const ASSUMPTIONS_MAX: usize = 10;
+/// Maximum number of objects of one kind that are searched for hints.
+const OBJECTS_MAX: usize = 200;
 
 /// A hint for a command. Its texts are indexed by `Lang`.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -47,6 +51,24 @@ pub struct HintButton {
     pub label: Bilingual,
     /// The command line that it runs. It needs none of the page's files.
     pub line: String,
+    pub role: Role,
+}
+
+/// What the line of a button is to the command that got the hint.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum Role {
+    /// It shows something.
+    Shows,
+    /// It is the command, corrected.
+    Corrects,
+    /// It is the command, with a node of this cluster in place of the author's.
+    Renames { authors: String, own: String },
+    /// It adds what the command lacked: an add-on, or a node for a pod.
+    Prepares,
+    /// It creates this namespace.
+    AddsNamespace(String),
+    /// It adds this context to the kubeconfig.
+    AddsContext(String),
 }
 
 fn both(message: &Message) -> Bilingual {
@@ -59,11 +81,16 @@ impl RunHint {
     }
 
     fn with_button(self, label: &Message, line: String) -> Self {
-        Self { button: Some(HintButton { label: both(label), line }), ..self }
+        let role = if self.kind == HintKind::Slip { Role::Corrects } else { Role::Shows };
+        Self { button: Some(HintButton { label: both(label), line, role }), ..self }
     }
 
     fn new(text: &Message, label: &Message, line: String) -> Self {
         Self::plain(HintKind::Elsewhere, text).with_button(label, line)
+    }
+
+    fn in_role(self, role: Role) -> Self {
+        Self { button: self.button.map(|button| HintButton { role, ..button }), ..self }
     }
 
     /// Translates a hint that the terminal has printed.
@@ -101,9 +128,18 @@ pub fn unprinted(cluster: &Cluster, run: &Run) -> Vec<RunHint> {
     let ctx = Context { cluster, session: None, lang: Lang::En, is_brief: false };
     let mut hints = distinct(slips::hints(ctx, run), HINTS_MAX);
     hints.extend(distinct(of_output(ctx, run), HINTS_MAX));
+    hints.extend(distinct(surroundings::hints(ctx, run), HINTS_MAX));
     hints.extend(distinct(assumptions::hints(ctx, &run.results), ASSUMPTIONS_MAX));
     hints.retain(|hint| hint.kind == HintKind::Slip || !is_drill_unsolved(cluster));
     hints
+}
+
+/// Returns the hints for the user's objects of these kinds, whichever command has shown them.
+pub fn of_objects(cluster: &Cluster, kinds: &[Resource]) -> Vec<RunHint> {
+    let ctx = Context { cluster, session: None, lang: Lang::En, is_brief: false };
+    let all = kinds.iter().flat_map(|kind| ctx.list(*kind, "").take(OBJECTS_MAX));
+    let own = all.filter(|object| object.namespace() != "kube-system");
+    distinct(own.filter_map(|object| of_object(ctx, object)).collect(), HINTS_MAX)
 }
 
 fn distinct(all: Vec<RunHint>, max: usize) -> Vec<RunHint> {
@@ -139,9 +175,19 @@ fn of_line(ctx: Context<'_>, typed: &str, line: &Line) -> Option<RunHint> {
     let link = line.text.links().first()?;
     let key = line.text.linked(link);
     let object = ctx.get(link.resource, key.namespace(), key.name())?;
+    let shows_need = object.resource() != Resource::SERVICES || text.contains("<pending>");
+    shows_need.then(|| of_object(ctx, object))?
+}
+
+fn of_object(ctx: Context<'_>, object: &Object) -> Option<RunHint> {
+    let key = object.key();
+    let is_pending = || {
+        object.part("spec").at("type").text() == "LoadBalancer"
+            && object.part("status").at("loadBalancer").at("ingress").is_empty()
+    };
     match object.resource().info().kind {
         _ if object.meta().is_deleting() => None,
-        "Service" if text.contains("<pending>") && needs::lacks_balancer(ctx) => {
+        "Service" if is_pending() && needs::lacks_balancer(ctx) => {
             enable(ctx, &texts::NO_BALANCER.into(), &texts::ADD_BALANCER.into(), &["metallb"])
         }
         "Ingress" if ctx.list(Resource::INGRESSCLASSES, "").next().is_none() => {
@@ -167,8 +213,8 @@ fn of_line(ctx: Context<'_>, typed: &str, line: &Line) -> Option<RunHint> {
 fn enable(ctx: Context<'_>, text: &Message, label: &Message, addons: &[&str]) -> Option<RunHint> {
     let lines: Vec<String> =
         addons.iter().map(|it| format!("minikube addons enable {it}")).collect();
-    needs::can_install(ctx)
-        .then(|| RunHint { kind: HintKind::Need, ..RunHint::new(text, label, lines.join(" && ")) })
+    let hint = RunHint::new(text, label, lines.join(" && ")).in_role(Role::Prepares);
+    needs::can_install(ctx).then_some(RunHint { kind: HintKind::Need, ..hint })
 }
 
 fn metrics(ctx: Context<'_>, autoscaler: &Value) -> Option<RunHint> {

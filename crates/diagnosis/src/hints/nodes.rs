@@ -1,9 +1,11 @@
 //! The hint for a node name that this cluster does not have.
 
+use orrery_api::types::Pod;
 use orrery_api::{Object, Resource, Value};
-use orrery_i18n::{Message, hints as texts};
+use orrery_cluster::Cluster;
+use orrery_i18n::{Lang, Message, hints as texts};
 
-use super::RunHint;
+use super::{Role, RunHint};
 use crate::{Context, lacks, shell};
 
 const HOSTNAME: &str = "kubernetes.io/hostname";
@@ -22,8 +24,28 @@ pub(super) fn in_error(ctx: Context<'_>, typed: &str, error: &str) -> Option<Run
     Some(if line == typed {
         hint(ctx, name, &texts::LIST_NODES.into(), "kubectl get nodes".into())
     } else {
-        hint(ctx, name, &texts::use_node(own), line)
+        let role = Role::Renames { authors: name.to_owned(), own: own.to_owned() };
+        hint(ctx, name, &texts::use_node(own), line).in_role(role)
     })
+}
+
+/// Returns the hint for a static pod that is named after another cluster's node.
+pub(super) fn in_pod_name(ctx: Context<'_>, typed: &str, name: &str) -> Option<RunHint> {
+    let mut pods = ctx.list(Resource::PODS, "kube-system");
+    let own = pods.find(|pod| {
+        let node = pod.get::<Pod>().map_or("", |it| &it.spec.node_name);
+        let component = pod.name().strip_suffix(node).filter(|_| !node.is_empty());
+        component.and_then(|it| name.strip_prefix(it)).is_some_and(|it| is_unknown(ctx, it))
+    })?;
+    let text = texts::static_pod(name, own.name());
+    let line = replace_name(typed, name, own.name());
+    Some(RunHint::new(&text, &texts::use_node(own.name()), line).in_role(Role::Corrects))
+}
+
+/// Returns the machine of this name, or else the one with the role and the number that it suggests.
+pub fn machine_like<'a>(cluster: &'a Cluster, name: &'a str) -> Option<&'a str> {
+    let ctx = Context { cluster, session: None, lang: Lang::En, is_brief: false };
+    cluster.topology().host(name).map(|_| name).or_else(|| counterpart(ctx, name))
 }
 
 /// Returns the hint for a pod, workload or volume that asks only for unknown nodes.
@@ -42,11 +64,12 @@ pub(super) fn in_object(ctx: Context<'_>, object: &Object) -> Option<RunHint> {
     let get = shell::kubectl("get", object, "-o yaml");
     let edit = shell::word(&format!(r"s/(nodeName:|hostname:| -) {name}$/\1 {own}/"));
     let line = format!("{get} | sed -E {edit} | kubectl replace -f -");
-    Some(if matches!(kind, "Deployment" | "DaemonSet" | "CronJob") {
+    let found = if matches!(kind, "Deployment" | "DaemonSet" | "CronJob") {
         hint(ctx, name, &texts::use_node(own), line)
     } else {
         hint(ctx, name, &texts::recreate_on(own), line + " --force --grace-period=0")
-    })
+    };
+    Some(found.in_role(Role::Prepares))
 }
 
 /// Returns the node names in `nodeName`, the node selector and the required affinity of a spec.

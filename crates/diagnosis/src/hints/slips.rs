@@ -4,6 +4,8 @@ use std::cmp::Ordering;
 
 use orrery_api::Resource;
 use orrery_i18n::{Message, hints as texts};
+use orrery_kubectl::command::{self, ResolvedCommand};
+use orrery_kubectl::{flags, help};
 use orrery_rules::near_miss::is_slip;
 use orrery_sim::SharedSort;
 use orrery_terminal::results::{Cause, MissingProgram};
@@ -51,10 +53,59 @@ pub(super) fn hints(ctx: Context<'_>, run: &Run) -> Vec<RunHint> {
                     hints.push(corrected(&text, &run.line, name, &words));
                 }
             }
+            Cause::UnknownCommand(name) => {
+                let meant = help::suggestions(name).into_iter().find(|it| is_slip(name, it));
+                hints.extend(
+                    meant.map(|it| {
+                        corrected(&texts::misspelled_verb(name, it), &run.line, name, it)
+                    }),
+                );
+            }
+            Cause::Other => hints.extend(of_flag(&run.line).or_else(|| of_exec(&run.line))),
             _ => {}
         }
     }
     hints
+}
+
+/// Returns the words that a line gives to its first kubectl, up to `--` or the next command.
+fn arguments(line: &str) -> Vec<&str> {
+    let words = line.split_whitespace().skip_while(|it| !matches!(*it, "kubectl" | "k")).skip(1);
+    words.take_while(|it| !matches!(*it, "--" | "|" | "&&" | ";")).collect()
+}
+
+/// Returns the hint for a long flag that is nearly one of its command's.
+fn of_flag(line: &str) -> Option<RunHint> {
+    let arguments = arguments(line);
+    let plain = arguments.iter().skip_while(|it| it.starts_with('-'));
+    let path: Vec<String> =
+        plain.take_while(|it| !it.starts_with('-')).map(|it| (*it).into()).collect();
+    let tables = match command::find(&path) {
+        Ok(ResolvedCommand::Command(invocation)) => invocation.command.flags,
+        _ => &[],
+    };
+    arguments.iter().find_map(|word| {
+        let typed = word.split('=').next()?;
+        let name = typed.strip_prefix('-')?.trim_start_matches('-');
+        let is_known = typed.starts_with("--") && flags::find(tables, name).is_some();
+        let mut all = flags::all(tables).filter(|_| !is_known && name.len() > 3);
+        let meant = format!("--{}", all.find(|flag| is_slip(name, flag.name))?.name);
+        let text = texts::misspelled_flag(typed, &meant);
+        Some(corrected(&text, line, word, &word.replacen(typed, &meant, 1)))
+    })
+}
+
+/// Returns the hint for `kubectl exec POD COMMAND`, which old tutorials write.
+fn of_exec(line: &str) -> Option<RunHint> {
+    let words: Vec<&str> = line.split(' ').collect();
+    let start = words.iter().position(|it| *it == "exec").filter(|_| !words.contains(&"--"))?;
+    let takes_value = |word: &str| matches!(word, "-c" | "--container" | "-n" | "--namespace");
+    let is_operand =
+        |at: &usize| words[*at].starts_with(|c| c != '-') && !takes_value(words[at - 1]);
+    let program = (start + 1..words.len()).filter(is_operand).nth(1)?;
+    let line = [&words[..program], &["--"], &words[program..]].concat().join(" ");
+    let hint = RunHint::plain(HintKind::Slip, &texts::EXEC_NEEDS_DASHES.into());
+    Some(hint.with_button(&texts::ADD_DASHES.into(), line))
 }
 
 /// Returns the command that a program's name was probably meant as.
