@@ -24,8 +24,49 @@ crate::texts! {
     RUN_AS_WRITTEN = "Run as written", "원문 그대로 실행";
     ran_as(line: &str) = "Orrery ran: {line}", "실행한 명령: {line}";
     placeholder(text: &str) =
-        "{text} looks like a placeholder. Edit the block to fill it in.",
-        "{text} 부분은 플레이스홀더로 보입니다. 블록을 편집해 실제 값으로 바꾸세요.";
+        "{text} is a blank. Fill in its field, and run the block again.",
+        "{text} 부분은 직접 채워야 하는 값입니다. 입력란을 채운 뒤 다시 실행하세요.";
+    CONTRADICTS = "Differs from the page", "문서와 결과가 다름";
+    contradicts(shown: &str, own: &str) = "The page shows {shown}, but this cluster has {own}.",
+        "문서의 결과({shown})와 이 클러스터의 결과({own})가 다릅니다.";
+    SHOWN_ERROR = "The page shows this error too.", "문서에도 같은 오류가 나와 있습니다.";
+    WORKSTATION = "Workstation", "워크스테이션";
+    CONTAINER = "Open container", "열려 있는 컨테이너";
+    ran_first(line: &str) = "Orrery first ran: {line}", "먼저 실행한 명령: {line}";
+    ran_on(host: &str) = "Orrery ran the command on {host}.", "명령을 {host}에서 실행했습니다.";
+    used_instead(own: &str, authors: &str) = "Orrery used {own} for {authors}.",
+        "{authors} 대신 {own}{을} 사용했습니다.";
+    used_file(path: &str, name: &str) = "Orrery used the repository's {path} for {name}.",
+        "{name} 대신 저장소의 {path}{을} 사용했습니다.";
+    only_saved(object: &str) =
+        "The cluster has {object}, which no manifest of this page defined. Apply would change it.",
+        "클러스터에 이미 있는 {object}{은} 이 문서의 매니페스트로 만든 것이 아닙니다. 적용하면 그 내용이 바뀝니다.";
+    file_elsewhere(name: &str, path: &str) =
+        "The working directory has no {name}. The repository has {path}.",
+        "작업 디렉터리에 {name}{이} 없습니다. 저장소에는 {path}{이} 있습니다.";
+    near_file(name: &str, meant: &str) = "There is no file {name}. Did you mean {meant}?",
+        "{name} 파일이 없습니다. {meant}의 오타인가요?";
+    use_file(path: &str) = "Use {path}", "{path} 사용";
+    only_on_nodes(name: &str) = "The workstation has no {name}, but the cluster's machines do.",
+        "{name}{은} 워크스테이션에는 없고 클러스터의 머신에 있습니다.";
+    run_on(host: &str) = "Run on {host}", "{host}에서 실행";
+    unset_variable(name: &str) = "This page does not set the variable {name}.",
+        "이 문서에는 {name} 변수를 설정하는 명령이 없습니다.";
+    USE_DEFAULT_NAMESPACE = "Use the namespace default", "default 네임스페이스 사용";
+    MASTERS_KUBECONFIG = "KUBECONFIG names a master's file, which the workstation lacks.",
+        "KUBECONFIG가 가리키는 파일은 마스터에만 있고 워크스테이션에는 없습니다.";
+    USE_OWN_KUBECONFIG = "Use the workstation's kubeconfig", "워크스테이션의 kubeconfig 사용";
+    refused(file: &str, line: u32, sentence: &str) = "{file}, line {line}: {sentence}",
+        "{file} {line}번째 줄: {sentence}";
+    alternative(line: &str) = "The page gives another way to do the same, which did not run: {line}",
+        "같은 일을 하는 다른 명령은 실행하지 않았습니다: {line}";
+    RUN_ALTERNATIVE = "Run it too", "그 명령도 실행";
+    local_address(url: &str) = "{url} exists only in the simulation, so your browser cannot open it.",
+        "{url} 주소는 시뮬레이션 안에만 있어서 브라우저로는 열 수 없습니다.";
+    SHOW_ANSWER = "Show its answer", "응답 보기";
+    too_many_files(files: usize, megabytes: usize) =
+        "Orrery reads at most {files} of the author's files and {megabytes} MB, and has left some out.",
+        "작성자의 파일은 {files}개, {megabytes} MB까지만 읽으므로 일부 파일이 빠졌습니다.";
     MERGED =
         "This block is an excerpt, so Orrery merged its fields into the file.",
         "이 블록은 파일의 일부이므로 기존 파일에 필드를 병합했습니다.";
@@ -33,8 +74,8 @@ crate::texts! {
         "Orrery cannot tell where this excerpt belongs in the file. Edit the file yourself.",
         "이 내용을 파일의 어느 위치에 넣을지 알 수 없습니다. 파일을 직접 편집하세요.";
     EDITING =
-        "The file is open in the cluster's panel. Save or close it to go on.",
-        "클러스터 패널에 파일이 열려 있습니다. 저장하거나 닫으면 계속 진행합니다.";
+        "The file is open in the editor. Save or close it to go on.",
+        "편집기에 파일이 열려 있습니다. 저장하거나 닫으면 계속 진행합니다.";
     needs_reader(line: &str) =
         "Orrery canceled a command that waited for your input: {line}",
         "입력을 기다리던 명령을 취소했습니다: {line}";

@@ -1,4 +1,4 @@
-//! The buttons that open the manual and the Markdown reader.
+//! The buttons that open the manual and a tutorial.
 
 crate::texts! {
     OPEN = "Open the manual", "매뉴얼 열기";
@@ -11,8 +11,10 @@ crate::texts! {
         "튜토리얼 화면을 불러오지 못했습니다. 호스팅된 사이트에서만 쓸 수 있고 단일 파일과 SCORM 패키지에서는 쓸 수 없습니다.";
     TOO_LARGE = "A tutorial can have at most 1 MB of text.",
         "튜토리얼은 1 MB까지만 실행할 수 있습니다.";
-    NO_STORAGE = "The tutorial cannot open, because this tab's storage is full or blocked.",
-        "이 탭의 저장 공간이 가득 찼거나 차단되어 튜토리얼을 열 수 없습니다.";
+    TUTORIAL = "Tutorial", "튜토리얼";
+    CLOSE_TUTORIAL = "Close the tutorial and keep the cluster", "튜토리얼을 닫고 클러스터는 유지";
+    BADGE = "Badge for a README", "README에 넣을 배지";
+    TUTORIAL_LINK = "Link to the tutorial, with a new cluster", "새 클러스터로 튜토리얼을 여는 링크";
     TAB_BLOCKED = "The browser blocked the new tab. Allow pop-ups for this site and try again.",
         "브라우저가 새 탭을 차단했습니다. 이 사이트의 팝업을 허용하고 다시 시도하세요.";
 }

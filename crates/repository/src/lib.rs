@@ -6,6 +6,7 @@
 //!
 //! Invariant: it writes only below a `scratch` folder of its own.
 
+pub mod author_files;
 pub mod chart;
 mod context;
 pub mod files;

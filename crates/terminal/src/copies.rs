@@ -57,6 +57,13 @@ impl<'a> ShellView<'a> {
         Some(self.terminal.world.hosts.get(&env_id)?.env.hostname.as_str())
     }
 
+    /// Returns the home directory and the working directory of the next command.
+    pub fn directories(self) -> [&'a str; 2] {
+        let home = if self.login().is_some() { ROOT_HOME } else { HOME };
+        let reader = self.terminal.machine.stdin_reader(self.state().pid);
+        [home, reader.map_or(&self.state().cwd, |(_, shell)| &shell.cwd)]
+    }
+
     /// Returns the name under which to save a file, so that the next command finds it at `path`.
     pub fn file_name(self, path: &str) -> String {
         let home = if self.login().is_some() { ROOT_HOME } else { HOME };

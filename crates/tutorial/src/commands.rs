@@ -15,6 +15,8 @@ const PARSES_MAX: usize = 200;
 patterns! {
     HEREDOC = r#"(?:^|[^<])<<-? *['"\\]?([A-Za-z_][\w-]*)"#;
     SECONDARY_PROMPT = r"^(>>?|(pipe |for |heredoc|d?quote|pipe|for|while)+>)( |$)";
+    /// A line between two ways to do one thing.
+    OR = r"(?i)^[#/ (-]*(or|또는|혹은)[ ):,-]*$";
 }
 
 /// A command of a shell block.
@@ -26,6 +28,12 @@ pub struct ShellCommand {
     pub line: usize,
     /// The author's prompt without the space after it, or nothing.
     pub prompt: String,
+    /// The output that the page shows for it; may be empty.
+    pub output: String,
+    /// Whether that output belongs to several commands.
+    pub shares_output: bool,
+    /// Whether the page gives it as another way to do what the command above it does.
+    pub is_alternative: bool,
 }
 
 /// A command, and the lines between it and the next one.
@@ -98,7 +106,7 @@ impl ShellBlock {
             let Some(len) = len else {
                 if !needs_prompt && block.is_doubtful(whole) {
                     let text = line.to_owned();
-                    block.doubtful.push(ShellCommand { text, line: at, prompt: String::new() });
+                    block.doubtful.push(ShellCommand { text, line: at, ..Default::default() });
                 }
                 let shown = block.steps.last_mut().map(|step| &mut step.shown);
                 shown.unwrap_or(&mut block.preamble).extend([*whole, "\n"]);
@@ -111,7 +119,13 @@ impl ShellBlock {
                 continue;
             }
             let text = complete(typed, &lines[at + 1..], !prompt.is_empty());
-            let command = ShellCommand { text, line: at, prompt: prompt.trim_end().to_owned() };
+            let command = ShellCommand {
+                text,
+                line: at,
+                prompt: prompt.trim_end().to_owned(),
+                is_alternative: !block.steps.is_empty() && OR.is_match(block.shown().trim()),
+                ..Default::default()
+            };
             let first = block.steps.first().map_or(&command, |step| &step.command);
             is_inner = first.prompt == "#"
                 || command.prompt == "#"
@@ -128,6 +142,7 @@ impl ShellBlock {
         let above = self.steps.last().map(|step| &step.command);
         above.is_none_or(|command| command.prompt.is_empty())
             && !is_comment(line)
+            && !OR.is_match(line.trim())
             && may_be_command(line, above.map_or("", |command| &command.text))
     }
 

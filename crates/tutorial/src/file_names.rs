@@ -74,6 +74,10 @@ impl File {
         self.objects.iter().map(rate).max().unwrap_or(0)
     }
 
+    pub(crate) fn has_object(&self, name: &str) -> bool {
+        self.objects.iter().any(|object| object.name == name)
+    }
+
     fn kind(&self) -> &str {
         self.objects.first().map_or("", |object| &object.kind)
     }
@@ -167,17 +171,20 @@ fn is_manifest_name(name: &str) -> bool {
 /// and it fits better than those of the later `readers`.
 fn name_from_above(page: &Page, at: usize, readers: Range<usize>) -> Option<String> {
     let file = page.file(at).filter(|file| file.name.is_empty())?;
-    if !page.blocks[at].lead.is_empty() || page.is_output(at) {
+    let above =
+        || page.uses(at.saturating_sub(1)..at).filter(|used| used.applies && !used.is_url());
+    let named = above().find(|used| lead_names(page, at).any(|name| name == used.path));
+    if named.is_none() && !page.blocks[at].lead.is_empty() || page.is_output(at) {
         return None;
     }
-    let above = page.uses(at.checked_sub(1)?..at).filter(|used| used.applies && !used.is_url());
-    let path = above.map(|used| used.path.as_str()).max_by_key(|path| file.likeness(path))?;
+    let likest = above().max_by_key(|used| file.likeness(&used.path));
+    let path = named.or(likest)?.path.as_str();
     let later = page.uses(readers).map(|used| file.likeness(&used.path)).max().unwrap_or(0);
     let is_free = is_manifest_name(path)
         && !path.contains(['*', '$'])
         && !is_typed(page, 0..at, path)
         && page.files(0..at).all(|earlier| earlier.name != path);
-    (is_free && file.likeness(path) > later).then(|| path.to_owned())
+    (is_free && (named.is_some() || file.likeness(path) > later)).then(|| path.to_owned())
 }
 
 /// Returns whether one of `commands` writes a file or shows its text.
@@ -192,6 +199,9 @@ fn is_typed(page: &Page, commands: Range<usize>, path: &str) -> bool {
 fn name_by_commands(page: &mut Page, files: Range<usize>, readers: Range<usize>) {
     let is_unnamed = |at: &usize| page.file(*at).is_some_and(|file| file.name.is_empty());
     let unnamed = files.clone().filter(is_unnamed).filter(|at| !page.is_output(*at));
+    // A file without objects has a button only because its lead names it.
+    let unnamed =
+        unnamed.filter(|at| page.file(*at).is_some_and(|it| it.text.contains("apiVersion")));
     let mut unnamed: Vec<usize> = unnamed.collect();
     unnamed.drain(..unnamed.len().saturating_sub(MATCHED_MAX));
     let Some(&last) = unnamed.last() else { return };
@@ -265,12 +275,17 @@ fn remaining_name(page: &Page, at: usize) -> Option<String> {
     if let Some(name) = lead_names(page, at).find(|name| is_free(name)) {
         return Some(name.to_owned());
     }
+    if file.objects.is_empty()
+        && let Some(name) = file_names(&page.blocks[at].lead).last()
+    {
+        return Some(plain_path(name).to_owned());
+    }
     let version = page.files(0..at).rfind(|earlier| earlier.objects == file.objects);
     if let Some(version) = version.filter(|_| !page.is_output(at)) {
         return Some(version.name.clone());
     }
     let object = file.objects.first().map_or("unnamed", |object| &object.name);
-    let name = format!("{object}-{}.yaml", file.kind());
+    let name = format!("{object}-{}.yaml", file.kind()).replace("-.", ".");
     Some(if is_free(&name) { name } else { format!("{}-{name}", at + 1) })
 }
 
@@ -286,7 +301,8 @@ fn move_to_directory(page: &mut Page, files: Range<usize>, readers: Range<usize>
         let Some(name) = page.file(at).map(|file| file.name.clone()) else { continue };
         let is_fixed = Marks::parse(&page.blocks[at].marks).file.is_some()
             || page.steps(at..page.parts.len()).any(|step| step.command.text.contains(&name));
-        if !name.contains('/') && !is_fixed && !page.is_output(at) {
+        let is_manifest = page.file(at).is_some_and(|file| !file.objects.is_empty());
+        if is_manifest && !name.contains('/') && !is_fixed && !page.is_output(at) {
             set_name(page, at, format!("{directory}{name}"));
         }
     }

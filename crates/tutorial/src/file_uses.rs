@@ -47,7 +47,7 @@ pub(crate) fn plain_path(path: &str) -> &str {
 }
 
 /// Returns a command without its continuations and here-documents.
-fn head(command: &str) -> String {
+pub(crate) fn head(command: &str) -> String {
     let mut joined = command.replace("\\\n", " ");
     if let Some(start) = joined.find("<<") {
         joined.truncate(joined[start..].find('\n').map_or(joined.len(), |len| start + len));

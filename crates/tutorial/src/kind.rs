@@ -3,8 +3,8 @@
 
 use orrery_view::tutorial::Block;
 
-use crate::Marks;
 use crate::text::{clean, is_comment, patterns};
+use crate::{Marks, prose};
 
 /// What the button of a block does.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -20,6 +20,12 @@ patterns! {
     SHELL_LANGUAGE = "^((ba|z|k|fi|pw)?sh|shell.*|.*session|console|terminal|powershell|ps1?|cmd)$";
     /// Highlighters guess languages, so any that is not listed here counts as none.
     OTHER_LANGUAGE = "^(output|case|diff|mermaid|md|markdown|html|[jt]s|py|python|go|rust)$";
+    /// The labels that an author chooses on purpose, and that hold even for kubectl.
+    QUOTING_LANGUAGE = "^(output|case|diff|md|markdown)$";
+    DATA_LANGUAGE = "^(ya?ml|json|properties|ini|toml|env|conf)$";
+    /// The prompt of a database's client, with a statement.
+    CLIENT_PROMPT = r"^([\w.-]+:\d+(\[\d+\])?>|mysql>|MariaDB \[\S+\]>|\w+=#) +\S";
+    STARTS_SCRIPT = r"^(\w+=|for \w+ in )";
     /// A prompt, whatever follows it.
     PROMPT = concat!(
         r"^(\(.*?\) ?)*([\w-]* ?\$|\[[^\]]+\] ?\$|\[\S+@[^\]]+\] ?#",
@@ -27,7 +33,7 @@ patterns! {
         r"|[~/]\S* ?\$|[~/] #|\w*sh-[\d.]+[$#]|(PS|PS /[^>]*|(PS )?[A-Z]:\\[^>]*)>)( +|$)",
     );
     /// A prompt only if a known command follows it.
-    WEAK_PROMPT = r"^(\S*[$%>❯➤»λ]|╰─|#|[^\s#]+#|/\S* #|[\w ~/-]*➜( +~\S*)?) *";
+    WEAK_PROMPT = r"^(\S*[$%>❯➤»λ]|╰─|#|[^\s#]+#|/\S* #|[\w @.~/-]*➜( +~\S*)?) *";
     COMMAND = concat!(
         "^(kubectl|k|helm|minikube|kubeadm|etcdctl|crictl|docker|git|kind|sudo|ssh|curl|wget",
         "|cat|vim?|nano|echo|export|cd|ls|mkdir|watch|systemctl)( +[!-9;<>-~]|$)",
@@ -61,29 +67,55 @@ pub fn kind(block: &Block) -> Kind {
         return Kind::File;
     }
     let language = block.language.to_ascii_lowercase();
-    let is_other = OTHER_LANGUAGE.is_match(&language);
-    if !is_other && has_commands(&language, &text) {
+    let is_other = OTHER_LANGUAGE.is_match(&language) && !is_mislabeled(&language, &text);
+    if !is_other && has_commands(block, &language, &text) {
         return Kind::Shell;
     }
-    let is_file = stated_name(block, &text).is_some() || (!is_other && is_manifest(&text));
+    let is_named = stated_name(block, &text).is_some()
+        || DATA_LANGUAGE.is_match(&language) && is_named_in_lead(block);
+    let has_headers =
+        is_manifest(&text) || text.starts_with("apiVersion") && METADATA.is_match(&text);
+    let is_file = is_named || !is_other && has_headers;
     if is_file && !NOT_A_FILE.is_match(&text) { Kind::File } else { Kind::None }
 }
 
-fn has_commands(language: &str, text: &str) -> bool {
+fn is_named_in_lead(block: &Block) -> bool {
+    file_names(&block.lead).next().is_some() && !prose::NAMES_OUTPUT.is_match(&block.lead)
+}
+
+fn first_line(text: &str) -> &str {
+    let mut lines = text.lines().map(str::trim);
+    lines.find(|line| !line.is_empty() && !is_comment(line)).unwrap_or_default()
+}
+
+/// Returns whether a block begins with kubectl or a manifest, whatever a blog's editor calls it.
+fn is_mislabeled(language: &str, text: &str) -> bool {
+    let first = first_line(text);
+    let prompt = PROMPT.find(first).or_else(|| WEAK_PROMPT.find(first));
+    let typed = &first[prompt.map_or(0, |it| it.end())..];
+    let is_ours = typed.starts_with("kubectl ") && COMMAND.is_match(typed)
+        || first.starts_with("apiVersion") && is_manifest(text);
+    is_ours && !QUOTING_LANGUAGE.is_match(language)
+}
+
+fn has_commands(block: &Block, language: &str, text: &str) -> bool {
     let is_shell = SHELL_LANGUAGE.is_match(language);
     let is_yaml = matches!(language, "yaml" | "yml");
+    let first = first_line(text);
+    let may_mix = is_shell || is_yaml || STARTS_SCRIPT.is_match(first) || is_manifest(text);
     let is_typed = |line: &str| match PROMPT.find(line) {
         Some(prompt) => prompt.end() < line.len(),
-        None if is_yaml && is_comment(line) => false,
+        None if may_mix && !is_shell && is_comment(line) => false,
         None => match WEAK_PROMPT.find(line) {
             Some(prompt) => COMMAND.is_match(&line[prompt.end()..]),
-            None => (is_shell || is_yaml) && COMMAND.is_match(line),
+            None => may_mix && COMMAND.is_match(line),
         },
     };
-    let mut lines = text.lines().map(str::trim);
-    let first = lines.find(|line| !line.is_empty() && !is_comment(line)).unwrap_or_default();
+    let is_any_command = COMMAND_LIKE.is_match(first) && !OUTPUT.is_match(first);
     COMMAND.is_match(first)
-        || (is_shell && COMMAND_LIKE.is_match(first) && !OUTPUT.is_match(first))
+        || CLIENT_PROMPT.is_match(first)
+        || (is_shell && is_any_command && !prose::announces_output(block))
+        || (first.starts_with("for ") && text.contains("kubectl "))
         || text.lines().any(is_typed)
 }
 

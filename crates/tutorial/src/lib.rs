@@ -2,7 +2,9 @@
 //!
 //! [`plan`] says what each block does, and [`own_names`] fits a command to the reader's cluster.
 
+mod author_files;
 mod commands;
+mod comparison;
 mod file_names;
 mod file_uses;
 mod kind;
@@ -10,6 +12,7 @@ mod marks;
 mod names;
 mod plan;
 mod prompts;
+mod prose;
 pub mod runner;
 mod shown_files;
 #[cfg(test)]
@@ -17,6 +20,7 @@ mod tests;
 mod text;
 
 pub use commands::ShellCommand;
+pub use comparison::Comparison;
 pub use kind::{Kind, kind};
 pub use marks::Marks;
 pub use names::{own_names, placeholder};

@@ -1,5 +1,11 @@
 //! The marks with which an author overrides the rules for one block.
 
+use std::time::Duration;
+
+use orrery_userland::shell::parse_duration;
+
+use crate::prose::WAIT_MAX;
+
 /// The marks of a block.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Marks {
@@ -13,6 +19,12 @@ pub struct Marks {
     pub setup: bool,
     /// The block is the file of this name.
     pub file: Option<String>,
+    /// The time that passes before the block, in a run without a reader.
+    pub wait: Option<Duration>,
+    /// The machine on which the block runs.
+    pub host: Option<String>,
+    /// The endless loops of earlier blocks end before this one.
+    pub stop: bool,
     /// The words that are not marks.
     pub unknown: Vec<String>,
 }
@@ -28,12 +40,24 @@ impl Marks {
                 "fails" => marks.fails = true,
                 "separate" => marks.separate = true,
                 "setup" => marks.setup = true,
-                _ => match word.strip_prefix("file=").map(|name| name.trim_matches(['"', '\''])) {
-                    Some(name) if !name.is_empty() => marks.file = Some(name.to_owned()),
-                    _ => marks.unknown.push(word.to_owned()),
-                },
+                "stop" => marks.stop = true,
+                _ if marks.set(word).is_some() => {}
+                _ => marks.unknown.push(word.to_owned()),
             }
         }
         marks
+    }
+
+    /// Takes a mark that has a value, if it is valid.
+    fn set(&mut self, word: &str) -> Option<()> {
+        let (name, value) = word.split_once('=')?;
+        let value = Some(value.trim_matches(['"', '\''])).filter(|it| !it.is_empty())?;
+        match name {
+            "file" => self.file = Some(value.to_owned()),
+            "on" => self.host = Some(value.to_owned()),
+            "wait" => self.wait = Some(parse_duration(value).filter(|it| *it <= WAIT_MAX)?),
+            _ => return None,
+        }
+        Some(())
     }
 }

@@ -22,9 +22,13 @@ patterns! {
         r"(?i)(?:^|[^<$\w])(<[^\s<>|&(/][^<>|&\n]*[^\s<>|&]>",
         r"|[\[{](?:pod|파드)[ _-]?(?:name|이름|명)?[\]}])",
     );
+    /// A word in brackets or braces, which is no pattern, list or test.
+    BRACKETED = concat!(
+        r"[ /=:](\{[a-zA-Z가-힣]{2}[\w가-힣 -]*\}",
+        r"|\[[a-zA-Z가-힣]{2}[\w가-힣 -]*\])(?:[\s/:]|$)",
+    );
     /// A name whose generated end is left to the reader, such as `web-<hash>-<id>`.
     OPEN_ENDED = r"[a-z0-9][a-z0-9-]*(?:-<(?i:[\w -]*(?:pod|id|hash|suffix|random|xxx)[\w -]*)>)+";
-    AGE = r"^(\d{1,4}[smhdy]){1,2}$";
     POD_PLACEHOLDER = concat!(
         r"(?i)(pod|파드)[ _-]?(name|id|이름|명)?",
         r"([ _-]?\d?|[ _-](from|above|created|deployed|here)[\w -]*).$",
@@ -49,10 +53,28 @@ fn family(name: &str) -> Option<Family<'_>> {
     pods.map(Family::Pods).or_else(|| capture(&OWNER, name).map(Family::Owners))
 }
 
+/// Returns the workload of a generated name.
+pub(crate) fn workload_of(name: &str) -> Option<&str> {
+    family(name).map(|(Family::Pods(workload) | Family::Owners(workload))| workload)
+}
+
+/// Returns the seconds of an age, such as `5m30s`.
+pub(crate) fn age_seconds(age: &str) -> Option<u64> {
+    let units = [('s', 1), ('m', 60), ('h', 3600), ('d', 86_400), ('y', 365 * 86_400)];
+    let seconds = |part: &str| {
+        let (unit, seconds) = units.iter().find(|it| part.ends_with(it.0))?;
+        Some(u64::from(part.strip_suffix(*unit)?.parse::<u16>().ok()?) * seconds)
+    };
+    let total: Option<u64> = age.split_inclusive(char::is_alphabetic).map(seconds).sum();
+    total.filter(|_| !age.is_empty())
+}
+
 /// Returns the first placeholder that the reader must fill in, such as `<pod-name>`.
 pub fn placeholder(command: &str) -> Option<&str> {
     let head = command.split("<<").next().unwrap_or(command);
-    let mut found = QUOTED.split(head).filter_map(|part| capture(&PLACEHOLDER, part));
+    let mut found = QUOTED
+        .split(head)
+        .filter_map(|part| capture(&PLACEHOLDER, part).or_else(|| capture(&BRACKETED, part)));
     // `<in.yaml 2>` is two redirections.
     found.find(|found| !found.ends_with(" 2>"))
 }
@@ -167,14 +189,8 @@ fn rank_by_age(name: &str, names: &[&str], blocks: &[Block]) -> Option<usize> {
 fn seniority(name: &str, table: &str) -> Option<(u64, bool)> {
     table.lines().rev().find_map(|row| {
         let cells = row.split_once(name)?.1.strip_prefix("  ")?.trim_start();
-        let age = cells.split(' ').rfind(|cell| AGE.is_match(cell))?;
-        let seconds = age.split_inclusive(char::is_alphabetic).filter_map(|part| {
-            let units = [('s', 1), ('m', 60), ('h', 3600), ('d', 86_400), ('y', 365 * 86_400)];
-            units.iter().find_map(|(unit, seconds)| {
-                Some(part.strip_suffix(*unit)?.parse::<u64>().ok()? * seconds)
-            })
-        });
-        Some((seconds.sum(), cells.starts_with("0 ")))
+        let seconds = cells.rsplit(' ').find_map(age_seconds)?;
+        Some((seconds, cells.starts_with("0 ")))
     })
 }
 

@@ -8,15 +8,15 @@ use crate::commands::{ShellBlock, ShellCommand, Step};
 use crate::file_names::{File, name_files};
 use crate::file_uses::{FileUse, uses};
 use crate::kind::{Kind, kind, stated_name};
-use crate::text::{clean, patterns};
-use crate::{Marks, shown_files};
+use crate::text::{clean, patterns, words};
+use crate::{Marks, prose, shown_files};
 use orrery_images::base_name;
 
 patterns! {
     /// A program's configuration or a chart's template, which no API server accepts.
     NOT_AN_OBJECT = r"(?m)^apiVersion: \S*(config|kubeadm|audit)\.k8s\.io|\.(Values|Release)\.";
     PRINTS_OBJECT = r"(-o|--output)[ =]?(yaml|json)[^>|]*$|(kustomize|helm template) [^>|]*$";
-    ANNOUNCES_OUTPUT = "^$|[Oo]utput|[Rr]esult|prints|출력|결과";
+    LOOKS_AT_OBJECT = r"\b(get|describe|logs|exec|wait) ";
 }
 
 /// What a block does when it runs.
@@ -41,6 +41,10 @@ pub enum Plan {
 }
 
 impl Plan {
+    pub(crate) fn commands(&self) -> &[ShellCommand] {
+        if let Self::Shell { commands, .. } = self { commands } else { &[] }
+    }
+
     pub(crate) fn doubtful(&self) -> &[ShellCommand] {
         if let Self::Shell { doubtful, .. } = self { doubtful } else { &[] }
     }
@@ -128,8 +132,21 @@ impl Page<'_> {
         let block = &self.blocks[at];
         let last = self.steps(at.saturating_sub(1)..at).next_back();
         last.is_some_and(|step| step.shown.is_empty() && PRINTS_OBJECT.is_match(&step.command.text))
-            && ANNOUNCES_OUTPUT.is_match(&block.lead)
+            && prose::may_be_output(block)
             && stated_name(block, &block.text).is_none()
+    }
+
+    /// Returns the block below the block `at`, if that is its output.
+    pub(crate) fn output_below(&self, at: usize) -> String {
+        let is_output = |block: &&Block| match self.parts[at + 1] {
+            Part::None => prose::may_be_output(block) && block.marks.is_empty(),
+            _ => self.file(at + 1).is_some() && self.is_output(at + 1),
+        };
+        self.blocks
+            .get(at + 1)
+            .filter(is_output)
+            .map(|block| clean(&block.text))
+            .unwrap_or_default()
     }
 
     fn applies_at_once(&self, at: usize, file: &File) -> bool {
@@ -138,6 +155,8 @@ impl Page<'_> {
             || NOT_AN_OBJECT.is_match(&file.text)
             || file.name.starts_with("/etc/")
             || self.is_output(at)
+            || prose::announces_output(&self.blocks[at])
+                && self.steps(at.saturating_sub(1)..at).next().is_some()
         {
             return false;
         }
@@ -150,7 +169,12 @@ impl Page<'_> {
             true => self.kustomizations().any(|text| text.contains(base_name(&file.name))),
             false => used.covers(&file.name),
         };
-        !self.uses(at..end).any(|used| used.applies && reads(used))
+        let applies = |at: &usize| self.uses(*at..at + 1).any(|used| used.applies && reads(used));
+        let Some(applier) = (at..end).find(applies) else { return true };
+        // A command that looks at the object before then expects the reader to have applied it.
+        let between = || self.steps(at..applier).map(|step| step.command.text.as_str());
+        let names_it = |text: &&str| words(text).any(|word| file.has_object(word));
+        between().find(names_it).is_some_and(|text| LOOKS_AT_OBJECT.is_match(text))
     }
 
     /// Returns the text of each block or command that writes a kustomization.

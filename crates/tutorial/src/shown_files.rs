@@ -1,8 +1,9 @@
-//! Writes the files that a page shows in a terminal: after `cat` or an editor, or above a command.
+//! Reads what a page shows in a terminal: the output of each command, and the files after `cat` or
+//! an editor, or above a command.
 
 use orrery_view::tutorial::Block;
 
-use crate::commands::{ShellBlock, ShellCommand};
+use crate::commands::{OR, ShellBlock, ShellCommand};
 use crate::file_uses::{plain_path, uses, writes};
 use crate::kind::{NOT_A_FILE, is_manifest, stated_name};
 use crate::plan::Page;
@@ -41,9 +42,18 @@ pub(crate) fn commands(page: &Page, at: usize, shell: &ShellBlock) -> Vec<ShellC
             let text = write_command(&file.name, &file.text);
             commands.push(ShellCommand { text, ..command.clone() });
         }
-        commands.push(command.clone());
+        let own = printed(&step.shown);
+        let shares_output = own.is_empty() && shell.steps.len() > 1;
+        let output = if own.is_empty() { page.output_below(at) } else { own };
+        commands.push(ShellCommand { output, shares_output, ..command.clone() });
     }
     commands
+}
+
+/// Returns the lines between two commands, without the author's comments.
+fn printed(shown: &str) -> String {
+    let is_printed = |line: &&str| !line.is_empty() && !is_comment(line) && !OR.is_match(line);
+    shown.lines().map(str::trim).filter(is_printed).flat_map(|line| [line, "\n"]).collect()
 }
 
 /// Returns the command that saves a manifest at the top of a block for the commands below it.
@@ -53,7 +63,7 @@ fn preamble_file(block: &Block, shell: &ShellBlock) -> Option<ShellCommand> {
     let used = used.find(|used| !used.is_url() && !used.is_directory());
     let name = stated_name(block, &text).or(used.as_ref().map(|used| used.path.as_str()))?;
     let prompt = shell.steps.first()?.command.prompt.clone();
-    Some(ShellCommand { text: write_command(name, &text), line: 0, prompt })
+    Some(ShellCommand { text: write_command(name, &text), prompt, ..Default::default() })
 }
 
 /// Returns what the page shows as the text of the file that the step `index` opens, unless the
@@ -90,7 +100,9 @@ fn shown_text(
 fn whole_file(shown: &str) -> Option<String> {
     let is_rule = |line: &str| line.len() > 3 && line.trim_matches(['-', '=']).is_empty();
     let is_text = |line: &&str| !is_listed(":wq :wq! :x ~ ^D ^C", line) && !is_rule(line);
-    let mut lines: Vec<&str> = shown.lines().filter(is_text).collect();
+    // Authors put a file's name after `//`, which YAML does not take for a comment.
+    let lines = shown.lines().skip_while(|line| line.starts_with("//") || line.trim().is_empty());
+    let mut lines: Vec<&str> = lines.filter(is_text).collect();
     while lines.pop_if(|line| line.trim().is_empty() || is_comment(line)).is_some() {}
     (!lines.is_empty() && !NOT_A_FILE.is_match(shown)).then(|| clean(&lines.join("\n")))
 }

@@ -6,7 +6,17 @@
 use crate::Bilingual;
 use std::time::Duration;
 
+use orrery_bundle::escape::{escape_token, unescape};
 use serde::{Deserialize, Serialize};
+
+/// Maximum number of code blocks on a page.
+pub const BLOCKS_MAX: usize = 2000;
+/// Maximum number of bytes of one block, of one of the author's files, and of a pasted page.
+pub const TEXT_BYTES_MAX: usize = 1 << 20;
+/// Maximum number of bytes of all blocks.
+const PAGE_BYTES_MAX: usize = 8 << 20;
+/// Maximum number of paths in the listing of the author's files.
+pub const LISTED_MAX: usize = 50_000;
 
 /// A code block, as its author wrote it.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
@@ -29,6 +39,79 @@ pub struct TutorialPage {
     pub setup: String,
     /// Every code block in order, also those without a button.
     pub blocks: Vec<Block>,
+    pub files: Option<Folder>,
+    /// Where the playground finds the text again. A page on its author's site has none.
+    pub source: Option<Source>,
+}
+
+impl TutorialPage {
+    /// Returns the limit that the page exceeds.
+    pub fn excess(&self) -> Option<String> {
+        let sizes = || self.blocks.iter().map(|block| block.text.len());
+        if self.blocks.len() > BLOCKS_MAX {
+            Some(format!("a page can have at most {BLOCKS_MAX} code blocks"))
+        } else if sizes().any(|size| size > TEXT_BYTES_MAX) {
+            Some(format!("a block can have at most {TEXT_BYTES_MAX} bytes"))
+        } else {
+            let is_large = sizes().sum::<usize>() > PAGE_BYTES_MAX;
+            is_large.then(|| format!("a page can have at most {PAGE_BYTES_MAX} bytes of code"))
+        }
+    }
+}
+
+/// The place of a page among its author's files. Paths start at their repository or site.
+#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+pub struct Folder {
+    /// The page's own folder, which is empty at the top.
+    pub path: String,
+    /// The path of every file, if the host can list them.
+    pub listing: Option<Vec<String>>,
+}
+
+/// A Markdown page that the playground shows beside the cluster.
+#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+pub struct Source {
+    pub title: String,
+    /// The address of the page; empty if it was pasted.
+    pub address: String,
+    /// The pasted Markdown; empty if it has an address.
+    pub text: String,
+}
+
+impl Source {
+    /// Returns the source that a link's fragment `tutorial=URL` names. The URL may be encoded.
+    pub fn of_link(fragment: &str) -> Option<Self> {
+        let address = fragment.trim_start_matches('#').strip_prefix("tutorial=")?.trim();
+        let address = if address.contains("://") { address.to_owned() } else { unescape(address) };
+        Some(Self { address, ..Self::default() })
+    }
+
+    /// Returns the source of a text that is only the address of a Markdown file, of a repository or
+    /// folder on GitHub, or of a page of kubernetes.io.
+    pub fn of_pasted_address(text: &str) -> Option<Self> {
+        let address = text.trim();
+        let path = address.strip_prefix("https://")?.split(['?', '#']).next()?;
+        let parts: Vec<&str> = path.trim_end_matches('/').split('/').collect();
+        let is_page = match parts[..] {
+            ["github.com", _, _] | ["github.com", _, _, "tree", ..] => true,
+            ["kubernetes.io", "docs", ..] | ["kubernetes.io", _, "docs", ..] => true,
+            _ => [".md", ".mdx", ".markdown"].iter().any(|suffix| path.ends_with(suffix)),
+        };
+        let source = Self { address: address.to_owned(), ..Self::default() };
+        (is_page && !address.contains(char::is_whitespace)).then_some(source)
+    }
+
+    /// Returns the arguments of the `progress` line that stores it.
+    pub fn progress(&self) -> String {
+        let [title, address, text] =
+            [&self.title, &self.address, &self.text].map(|it| escape_token(it));
+        format!("page title={title} address={address} text={text}")
+    }
+
+    /// Returns the script of a new session that shows it.
+    pub fn script(&self) -> String {
+        format!("cluster teaching\nprogress tutorial setup=\nprogress {}\n", self.progress())
+    }
 }
 
 /// What the reader does.
@@ -41,6 +124,36 @@ pub enum TutorialAction {
         block: usize,
         text: Option<String>,
     },
+    /// Saves a block's file, and applies it if `applies` is set.
+    Save {
+        block: usize,
+        text: Option<String>,
+        applies: bool,
+    },
+    /// Runs the blocks that have not run, as `orrery tutorial check` does.
+    RunAll,
+    /// Chooses the machine on which a block runs. The workstation has no name.
+    Place {
+        block: usize,
+        host: String,
+    },
+    /// Gives a blank its value, in every block.
+    Fill {
+        blank: String,
+        value: String,
+    },
+    /// Answers [`TutorialChange::Wanted`] with a file's text, unless it cannot be read.
+    Supply {
+        path: String,
+        text: Option<String>,
+    },
+    /// Calls an address on localhost, and shows the answer below a block.
+    Visit {
+        block: usize,
+        url: String,
+    },
+    /// Leaves the tutorial, and keeps its cluster.
+    Close,
     Stop(usize),
     /// Takes one of [`BlockView::choices`].
     Choose {
@@ -99,6 +212,23 @@ pub struct BlockView {
     pub commands: Vec<(u32, String)>,
     /// The clock's time when the block started, unless it has not run by the moment shown.
     pub time: Option<Duration>,
+    /// Where the block would run now.
+    pub place: Bilingual,
+    /// The machines on which it can run instead, and the one that was chosen.
+    pub hosts: Vec<String>,
+    pub host: Option<String>,
+    /// For a manifest: whether its first button applies it, or only saves it.
+    pub applies: Option<bool>,
+    pub blanks: Vec<Blank>,
+}
+
+/// A placeholder in a block's commands, such as `<node-name>`.
+#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+pub struct Blank {
+    pub name: String,
+    /// The value with which the block would run; empty if the reader must give one.
+    pub value: String,
+    pub candidates: Vec<String>,
 }
 
 /// An update to a tutorial.
@@ -109,4 +239,37 @@ pub enum TutorialChange {
     Cleared,
     /// The set-up is invalid or has failed.
     Error(Bilingual),
+    /// A command waits for these files of the author.
+    Wanted(Vec<String>),
+    /// A session with this page has opened, or the one with a page has gone.
+    Source(Option<Source>),
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_the_address_of_a_page_opens_as_a_tutorial() {
+        for (text, is_page) in [
+            ("https://github.com/a/b\n", true),
+            ("https://github.com/a/b/tree/main/labs", true),
+            ("https://github.com/a/b/blob/main/lab.md#top", true),
+            ("https://kubernetes.io/ko/docs/tasks/a/", true),
+            ("https://github.com/a/b/blob/main/pod.yaml", false),
+            ("https://example.org/a.md is a lab", false),
+            ("http://example.org/a.md", false),
+        ] {
+            assert_eq!(Source::of_pasted_address(text).is_some(), is_page, "{text}");
+        }
+    }
+
+    #[test]
+    fn a_link_may_encode_its_address() {
+        for link in
+            ["tutorial=https://a.org/b%20c.md", "#tutorial=https%3A%2F%2Fa.org%2Fb%2520c.md"]
+        {
+            assert_eq!(Source::of_link(link).unwrap().address, "https://a.org/b%20c.md");
+        }
+    }
 }

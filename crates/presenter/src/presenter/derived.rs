@@ -7,7 +7,6 @@ use smol_str::SmolStr;
 use orrery_player::Player;
 use orrery_protocol::host::Change;
 use orrery_ui_model::intent::Intent;
-use orrery_view::tutorial::TutorialChange;
 
 use crate::compare::Comparer;
 use crate::downloads::Consent;
@@ -63,9 +62,9 @@ impl Derived {
             self.story.map(|_| Change::Story(None)),
             self.compare.open.map(|_| Change::Comparison(None)),
             self.failure.clear(),
-            self.tutorial.map(|_| Change::Tutorial(TutorialChange::Cleared)),
             self.player.map(|_| Change::Player(None)),
         ];
-        removals.into_iter().flatten().chain(self.stored.removals())
+        let of_tutorial = self.tutorial.into_iter().flat_map(|_| Tutorial::removals());
+        removals.into_iter().flatten().chain(of_tutorial).chain(self.stored.removals())
     }
 }

@@ -42,8 +42,10 @@ impl Presenter {
         self.derived.stepping.follow(&intent);
         self.derived.raft_playback.follow(&intent);
         self.derived.replays.running.take_if(|_| moves(&intent) || intent.is_command());
-        if self.derived.tutorial.as_mut().is_some_and(|it| it.intercept(&intent)) {
-            return;
+        if let Some(tutorial) = &mut self.derived.tutorial
+            && tutorial.intercept(&intent, &mut self.session)
+        {
+            return tutorial.request_files(&mut self.out);
         }
         if player::interrupts(&intent) {
             if self.player().finish_or_defer(&intent) {
@@ -194,7 +196,7 @@ impl Presenter {
             && !self.hides_causes()
             && self.pictures.loads().is_none()
             && !orrery_diagnosis::is_drill_unsolved(self.session.cluster());
-        let is_guided = self.has_lesson() || self.derived.tutorial.is_some();
+        let is_guided = self.is_guided();
         let is_playing = self.work == Work::Play;
         let story = match action {
             StoryAction::Open(command) => {

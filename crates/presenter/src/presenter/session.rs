@@ -10,7 +10,7 @@ use orrery_view::picture::{self, Picture};
 use orrery_view::player::PlayerAction;
 use orrery_view::raft::SandboxMembers;
 use orrery_view::subject::Subject;
-use orrery_view::tutorial::TutorialAction;
+use orrery_view::tutorial::{Source, TutorialAction};
 
 use super::Presenter;
 use crate::context::Refresh;
@@ -74,6 +74,7 @@ impl Presenter {
     }
 
     pub(super) fn open(&mut self, text: String) {
+        let text = Source::of_link(&text).map_or(text, |source| source.script());
         self.documents.open(text, self.seed(), &mut self.out);
     }
 
@@ -88,6 +89,7 @@ impl Presenter {
             self.derived.history = history;
             self.derived.example = document.name;
             self.derived.tutorial = Tutorial::restore(&workspace.progress, &self.session);
+            self.out.extend(self.derived.tutorial.as_ref().and_then(|it| it.opening()));
             // A handwritten lesson starts at its first step, and a saved session where it was.
             let start =
                 document.lesson.as_ref().and_then(Lesson::start).filter(|_| !is_saved_session);
@@ -148,8 +150,8 @@ impl Presenter {
     pub(super) fn set_raft_open(&mut self, is_open: bool) {
         self.raft.is_open = is_open;
         let was_swapping = self.documents.loader.take_if(|it| it.purpose.is_stashed).is_some();
-        // A lesson keeps its cluster across views.
-        if self.has_lesson() {
+        // A lesson or a tutorial keeps its cluster across views.
+        if self.is_guided() {
             return;
         }
         if !is_open {
@@ -163,8 +165,12 @@ impl Presenter {
         }
     }
 
+    pub(super) fn is_guided(&self) -> bool {
+        self.has_lesson() || self.derived.tutorial.is_some()
+    }
+
     pub(super) fn prefer_sandbox(&mut self) {
-        if !self.has_lesson() && !self.is_loading() && self.sandbox.is_wanted(&self.session) {
+        if !self.is_guided() && !self.is_loading() && self.sandbox.is_wanted(&self.session) {
             self.set_members(SandboxMembers::Alone(3));
         }
     }
@@ -201,11 +207,17 @@ impl Presenter {
         if let TutorialAction::Rewind(_) = action {
             self.derived.walkthrough.chosen = None;
         }
+        if action == TutorialAction::Close {
+            self.derived.tutorial = None;
+            return self.out.extend(Tutorial::removals());
+        }
         // A tutorial outlives the sessions that it starts.
         let mut tutorial = self.derived.tutorial.take().unwrap_or_default();
         if let Some(session) = tutorial.act(action, playhead!(self), &mut self.derived.consent) {
             self.switch_session(session);
         }
+        self.derived.deferred.append(&mut tutorial.take_deferred());
+        self.refresh.request(Refresh::Due);
         self.derived.tutorial = Some(tutorial);
     }
 
@@ -217,7 +229,7 @@ impl Presenter {
         }
         if !tutorial.is_setting_up() {
             tutorial.play_blocks(playhead!(self));
-            self.derived.deferred.append(&mut tutorial.deferred);
+            self.derived.deferred.append(&mut tutorial.take_deferred());
             self.refresh.request(Refresh::Due);
         }
         self.derived.tutorial = Some(tutorial);

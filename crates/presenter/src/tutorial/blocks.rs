@@ -1,12 +1,13 @@
 //! Sends the views of the blocks that have changed, with their pods and hints.
 
 use orrery_cluster::Session;
-use orrery_diagnosis::{assumed_probes, hints};
+use orrery_diagnosis::assumed_probes;
 use orrery_i18n::blocks as texts;
 use orrery_i18n::in_both;
 use orrery_protocol::host::Change;
 use orrery_sim::{Duration, Time};
 use orrery_terminal::{Hint, Run, Terminal};
+use orrery_tutorial::runner::Offer;
 use orrery_view::Bilingual;
 use orrery_view::tutorial::{BlockState, BlockView, TutorialChange};
 
@@ -24,8 +25,8 @@ const INTERVAL: Duration = Duration::from_millis(250);
 #[derive(Default)]
 pub(super) struct Shown {
     views: Vec<BlockView>,
-    /// The command of each hint's button, with its block.
-    remedies: Vec<(usize, String)>,
+    /// The offer of each button, with its block.
+    remedies: Vec<(usize, Offer)>,
     valid_until: Option<Time>,
 }
 
@@ -34,7 +35,7 @@ impl Shown {
         self.valid_until = None;
     }
 
-    pub(super) fn remedy(&self, block: usize, choice: usize) -> Option<String> {
+    pub(super) fn remedy(&self, block: usize, choice: usize) -> Option<Offer> {
         self.remedies.iter().filter(|it| it.0 == block).nth(choice).map(|it| it.1.clone())
     }
 }
@@ -108,13 +109,11 @@ impl Tutorial {
             }
             let own = printed.iter().filter(|hint| runs.iter().any(|run| hint.is_of(run)));
             view.notes.extend(own.map(|hint| hint.text.clone()));
-            for hint in runs.iter().flat_map(|run| hints::of_run(cluster, run)) {
-                if !view.notes.contains(&hint.text) {
-                    view.notes.push(hint.text);
-                    if let Some(button) = hint.button {
-                        view.choices.push(button.label);
-                        remedies.push((view.block, button.line));
-                    }
+            for offer in self.runner.offers(view.block, session) {
+                if !view.notes.contains(&offer.text) {
+                    view.notes.push(offer.text.clone());
+                    view.choices.extend(offer.label.clone());
+                    remedies.extend(offer.label.is_some().then_some((view.block, offer)));
                 }
             }
         }

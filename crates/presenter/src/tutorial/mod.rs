@@ -10,6 +10,7 @@ use orrery_protocol::host::{Change, Slice};
 use orrery_sim::Duration;
 use orrery_tutorial::runner::{Runner, Setup, SetupError, setup_of};
 use orrery_ui_model::intent::Intent;
+use orrery_ui_model::shells::ShellInput;
 use orrery_view::Bilingual;
 use orrery_view::tutorial::{TutorialAction, TutorialChange, TutorialPage};
 
@@ -37,8 +38,10 @@ pub(crate) struct Tutorial {
     setup: SetupState,
     /// The set-up that the page shown asks for; may be empty.
     page_setup: String,
-    /// The commands that arrived during the set-up.
-    pub deferred: Vec<Intent>,
+    /// The commands that arrived during the set-up, or that wait for the author's files.
+    deferred: Vec<Intent>,
+    /// The files that the page has been asked for, and has not supplied.
+    requested: Vec<String>,
     shown: blocks::Shown,
     pods: pods::Creations,
 }
@@ -65,14 +68,47 @@ impl Tutorial {
         Some(Box::new(Self { runner: Runner::restore(progress, session)?, ..Self::default() }))
     }
 
+    /// Returns the change that opens the text of a restored tutorial, if the session names it.
+    pub(crate) fn opening(&self) -> Option<Change> {
+        let source = self.runner.source()?.clone();
+        Some(Change::Tutorial(TutorialChange::Source(Some(source))))
+    }
+
+    /// Returns the changes that remove the tutorial from the page.
+    pub(crate) fn removals() -> [Change; 2] {
+        [TutorialChange::Cleared, TutorialChange::Source(None)].map(Change::Tutorial)
+    }
+
+    /// Asks the page for the files that commands have come to wait for.
+    pub(crate) fn request_files(&mut self, out: &mut Vec<Change>) {
+        let mut wanted = self.runner.wanted_files();
+        wanted.retain(|path| !self.requested.contains(path));
+        if !wanted.is_empty() {
+            self.requested.extend(wanted.clone());
+            out.push(Change::Tutorial(TutorialChange::Wanted(wanted)));
+        }
+    }
+
+    /// Returns the commands that have waited, unless they must wait on.
+    pub(crate) fn take_deferred(&mut self) -> Vec<Intent> {
+        let waits = self.is_setting_up() || !self.requested.is_empty();
+        if waits { Vec::new() } else { std::mem::take(&mut self.deferred) }
+    }
+
     /// Cancels the waiting blocks if an intent moves in time. Returns whether the intent is kept
-    /// for the end of the set-up.
-    pub(crate) fn intercept(&mut self, intent: &Intent) -> bool {
+    /// for the end of the set-up, or until the files that its line reads are there.
+    pub(crate) fn intercept(&mut self, intent: &Intent, session: &mut Session) -> bool {
         if moves(intent) {
             self.runner.cancel();
         }
-        let waits =
-            self.is_setting_up() && intent.is_command() && self.deferred.len() < DEFERRED_MAX;
+        let has_files = match intent {
+            Intent::Type(line) | Intent::Shell(_, ShellInput::Type(line)) if self.is_ready() => {
+                self.runner.write_files_for(line, session)
+            }
+            _ => true,
+        };
+        let must_wait = self.is_setting_up() && intent.is_command() || !has_files;
+        let waits = must_wait && self.deferred.len() < DEFERRED_MAX;
         self.deferred.extend(waits.then(|| intent.clone()));
         waits
     }
@@ -85,6 +121,7 @@ impl Tutorial {
         consent: &mut Consent,
     ) -> Option<Session> {
         playhead.session.settle();
+        self.shown.invalidate();
         match action {
             TutorialAction::Page(page) => return self.show_page(page, playhead),
             TutorialAction::Reset => {
@@ -98,14 +135,35 @@ impl Tutorial {
             }
             TutorialAction::Stop(block) => self.runner.stop(block, playhead.session),
             TutorialAction::Run { block, text } => {
-                self.runner.run(block, text, playhead.session);
+                self.runner.run(block, text, None, playhead.session);
                 self.play_blocks(playhead);
             }
+            TutorialAction::Save { block, text, applies } => {
+                self.runner.run(block, text, Some(applies), playhead.session);
+                self.play_blocks(playhead);
+            }
+            TutorialAction::RunAll => {
+                self.runner.run_all(playhead.session);
+                self.play_blocks(playhead);
+            }
+            TutorialAction::Visit { block, url } => {
+                self.runner.visit(block, &url);
+                self.play_blocks(playhead);
+            }
+            TutorialAction::Place { block, host } => self.runner.place(block, host),
+            TutorialAction::Fill { blank, value } => self.runner.fill(blank, value),
+            TutorialAction::Supply { path, text } => {
+                self.requested.retain(|it| *it != path);
+                self.runner.supply(&path, text);
+                self.runner.wake();
+            }
+            // The presenter drops the tutorial.
+            TutorialAction::Close => {}
             TutorialAction::Choose { block, choice } => {
                 if !self.runner.answer(block, choice, playhead.session)
-                    && let Some(line) = self.shown.remedy(block, choice)
+                    && let Some(offer) = self.shown.remedy(block, choice)
                 {
-                    self.runner.run_hint(block, line, playhead.session);
+                    self.runner.take(block, &offer, playhead.session);
                 }
                 self.play_blocks(playhead);
             }
@@ -122,6 +180,8 @@ impl Tutorial {
     fn show_page(&mut self, page: TutorialPage, playhead: Playhead<'_>) -> Option<Session> {
         self.page_setup = setup_of(&page);
         self.runner.show(page);
+        self.runner.review(playhead.session);
+        self.requested.clear();
         self.clear_blocks(playhead.out);
         if matches!(self.setup, SetupState::Failed(_)) {
             self.runner.start_over("");
@@ -208,8 +268,10 @@ impl Tutorial {
             self.shown.invalidate();
             playhead.refresh.request(Refresh::Due);
         }
+        self.runner.answer_download(session);
         let next_turn = self.runner.next_turn(session);
         allow_downloads(session, issued, consent);
+        self.request_files(playhead.out);
         if self.runner.is_hurrying() {
             session.play(next_turn, SLICE);
             return Some(Slice { busy: true, simulated: budget, ..Slice::default() });

@@ -4,15 +4,17 @@ use std::collections::BTreeMap;
 
 use orrery_cluster::{Command, Session};
 use orrery_diagnosis::assumed_probes;
-use orrery_diagnosis::hints::{self, HintKind, RunHint};
 use orrery_i18n::{Lang, blocks as texts};
 use orrery_terminal::{DownloadError, HINT_PREFIX};
 use orrery_view::tutorial::TutorialPage;
 
-use super::{Outcome, Runner, Setup, SetupError, lines};
-use crate::ShellCommand;
+use super::{Offer, Outcome, Remedy, Runner, Setup, SetupError, lines};
+use crate::names::workload_of;
+use crate::{Comparison, ShellCommand};
 
 const SEED: u64 = 7;
+/// The events of one turn from which a loop counts as spinning, and is stopped.
+const TURN_EVENTS_MAX: u64 = 4000;
 
 /// What the commands of a block did.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -36,6 +38,21 @@ pub struct CommandReport {
     pub outcome: Outcome,
     /// The output, followed by the terminal's hints.
     pub output: String,
+    pub comparison: Comparison,
+    /// What was added or replaced so that it could succeed.
+    pub remedies: Vec<Remedy>,
+    /// The names of the objects and files that it has not found.
+    pub missing: Vec<String>,
+}
+
+/// What lies around a page. Each function returns a text, if there is one.
+pub struct Supplies<'a> {
+    /// Takes an address.
+    pub download: &'a dyn Fn(&str) -> Option<String>,
+    /// Takes a path of the page's listing.
+    pub read: &'a dyn Fn(&str) -> Option<String>,
+    /// Is told of each address that neither `download` nor the page answers.
+    pub report_missing: &'a dyn Fn(&str),
 }
 
 /// A cluster on which pages run one after the other.
@@ -43,7 +60,7 @@ pub struct Checker {
     session: Session,
     runner: Runner,
     /// The hints of each run, by its number, as they were when it ended.
-    hints: BTreeMap<u64, Vec<RunHint>>,
+    hints: BTreeMap<u64, Vec<Offer>>,
 }
 
 impl Checker {
@@ -56,18 +73,13 @@ impl Checker {
         Ok(Self { session: setup.into_session(), runner, hints: BTreeMap::new() })
     }
 
-    /// Runs every block that has a button. `download` returns the text at an address.
-    pub fn run_page(
-        &mut self,
-        page: &TutorialPage,
-        download: &dyn Fn(&str) -> Result<String, String>,
-    ) -> Vec<BlockReport> {
-        self.runner.entries.clear();
+    /// Runs every block that has a button.
+    pub fn run_page(&mut self, page: &TutorialPage, supplies: &Supplies<'_>) -> Vec<BlockReport> {
         self.runner.keeps_all_entries = true;
         self.runner.show(page.clone());
         let blocks = self.runner.runnable();
         for block in &blocks {
-            self.runner.enqueue(*block, None, true);
+            self.runner.enqueue(*block, None, None, true);
         }
         let mut assumed = BTreeMap::new();
         while let Some(key) = self.runner.jobs.front().map(|job| job.key) {
@@ -79,10 +91,20 @@ impl Checker {
                 }
             }
             if let Some(url) = self.session.cluster().terminal().awaited_download() {
-                let outcome = download(url).map_err(|_| DownloadError::Offline);
+                let text = (supplies.download)(url).or_else(|| self.runner.sample(url));
+                let outcome = text
+                    .ok_or(DownloadError::Offline)
+                    .inspect_err(|_| (supplies.report_missing)(url));
                 self.session.execute(Command::Download { url: url.to_string(), outcome });
             }
-            self.session.play(self.runner.next_turn(&self.session), u64::MAX);
+            for path in self.runner.wanted_files() {
+                self.runner.supply(&path, (supplies.read)(&path));
+                self.runner.wake();
+            }
+            let next_turn = self.runner.next_turn(&self.session);
+            if self.session.play(next_turn, TURN_EVENTS_MAX) == TURN_EVENTS_MAX {
+                self.stop_spinning();
+            }
         }
         self.runner.collect(&mut self.session);
         for at in self.runner.open_entries(&self.session) {
@@ -90,41 +112,75 @@ impl Checker {
             let outcome = if is_endless { Outcome::Stopped } else { Outcome::TimedOut };
             self.runner.interrupt(at, outcome, &mut self.session);
         }
+        self.runner.review(&self.session);
         self.collect_hints();
         blocks.into_iter().map(|block| self.report(block, &assumed)).collect()
     }
 
+    /// Stops the loops that never sleep, and whose calls take so little time that they would not end.
+    fn stop_spinning(&mut self) {
+        for at in self.runner.open_entries(&self.session) {
+            let text = &self.runner.entries[at].text;
+            if lines::has(text, &["while", "until"])
+                && !lines::has(text, &["sleep"])
+                && !lines::is_for_host(text)
+            {
+                let outcome =
+                    if lines::is_endless(text) { Outcome::Stopped } else { Outcome::TimedOut };
+                self.runner.interrupt(at, outcome, &mut self.session);
+            }
+        }
+    }
+
     fn collect_hints(&mut self) {
-        let cluster = self.session.cluster();
-        for entry in self.runner.entries.iter().filter(|entry| entry.end.is_some()) {
-            if let Some((number, run)) = entry.run.zip(entry.terminal_run(&self.session)) {
-                self.hints.entry(number).or_insert_with(|| hints::unprinted(cluster, run));
+        for entry in self.runner.entries.iter().filter(|entry| entry.review.is_some()) {
+            if let Some(number) = entry.run {
+                self.hints
+                    .entry(number)
+                    .or_insert_with(|| self.runner.offers_of(entry, &self.session));
             }
         }
     }
 
     /// `assumed` has the key of the block after which each unknown image was first probed.
     fn report(&self, block: usize, assumed: &BTreeMap<String, u64>) -> BlockReport {
-        let entries = self.runner.entries_of(block, &self.session).into_iter();
+        let entries = self.runner.shown_entries(block, &self.session).into_iter();
         let mut warnings = Vec::new();
         let commands = entries.map(|entry| {
             let mut reading = entry.read(&self.session);
             for hint in entry.run.and_then(|it| self.hints.get(&it)).into_iter().flatten() {
                 let text = &hint.text[Lang::En];
-                if hint.kind != HintKind::Assumption {
-                    reading.hints.extend([HINT_PREFIX, text, "\n"]);
+                let is_alternative = self.runner.alternative_to(entry, &self.session).is_some();
+                if !hint.is_assumption && !is_alternative {
+                    if !reading.hints.contains(text.as_str()) {
+                        reading.hints.extend([HINT_PREFIX, text, "\n"]);
+                    }
                 } else if !warnings.contains(text) {
                     warnings.push(text.clone());
                 }
             }
+            let review = entry.review.as_ref();
+            let failures = entry.terminal_run(&self.session).map(|run| run.results.failures());
+            let lacks = failures.unwrap_or_default().iter().filter_map(|it| missing_name(&it.text));
+            let absent = review.and_then(|it| match &it.comparison {
+                Comparison::Contradicts { shown, .. } => {
+                    shown.split(' ').next()?.rsplit('/').next()
+                }
+                _ => None,
+            });
+            let lacks = lacks.chain(absent).map(|name| workload_of(name).unwrap_or(name));
             // A command that lost its shell was stopped too, but must not pass.
             let may_stop = lines::is_endless(&entry.text) || lines::is_exit(&entry.text);
-            let outcome = reading.outcome.filter(|it| may_stop || *it != Outcome::Stopped);
+            let outcome =
+                review.map(|it| it.outcome).filter(|it| may_stop || *it != Outcome::Stopped);
             CommandReport {
                 line: entry.line,
                 text: entry.text.clone(),
                 outcome: outcome.unwrap_or(Outcome::TimedOut),
                 output: reading.output + &reading.hints,
+                comparison: review.map(|it| it.comparison.clone()).unwrap_or_default(),
+                remedies: entry.remedies.clone(),
+                missing: lacks.map(str::to_owned).collect(),
             }
         });
         let commands = commands.collect();
@@ -133,4 +189,11 @@ impl Checker {
         warnings.extend(own.map(|(image, _)| texts::assumed_probes(image).text(Lang::En)));
         BlockReport { block, commands, doubtful, warnings }
     }
+}
+
+/// Returns the name of the object or the file that one of kubectl's errors misses.
+fn missing_name(error: &str) -> Option<&str> {
+    let (before, _) =
+        error.split_once("\" not found").or_else(|| error.split_once("\" does not exist"))?;
+    before.rsplit('"').next()
 }

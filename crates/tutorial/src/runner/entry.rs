@@ -9,7 +9,8 @@ use std::time::Duration;
 use orrery_cluster::{IssuedCommand, Session, Time};
 use orrery_terminal::{Run, RunState, ShellView, Stream};
 
-use super::{lines, unsimulated};
+use super::review::Review;
+use super::{Remedy, lines, unsimulated};
 
 /// Maximum number of bytes of a block's output. The last ones are kept.
 pub const OUTPUT_MAX: usize = 32_000;
@@ -36,6 +37,19 @@ pub enum Outcome {
     NoShell,
     /// It lacks its end, such as a closing quote.
     Incomplete,
+    /// It succeeded, but the page shows another status.
+    Contradicted,
+}
+
+/// What a step is to its block.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub(super) enum Role {
+    #[default]
+    Own,
+    /// It has been tried again.
+    Superseded,
+    /// It prepares one of the block's own commands, as a login does.
+    Helper,
 }
 
 /// A command of a session.
@@ -86,7 +100,13 @@ pub(super) struct Entry {
     pub key: u64,
     pub at: Anchor,
     pub line: usize,
+    /// Its place among the commands of its block, unless the reader has edited them.
+    pub index: Option<usize>,
     pub text: String,
+    /// The name of the file that it saved; may be empty.
+    pub file: String,
+    pub role: Role,
+    pub remedies: Vec<Remedy>,
     /// The number of its run in the terminal, if it was typed.
     pub run: Option<u64>,
     pub is_first: bool,
@@ -95,6 +115,8 @@ pub(super) struct Entry {
     pub is_adapted: bool,
     pub is_in_container: bool,
     pub end: Option<End>,
+    /// The judgement of its end, which needs its page.
+    pub review: Option<Review>,
 }
 
 /// Cuts a text to its last lines within [`OUTPUT_MAX`], and returns whether it was longer.
@@ -119,6 +141,10 @@ impl Entry {
     pub(super) fn past_end(&self, session: &Session) -> Option<&End> {
         let now = session.cluster().now();
         self.end.as_ref().filter(|end| end.time <= now && end.after.is_past(session))
+    }
+
+    pub(super) fn past_review(&self, session: &Session) -> Option<&Review> {
+        self.past_end(session).and(self.review.as_ref())
     }
 
     pub(super) fn terminal_run<'a>(&self, session: &'a Session) -> Option<&'a Run> {

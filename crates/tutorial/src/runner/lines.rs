@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-fn words(text: &str) -> impl Iterator<Item = &str> {
+pub(super) fn words(text: &str) -> impl Iterator<Item = &str> {
     // A here-document is data.
     let end = text.find("<<").and_then(|at| Some(at + text[at..].find('\n')?));
     let lines = text[..end.unwrap_or(text.len())].lines();
@@ -11,7 +11,7 @@ fn words(text: &str) -> impl Iterator<Item = &str> {
     code.flat_map(move |line| line.split(is_separator)).filter(|word| !word.is_empty())
 }
 
-fn has(text: &str, any: &[&str]) -> bool {
+pub(super) fn has(text: &str, any: &[&str]) -> bool {
     words(text).any(|word| any.contains(&word.strip_suffix("=true").unwrap_or(word)))
 }
 
@@ -51,8 +51,9 @@ pub(super) fn spins(text: &str) -> bool {
 
 /// Returns how long later commands wait for a command, before they go on beside it.
 pub(super) fn patience(text: &str) -> Duration {
+    let polls = has(text, &["until", "while"]);
     let states_wait =
-        has(text, &["sleep", "wait", "--wait", "rollout"]) || text.contains("timeout");
+        !polls && has(text, &["sleep", "wait", "--wait", "rollout"]) || text.contains("timeout");
     Duration::from_secs(match is_endless(text) {
         // A new pod has to start first.
         true if has(text, &["run", "debug"]) => 15,
@@ -75,6 +76,40 @@ pub(super) fn needs_pods(text: &str) -> bool {
         || has(text, &["minikube"]) && has(text, &["service"])
         || opens_container(text)
         || text.contains(".podIP")
+}
+
+/// Returns whether a command shows something that may appear later, and changes no file.
+pub(super) fn only_reads(text: &str) -> bool {
+    let reads =
+        has(text, &["get", "describe", "logs", "top", "wait", "events"]) && is_for_host(text);
+    let writes = ["run", "create", "apply", "replace", "debug", "tee", "-X", "-d", "--data"];
+    (reads || calls_network(text)) && !has(text, &writes) && !text.contains(">>")
+}
+
+/// Returns whether the author expects that a part of a command may fail.
+pub(super) fn handles_errors(text: &str) -> bool {
+    text.contains("||") || text.contains("2>") || has(text, &["if", "until", "while", "!"])
+}
+
+/// Returns the name of the pod that a command runs, and removes when its shell ends.
+pub(super) fn temporary_pod(text: &str) -> Option<&str> {
+    let mut arguments = words(text).skip_while(|word| *word != "run").skip(1);
+    arguments.find(|word| !word.starts_with('-')).filter(|_| has(text, &["--rm"]))
+}
+
+/// Returns the value of `-n` or `--namespace`.
+pub(super) fn namespace(text: &str) -> Option<&str> {
+    let parts = words(text).flat_map(|word| word.split('='));
+    parts.skip_while(|word| !matches!(*word, "-n" | "--namespace")).nth(1)
+}
+
+/// Returns the address at which a command serves on the workstation.
+pub(super) fn served_address(text: &str) -> Option<String> {
+    let mut arguments = words(text).flat_map(|word| word.split('='));
+    let proxy = || arguments.find_map(|word| word.parse().ok()).unwrap_or(8001);
+    let port =
+        forwarded_port(text).or_else(|| (words(text).nth(1) == Some("proxy")).then(proxy))?;
+    Some(format!("http://localhost:{port}/"))
 }
 
 /// Returns whether a command would undo or overtake what the commands up to `previous` have begun.

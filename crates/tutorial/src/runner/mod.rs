@@ -2,40 +2,51 @@
 //!
 //! A press of Run queues a job of `steps`. In its `turns`, the runner waits for `settling`, offers
 //! the reader's `own_values`, picks one of the `shells` and types. Each step leaves an `entry`,
-//! from which `views` describes the blocks and which `saved` stores with the session.
+//! which gets a `review` and, after a failure, `offers`. From the entries, `views` describes the
+//! blocks, and `saved` stores them with the session. `supplies` brings the author's files.
 //!
 //! Invariant: the runner acts only through commands, so its session replays without it.
 
+mod blanks;
 mod checker;
 mod entry;
 mod excerpts;
 mod lines;
+mod offers;
+mod outline;
 mod own_endpoints;
 mod own_values;
-mod pauses;
 mod pod_kubectl;
+mod remedy;
+mod review;
 mod saved;
 mod settling;
 mod setup;
 mod shells;
 mod steps;
+mod supplies;
 mod turns;
 mod unsimulated;
 mod views;
 
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, VecDeque};
+use std::time::Duration;
 
 use orrery_cluster::{Command, Session, Time};
 use orrery_terminal::Run;
-use orrery_view::tutorial::TutorialPage;
+use orrery_view::tutorial::{Source, TutorialPage};
 
-use crate::{Plan, plan};
-use entry::Entry;
-use steps::Step;
+use crate::author_files::AuthorFiles;
+use crate::{Plan, plan, prose};
+use entry::{Entry, Role};
+use outline::Outline;
+use steps::{Place, Step};
 use turns::{Job, Question};
 
-pub use checker::{BlockReport, Checker, CommandReport};
+pub use checker::{BlockReport, Checker, CommandReport, Supplies};
 pub use entry::{CODE_QUERY, OUTPUT_MAX, Outcome};
+pub use offers::Offer;
+pub use remedy::Remedy;
 pub use setup::{Setup, SetupError, setup_of};
 
 /// The blocks of the page shown, and what those of all pages have done.
@@ -43,6 +54,16 @@ pub use setup::{Setup, SetupError, setup_of};
 pub struct Runner {
     page: TutorialPage,
     plans: Vec<Plan>,
+    outlines: Vec<Outline>,
+    files: AuthorFiles,
+    /// Whether the shell is still in the folder of the page before.
+    is_in_other_folder: bool,
+    /// The value that the reader gave to each blank.
+    values: BTreeMap<String, String>,
+    /// The machine that the reader chose for a block, by its key.
+    hosts: BTreeMap<u64, String>,
+    /// The time that has passed between the repeats of this page's commands.
+    repeat_time: Duration,
     /// What identifies each block, also after its author has added or removed others.
     keys: Vec<u64>,
     /// The script that built the cluster.
@@ -73,10 +94,28 @@ impl Runner {
         !self.entries.is_empty()
     }
 
+    pub fn source(&self) -> Option<&Source> {
+        self.page.source.as_ref()
+    }
+
     /// Takes another page, or another version of the page.
-    pub fn show(&mut self, page: TutorialPage) {
+    pub fn show(&mut self, mut page: TutorialPage) {
         self.plans = plan(&page.blocks);
+        self.outlines = Outline::of_all(&page.blocks, &self.plans);
         self.keys = saved::keys(&page);
+        self.repeat_time = Duration::ZERO;
+        let setup = setup_of(&page);
+        let files = AuthorFiles::new(page.files.take(), &setup::listed_files(&setup));
+        self.is_in_other_folder |=
+            self.has_run() && self.files.folder().is_some_and(|it| Some(it) != files.folder());
+        self.files = files;
+        for entry in self.entries.iter().filter(|it| self.keys.contains(&it.key)) {
+            for remedy in &entry.remedies {
+                if let Remedy::File { path, source } = remedy {
+                    self.files.link(path, source);
+                }
+            }
+        }
         self.page = page;
         self.jobs.retain(|job| self.keys.contains(&job.key));
     }
@@ -99,6 +138,10 @@ impl Runner {
         (0..self.plans.len()).filter(has_button).collect()
     }
 
+    fn block_of(&self, key: u64) -> Option<usize> {
+        self.keys.iter().position(|it| *it == key)
+    }
+
     fn job_of(&self, block: usize) -> Option<usize> {
         self.jobs.iter().position(|job| Some(&job.key) == self.keys.get(block))
     }
@@ -110,9 +153,22 @@ impl Runner {
         past.split_off(past.iter().rposition(|it| it.is_first).unwrap_or(past.len()))
     }
 
+    /// Like [`Self::entries_of`], without the helpers and the tries that another has followed.
+    fn shown_entries(&self, block: usize, session: &Session) -> Vec<&Entry> {
+        let mut all = self.entries_of(block, session);
+        all.retain(|it| it.role != Role::Helper);
+        let is_shown = |(at, entry): &(usize, &&Entry)| {
+            entry.role == Role::Own || all[at + 1..].iter().all(|later| later.index != entry.index)
+        };
+        all.iter().enumerate().filter(is_shown).map(|(_, entry)| *entry).collect()
+    }
+
     /// Returns the terminal's runs of a block.
     pub fn runs_of<'a>(&self, block: usize, session: &'a Session) -> Vec<&'a Run> {
-        self.entries_of(block, session).iter().filter_map(|it| it.terminal_run(session)).collect()
+        self.shown_entries(block, session)
+            .iter()
+            .filter_map(|it| it.terminal_run(session))
+            .collect()
     }
 
     fn open_entries(&self, session: &Session) -> Vec<usize> {
@@ -129,8 +185,14 @@ impl Runner {
         earlier.split_off(earlier.iter().rposition(has_run).map_or(0, |at| at + 1))
     }
 
-    /// Queues a block, with the reader's text if it is edited.
-    pub fn run(&mut self, block: usize, text: Option<String>, session: &mut Session) {
+    /// Queues a block, with the reader's text if it is edited. `applies` overrides the plan of a file.
+    pub fn run(
+        &mut self,
+        block: usize,
+        text: Option<String>,
+        applies: Option<bool>,
+        session: &mut Session,
+    ) {
         if !self.runnable().contains(&block) {
             return;
         }
@@ -142,23 +204,73 @@ impl Runner {
         self.stop(block, session);
         let is_ahead = self.entries_of(block, session).is_empty()
             && !self.skipped_before(block, session).is_empty();
-        self.enqueue(block, text, false);
+        self.enqueue(block, text, applies, false);
         if let Some(at) = self.job_of(block).filter(|_| is_ahead) {
             self.jobs[at].question = Some(Question::RunEarlier);
         }
     }
 
-    fn enqueue(&mut self, block: usize, text: Option<String>, is_unattended: bool) {
-        let edited = text.map(|text| self.plans_with_edit(block, text));
-        let plans = edited.as_ref().unwrap_or(&self.plans);
-        let mut job =
-            Job::new(self.keys[block], steps::steps(plans, block, &self.page.blocks[block].lead));
+    /// Queues the blocks after the last one that has run, to run without the reader.
+    pub fn run_all(&mut self, session: &Session) {
+        self.jobs.retain(|job| job.question.is_none());
+        for block in self.skipped_before(self.plans.len(), session) {
+            self.enqueue(block, None, None, true);
+        }
+    }
+
+    /// Chooses the machine of a block. An empty name is the workstation.
+    pub fn place(&mut self, block: usize, host: String) {
+        if let Some(&key) = self.keys.get(block) {
+            self.hosts.insert(key, host);
+        }
+    }
+
+    /// Returns the machine that the reader or a mark has chosen for a block.
+    fn host_of(&self, block: usize) -> Option<&String> {
+        self.hosts.get(&self.keys[block]).or(self.outlines[block].marks.host.as_ref())
+    }
+
+    fn enqueue(
+        &mut self,
+        block: usize,
+        text: Option<String>,
+        applies: Option<bool>,
+        is_unattended: bool,
+    ) {
+        let is_edited = text.is_some();
+        let mut changed = text.map(|text| self.plans_with_edit(block, text));
+        if let Some(chosen) = applies
+            && let Plan::File { applies, .. } =
+                &mut changed.get_or_insert_with(|| self.plans.clone())[block]
+        {
+            *applies = chosen;
+        }
+        let plans = changed.as_ref().unwrap_or(&self.plans);
+        let source = &self.page.blocks[block];
+        let mut steps = steps::steps(plans, block, &source.lead);
+        for step in &mut steps {
+            step.index = step.index.filter(|_| !is_edited);
+            if let Command::Type { line } = &mut step.command {
+                let filled = self.with_values(line);
+                step.is_corrected = filled != *line;
+                *line = filled;
+            }
+        }
+        if let Some(host) = self.host_of(block) {
+            steps = steps::on_machine(host, steps);
+        }
+        if std::mem::take(&mut self.is_in_other_folder) {
+            steps.insert(0, Step::helper("cd", Place::Host));
+        }
+        let mut job = Job::new(self.keys[block], steps);
         job.is_transcript = matches!(plans[block], Plan::Shell { is_transcript: true, .. });
+        job.spares_foreign_objects = applies.is_none();
         job.is_unattended = is_unattended;
         job.settles_first = is_unattended;
+        let marks = &self.outlines[block].marks;
+        job.stops_load = marks.stop || is_unattended && prose::STOPS_LOAD.is_match(&source.lead);
         if is_unattended {
-            job.stops_load = pauses::stops_load(&self.page.blocks[block]);
-            job.pause = pauses::before(&self.page.blocks[block]);
+            job.pause = marks.wait.unwrap_or_else(|| prose::wait_before(source));
         }
         job.adapts = is_unattended.then_some(true);
         self.jobs.push_back(job);
@@ -190,7 +302,7 @@ impl Runner {
                 self.jobs[at].settles_first = true;
                 let rest = self.jobs.split_off(at);
                 for earlier in self.skipped_before(block, session) {
-                    self.enqueue(earlier, None, true);
+                    self.enqueue(earlier, None, None, true);
                 }
                 self.jobs.extend(rest);
             }
@@ -199,12 +311,11 @@ impl Runner {
         true
     }
 
-    /// Runs the command of a hint in place of a block's running one, below its output.
-    pub fn run_hint(&mut self, block: usize, line: String, session: &mut Session) {
+    /// Queues steps that add to a block's last run.
+    fn add_steps(&mut self, block: usize, steps: Vec<Step>) {
         let Some(&key) = self.keys.get(block) else { return };
-        self.interrupt_block(key, session);
         self.jobs.retain(|job| job.question.is_none());
-        let mut job = Job::new(key, vec![Step::on_host(Command::Type { line })]);
+        let mut job = Job::new(key, steps);
         job.is_addition = true;
         job.adapts = Some(false);
         self.jobs.insert(self.job_of(block).unwrap_or(self.jobs.len()), job);

@@ -3,10 +3,10 @@
 use orrery_cluster::{Session, Time};
 use orrery_scenario::{escape_token, unescape};
 use orrery_view::review::fingerprint;
-use orrery_view::tutorial::TutorialPage;
+use orrery_view::tutorial::{Source, TutorialPage};
 
-use super::Runner;
-use super::entry::{Anchor, End, Entry, Outcome, Reading};
+use super::entry::{Anchor, End, Entry, Outcome, Reading, Role};
+use super::{Remedy, Runner};
 
 /// The keywords of the outcomes. A failure is written as its exit code.
 const OUTCOMES: [(&str, Outcome); 7] = [
@@ -52,6 +52,13 @@ fn write_entry(entry: &Entry, start: Time) -> String {
     line.extend(entry.is_last.then_some(" last"));
     line.extend(entry.is_adapted.then_some(" adapted"));
     line.extend(entry.is_in_container.then_some(" container"));
+    line.extend(entry.index.map(|index| format!(" index={index}")));
+    line.extend((entry.role == Role::Superseded).then_some(" superseded"));
+    line.extend((entry.role == Role::Helper).then_some(" helper"));
+    line.extend((!entry.file.is_empty()).then(|| format!(" file={}", escape_token(&entry.file))));
+    for remedy in &entry.remedies {
+        line += &format!(" remedy={}", escape_token(&remedy.to_text()));
+    }
     if let Some(End { after, time, reading }) = &entry.end {
         let micros = time.since(start).as_micros() as u64;
         line += &format!(" after={}/{} time={micros} outcome=", after.branch, after.index);
@@ -84,7 +91,18 @@ fn read_end(line: &str, start: Time) -> Option<End> {
 }
 
 fn read_entry(line: &str, start: Time) -> Option<Entry> {
+    let remedies = line.split(' ').filter_map(|it| it.strip_prefix("remedy="));
+    let role = match field(line, "superseded") {
+        Some(_) => Role::Superseded,
+        None if field(line, "helper").is_some() => Role::Helper,
+        None => Role::Own,
+    };
     Some(Entry {
+        index: field(line, "index").and_then(|it| it.parse().ok()),
+        file: field(line, "file").map(unescape).unwrap_or_default(),
+        role,
+        remedies: remedies.filter_map(|it| Remedy::parse(&unescape(it))).collect(),
+        review: None,
         key: u64::from_str_radix(field(line, "block")?, 16).ok()?,
         at: anchor(field(line, "at")?)?,
         line: 0,
@@ -103,6 +121,10 @@ impl Runner {
     pub fn save(&self, session: &Session) -> Vec<String> {
         let start = session.cluster().config().start;
         let mut lines = vec![format!("tutorial setup={}", escape_token(&self.setup))];
+        lines.extend(self.page.source.iter().map(Source::progress));
+        for (blank, value) in &self.values {
+            lines.push(format!("blank name={} value={}", escape_token(blank), escape_token(value)));
+        }
         lines.extend(self.entries.iter().map(|entry| write_entry(entry, start)));
         lines
     }
@@ -114,6 +136,16 @@ impl Runner {
         let mut runner = Self::default();
         runner.start_over(&unescape(field(first.strip_prefix("tutorial ")?, "setup")?));
         runner.entries = lines.iter().filter_map(|line| read_entry(line, start)).collect();
+        for line in lines {
+            let text = |name| field(line, name).map(unescape).unwrap_or_default();
+            if line.starts_with("page ") {
+                let source =
+                    Source { title: text("title"), address: text("address"), text: text("text") };
+                runner.page.source = Some(source);
+            } else if line.starts_with("blank ") {
+                runner.fill(text("name"), text("value"));
+            }
+        }
         Some(runner)
     }
 }

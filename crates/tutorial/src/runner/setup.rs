@@ -46,6 +46,18 @@ pub(super) fn argument_of(directive: &str, script: &str) -> Option<String> {
     })
 }
 
+/// The directive with which a set-up lists the author's files. The script's runner never sees it.
+const LISTING: &str = "files ";
+
+/// Returns the paths that a set-up lists.
+pub(super) fn listed_files(script: &str) -> Vec<&str> {
+    script
+        .lines()
+        .filter_map(|line| line.strip_prefix(LISTING))
+        .flat_map(str::split_whitespace)
+        .collect()
+}
+
 /// A set-up that is under way.
 pub struct Setup {
     runner: ScriptRunner,
@@ -59,8 +71,11 @@ const PREAMBLE: usize = 2;
 impl Setup {
     /// Starts a script, by default on the teaching cluster with this seed.
     pub fn new(text: &str, seed: u64) -> Result<Self, SetupError> {
-        let text = text.trim_start_matches('\u{feff}');
-        let cluster = if argument_of("cluster", text).is_some() { "" } else { "cluster teaching" };
+        let lines = text.trim_start_matches('\u{feff}').lines();
+        let text: String = lines
+            .flat_map(|line| [if line.starts_with(LISTING) { "" } else { line }, "\n"])
+            .collect();
+        let cluster = if argument_of("cluster", &text).is_some() { "" } else { "cluster teaching" };
         let (script, errors) = Script::parse(&format!("seed {seed}\n{cluster}\n{text}"));
         if let Some(error) = errors.into_iter().next() {
             let line = error.line.saturating_sub(PREAMBLE);

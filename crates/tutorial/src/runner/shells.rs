@@ -104,6 +104,12 @@ impl Runner {
         past.find(|it| lines::opens_container(&it.text))
     }
 
+    /// Returns whether the latest container's shell is still open, in this temporary pod.
+    pub(super) fn is_open_in(&self, pod: &str, session: &Session) -> bool {
+        self.latest_opener(session).is_some_and(|it| lines::temporary_pod(&it.text) == Some(pod))
+            && self.latest_container(session).is_some_and(ShellView::is_in_container)
+    }
+
     fn latest_container<'a>(&self, session: &'a Session) -> Option<ShellView<'a>> {
         self.latest_opener(session)?.shell(session)
     }

@@ -1,10 +1,13 @@
 //! The steps of a block, and whether its author typed each in a container or outside.
 
-use orrery_cluster::Command;
+use orrery_cluster::{Command, shell_word};
 use orrery_diagnosis::applied::apply_line;
 use orrery_scenario::user_file;
 
-use super::lines;
+use super::entry::Role;
+use super::{Remedy, lines};
+use crate::kind::CLIENT_PROMPT;
+use crate::prose::SENDS_TO_NODE;
 use crate::text::{patterns, words};
 use crate::{Plan, ShellCommand};
 
@@ -12,10 +15,6 @@ use crate::{Plan, ShellCommand};
 pub(super) const NODE_LOGIN: &str = "ssh <node>";
 
 patterns! {
-    SENDS_TO_NODE = concat!(
-        r"(?i)(확인한|해당|그|[된는]) (워커 ?)?(노드|node) ?(의 터미널|에서|(에|로) (접속|이동))",
-        r"|\b(on|log ?in ?to|ssh (in)?to|terminal of) (that|the pod's) (worker|node)\b",
-    );
     SHOWS_NODE = r"get po.*(-o[ =]?wide|nodeName)";
 }
 
@@ -26,7 +25,7 @@ pub(super) enum Place {
     Container,
     /// The open container if it has kubectl, or else the host.
     Either,
-    /// The node of the [`NODE_LOGIN`] with which its block begins.
+    /// The machine of the login before it.
     Node,
     /// Wherever the command before it left the shell.
     Current,
@@ -37,22 +36,46 @@ pub(super) struct Step {
     pub command: Command,
     /// The line in the block, from 0.
     pub line: usize,
+    /// Its place among the commands of its block, unless the reader has edited them.
+    pub index: Option<usize>,
     pub place: Place,
+    pub role: Role,
+    /// What has been done so that it can succeed.
+    pub remedies: Vec<Remedy>,
+    /// Whether its text is not the author's.
+    pub is_corrected: bool,
+    /// The number of its earlier tries, and how many of those were only too early.
+    pub tries: usize,
+    pub repeats: usize,
 }
 
 impl Step {
     pub(super) fn on_host(command: Command) -> Self {
-        Self { command, line: 0, place: Place::Host }
+        Self {
+            command,
+            line: 0,
+            index: None,
+            place: Place::Host,
+            role: Role::Own,
+            remedies: Vec::new(),
+            is_corrected: false,
+            tries: 0,
+            repeats: 0,
+        }
+    }
+
+    pub(super) fn typed(line: &str) -> Self {
+        Self::on_host(Command::Type { line: line.to_owned() })
+    }
+
+    pub(super) fn helper(line: &str, place: Place) -> Self {
+        Self { place, role: Role::Helper, ..Self::typed(line) }
     }
 
     /// Returns the command line, which is empty for a file.
     pub(super) fn text(&self) -> &str {
         if let Command::Type { line } = &self.command { line } else { "" }
     }
-}
-
-fn commands(plan: &Plan) -> &[ShellCommand] {
-    if let Plan::Shell { commands, .. } = plan { commands } else { &[] }
 }
 
 /// Returns the steps of one of a page's blocks, which follows the paragraph `lead`.
@@ -64,29 +87,51 @@ pub(super) fn steps(plans: &[Plan], block: usize, lead: &str) -> Vec<Step> {
         }
         return all.into_iter().map(Step::on_host).collect();
     }
-    let all: Vec<&ShellCommand> = plans.iter().flat_map(commands).collect();
-    let before = plans[..block].iter().flat_map(commands).count();
-    let placed = commands(&plans[block]).iter().zip(places(&all).into_iter().skip(before));
-    let step = |(it, place): (&ShellCommand, Place)| Step {
-        command: Command::Type { line: it.text.clone() },
+    let all: Vec<&ShellCommand> = plans.iter().flat_map(Plan::commands).collect();
+    let before = plans[..block].iter().flat_map(Plan::commands).count();
+    let placed = plans[block].commands().iter().zip(places(&all).into_iter().skip(before));
+    let step = |(index, (it, place)): (usize, (&ShellCommand, Place))| Step {
         line: it.line,
+        index: Some(index),
         place,
+        ..Step::typed(&it.text)
     };
-    let steps: Vec<Step> = placed.map(step).collect();
+    let steps: Vec<Step> = placed.enumerate().map(step).collect();
     let is_for_node = SENDS_TO_NODE.is_match(lead)
         && all[..before].last().is_some_and(|it| SHOWS_NODE.is_match(&it.text))
         && !steps.iter().any(|it| lines::is_for_host(it.text()));
-    if is_for_node { on_node(steps) } else { steps }
+    if is_for_node { after_login(Step::typed(NODE_LOGIN), steps) } else { steps }
 }
 
-/// Puts steps between a login to a pod's node and its `exit`.
-fn on_node(mut steps: Vec<Step>) -> Vec<Step> {
-    let typed = |line: &str| Step::on_host(Command::Type { line: line.to_owned() });
+/// Returns the place of each block's first command.
+pub(super) fn first_places(plans: &[Plan]) -> Vec<Place> {
+    let all: Vec<&ShellCommand> = plans.iter().flat_map(Plan::commands).collect();
+    let mut places = places(&all).into_iter();
+    let first = |plan: &Plan| {
+        let own: Vec<Place> = places.by_ref().take(plan.commands().len()).collect();
+        own.first().copied().unwrap_or(Place::Host)
+    };
+    plans.iter().map(first).collect()
+}
+
+/// Moves steps to a machine, or to the workstation if `host` is empty.
+pub(super) fn on_machine(host: &str, mut steps: Vec<Step>) -> Vec<Step> {
+    if steps.first().is_some_and(|it| it.text() == NODE_LOGIN) {
+        steps.retain(|it| it.text() != NODE_LOGIN && !lines::is_exit(it.text()));
+    }
+    if host.is_empty() {
+        return steps.into_iter().map(|step| Step { place: Place::Host, ..step }).collect();
+    }
+    after_login(Step::helper(&format!("ssh {}", shell_word(host)), Place::Host), steps)
+}
+
+/// Puts steps between a login and its `exit`.
+fn after_login(login: Step, mut steps: Vec<Step>) -> Vec<Step> {
     if let Some(last) = steps.last().filter(|it| !lines::is_exit(it.text())) {
-        steps.push(Step { line: last.line, ..typed("exit") });
+        steps.push(Step { line: last.line, role: login.role, ..Step::typed("exit") });
     }
     steps.iter_mut().for_each(|step| step.place = Place::Node);
-    steps.insert(0, typed(NODE_LOGIN));
+    steps.insert(0, login);
     steps
 }
 
@@ -145,7 +190,7 @@ impl<'a> Author<'a> {
             self.is_open = self.exit_follows || prompt.ends_with('>');
             return Place::Container;
         }
-        if self.exit_follows {
+        if self.exit_follows || CLIENT_PROMPT.is_match(&format!("{} _", command.prompt)) {
             Place::Container
         } else if prompt.is_empty() {
             Place::Current

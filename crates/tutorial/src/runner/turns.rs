@@ -6,11 +6,14 @@ use orrery_cluster::{Command, Session, Time};
 use orrery_scenario::user_file;
 use orrery_terminal::{ShellAction, has_open_quote};
 
-use super::entry::{Anchor, CODE_QUERY, Entry, Outcome};
+use super::entry::{Anchor, CODE_QUERY, Entry, Outcome, Role};
+use super::review::Retry;
 use super::settling::{QUIET, Settling, has_autoscaler, is_worth_watching};
 use super::shells::{self, execute_in};
 use super::steps::{Place, Step};
 use super::{Runner, excerpts, lines, own_values, pod_kubectl};
+use crate::comparison::is_passing;
+use crate::kind::is_manifest;
 
 /// The simulated time between turns.
 const TURN: Duration = Duration::from_millis(100);
@@ -40,6 +43,8 @@ enum Phase {
     /// Its shell has until this time to prompt.
     AwaitingShell(Time),
     Running,
+    /// Its last step has ended, and may be tried again.
+    Ended,
 }
 
 /// A block that runs or waits to.
@@ -61,6 +66,8 @@ pub(super) struct Job {
     pub pause: Duration,
     /// Whether the endless loops of earlier blocks end before that.
     pub stops_load: bool,
+    /// Whether a manifest is only saved if it would change an object that the page has not made.
+    pub spares_foreign_objects: bool,
     /// Whether it adds to the block's last run.
     pub is_addition: bool,
     /// When its watch last had something to wait for.
@@ -90,7 +97,12 @@ impl Job {
         let is_slow = if self.started == 0 { self.settles_first } else { self.is_transcript };
         let previous = self.steps[..self.started].last();
         let overtakes = previous.is_some_and(|it| lines::overtakes(text, it.text()));
-        overtakes || lines::needs_pods(text) || is_slow && !lines::follows_change(text)
+        let is_prepared =
+            previous.is_some_and(|it| it.role == Role::Helper && it.text().contains("enable "));
+        overtakes
+            || is_prepared
+            || lines::needs_pods(text)
+            || is_slow && !lines::follows_change(text)
     }
 }
 
@@ -154,6 +166,7 @@ impl Runner {
             let entry = &mut self.entries[at];
             // An end that lies ahead of the head belongs to another branch.
             entry.end = None;
+            entry.review = None;
             if let Some(shell) = entry.shell(session).filter(|_| entry.needs_code_query(session)) {
                 execute_in(shell.number(), Command::Type { line: CODE_QUERY.to_owned() }, session);
             }
@@ -163,12 +176,14 @@ impl Runner {
                 None => {}
             }
         }
+        self.review(session);
     }
 
     fn work_on(&mut self, job: &mut Job, session: &mut Session) -> Next {
         let now = session.cluster().now();
         match (job.phase, job.steps.get(job.started)) {
             (Phase::Running, _) => self.follow(job, session),
+            (Phase::Ended, _) => self.try_again(job, session),
             (_, None) => Next::Finished,
             (Phase::New, _) if job.stops_load => {
                 job.stops_load = false;
@@ -180,7 +195,13 @@ impl Runner {
             }
             (Phase::Pausing(until), _) if now < until => Next::Hurry,
             (Phase::Pausing(_), _) => Next::Phase(Phase::New),
-            (Phase::New, Some(step)) if job.settles_before(step.text()) => {
+            (Phase::New, Some(step)) if self.must_end_shell(job, step, session) => {
+                job.steps.insert(job.started, Step::helper("exit", Place::Container));
+                Next::Phase(Phase::Settled)
+            }
+            (Phase::New, Some(step))
+                if job.settles_before(step.text()) && !self.shows_passing_state(job, step) =>
+            {
                 Next::Phase(Phase::Settling(Settling::new(now)))
             }
             (Phase::New, _) => Next::Phase(Phase::Settled),
@@ -200,17 +221,69 @@ impl Runner {
                 Next::Phase(Phase::AwaitingShell(now + SHELL_WAIT))
             }
             (Phase::AwaitingShell(until), Some(_)) => {
-                if now >= until || !session.cluster().terminal().busy() {
-                    self.start_step(job, session);
-                    job.phase = Phase::Running;
+                if now < until && session.cluster().terminal().busy() {
+                    return Next::Hurry;
                 }
+                if session.cluster().terminal().selected().is_occupied() {
+                    self.open_copy(session);
+                }
+                if !self.write_files_for(&read_by(&job.steps[job.started]), session) {
+                    return Next::Wait;
+                }
+                self.start_step(job, session);
+                job.phase = Phase::Running;
                 Next::Hurry
             }
         }
     }
 
+    /// Returns whether a step runs a temporary pod whose namesake's shell is still open.
+    fn must_end_shell(&self, job: &Job, step: &Step, session: &Session) -> bool {
+        let has_tried = job.steps[..job.started].last().is_some_and(|it| it.role == Role::Helper);
+        lines::temporary_pod(step.text())
+            .is_some_and(|pod| !has_tried && self.is_open_in(pod, session))
+    }
+
+    /// Returns whether a step is meant to see pods that are still terminating.
+    fn shows_passing_state(&self, job: &Job, step: &Step) -> bool {
+        let commands = self.block_of(job.key).map(|block| self.plans[block].commands());
+        let command = commands.zip(step.index).and_then(|(all, index)| all.get(index));
+        let follows_deletion =
+            self.entries.last().is_some_and(|it| it.text.contains("--wait=false"));
+        lines::only_reads(step.text())
+            && (follows_deletion || command.is_some_and(|it| is_passing(&it.output)))
+    }
+
+    /// Decides what follows a step that has ended: another try, or the next step.
+    fn try_again(&mut self, job: &mut Job, session: &Session) -> Next {
+        self.review(session);
+        let is_last = self.entries.last().is_some_and(|it| it.key == job.key);
+        let Some(step) = job.steps[..job.started].last().filter(|_| is_last) else {
+            return Next::Phase(Phase::New);
+        };
+        if self.entries.last().is_some_and(|it| self.alternative_to(it, session).is_some()) {
+            let other = step.index.map(|index| index + 1);
+            job.steps.retain(|it| it.index != other);
+            self.entries
+                .last_mut()
+                .into_iter()
+                .for_each(|it| it.is_last |= job.started == job.steps.len());
+            return Next::Phase(Phase::New);
+        }
+        match if job.is_unattended { self.retry(step, session) } else { Retry::No } {
+            Retry::No => {}
+            Retry::Undecided => return Next::Wait,
+            Retry::After(pause, steps) => {
+                self.entries.last_mut().into_iter().for_each(|it| it.role = Role::Superseded);
+                job.steps.splice(job.started..job.started, steps);
+                job.pause = pause;
+            }
+        }
+        Next::Phase(Phase::New)
+    }
+
     fn adapt(&self, key: u64, step: &Step, session: &Session) -> Option<String> {
-        let at = self.keys.iter().position(|it| *it == key)?;
+        let at = self.block_of(key).filter(|_| step.role != Role::Helper)?;
         own_values::recall(step.text(), &self.entries, session)
             .or_else(|| own_values::adapt(step.text(), session.cluster(), &self.page.blocks, at))
     }
@@ -219,7 +292,7 @@ impl Runner {
     fn follow(&mut self, job: &mut Job, session: &mut Session) -> Next {
         let latest = self.entries.iter().rposition(|it| it.key == job.key);
         let Some(at) = latest.filter(|at| self.entries[*at].end.is_none()) else {
-            return Next::Phase(Phase::New);
+            return Next::Phase(Phase::Ended);
         };
         let entry = &self.entries[at];
         let age = entry.age(session);
@@ -238,7 +311,8 @@ impl Runner {
             self.interrupt(at, Outcome::Stopped, session);
         } else if job.is_unattended
             && lines::spins(&entry.text)
-            && !has_autoscaler(session.cluster())
+            && (!has_autoscaler(session.cluster())
+                || entry.terminal_run(session).is_some_and(|it| !it.results.declined().is_empty()))
         {
             self.interrupt(at, Outcome::Stopped, session);
         } else if !entry.is_in_container && session.cluster().terminal().selected().is_occupied() {
@@ -264,22 +338,34 @@ impl Runner {
         }
     }
 
-    /// Returns whether the login with which the running block began has succeeded.
+    /// Returns whether the latest login has succeeded.
     fn has_logged_in(&self, session: &Session) -> bool {
-        let login = self.entries.iter().rfind(|it| it.is_first);
+        let login = self.entries.iter().rfind(|it| it.text.starts_with("ssh "));
         login.is_some_and(|it| it.read(session).outcome == Some(Outcome::Done))
     }
 
     fn start_step(&mut self, job: &mut Job, session: &mut Session) {
+        let block = self.block_of(job.key).unwrap_or_default();
         let mut step = job.steps[job.started].clone();
         job.started += 1;
+        let is_saving = matches!(step.command, Command::Write { .. }) && step.role == Role::Own;
+        if is_saving && job.spares_foreign_objects && self.foreign_object(block, session).is_some()
+        {
+            job.steps.retain(|it| {
+                it.role == Role::Helper || matches!(it.command, Command::Write { .. })
+            });
+        }
         let own = if job.adapts == Some(true) { self.adapt(job.key, &step, session) } else { None };
-        let mut is_adapted = own.is_some() || job.is_addition;
+        let mut is_adapted = own.is_some() || step.is_corrected;
         if let Some(line) = own {
             step.command = Command::Type { line };
         }
-        if session.cluster().terminal().selected().is_occupied() {
-            self.open_copy(session);
+        if job.adapts != Some(false)
+            && let Some((line, remedies)) =
+                self.with_candidates(step.text(), block, session.cluster())
+        {
+            step.command = Command::Type { line };
+            step.remedies.extend(remedies);
         }
         let mut refusal = self.refusal(&step, session);
         let terminal = session.cluster().terminal();
@@ -305,7 +391,7 @@ impl Runner {
     pub fn input(&mut self, block: usize, line: String, session: &mut Session) {
         let Some((shell, _)) = self.prompt_of(block, session) else { return };
         shells::select(shell, session);
-        let step = Step { command: Command::Type { line }, line: 0, place: Place::Current };
+        let step = Step { place: Place::Current, ..Step::typed(&line) };
         self.add(execute(self.keys[block], step, None, session));
         if self.job_of(block).is_none() {
             let job = Job::new(self.keys[block], Vec::new());
@@ -328,12 +414,22 @@ impl Runner {
     }
 }
 
+/// Returns a command that reads the files that a step does. An excerpt reads the file that it changes.
+fn read_by(step: &Step) -> String {
+    match &step.command {
+        Command::Write { name, text } if !is_manifest(text) => format!("cat {name}"),
+        _ => step.text().to_owned(),
+    }
+}
+
 /// Executes a step in the selected shell, unless it is refused.
 fn execute(key: u64, step: Step, refusal: Option<Outcome>, session: &mut Session) -> Entry {
     let cluster = session.cluster();
     let shell = cluster.terminal().selected();
     let is_in_container = shell.container_prompt().is_some();
     let text = step.text().to_owned();
+    let file =
+        if let Command::Write { name, .. } = &step.command { name.clone() } else { String::new() };
     let error = match &step.command {
         Command::Profile { name, text } => user_file::profile_error(cluster.profiles(), name, text),
         _ => None,
@@ -342,7 +438,9 @@ fn execute(key: u64, step: Step, refusal: Option<Outcome>, session: &mut Session
     let command = match step.command {
         // This changes nothing, and gives the entry its place in the session.
         _ if refusal.is_some() => Command::Shell(ShellAction::Select(shell.number())),
-        Command::Write { name, text } => Command::Write { name: shell.file_name(&name), text },
+        Command::Write { name, text } if step.role == Role::Own => {
+            Command::Write { name: shell.file_name(&name), text }
+        }
         Command::Type { line } if is_in_container => {
             Command::Type { line: pod_kubectl::keep_inside(&line) }
         }
@@ -354,7 +452,12 @@ fn execute(key: u64, step: Step, refusal: Option<Outcome>, session: &mut Session
         key,
         at: Anchor::latest(session),
         line: step.line,
+        index: step.index,
         text,
+        file,
+        role: step.role,
+        remedies: step.remedies,
+        review: None,
         run,
         is_first: false,
         is_last: false,

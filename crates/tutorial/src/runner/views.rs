@@ -1,17 +1,22 @@
 //! Describes each block as of the moment shown.
 
 use orrery_cluster::Session;
-use orrery_i18n::{Message, blocks as texts, in_both, shorten};
+use orrery_i18n::{Message, Texts, blocks as texts, in_both, shorten};
 use orrery_view::Bilingual;
 use orrery_view::tutorial::{BlockState, BlockView};
 
 use super::Runner;
 use super::entry::{Entry, OUTPUT_MAX, Outcome, cut};
+use super::steps::Place;
 use super::turns::Question;
-use crate::{Marks, Plan, placeholder};
+use crate::author_files::{BYTES_MAX, FILES_MAX};
+use crate::kind::API_VERSION;
+use crate::{Comparison, Plan, placeholder};
 
 /// Maximum number of characters in a block's summary.
 const SUMMARY_MAX: usize = 80;
+/// Maximum number of machines among which a reader chooses.
+const HOSTS_MAX: usize = 20;
 /// Maximum number of characters that a note quotes of the lines that did not run.
 const QUOTE_MAX: usize = 300;
 
@@ -36,13 +41,15 @@ fn rank(outcome: &Option<Outcome>) -> u8 {
     match outcome {
         None => 0,
         Some(Outcome::NotSimulated) => 1,
-        Some(Outcome::Failed(_) | Outcome::NoShell | Outcome::Incomplete) => 2,
+        Some(
+            Outcome::Failed(_) | Outcome::NoShell | Outcome::Incomplete | Outcome::Contradicted,
+        ) => 2,
         Some(Outcome::Stopped | Outcome::TimedOut | Outcome::NotRun) => 3,
         Some(Outcome::Done) => 4,
     }
 }
 
-fn state_and_status(outcome: Option<Outcome>, plan: &Plan) -> (BlockState, Bilingual) {
+fn state_and_status(outcome: Option<Outcome>, done: Texts) -> (BlockState, Bilingual) {
     let (state, status) = match outcome {
         None => (BlockState::Running, texts::RUNNING),
         Some(Outcome::Failed(code)) => {
@@ -53,17 +60,21 @@ fn state_and_status(outcome: Option<Outcome>, plan: &Plan) -> (BlockState, Bilin
         Some(Outcome::Stopped | Outcome::TimedOut | Outcome::NotRun) => {
             (BlockState::Stopped, texts::STOPPED)
         }
-        Some(Outcome::Done) => match plan {
-            Plan::File { applies: true, .. } => (BlockState::Done, texts::APPLIED),
-            Plan::File { .. } => (BlockState::Done, texts::SAVED),
-            _ => (BlockState::Done, texts::DONE),
-        },
+        Some(Outcome::Contradicted) => (BlockState::Failed, texts::CONTRADICTS),
+        Some(Outcome::Done) => (BlockState::Done, done),
     };
     (state, in_both(status))
 }
 
 fn note(entry: &Entry, outcome: Option<Outcome>, session: &Session) -> Option<Message> {
     let line = entry.text.lines().next().unwrap_or_default();
+    match entry.past_review(session).map(|it| &it.comparison) {
+        Some(Comparison::ShownError) => return Some(texts::SHOWN_ERROR.into()),
+        Some(Comparison::Contradicts { shown, own }) => {
+            return Some(texts::contradicts(shown, own));
+        }
+        _ => {}
+    }
     match outcome {
         Some(Outcome::Done) if line.is_empty() && entry.is_adapted => Some(texts::MERGED.into()),
         Some(Outcome::NotRun) if line.is_empty() => Some(texts::NOT_MERGED.into()),
@@ -76,7 +87,7 @@ fn note(entry: &Entry, outcome: Option<Outcome>, session: &Session) -> Option<Me
         None if entry.shell(session).is_some_and(|it| it.is_editing()) => {
             Some(texts::EDITING.into())
         }
-        _ => entry.is_adapted.then(|| texts::ran_as(&entry.text)),
+        _ => (entry.is_adapted && entry.remedies.is_empty()).then(|| texts::ran_as(&entry.text)),
     }
 }
 
@@ -104,6 +115,7 @@ impl Runner {
                 summary: summary(plan),
                 ..BlockView::default()
             };
+            self.describe_controls(&mut view, session);
             let job = self.job_of(block);
             if job.is_none_or(|at| self.jobs[at].started > 0 || self.jobs[at].is_addition) {
                 self.describe_run(&mut view, session);
@@ -113,11 +125,58 @@ impl Runner {
             }
             views.push(view);
         }
+        if let Some(last) =
+            views.iter_mut().rfind(|it| it.time.is_some()).filter(|_| self.files.has_reached_limit)
+        {
+            last.notes.push(in_both(texts::too_many_files(FILES_MAX, BYTES_MAX >> 20)));
+        }
         views
     }
 
+    /// Returns an object that a manifest would change, unless the block itself has applied it.
+    pub(super) fn foreign_object(&self, block: usize, session: &Session) -> Option<String> {
+        let mut own = self.entries.iter().filter(|it| it.key == self.keys[block]);
+        let has_applied = own
+            .any(|it| it.run.is_some() && it.role != super::Role::Helper && it.at.is_past(session));
+        self.outlines[block].foreign_object(session.cluster()).filter(|_| !has_applied)
+    }
+
+    /// Adds where a block would run, its blanks, and whether it would apply its file.
+    fn describe_controls(&self, view: &mut BlockView, session: &Session) {
+        let cluster = session.cluster();
+        let block = view.block;
+        let outline = &self.outlines[block];
+        if let Plan::File { text, applies, .. } = &self.plans[block] {
+            let foreign = self.foreign_object(block, session);
+            view.applies = API_VERSION.is_match(text).then_some(*applies && foreign.is_none());
+            let has_run = !self.entries_of(block, session).is_empty();
+            view.notes
+                .extend(foreign.filter(|_| has_run).map(|it| in_both(texts::only_saved(&it))));
+            return;
+        }
+        let shell = cluster.terminal().selected();
+        view.host = self.host_of(block).cloned();
+        let is_inside = outline.place == Place::Container
+            || outline.place == Place::Current && shell.is_in_container();
+        view.place = match view.host.as_deref().or(shell.login()).or(self.home.as_deref()) {
+            _ if is_inside && view.host.is_none() => in_both(texts::CONTAINER),
+            None | Some("") => in_both(texts::WORKSTATION),
+            Some(host) => [host.to_owned(), host.to_owned()],
+        };
+        let topology = cluster.topology();
+        view.hosts =
+            topology.hosts().take(HOSTS_MAX).map(|it| topology.name(it).to_string()).collect();
+        for (command, names) in self.plans[block].commands().iter().zip(&outline.blanks) {
+            for blank in self.describe_blanks(&command.text, names, block, cluster).1 {
+                if view.blanks.iter().all(|other| other.name != blank.name) {
+                    view.blanks.push(blank);
+                }
+            }
+        }
+    }
+
     fn describe_run(&self, view: &mut BlockView, session: &Session) {
-        let entries = self.entries_of(view.block, session);
+        let entries = self.shown_entries(view.block, session);
         let Some(first) = entries.first() else { return };
         if matches!(self.plans[view.block], Plan::Shell { .. }) {
             // The reader may have edited the command.
@@ -131,23 +190,29 @@ impl Runner {
             let reading = entry.read(session);
             view.output += &reading.output;
             is_cut |= cut(&mut view.output) || reading.is_cut;
-            view.notes.extend(note(entry, reading.outcome, session).map(in_both));
-            outcomes.push(reading.outcome);
+            let outcome = entry.past_review(session).map(|it| it.outcome).or(reading.outcome);
+            view.notes.extend(entry.remedies.iter().map(|it| in_both(it.message())));
+            view.notes.extend(note(entry, outcome, session).map(in_both));
+            outcomes.push(outcome);
         }
-        if !entries.iter().any(|it| it.is_last) {
+        if !self.entries_of(view.block, session).iter().any(|it| it.is_last) {
             let mut own = self.entries.iter().filter(|it| it.key == first.key);
             let next = own.find(|it| it.at.find(session).is_some() && !it.at.is_past(session));
             outcomes.push(next.is_none_or(|it| it.is_first).then_some(Outcome::Stopped));
         }
         let outcome = outcomes.into_iter().min_by_key(rank).flatten();
-        (view.state, view.status) = state_and_status(outcome, &self.plans[view.block]);
+        let done = match self.plans[view.block] {
+            Plan::File { .. } if entries.len() > 1 => texts::APPLIED,
+            Plan::File { .. } => texts::SAVED,
+            _ => texts::DONE,
+        };
+        (view.state, view.status) = state_and_status(outcome, done);
         view.notes.extend(doubt(&self.plans[view.block], &entries).map(in_both));
         if is_cut {
             let lines = orrery_terminal::LINES_MAX;
             view.notes.push(in_both(texts::output_cut(OUTPUT_MAX / 1000, lines)));
         }
-        let marks = &self.page.blocks[view.block].marks;
-        if view.state == BlockState::Failed && Marks::parse(marks).fails {
+        if view.state == BlockState::Failed && self.outlines[view.block].marks.fails {
             view.notes.push(in_both(texts::MEANT_TO_FAIL));
         }
         view.prompt = self.prompt_of(view.block, session).map(|it| it.1).unwrap_or_default();

@@ -28,6 +28,8 @@ struct Rewriter {
     /// The indentation of the header of each open admonition or tab of MkDocs.
     headers: Vec<usize>,
     open_fence: Option<String>,
+    /// What ends the open comment, of HTML or of Liquid.
+    comment_end: Option<&'static str>,
 }
 
 impl Rewriter {
@@ -61,6 +63,15 @@ impl Rewriter {
     }
 
     fn rewrite_text(&mut self, line: &str, indent: usize) -> String {
+        if let Some(end) = self.comment_end {
+            self.comment_end.take_if(|_| line.contains(end));
+            return if end == "-->" { line.to_owned() } else { String::new() };
+        }
+        if tag(line) == Some("comment") {
+            self.comment_end = Some("endcomment");
+        } else if line.starts_with("<!--") && !line.contains("-->") {
+            self.comment_end = Some("-->");
+        }
         if let Some(options) = tag(line).and_then(|tag| tag.strip_prefix("highlight ")) {
             self.open_fence = Some(TAG_FENCE.to_owned());
             return format!("{TAG_FENCE}{}", options.replace('"', ""));

@@ -89,6 +89,7 @@ impl Reader {
         let first = first.unwrap_or_default();
         let (language, suffix) = first.split_once(':').unwrap_or((first, ""));
         let title = attribute(info, "title").or(attribute(info, "filename"));
+        let title = title.or(attribute(info, "sample").and_then(|path| path.rsplit('/').next()));
         let title = title.or(between(info, " [", "]")).unwrap_or(suffix);
         self.document.lines.push(line);
         self.document.blocks.push(Block {
@@ -144,18 +145,44 @@ impl Reader {
 
     fn add_preformatted(&mut self, element: &str, line: usize) {
         let mut text = String::new();
-        for piece in element.split('<') {
-            let (tag, after) = piece.split_once('>').unwrap_or(("", piece));
+        let mut rest = element;
+        while let Some((before, tag, after)) = next_tag(rest) {
             self.marks.extend(marks(tag));
-            text += after;
+            text += before;
+            text += if tag.trim_end_matches([' ', '/']) == "br" { "\n" } else { "" };
+            rest = after;
         }
-        for (entity, plain) in
-            [("&lt;", "<"), ("&gt;", ">"), ("&quot;", "\""), ("&#39;", "'"), ("&amp;", "&")]
-        {
-            text = text.replace(entity, plain);
-        }
+        let text = decode_entities(&(text + rest));
         self.add(between(element, "language-", "\"").unwrap_or_default(), text, line);
     }
+}
+
+/// Splits HTML at its first tag. As in a browser, a `<` that no letter follows is text.
+fn next_tag(html: &str) -> Option<(&str, &str, &str)> {
+    let is_tag = |at: &usize| {
+        html[at + 1..].trim_start_matches('/').starts_with(|c: char| c.is_ascii_lowercase())
+    };
+    let start = html.match_indices('<').map(|(at, _)| at).find(is_tag)?;
+    let (tag, after) = html[start + 1..].split_once('>')?;
+    Some((&html[..start], tag, after))
+}
+
+/// Replaces the character references of a text, each once.
+fn decode_entities(text: &str) -> String {
+    let mut pieces = text.split('&');
+    let mut decoded = pieces.next().unwrap_or_default().to_owned();
+    for piece in pieces {
+        let is_name = |name: &str| name.chars().all(|c| c.is_ascii_alphanumeric() || c == '#');
+        let reference = piece.split_once(';').filter(|(name, _)| is_name(name));
+        let source = reference.map(|(name, _)| format!("&{name};")).unwrap_or_default();
+        let character = Parser::new(&source)
+            .find_map(|event| if let Event::Text(it) = event { Some(it) } else { None });
+        match character.zip(reference) {
+            Some((character, (_, rest))) => decoded.extend([&*character, rest]),
+            None => decoded.extend(["&", piece]),
+        }
+    }
+    decoded
 }
 
 /// Returns the marks among the attributes and classes of an element or a fence.

@@ -5,15 +5,17 @@
 mod dialects;
 mod markdown;
 mod report;
+mod setup;
 mod supplies;
 
 use std::cell::RefCell;
 use std::path::{Path, PathBuf};
 
 use clap::Args;
-use orrery_tutorial::runner::{Checker, setup_of};
+use orrery_repository::author_files::AuthorFiles;
+use orrery_tutorial::runner::{Checker, Supplies, setup_of};
 use orrery_tutorial::{Kind, Marks, kind};
-use orrery_view::tutorial::{Block, TutorialPage};
+use orrery_view::tutorial::{Block, Folder, LISTED_MAX, TutorialPage};
 
 use crate::{CommandResult, read_text};
 use markdown::Document;
@@ -38,6 +40,9 @@ pub(crate) struct Flags {
     /// Answer URL with a file, or the addresses below URL with a directory; repeatable
     #[arg(long, value_name = "URL=PATH", value_parser = Download::parse)]
     download: Vec<Download>,
+    /// Write the remedies that the check took as a set-up script
+    #[arg(long, value_name = "FILE")]
+    write_setup: Option<PathBuf>,
     /// Print each command with its output
     #[arg(short, long)]
     verbose: bool,
@@ -47,7 +52,13 @@ pub(crate) struct Flags {
 pub(crate) fn check(flags: &Flags) -> CommandResult {
     let setup = flags.setup.as_deref().map(read_text).transpose()?.unwrap_or_default();
     let files = flags.files.as_deref().map(supplies::file_directives).transpose()?;
-    let mut check = Check { flags, setup, files: files.unwrap_or_default(), course: None };
+    let mut check = Check {
+        flags,
+        setup,
+        files: files.unwrap_or_default(),
+        course: None,
+        taken: setup::Taken::default(),
+    };
     let mut all_pass = true;
     let mut errors = Vec::new();
     for path in &flags.pages {
@@ -56,6 +67,10 @@ pub(crate) fn check(flags: &Flags) -> CommandResult {
             Err(error) if errors.contains(&error) => {}
             Err(error) => errors.push(error),
         }
+    }
+    if let Some(path) = &flags.write_setup {
+        let written = std::fs::write(path, check.taken.script(&check.setup));
+        errors.extend(written.err().map(|error| format!("{}: {error}", path.display())));
     }
     if errors.is_empty() { Ok(all_pass) } else { Err(errors.join("\n")) }
 }
@@ -68,6 +83,7 @@ struct Check<'a> {
     files: String,
     /// The cluster of the previous file, with `--course`.
     course: Option<Cluster>,
+    taken: setup::Taken,
 }
 
 struct Cluster {
@@ -80,29 +96,44 @@ impl Check<'_> {
         let document = markdown::read(&read_text(path)?);
         let id = path.display().to_string();
         validate(&id, &document)?;
-        let page = TutorialPage { id, setup: self.setup.clone(), blocks: document.blocks.clone() };
+        let around = AuthorFiles::around(path, LISTED_MAX);
+        let files = around
+            .as_ref()
+            .map(|it| Folder { path: it.folder.clone(), listing: Some(it.paths.clone()) });
+        let blocks = document.blocks.clone();
+        let page = TutorialPage { id, setup: self.setup.clone(), blocks, files, source: None };
+        page.excess().map_or(Ok(()), |limit| Err(format!("{}: {limit}", page.id)))?;
         let mut cluster = self.cluster_for(&page, &document)?;
         let missing = RefCell::new(Vec::new());
+        let answered = RefCell::new(Vec::new());
+        let read = |path: &str| supplies::read(around.as_ref()?, path);
         let download = |url: &str| {
-            let text = supplies::download(&self.flags.download, url);
-            text.inspect_err(|_| missing.borrow_mut().push(url.to_owned()))
+            supplies::download(&self.flags.download, url).or_else(|| {
+                let path = supplies::path_in_repository(url)?;
+                read(&path).inspect(|_| answered.borrow_mut().push((url.to_owned(), path)))
+            })
         };
-        let mut results = cluster.checker.run_page(&page, &download);
+        let report_missing = |url: &str| missing.borrow_mut().push(url.to_owned());
+        let supplies =
+            Supplies { download: &download, read: &read, report_missing: &report_missing };
+        let mut results = cluster.checker.run_page(&page, &supplies);
         for (at, block) in page.blocks.iter().enumerate() {
             if is_runnable(block) && Marks::parse(&block.marks).separate {
                 let blocks = vec![Block { marks: String::new(), ..block.clone() }];
                 let alone = TutorialPage { blocks, ..TutorialPage::default() };
                 let mut checker = Checker::new("").map_err(|error| error.to_string())?;
-                for mut result in checker.run_page(&alone, &download) {
+                for mut result in checker.run_page(&alone, &supplies) {
                     result.block = at;
                     results.push(result);
                 }
             }
         }
+        self.taken.add(&results, &read);
         self.course = self.flags.course.then_some(cluster);
         let report = Report {
             file: &page.id,
             missing_downloads: missing.into_inner(),
+            own_downloads: answered.into_inner(),
             is_verbose: self.flags.verbose,
         };
         Ok(report.print(&document, &results))
@@ -153,7 +184,7 @@ fn is_runnable(block: &Block) -> bool {
 fn validate(file: &str, document: &Document) -> Result<(), String> {
     for (block, line) in document.blocks.iter().zip(&document.lines) {
         if let Some(mark) = Marks::parse(&block.marks).unknown.first() {
-            let known = "skip, fails, separate, setup and file=NAME";
+            let known = "skip, fails, separate, setup, stop, file=NAME, on=NODE and wait=DURATION (at most 10m)";
             return Err(format!("{file}:{line}: unknown mark {mark:?}; the marks are {known}"));
         }
     }

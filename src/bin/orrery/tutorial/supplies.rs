@@ -5,6 +5,8 @@ use std::path::{Component, Path, PathBuf};
 
 use orrery::sim::SharedSort;
 use orrery_bundle::escape;
+use orrery_repository::author_files::AuthorFiles;
+use orrery_view::tutorial::TEXT_BYTES_MAX;
 
 use crate::read_text;
 
@@ -41,9 +43,23 @@ impl Download {
 }
 
 /// Returns the text that one of `downloads` supplies for `url`.
-pub(super) fn download(downloads: &[Download], url: &str) -> Result<String, String> {
+pub(super) fn download(downloads: &[Download], url: &str) -> Option<String> {
     let file = downloads.iter().filter_map(|it| it.file(url)).find(|file| file.is_file());
-    read_text(&file.ok_or("not supplied")?)
+    read_text(&file?).ok()
+}
+
+/// Returns the text of one of the author's files.
+pub(super) fn read(files: &AuthorFiles, path: &str) -> Option<String> {
+    let file = files.locate(path)?;
+    let fits = fs::metadata(&file).ok()?.len() <= TEXT_BYTES_MAX as u64;
+    fits.then(|| read_text(&file).ok())?
+}
+
+/// Returns the path that a raw address of GitHub has in its repository, if it lies in a folder.
+pub(super) fn path_in_repository(url: &str) -> Option<String> {
+    let rest =
+        url.strip_prefix("https://raw.githubusercontent.com/")?.replacen("/refs/heads/", "/", 1);
+    rest.splitn(4, '/').nth(3).filter(|path| path.contains('/')).map(escape::unescape)
 }
 
 /// Returns a script's `file` directive for each text file below `dir`.

@@ -1,6 +1,6 @@
 //! The same runner without a reader.
 
-use orrery_tutorial::runner::{BlockReport, Checker, Outcome};
+use orrery_tutorial::runner::{BlockReport, Checker, Outcome, Supplies};
 
 use super::*;
 
@@ -30,13 +30,20 @@ fn the_checker_ends_every_command_and_says_how() {
         ("kubectl get pod none", Outcome::Failed(1)),
     ];
     let page = page("", &cases.map(|it| it.0));
-    let reports = Checker::new("").unwrap().run_page(&page, &|_| Ok(SETTINGS.into()));
+    let reports = check(&page, Some(SETTINGS));
     let outcomes: Vec<_> = reports.iter().map(|it| it.commands[0].outcome).collect();
     assert_eq!(outcomes, cases.map(|it| it.1), "{reports:#?}");
 }
 
+/// Checks a page, on which every download gives `downloaded`.
+fn check(page: &TutorialPage, downloaded: Option<&str>) -> Vec<BlockReport> {
+    let download = |_: &str| downloaded.map(str::to_owned);
+    let supplies = Supplies { download: &download, read: &|_| None, report_missing: &|_| () };
+    Checker::new("").unwrap().run_page(page, &supplies)
+}
+
 fn check_all(texts: &[&str]) -> Vec<BlockReport> {
-    Checker::new("").unwrap().run_page(&page("", texts), &|_| Err(String::new()))
+    check(&page("", texts), None)
 }
 
 #[test]
@@ -142,6 +149,6 @@ fn a_watch_ends_on_its_result_and_a_busy_loop_ends_early() {
 fn the_load_stops_when_the_page_says_so() {
     let mut page = page("", &["while true; do echo hit; sleep 1; done", "sleep 20", "sleep 60"]);
     page.blocks[2].lead = "Now stop the load.".into();
-    let reports = Checker::new("").unwrap().run_page(&page, &|_| Err(String::new()));
+    let reports = check(&page, None);
     assert!((20..40).contains(&reports[0].commands[0].output.lines().count()), "{reports:#?}");
 }

@@ -33,6 +33,7 @@ fn page(setup: &str, texts: &[&str]) -> TutorialPage {
         id: "/one".into(),
         setup: setup.into(),
         blocks: texts.iter().map(block).collect(),
+        ..TutorialPage::default()
     }
 }
 

@@ -1,0 +1,56 @@
+//! What the runner has added or replaced so that a command could succeed.
+
+use orrery_i18n::{Message, blocks as texts};
+
+const HOME: &str = "/home/user/";
+
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum Remedy {
+    /// This command ran first. It adds an add-on, a namespace, a context or a variable.
+    Command(String),
+    /// The command ran on this machine.
+    Host(String),
+    /// A node of this cluster stood for the author's.
+    Node { authors: String, own: String },
+    /// A value of this cluster filled a blank.
+    Blank { name: String, value: String },
+    /// A path of the workstation stood for another path of the repository.
+    File { path: String, source: String },
+}
+
+impl Remedy {
+    pub fn message(&self) -> Message {
+        match self {
+            Self::Command(line) => texts::ran_first(line),
+            Self::Host(host) => texts::ran_on(host),
+            Self::Node { authors, own } => texts::used_instead(own, authors),
+            Self::Blank { name, value } => texts::used_instead(value, name),
+            Self::File { path, source } => texts::used_file(
+                source.trim_start_matches('/'),
+                path.strip_prefix(HOME).unwrap_or(path),
+            ),
+        }
+    }
+
+    /// Returns the form in which a session stores it.
+    pub(super) fn to_text(&self) -> String {
+        match self {
+            Self::Command(line) => format!("command\t{line}"),
+            Self::Host(host) => format!("host\t{host}"),
+            Self::Node { authors, own } => format!("node\t{authors}\t{own}"),
+            Self::Blank { name, value } => format!("blank\t{name}\t{value}"),
+            Self::File { path, source } => format!("file\t{path}\t{source}"),
+        }
+    }
+
+    pub(super) fn parse(text: &str) -> Option<Self> {
+        Some(match text.split('\t').collect::<Vec<_>>()[..] {
+            ["command", line] => Self::Command(line.into()),
+            ["host", host] => Self::Host(host.into()),
+            ["node", authors, own] => Self::Node { authors: authors.into(), own: own.into() },
+            ["blank", name, value] => Self::Blank { name: name.into(), value: value.into() },
+            ["file", path, source] => Self::File { path: path.into(), source: source.into() },
+            _ => return None,
+        })
+    }
+}
