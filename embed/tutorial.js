@@ -1,6 +1,8 @@
-// Makes the code blocks of a page runnable in one cluster. See docs/teach/tutorials.md.
+// Makes the code blocks of a page runnable in one cluster, and defines <kube-orrery> for its lessons
+// and figures. See docs/teach/tutorials.md.
 // The build joins this module and its imports into one classic script.
 
+import { defineElement } from "./src/element.js";
 import { TUTORIAL } from "./src/additions.js";
 import { Autosave } from "./src/autosave.js";
 import { findBlocks, watchBlocks } from "./src/blocks.js";
@@ -76,6 +78,7 @@ function restartShared() {
 // Some sites run their scripts again after each navigation.
 if (!(TUTORIAL in document)) {
   Reflect.set(document, TUTORIAL, true);
+  defineElement();
   serveEmbeds();
   watchBlocks(updateSessions);
   addEventListener("pageshow", ({ persisted }) => persisted && shared?.autosave?.catchUp());

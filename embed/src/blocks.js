@@ -114,7 +114,9 @@ function readBlock(pre, index, all) {
     if (WRAPPER.test(parent.className)) root = parent;
   }
   const own = elements.filter((element) => root.contains(element));
-  const caption = root.querySelector(TITLE) ?? tabOf(root);
+  // kubernetes.io names a sample in the link that downloads it.
+  const sample = pre.closest(".code-sample")?.querySelector("a[download]");
+  const caption = sample ?? root.querySelector(TITLE) ?? tabOf(root);
   const title = own.map((element) => element.title || element.dataset.title).find(Boolean);
   const before = root.previousElementSibling ?? root.parentElement?.previousElementSibling;
   const prose = before?.matches("p,ul,ol,h1,h2,h3,h4,h5,h6") ? before.textContent : "";
@@ -129,9 +131,12 @@ function readBlock(pre, index, all) {
   return { pre, root, source };
 }
 
-/** Returns every code block of the page, in order. */
-export function findBlocks() {
-  const all = /** @type {NodeListOf<HTMLElement>} */ (document.querySelectorAll(PRE));
+/**
+ * Returns every code block of the page, in order.
+ * @param {ParentNode} [root]
+ */
+export function findBlocks(root = document) {
+  const all = /** @type {NodeListOf<HTMLElement>} */ (root.querySelectorAll(PRE));
   return [...all].filter(holdsCode).map(readBlock);
 }
 

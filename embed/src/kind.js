@@ -6,12 +6,18 @@
 const SHELL_LANGUAGE =
   /^((ba|z|k|fi|pw)?sh|shell.*|.*session|console|terminal|powershell|ps1?|cmd)$/;
 const OTHER_LANGUAGE = /^(output|case|diff|mermaid|md|markdown|html|[jt]s|py|python|go|rust)$/;
+const QUOTING_LANGUAGE = /^(output|case|diff|md|markdown)$/;
+const DATA_LANGUAGE = /^(ya?ml|json|properties|ini|toml|env|conf)$/;
+const CLIENT_PROMPT = /^([\w.-]+:\d+(\[\d+\])?>|mysql>|MariaDB \[\S+\]>|\w+=#) +\S/;
+const STARTS_SCRIPT = /^(\w+=|for \w+ in )/;
+const NAMES_OUTPUT = /[Oo]utput|[Rr]esult|prints|출력|결과/;
+const ANNOUNCEMENT_MAX = 50;
 const PROMPT = RegExp(
   String.raw`^(\(.*?\) ?)*([\w-]* ?\$|\[[^\]]+\] ?\$|\[\S+@[^\]]+\] ?#` +
     String.raw`|[\w.-]+(@[\w.-]+|:[~/])[^\s$#]*( [^\s$#]+)?? ?[$#%]` +
     String.raw`|[~/]\S* ?\$|[~/] #|\w*sh-[\d.]+[$#]|(PS|PS /[^>]*|(PS )?[A-Z]:\\[^>]*)>)( +|$)`,
 );
-const WEAK_PROMPT = /^(\S*[$%>❯➤»λ]|╰─|#|[^\s#]+#|\/\S* #|[\w ~/-]*➜( +~\S*)?) */;
+const WEAK_PROMPT = /^(\S*[$%>❯➤»λ]|╰─|#|[^\s#]+#|\/\S* #|[\w @.~/-]*➜( +~\S*)?) */;
 const COMMAND = RegExp(
   "^(kubectl|k|helm|minikube|kubeadm|etcdctl|crictl|docker|git|kind|sudo|ssh|curl|wget" +
     "|cat|vim?|nano|echo|export|cd|ls|mkdir|watch|systemctl)( +[!-9;<>-~]|$)",
@@ -41,25 +47,46 @@ function isComment(line) {
   return /^(#|\/\/)/.test(line);
 }
 
+/** @param {string} text */
+function firstLine(text) {
+  const lines = text.split("\n").map((line) => line.trim());
+  return lines.find((line) => line && !isComment(line)) ?? "";
+}
+
 /**
  * @param {string} language
- * @param {string[]} lines
+ * @param {string} text
  */
-function hasCommands(language, lines) {
+function isMislabeled(language, text) {
+  const first = firstLine(text);
+  const typed = first.replace(PROMPT.test(first) ? PROMPT : WEAK_PROMPT, "");
+  const isCommand = typed.startsWith("kubectl ") && COMMAND.test(typed);
+  const isOurs = isCommand || (first.startsWith("apiVersion") && isManifest(text));
+  return isOurs && !QUOTING_LANGUAGE.test(language);
+}
+
+/**
+ * @param {string} lead
+ * @param {string} language
+ * @param {string} text
+ */
+function hasCommands(lead, language, text) {
   const isShell = SHELL_LANGUAGE.test(language);
-  const isYaml = /^ya?ml$/.test(language);
+  const first = firstLine(text);
+  const mayMix = isShell || /^ya?ml$/.test(language) || STARTS_SCRIPT.test(first) || isManifest(text);
   /** @param {string} line */
   const isTyped = (line) => {
     if (PROMPT.test(line)) return line.replace(PROMPT, "") !== "";
-    if (isYaml && isComment(line)) return false;
-    const mayBeTyped = isShell || isYaml || WEAK_PROMPT.test(line);
-    return mayBeTyped && COMMAND.test(line.replace(WEAK_PROMPT, ""));
+    if (mayMix && !isShell && isComment(line)) return false;
+    return (mayMix || WEAK_PROMPT.test(line)) && COMMAND.test(line.replace(WEAK_PROMPT, ""));
   };
-  const first = lines.map((line) => line.trim()).find((line) => line && !isComment(line)) ?? "";
+  const isAnnounced = lead.length <= ANNOUNCEMENT_MAX && NAMES_OUTPUT.test(lead);
   return (
     COMMAND.test(first) ||
-    (isShell && COMMAND_LIKE.test(first) && !OUTPUT.test(first)) ||
-    lines.some(isTyped)
+    CLIENT_PROMPT.test(first) ||
+    (isShell && COMMAND_LIKE.test(first) && !OUTPUT.test(first) && !isAnnounced) ||
+    (first.startsWith("for ") && text.includes("kubectl ")) ||
+    text.split("\n").some(isTyped)
   );
 }
 
@@ -75,7 +102,12 @@ export function isManifest(text) {
 function statedName({ title, language }, lines) {
   const first = lines.find((line) => line.trim() && line !== "---") ?? "";
   const places = `${title} ${language} ${isComment(first) ? first : ""}`;
-  return [...places.matchAll(FILE_NAME)].find(([, name]) => !name.startsWith("//"));
+  return namesFile(places);
+}
+
+/** @param {string} sentence */
+function namesFile(sentence) {
+  return [...sentence.matchAll(FILE_NAME)].some(([, name]) => !name.startsWith("//"));
 }
 
 /**
@@ -89,8 +121,11 @@ export function kindOf(source) {
   if (hasMark(source, "file") || source.title.endsWith(".sh")) return "file";
   const language = source.language.toLowerCase();
   const lines = text.split("\n");
-  const isOther = OTHER_LANGUAGE.test(language);
-  if (!isOther && hasCommands(language, lines)) return "shell";
-  const isFile = statedName(source, lines) || (!isOther && isManifest(text));
+  const { lead = "" } = source;
+  const isOther = OTHER_LANGUAGE.test(language) && !isMislabeled(language, text);
+  if (!isOther && hasCommands(lead, language, text)) return "shell";
+  const isNamedInLead = DATA_LANGUAGE.test(language) && namesFile(lead) && !NAMES_OUTPUT.test(lead);
+  const hasHeaders = isManifest(text) || (text.startsWith("apiVersion") && METADATA.test(text));
+  const isFile = statedName(source, lines) || isNamedInLead || (!isOther && hasHeaders);
   return isFile && !NOT_A_FILE.test(text) ? "file" : "none";
 }

@@ -39,13 +39,15 @@ button:focus-visible { outline-offset: 1px; }
 textarea { flex: auto; height: calc(var(--height) + 3em); resize: none; }
 textarea { border-bottom: 1px dashed var(--accent); }
 label { display: flex; flex: 1; align-items: center; gap: .5em; }
+select { max-width: 11em; padding: .2em; border: 0; background: var(--surface); color: inherit; font: inherit; }
+.blanks label { min-width: 14em; }
 input {
   flex: 1; width: 6em; padding: .2em .5em; border: 1px solid var(--line); border-radius: 4px;
   background: var(--surface); color: inherit;
 }
 mark { border-radius: 3px; background: #7f9dff44; color: inherit; }
 b { min-width: 1.7em; border: 1px solid var(--line); border-radius: 1em; text-align: center; }
-.name { flex: 1; overflow: hidden; text-overflow: ellipsis; white-space: nowrap; }
+.name { flex: 1 1 0; overflow: hidden; text-overflow: ellipsis; white-space: nowrap; }
 .notes { white-space: pre-line; word-break: keep-all; }
 .done { color: var(--ok); }
 .done::before {

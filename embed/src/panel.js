@@ -3,12 +3,22 @@
 
 import { styleSheet } from "./additions.js";
 import { SLIDE, roomOnSlide, themeAround } from "./host.js";
+import { kindOf } from "./kind.js";
 import { PANEL_CSS } from "./panel-style.js";
 import { translate } from "./texts.js";
 
 /** @import { Block } from "./blocks.js" */
-/** @import { Session } from "./session.js" */
-/** @import { View } from "./storage.js" */
+/** @import { Progress, View } from "./storage.js" */
+
+/**
+ * @typedef {object} Session What a panel needs of the cluster in which its block runs.
+ * @property {boolean} isLive
+ * @property {boolean} isLoading
+ * @property {Panel} [current]
+ * @property {Progress} progress
+ * @property {(panel: Panel, action?: object) => void} act
+ * @property {(panel: Panel, text?: string) => void} edit
+ */
 
 /** Output with columns scrolls sideways. Any other wraps. */
 const COLUMNS = /\S( {2}|\t)/;
@@ -38,13 +48,16 @@ export class Panel {
   #card = addChild(this.#shadow, "div", "card");
   #code = addChild(this.#card, "div", "code");
   #editor = addChild(this.#card, "textarea");
+  #blanks = addChild(this.#card, "p", "blanks");
   #bar = addChild(this.#card, "p");
   #number = addChild(this.#bar, "b");
+  #place = addChild(this.#bar, "select");
   #name = addChild(this.#bar, "span", "name");
   #status = addChild(this.#bar, "span");
   #resume = addChild(this.#bar, "button", "quiet");
   #trace = addChild(this.#bar, "button", "quiet");
   #edit = addChild(this.#bar, "button", "quiet");
+  #other = addChild(this.#bar, "button");
   #run = addChild(this.#bar, "button");
   #output = addChild(this.#card, "pre");
   #inputRow = addChild(this.#card, "p", "input");
@@ -55,6 +68,7 @@ export class Panel {
   #notes = addChild(this.#announcements, "p", "notes");
   #choices = addChild(this.#card, "p");
   #shownOutput = "";
+  #hadOutput = false;
   #session;
   /** The block's position among all that the frame knows. */
   index = 0;
@@ -84,6 +98,11 @@ export class Panel {
     this.#resume.onclick = () => session.act(this);
     this.#trace.onclick = () => session.act(this, { action: "trace" });
     this.#run.onclick = () => this.#runOrStop();
+    this.#other.onclick = () => {
+      const text = session.progress.edits[this.key];
+      session.act(this, { action: this.view?.applies ? "save" : "apply", text });
+    };
+    this.#place.onchange = () => session.act(this, { action: "place", host: this.#place.value });
     this.#edit.onclick = () => {
       session.edit(this, this.#editor.hidden ? this.block.source.text : undefined);
       this.#editor.focus();
@@ -118,7 +137,7 @@ export class Panel {
   /** @param {KeyboardEvent} event */
   #onKey(event) {
     const { key, target } = event;
-    const isTyping = target === this.#editor || target === this.#input;
+    const isTyping = target instanceof HTMLElement && target.matches("textarea,input,select");
     // The host cannot see the fields of a shadow tree, and would take typing for its shortcuts.
     if (isTyping ? !key.startsWith("Page") : /^( |Enter)$/.test(key)) event.stopPropagation();
     if (key !== "Enter" || event.isComposing) return;
@@ -144,7 +163,10 @@ export class Panel {
     this.#card.ariaLabel = `${translate("block")} ${number}`;
     this.#card.classList.toggle("current", isCurrent);
     setText(this.#number, `${number}`);
-    setText(this.#name, view?.label || title || language);
+    const hasPlace = isLive && Boolean(view?.place);
+    setText(this.#name, view?.label || (hasPlace ? "" : title || language));
+    this.#renderPlace(hasPlace ? view : undefined);
+    this.#renderBlanks((isLive && view?.blanks) || []);
 
     // Nothing runs or asks while the cluster is only stored.
     const shown = isLive || !/running|waiting|asking/.test(view?.state ?? "") ? view : undefined;
@@ -157,7 +179,11 @@ export class Panel {
     this.#trace.hidden = !isLive || !view?.hasTrace;
     const start = this.hasRun ? "again" : "run";
     const action = this.#isBusy ? "stop" : start;
-    setText(this.#run, translate(action));
+    const isFile = view && kindOf(this.block.source) === "file" && !this.#isBusy;
+    const fileAction = view?.applies ? "apply" : "save";
+    setText(this.#run, translate(isFile ? fileAction : action));
+    setText(this.#other, translate(view?.applies ? "save" : "apply"));
+    this.#other.hidden = !isFile || view?.applies === undefined;
     this.#run.className = isNext ? `${action} next` : action;
 
     this.#renderEditor(progress.edits[this.key]);
@@ -171,6 +197,56 @@ export class Panel {
 
   focus() {
     this.#run.focus({ preventScroll: true });
+  }
+
+  /**
+   * Lists the machines. The first entry is where the block would run, if that is none of them.
+   * @param {View} [view]
+   */
+  #renderPlace(view) {
+    const select = this.#place;
+    select.hidden = !view;
+    select.ariaLabel = translate("place");
+    select.title = translate("place");
+    const labels = [...new Set([view?.place ?? "", translate("workstation"), ...(view?.hosts ?? [])])];
+    if (select.textContent === labels.join("")) return;
+    const options = labels.map((label) => new Option(label, view?.hosts?.includes(label) ? label : ""));
+    select.replaceChildren(...options);
+  }
+
+  /** @param {NonNullable<View["blanks"]>} blanks */
+  #renderBlanks(blanks) {
+    const row = this.#blanks;
+    const names = blanks.map(({ name }) => name).join("");
+    if (row.dataset.names !== names) row.replaceChildren();
+    row.dataset.names = names;
+    blanks.forEach(({ name, value, candidates }, at) => {
+      const label = row.children[at] ?? this.#addBlank(name, `blank-${at}`);
+      const [input, list] = label.children;
+      if (input instanceof HTMLInputElement && input !== this.#shadow.activeElement) input.value = value;
+      if (list.textContent === candidates.join("")) return;
+      list.replaceChildren(...candidates.map((candidate) => new Option(candidate)));
+    });
+  }
+
+  /**
+   * @param {string} blank
+   * @param {string} id
+   */
+  #addBlank(blank, id) {
+    const label = addChild(this.#blanks, "label");
+    label.append(blank);
+    const input = addChild(label, "input");
+    addChild(label, "datalist").id = id;
+    input.ariaLabel = blank;
+    input.setAttribute("list", id);
+    input.spellcheck = false;
+    input.autocapitalize = "off";
+    // A browser suggests only the candidates that match the field's text.
+    input.onfocus = () => Object.assign(input, { placeholder: input.value, value: "" });
+    input.onblur = () => (input.value ||= input.placeholder);
+    input.onchange = () => this.#session.act(this, { action: "fill", blank, value: input.value });
+    return label;
   }
 
   /** @param {string} [prompt] */
@@ -209,7 +285,10 @@ export class Panel {
       (pods.includes(part) ? addChild(pre, "mark") : pre).append(part);
     }
     pre.normalize();
-    if (isAtEnd && (this.#isBusy || pre.scrollTop)) pre.scrollTop = pre.scrollHeight;
+    // Only a stream follows its end. A finished table begins with its header.
+    const isStream = this.#isBusy && this.#hadOutput;
+    this.#hadOutput = this.#isBusy && output !== "";
+    if (isAtEnd && (isStream || pre.scrollTop)) pre.scrollTop = pre.scrollHeight;
   }
 
   /** @param {string[]} labels */

@@ -3,6 +3,7 @@
 
 import { placeAfter } from "./additions.js";
 import { Dock } from "./dock.js";
+import { fetchText, fileUrl } from "./files.js";
 import { baseUrl, themeAround, watchLook } from "./host.js";
 import { hasMark, kindOf } from "./kind.js";
 import { Panel } from "./panel.js";
@@ -28,6 +29,11 @@ function hashOf(text) {
   return [...text].reduce((hash, character) => (hash * 31 + character.charCodeAt(0)) | 0, 0);
 }
 
+/** Returns the folder that holds the author's files. */
+function filesUrl() {
+  return new URL(".", settings.files ? new URL(settings.files, firstPage) : location.href);
+}
+
 /** @param {Block} block */
 function isRunnable({ source }) {
   return /shell|file/.test(kindOf(source));
@@ -47,7 +53,7 @@ export class Session {
   #port;
   /** @type {Map<Panel, object>} The actions that wait for the frame. */
   #queue = new Map();
-  #page = { action: "page", id: "", setup: "", blocks: /** @type {Source[]} */ ([]) };
+  #page = { action: "page", id: "", setup: "", folder: "", blocks: /** @type {Source[]} */ ([]) };
   #frame = document.createElement("iframe");
   #listeners = new AbortController();
   #lastId = 0;
@@ -123,7 +129,8 @@ export class Session {
       this.current = this.#panels.findLast((panel) => panel.hasRun);
     }
     const before = JSON.stringify(this.#page);
-    Object.assign(this.#page, { id, blocks: blocks.map((block) => block.source) });
+    const folder = decodeURIComponent(filesUrl().pathname.replace(/%(?![\da-f]{2})/gi, "%25"));
+    Object.assign(this.#page, { id, folder, blocks: blocks.map((block) => block.source) });
     if (JSON.stringify(this.#page) !== before) this.#pageRequest = this.#send(this.#page);
     this.draw();
   }
@@ -256,6 +263,9 @@ export class Session {
       this.#setView(panel, value);
       this.autosave?.saveSoon();
       redraw();
+    } else if (type === "wanted") {
+      const url = fileUrl(value, new URL("/", filesUrl()));
+      fetchText(url).then(({ text }) => this.#send({ action: "supply", path: value, text }));
     } else if (type === "state") {
       this.progress.state = value;
       if (!value) {

@@ -12,6 +12,11 @@
  * @property {string} prompt
  * @property {string[]} pods
  * @property {boolean} [hasTrace]
+ * @property {string} [place] Where the block would run.
+ * @property {string[]} [hosts]
+ * @property {string} [host] The machine that was chosen.
+ * @property {boolean} [applies] Whether a manifest's first button applies it.
+ * @property {{ name: string, value: string, candidates: string[] }[]} [blanks]
  *
  * @typedef {object} Progress
  * @property {string} state The cluster, as the frame's URL fragment.

@@ -45,9 +45,10 @@ for (const { source, url } of copies) {
 }
 errors.push(...addressErrors([...pages, ...copies]), ...moveErrors(pages));
 
-const scripts = ["reader", "search", "search-box"].map((name) => `manual/src/${name}.js`);
+const scripts = ["search", "search-box"].map((name) => `manual/src/${name}.js`);
 const options = { absWorkingDir: root, outdir: resolve(dir), bundle: true, minify: true };
 await build({ ...options, entryPoints: scripts, format: "esm", external: ["./search.js"] });
+await build({ ...options, entryPoints: { reader: "manual/src/reader/index.js" }, format: "esm" });
 await build({ ...options, entryPoints: ["manual/src/theme.js", "manual/src/redirect.js"] });
 await build({ ...options, entryPoints: ["style/manual.css"] });
 

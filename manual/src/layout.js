@@ -1,4 +1,4 @@
-// The HTML of a page of the manual, and of the reader.
+// The HTML of a page of the manual.
 
 import { deflateRawSync } from "node:zlib";
 import { movedFrom } from "./addresses.js";
@@ -129,14 +129,17 @@ export function manualPage(page, { pages, groups, isRunnable }) {
   });
 }
 
-/** @param {string} lang */
+/**
+ * Returns the page at a released address, which now only says where tutorials open.
+ * @param {string} lang
+ */
 export function readerPage(lang) {
   const texts = textsIn(lang);
   return frame({
     lang,
     title: texts.tutorial,
-    head: '<script type="module" src="reader.js"></script>',
+    head: "",
     tools: `<a class="top__back" href="../index.html?lang=${lang}">${texts.back}</a>`,
-    body: '<main id="Text"></main>',
+    body: `<main id="Text"><blockquote>${texts.noText}</blockquote></main>`,
   });
 }

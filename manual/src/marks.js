@@ -55,7 +55,7 @@ export function preRule(state, first, end, silent) {
   const token = state.push("fence", "code", 0);
   const tags = html.match(HTML_TAG)?.join(" ") ?? "";
   token.info = `${/language-([\w+-]+)/.exec(tags)?.[1] ?? ""} ${tags}`;
-  token.content = html.replace(HTML_TAG, "").replace(/&#?\w+;/g, state.md.utils.unescapeAll);
+  token.content = html.replace(/<br *\/?>/g, "\n").replace(HTML_TAG, "").replace(/&#?\w+;/g, state.md.utils.unescapeAll);
   token.map = [first, state.line];
   if (rest.join("")) state.push("text", "", 0).content = rest.join("</pre>");
   return true;

@@ -1,4 +1,4 @@
-// The texts around the manual's pages and in the reader.
+// The texts around the manual's pages.
 
 const en = {
   manual: "Manual",
@@ -15,9 +15,7 @@ const en = {
   cluster: "Kubernetes cluster",
   tutorial: "Tutorial",
   back: "Back to the playground",
-  image: "Image, not loaded",
   noText: "Open or paste Markdown in the playground's editor, then press “Run as a tutorial”.",
-  noBlocks: "This text has no code blocks to run.",
 };
 
 /** @type {typeof en} */
@@ -36,9 +34,7 @@ const ko = {
   cluster: "쿠버네티스 클러스터",
   tutorial: "튜토리얼",
   back: "플레이그라운드로 돌아가기",
-  image: "불러오지 않은 이미지",
   noText: "플레이그라운드 편집기에서 Markdown을 열거나 붙여 넣은 뒤 ‘튜토리얼로 실행’을 누르세요.",
-  noBlocks: "이 문서에는 실행할 코드 블록이 없습니다.",
 };
 
 /** @param {string} lang */

@@ -1,7 +1,8 @@
 //! Joins the modules of `embed/` into the scripts that other sites load, each with one request.
 //!
 //! It needs no Node.js, and works line by line: an import takes one line and renames nothing, the
-//! modules share one scope, and no string may depend on its indentation.
+//! modules share one scope, and no string may depend on its indentation, or have a line that looks
+//! like a comment.
 
 use std::path::{Path, PathBuf};
 
@@ -38,6 +39,12 @@ fn join(entry: &str) -> Result<String> {
 fn inline(file: &Path, included: &mut Vec<PathBuf>) -> Result<String> {
     let mut script = String::new();
     for line in read(file)?.lines() {
+        let is_comment =
+            ["//", "/**", "* ", "*/"].iter().any(|it| line.trim_start().starts_with(it));
+        // The caller decides what a script exports.
+        if is_comment || matches!(line.trim(), "" | "*") || line.starts_with("export {") {
+            continue;
+        }
         if !line.starts_with("import ") {
             script += line.strip_prefix("export ").unwrap_or(line).trim_start();
             script.push('\n');

@@ -10,7 +10,8 @@ pub const PACKAGE: &str = "manual";
 /// The directory of the built page that holds the manual and the Markdown reader.
 pub const DIRECTORY: &str = "docs/";
 /// The manual's source files and directories, apart from its stylesheets.
-pub const SOURCES: [&str; 4] = ["docs", "manual/src", "ARCHITECTURE.md", "CONTRIBUTING.md"];
+pub const SOURCES: [&str; 5] =
+    ["docs", "embed/src", "manual/src", "ARCHITECTURE.md", "CONTRIBUTING.md"];
 
 /// Writes the manual into the page in `dir`. A broken link is an error.
 pub fn add(dir: &Path) -> Result<()> {

@@ -15,10 +15,13 @@ struct Budget {
     brotli_max: u64,
 }
 
-/// Each has a tenth or more to spare, so that only a change in kind reaches it.
 const BUDGETS: [Budget; 3] = [
     Budget { title: "a first visit", includes: is_in_first_visit, brotli_max: 6_000_000 },
-    Budget { title: "an embed's scripts", includes: is_embed_script, brotli_max: 20_000 },
+    Budget {
+        title: "the script for other sites",
+        includes: |it| it == "embed/tutorial.js",
+        brotli_max: 12_000,
+    },
     Budget { title: "the whole site", includes: |_| true, brotli_max: 8_500_000 },
 ];
 /// The number of files listed for each budget, largest first.
@@ -65,11 +68,6 @@ fn is_in_first_visit(name: &str) -> bool {
         manual::DIRECTORY,
     ];
     !on_demand.iter().any(|prefix| name.starts_with(prefix))
-}
-
-/// Returns whether other sites load this file into their own pages.
-fn is_embed_script(name: &str) -> bool {
-    matches!(name, "embed/orrery.js" | "embed/tutorial.js")
 }
 
 /// Returns an error message if the poster of an embed states another size than a click downloads.

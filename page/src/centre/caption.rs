@@ -174,7 +174,7 @@ fn of_state(page: Page, situation: Situation) -> Sentence {
         // The count of pods says more than the write that changed it.
         Some(_) => recent.is_some() && !changes_pods(command),
         // A tutorial's reader takes longer than a few seconds.
-        None => recent.is_some() || command.wrote() || page.embed,
+        None => recent.is_some() || command.wrote() || page.embed || store.tutorial.is_reading(),
     });
     let command = command.map(|it| orrery_i18n::stored::sentence(&it, lang));
     command

@@ -22,7 +22,7 @@ use super::stress::{ChangeBar, StepGuide};
 use super::text::t;
 use orrery_ui_model::intent::Intent;
 use orrery_view::editor::{Caret, FileView, is_on_machine};
-use orrery_view::library::{is_tutorial, script_of};
+use orrery_view::library::script_of;
 use orrery_view::review::{Review, fingerprint};
 
 pub use files::{Files, UNTITLED};
@@ -108,7 +108,9 @@ pub fn Editor() -> impl IntoView {
     });
     let offers_tutorial = memo(move || {
         let file = page.editor.files.active().filter(|_| !page.embed && !vi.is_active());
-        file.is_some_and(|file| file.text.with(|text| is_tutorial(&file.name, text)))
+        file.is_some_and(|file| {
+            file.text.with(|text| crate::tutorial::source_of(&file.name, text).is_some())
+        })
     });
     view! {
         <div class="editor">
@@ -120,7 +122,7 @@ pub fn Editor() -> impl IntoView {
                     type="button"
                     class="button button--primary editor__tutorial"
                     hidden=move || !offers_tutorial.get()
-                    on:click=move |_| crate::manual::run_as_tutorial(page)
+                    on:click=move |_| crate::tutorial::open_active_file(page)
                 >
                     {t(&orrery_i18n::manual::RUN_AS_TUTORIAL)}
                 </button>

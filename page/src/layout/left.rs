@@ -1,15 +1,17 @@
-//! The left column: the editor, or a lesson with the editor as its second tab.
+//! The left column: the editor, or a lesson or a tutorial with the editor as its second tab.
 
 use leptos::prelude::*;
 
 use super::LayoutState;
 use crate::centre::machine;
+use crate::derived::memo;
 use crate::editor::Editor;
 use crate::page::{Centre, Page, page};
 use crate::panel::application::problem_line;
 use crate::player::Player;
 use crate::raft::RaftPanel;
 use crate::text::label;
+use crate::tutorial::Reader;
 use crate::widgets::Split;
 use crate::widgets::split::Axis;
 use orrery_i18n::{chrome, layout as texts, raft};
@@ -30,14 +32,21 @@ pub fn LeftColumn(
         true => raft::VIEW_RAFT[page.lang.get()],
         false => texts::EDITOR[page.lang.get()],
     };
+    let is_reading = memo(move || page.store.tutorial.is_reading());
+    let reader = move || {
+        let workspace = page.workspace.get().filter(|_| is_reading.get())?;
+        Some(view! { <Reader workspace=workspace/> })
+    };
     let tab = move || match has_player.get() {
         true if page.layout.wants_editor.get() => "task",
         true => "lesson",
+        false if is_reading.get() && !page.layout.wants_editor.get() => "tutorial",
         false => "editor",
     };
     view! {
         <div class="page__left" data-tab=tab class:page__left--covered=is_covered>
             <Show when=move || has_player.get()><Player/></Show>
+            {reader}
             <section class="page__editor" aria-label=name>
                 <Show when=move || has_raft_panel(page)><RaftPanel/></Show>
                 <Editor/>
@@ -50,7 +59,9 @@ pub fn LeftColumn(
 
 /// Returns whether the Raft view's controls stand in the editor's place.
 pub fn has_raft_panel(page: Page) -> bool {
-    page.centre.get() == Centre::Raft && !page.store.has_lesson()
+    page.centre.get() == Centre::Raft
+        && !page.store.has_lesson()
+        && !page.store.tutorial.is_reading()
 }
 
 /// Returns the column's width in this window.

@@ -128,6 +128,7 @@ pub fn ShareDialog(workspace: Workspace) -> impl IntoView {
                     <Choices options=options/>
                     <QrCode link=link large=large/>
                 </div>
+                {super::tutorial::links(workspace)}
                 <Embed options=options/>
                 <ImageButtons workspace=workspace/>
             </div>
@@ -137,7 +138,7 @@ pub fn ShareDialog(workspace: Workspace) -> impl IntoView {
 }
 
 /// Copies a text, and sets `copied` to whether the browser allowed it. A success fades.
-fn copy(text: &str, copied: RwSignal<Option<bool>>) {
+pub(super) fn copy(text: &str, copied: RwSignal<Option<bool>>) {
     dom::copy(text, move |is_done| {
         copied.try_set(Some(is_done));
         if is_done {

@@ -7,6 +7,7 @@ mod dialog;
 mod image_buttons;
 mod qr;
 mod session;
+mod tutorial;
 
 use leptos::prelude::*;
 

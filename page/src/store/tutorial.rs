@@ -5,7 +5,7 @@ use std::sync::Arc;
 use leptos::prelude::*;
 
 use orrery_view::Bilingual;
-use orrery_view::tutorial::{BlockView, TutorialChange};
+use orrery_view::tutorial::{BlockView, Source, TutorialChange};
 
 #[derive(Clone, Copy, Default)]
 pub struct TutorialStore {
@@ -13,9 +13,20 @@ pub struct TutorialStore {
     pub blocks: RwSignal<Vec<Arc<BlockView>>>,
     /// What is wrong with the set-up.
     pub error: RwSignal<Option<Bilingual>>,
+    /// The page in the left column.
+    pub source: RwSignal<Option<Source>>,
+    /// The number of sessions with such a page that have opened.
+    pub openings: RwSignal<u32>,
+    /// The author's files that have yet to be asked for.
+    pub wanted: RwSignal<Vec<String>>,
 }
 
 impl TutorialStore {
+    /// Returns whether the left column has a tutorial's text.
+    pub fn is_reading(self) -> bool {
+        self.source.with(Option::is_some)
+    }
+
     pub(super) fn apply(self, change: TutorialChange) {
         match change {
             TutorialChange::Block(view) => self.blocks.update(|blocks| {
@@ -26,6 +37,11 @@ impl TutorialStore {
             }),
             TutorialChange::Cleared => self.blocks.set(Vec::new()),
             TutorialChange::Error(error) => self.error.set(Some(error)),
+            TutorialChange::Wanted(paths) => self.wanted.update(|all| all.extend(paths)),
+            TutorialChange::Source(source) => {
+                self.openings.update(|count| *count += u32::from(source.is_some()));
+                self.source.set(source);
+            }
         }
     }
 }

@@ -1,5 +1,6 @@
 //! The events for the host page: its blocks, the session to store, and when to unfold the dock.
 
+use std::cell::Cell;
 use std::sync::Arc;
 
 use js_sys::Array;
@@ -13,23 +14,36 @@ use crate::dom::{self, object};
 use crate::embed::api::emit;
 use orrery_i18n::Lang;
 use orrery_view::Bilingual;
-use orrery_view::tutorial::{BlockState, BlockView};
+use orrery_view::tutorial::{Blank, BlockState, BlockView};
 
 /// The interval at which a session is saved while it plays.
 const SAVE_INTERVAL_MS: u64 = 3000;
 
 impl Tutorial {
-    /// Starts sending events to `port`.
-    pub fn connect(self, port: MessagePort) {
+    /// Starts sending the events about blocks to `port`.
+    pub(super) fn connect_blocks(self, port: MessagePort) {
         self.port.set_value(Some(port));
         self.emit_blocks();
-        self.emit_state();
         let page = self.page();
         Effect::new(move || {
             if let Some(error) = page.store.tutorial.error.get() {
                 self.emit("error", page.lang.get().pick(&error).into());
             }
         });
+        let wanted = page.store.tutorial.wanted;
+        Effect::new(move || {
+            wanted.track();
+            for path in std::mem::take(&mut *wanted.write_untracked()) {
+                self.emit("wanted", path.into());
+            }
+        });
+    }
+
+    /// Starts sending a dock's events to `port`.
+    pub fn connect(self, port: MessagePort) {
+        self.connect_blocks(port);
+        self.emit_state();
+        let page = self.page();
         let needs_reader = memo(move || {
             page.store.download.get().is_some_and(|download| !download.is_confirmed)
                 || page.store.editing.with(Option::is_some)
@@ -49,13 +63,16 @@ impl Tutorial {
 
     /// Emits each view that the engine has sent, even an equal one: it answers a request.
     fn emit_blocks(self) {
+        let language = Cell::new(self.page().lang.get_untracked());
         Effect::new(move |sent: Option<Vec<Arc<BlockView>>>| {
             let page = self.page();
             let sent = sent.unwrap_or_default();
             let blocks = page.store.tutorial.blocks.get();
+            let lang = page.lang.get();
+            let is_translated = language.replace(lang) != lang;
             for (at, block) in blocks.iter().enumerate() {
-                if !sent.get(at).is_some_and(|old| Arc::ptr_eq(old, block)) {
-                    self.emit("block", block_event(block, page.lang.get_untracked()));
+                if is_translated || !sent.get(at).is_some_and(|old| Arc::ptr_eq(old, block)) {
+                    self.emit("block", block_event(block, lang));
                 }
             }
             blocks
@@ -91,7 +108,21 @@ fn block_event(block: &BlockView, lang: Lang) -> JsValue {
     let translated = |texts: &[Bilingual]| -> Array {
         texts.iter().map(|text| JsValue::from(lang.pick(text))).collect()
     };
+    let list =
+        |texts: &[String]| -> JsValue { texts.iter().map(JsValue::from).collect::<Array>().into() };
+    let blank = |it: &Blank| {
+        object(&[
+            ("name", it.name.as_str().into()),
+            ("value", it.value.as_str().into()),
+            ("candidates", list(&it.candidates)),
+        ])
+    };
     object(&[
+        ("place", lang.pick(&block.place).into()),
+        ("hosts", list(&block.hosts)),
+        ("host", block.host.as_deref().into()),
+        ("applies", block.applies.into()),
+        ("blanks", block.blanks.iter().map(blank).collect::<Array>().into()),
         ("block", block.block.into()),
         ("number", block.number.into()),
         ("state", state_name(block.state).into()),
@@ -102,7 +133,7 @@ fn block_event(block: &BlockView, lang: Lang) -> JsValue {
         ("choices", translated(&block.choices).into()),
         ("prompt", block.prompt.as_str().into()),
         ("hasTrace", (!block.commands.is_empty()).into()),
-        ("pods", block.pods.iter().map(JsValue::from).collect::<Array>().into()),
+        ("pods", list(&block.pods)),
     ])
 }
 

@@ -1,7 +1,8 @@
-//! The dock of a runnable tutorial: the frame that `embed/tutorial.js` puts beside a page's text.
+//! A runnable tutorial: the dock that `embed/tutorial.js` puts beside a page's text, and the `reader`
+//! in the playground's left column.
 //!
-//! `requests` and `events` talk to that script. The dock is an embed below a `header`, whose menu
-//! lists the `blocks`.
+//! `requests` and `events` talk to the script that shows the text. The dock is an embed below a
+//! `header`, whose menu lists the `blocks`.
 //!
 //! Invariant: the dock adds no history entry, and takes the focus only for a command that waits
 //! for the reader: a download or an edit.
@@ -9,6 +10,7 @@
 mod blocks;
 mod events;
 mod header;
+mod reader;
 mod requests;
 
 use std::sync::Arc;
@@ -29,6 +31,8 @@ use orrery_ui_model::shells::ShellLayout;
 use orrery_view::clock::StepSize;
 use orrery_view::embed::Pane;
 use orrery_view::tutorial::{BlockState, BlockView};
+
+pub use reader::{Reader, open_active_file, source_of};
 
 /// The values of `data-dock`. The host page chooses one, because it sizes the frame.
 const LAYOUTS: [&str; 3] = ["side", "sheet", FOLDED];
@@ -53,23 +57,7 @@ pub fn start(workspace: Workspace) -> AnyView {
     // The caller would render another dock whenever a signal that is read here changes.
     untrack(|| {
         let page = workspace.page;
-        let blocks = page.store.tutorial.blocks;
-        let current = memo(move || {
-            if let Some(story) = page.store.story.get() {
-                let is_traced = |it: &(u32, String)| it.0 == story.command;
-                return blocks.get().into_iter().find(|block| block.commands.iter().any(is_traced));
-            }
-            let started = blocks.get().into_iter().filter(|block| block.time.is_some());
-            started.max_by_key(|block| block.time)
-        });
-        let tutorial = Tutorial {
-            workspace: StoredValue::new(workspace),
-            port: StoredValue::new_local(None),
-            layout: RwSignal::new(LAYOUTS[0]),
-            current,
-            is_opening: distinct(move || workspace.is_in_transition()),
-            count_at_reset: StoredValue::new(0),
-        };
+        let tutorial = Tutorial::new(workspace);
         tutorial.run_out_of_view();
         close_drafts(page);
         keep_prompt_free(page);
@@ -83,6 +71,27 @@ pub fn start(workspace: Workspace) -> AnyView {
 }
 
 impl Tutorial {
+    fn new(workspace: Workspace) -> Self {
+        let page = workspace.page;
+        let blocks = page.store.tutorial.blocks;
+        let current = memo(move || {
+            if let Some(story) = page.store.story.get() {
+                let is_traced = |it: &(u32, String)| it.0 == story.command;
+                return blocks.get().into_iter().find(|block| block.commands.iter().any(is_traced));
+            }
+            let started = blocks.get().into_iter().filter(|block| block.time.is_some());
+            started.max_by_key(|block| block.time)
+        });
+        Self {
+            workspace: StoredValue::new(workspace),
+            port: StoredValue::new_local(None),
+            layout: RwSignal::new(LAYOUTS[0]),
+            current,
+            is_opening: distinct(move || workspace.is_in_transition()),
+            count_at_reset: StoredValue::new(0),
+        }
+    }
+
     fn page(self) -> Page {
         self.workspace.with_value(|workspace| workspace.page)
     }

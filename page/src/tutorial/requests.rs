@@ -11,11 +11,10 @@ use crate::close_up::end_zoom;
 use crate::dom::get;
 use crate::embed::api::{number, text};
 use orrery_ui_model::intent::Intent;
-use orrery_view::tutorial::{Block, TutorialAction, TutorialPage};
+use orrery_view::tutorial::{
+    BLOCKS_MAX, Block, Folder, LISTED_MAX, Source, TutorialAction, TutorialPage,
+};
 
-/// Maximum number of code blocks on a page, and of the bytes in all of them.
-const BLOCKS_MAX: u32 = 2000;
-const PAGE_BYTES_MAX: usize = 8 << 20;
 /// How long a hidden frame runs after an action, so that the engine can report its block.
 const REPORT_TIMEOUT: Duration = Duration::from_secs(2);
 
@@ -26,6 +25,22 @@ impl Tutorial {
         let action = match field(request, "action")?.as_str() {
             "page" => TutorialAction::Page(read_page(request)?),
             "run" => TutorialAction::Run { block: block?, text: optional(request, "text")? },
+            "save" | "apply" => {
+                let applies = field(request, "action")? == "apply";
+                TutorialAction::Save { block: block?, text: optional(request, "text")?, applies }
+            }
+            "all" => TutorialAction::RunAll,
+            "place" => TutorialAction::Place { block: block?, host: field(request, "host")? },
+            "fill" => TutorialAction::Fill {
+                blank: field(request, "blank")?,
+                value: field(request, "value")?,
+            },
+            "supply" => {
+                // A file that is too large counts as unreadable, so that its command goes on.
+                let text = optional(request, "text").unwrap_or_default();
+                TutorialAction::Supply { path: field(request, "path")?, text }
+            }
+            "visit" => TutorialAction::Visit { block: block?, url: field(request, "url")? },
             "stop" => TutorialAction::Stop(block?),
             "rewind" => TutorialAction::Rewind(block?),
             "choose" => TutorialAction::Choose { block: block?, choice: index(request, "choice")? },
@@ -50,6 +65,9 @@ impl Tutorial {
         if matches!(action, TutorialAction::Page(_) | TutorialAction::Reset) {
             page.store.tutorial.error.set(None);
         }
+        if let TutorialAction::Page(TutorialPage { source: source @ Some(_), .. }) = &action {
+            page.store.tutorial.source.set(source.clone());
+        }
         let requests = page.engine.open_requests;
         requests.update_value(|count| *count += 1);
         set_timeout(move || requests.update_value(|count| *count -= 1), REPORT_TIMEOUT);
@@ -69,25 +87,38 @@ impl Tutorial {
 
 fn read_page(request: &JsValue) -> Result<TutorialPage, String> {
     let list: Array = get(request, "blocks").dyn_into().map_err(|_| "blocks: expected an array")?;
-    if list.length() > BLOCKS_MAX {
-        return Err(format!("a page can have at most {BLOCKS_MAX} code blocks"));
+    let block = |it: JsValue| {
+        Ok::<_, String>(Block {
+            language: field(&it, "language")?,
+            title: field(&it, "title")?,
+            lead: field(&it, "lead")?,
+            marks: field(&it, "marks")?,
+            text: field(&it, "text")?,
+        })
+    };
+    let listing = get(request, "listing").dyn_into::<Array>().ok();
+    let listing =
+        listing.map(|it| it.iter().take(LISTED_MAX).filter_map(|path| path.as_string()).collect());
+    let source = get(request, "source");
+    let page = TutorialPage {
+        id: field(request, "id")?,
+        setup: field(request, "setup")?,
+        blocks: list.iter().take(BLOCKS_MAX + 1).map(block).collect::<Result<_, _>>()?,
+        files: optional(request, "folder")?.map(|path| Folder { path, listing }),
+        source: source.is_object().then(|| read_source(&source)).transpose()?,
+    };
+    match page.excess() {
+        Some(limit) => Err(limit),
+        None => Ok(page),
     }
-    let mut bytes = 0;
-    let mut blocks = Vec::new();
-    for block in list.iter() {
-        let mut read = |name| field(&block, name).inspect(|text| bytes += text.len());
-        blocks.push(Block {
-            language: read("language")?,
-            title: read("title")?,
-            lead: read("lead")?,
-            marks: read("marks")?,
-            text: read("text")?,
-        });
-        if bytes > PAGE_BYTES_MAX {
-            return Err(format!("a page can have at most {PAGE_BYTES_MAX} bytes of code"));
-        }
-    }
-    Ok(TutorialPage { id: field(request, "id")?, setup: field(request, "setup")?, blocks })
+}
+
+fn read_source(source: &JsValue) -> Result<Source, String> {
+    Ok(Source {
+        title: field(source, "title")?,
+        address: field(source, "address")?,
+        text: field(source, "text")?,
+    })
 }
 
 fn optional(object: &JsValue, name: &str) -> Result<Option<String>, String> {

@@ -219,6 +219,9 @@ impl Workspace {
         }
         let shown = player.or_else(|| page.store.lesson.get_untracked());
         let title = shown.map(|it| it.title[page.lang.get_untracked()].clone());
+        let title = title.or_else(|| {
+            page.store.tutorial.source.with_untracked(|it| Some(it.as_ref()?.title.clone()))
+        });
         Entry {
             // The later of two saves must win, also after the clock was set back.
             saved_at: dom::unix_ms().max(entry.saved_at + 1),

@@ -56,7 +56,9 @@ impl Workspace {
                 }
             }
             let is_empty = page.editor.active_file().is_none_or(|(_, text)| text.is_empty());
-            if opened.files.is_empty() && is_empty && !page.store.has_player() {
+            // The first example would overwrite a tutorial's file of the same name.
+            let is_led = page.store.has_player() || untrack(|| page.store.tutorial.is_reading());
+            if opened.files.is_empty() && is_empty && !is_led {
                 opened.files.extend(page.editor.first_file.get_value());
             }
             // The file that `vi` waits for comes first, as its draft if it has one.

@@ -7,6 +7,7 @@ const HEADER = /^(?:!!!|\?\?\?\+?|===[+!]?) (.+)/;
 /** Jekyll's and Hugo's highlight tags, and the fence that replaces them. */
 const HIGHLIGHT = /^\{(?:%-?|\{[<%]) *highlight "?([\w-]+)/;
 const END_HIGHLIGHT = /^\{(?:%-?|\{[<%]) *(?:end|\/ ?)highlight/;
+const LIQUID_COMMENT = /\{%-? *comment *-?%\}[^]*?\{%-? *endcomment *-?%\}/g;
 const TAG_FENCE = "~~~~~~~~";
 
 class Rewriter {
@@ -57,7 +58,7 @@ class Rewriter {
 
 /** @param {string} source */
 export function toCommonMark(source) {
-  const text = source.replace(/\r|\{% (end)?raw %\}/g, "").replace(FRONT_MATTER, "");
+  const text = source.replace(/\r|\{% (end)?raw %\}/g, "").replace(FRONT_MATTER, "").replace(LIQUID_COMMENT, "");
   const rewriter = new Rewriter();
   return text.split("\n").map((line) => rewriter.rewrite(line)).join("\n");
 }

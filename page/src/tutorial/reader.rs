@@ -1,0 +1,127 @@
+//! The tutorial in the left column. `manual/src/reader` fetches and renders its text, and sends the
+//! same requests as the script on an author's site.
+
+use leptos::html::Div;
+use leptos::prelude::*;
+use wasm_bindgen::closure::Closure;
+use wasm_bindgen::{JsCast, JsValue};
+use web_sys::{Event, MessageChannel};
+
+use super::{Tutorial, blocks};
+use crate::dom::{self, call, get, object};
+use crate::icons::Icon;
+use crate::page::Page;
+use crate::text::{label, t};
+use crate::widgets::{Button, ButtonKind, IconButton};
+use crate::workspace::Workspace;
+use orrery_i18n::{dock, layout, manual as texts};
+use orrery_ui_model::intent::Intent;
+use orrery_view::library::is_tutorial;
+use orrery_view::tutorial::{Source, TEXT_BYTES_MAX, TutorialAction};
+
+const MODULE: &str = "./docs/reader.js";
+
+/// Returns the tutorial that an editor's file is, or whose address it holds.
+pub fn source_of(name: &str, text: &str) -> Option<Source> {
+    let pasted =
+        || is_tutorial(name, text).then(|| Source { text: text.to_owned(), ..Source::default() });
+    Source::of_pasted_address(text).or_else(pasted)
+}
+
+/// Opens the editor's active file as a tutorial, in a new session.
+pub fn open_active_file(page: Page) {
+    let source = page.editor.active_file().and_then(|(name, text)| source_of(&name, &text));
+    let Some((source, workspace)) = source.zip(page.workspace.get_untracked()) else { return };
+    if source.text.len() > TEXT_BYTES_MAX {
+        return page.toasts.offer(texts::TOO_LARGE[page.lang.get_untracked()], None);
+    }
+    workspace.open_lesson(source.script());
+}
+
+#[component]
+pub fn Reader(workspace: Workspace) -> impl IntoView {
+    let page = workspace.page;
+    let tutorial = Tutorial::new(workspace);
+    let host: NodeRef<Div> = NodeRef::new();
+    let has_failed = RwSignal::new(false);
+    start_script(tutorial, host, has_failed);
+    follow_editing(page);
+    let shows_editor = page.layout.wants_editor;
+    let tab = move |name, is_editor: bool| {
+        view! {
+            <button
+                type="button"
+                class="reader__tab"
+                aria-pressed=move || (shows_editor.get() == is_editor).to_string()
+                on:click=move |_| shows_editor.set(is_editor)
+            >
+                {t(name)}
+            </button>
+        }
+    };
+    let close = move |_| page.send(Intent::Tutorial(TutorialAction::Close));
+    view! {
+        <div class="reader__bar">
+            {tab(&texts::TUTORIAL, false)}
+            {tab(&layout::EDITOR, true)}
+            <Button
+                kind=ButtonKind::Quiet
+                id=blocks::MENU_BUTTON
+                attr:aria-haspopup="menu"
+                on_click=move |_| untrack(|| blocks::open_menu(tutorial))
+            >
+                {t(&dock::BLOCKS)}
+                <Icon name="chevron-down"/>
+            </Button>
+            <Button kind=ButtonKind::Quiet on_click=move |_| tutorial.reset()>{t(&dock::RESET)}</Button>
+            <IconButton icon="close" label=label(&texts::CLOSE_TUTORIAL) on_click=close/>
+        </div>
+        <Show when=move || has_failed.get()>
+            <p class="reader__notice" role="alert">{t(&texts::NO_READER)}</p>
+        </Show>
+        <div class="reader" node_ref=host tabindex="0" role="region" aria-label=t(&texts::TUTORIAL)></div>
+    }
+}
+
+/// Loads the script, and gives it the page of each session that opens.
+fn start_script(tutorial: Tutorial, host: NodeRef<Div>, has_failed: RwSignal<bool>) {
+    let page = tutorial.page();
+    let Ok(channel) = MessageChannel::new() else { return };
+    let port = channel.port1();
+    let listener = Closure::<dyn FnMut(Event)>::new(move |event: Event| {
+        if let Err(error) = tutorial.handle(&get(&event, "data")) {
+            tutorial.emit("error", error.into());
+        }
+    });
+    port.set_onmessage(Some(listener.into_js_value().unchecked_ref()));
+    tutorial.connect_blocks(port.clone());
+    let port = StoredValue::new_local(port);
+    on_cleanup(move || _ = port.try_with_value(|port| port.close()));
+    Effect::new(move || {
+        page.store.tutorial.openings.track();
+        let Some(Source { address, text, .. }) = page.store.tutorial.source.get_untracked() else {
+            return;
+        };
+        page.layout.wants_editor.set(false);
+        tutorial.emit("open", object(&[("address", address.into()), ("text", text.into())]));
+    });
+    leptos::task::spawn_local(async move {
+        let module = dom::import(MODULE).await.ok();
+        let element = host.try_get_untracked().flatten().map(JsValue::from);
+        let started = module
+            .zip(element)
+            .and_then(|(it, element)| call(&it, "start", &[&element, &channel.port2()]));
+        has_failed.try_set(started.is_none());
+    });
+}
+
+/// Shows the editor while a command waits for it, and the text again afterwards.
+fn follow_editing(page: Page) {
+    Effect::new(move |was_editing: Option<bool>| {
+        let is_editing = page.store.editing.with(Option::is_some);
+        if was_editing.is_some_and(|it| it != is_editing) {
+            page.layout.wants_editor.set(is_editing);
+        }
+        is_editing
+    });
+}
