@@ -196,6 +196,7 @@ pub struct Headline {
 
 /// A table cell.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+#[allow(clippy::large_enum_variant, reason = "a table has few cells, and many are links")]
 pub enum Cell {
     Text(String),
     /// Text styled as an error.

@@ -127,11 +127,10 @@ fn diff_field(
 ) -> Result<(), PatchError> {
     let (inner, strategy, retain_keys) = schema.field(key);
     match (old, new) {
-        (Value::Map(_), Value::Map(_)) if schema.replaces_map(key) => {
-            if options.additions {
-                patch.insert(key, new.clone());
-            }
+        (Value::Map(_), Value::Map(_)) if schema.replaces_map(key) && options.additions => {
+            patch.insert(key, new.clone());
         }
+        (Value::Map(_), Value::Map(_)) if schema.replaces_map(key) => {}
         (Value::Map(old), Value::Map(new)) => {
             let change = diff_maps(old, new, inner, options, retain_keys)?;
             if !change.is_empty() {
