@@ -121,7 +121,9 @@ pub(crate) fn start(view: &mut View<'_>, args: &[&str]) -> ProgramState {
     if !args.has("quiet") {
         log.extend(server.zones().map(|(zone, port)| format!("{zone}:{port}\n")));
         log += if server.reloads() { RELOAD_LINE } else { "" };
-        log += "CoreDNS-1.13.1\nlinux/amd64, go1.25.2\n";
+        let tag = view.container().config.image.tag.trim_start_matches('v');
+        let version = if tag.starts_with("1.") { tag } else { "1.13.1" };
+        log += &format!("CoreDNS-{version}\nlinux/amd64, go1.25.2\n");
     }
     let now = view.now;
     let fatal = loop_error(view, &server);

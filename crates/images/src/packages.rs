@@ -43,7 +43,17 @@ impl View<'_> {
         let container = self.container();
         let installed =
             || container.writable_layer.get(path_of(name).as_str())?.as_ref()?.kind.text();
-        container.config.has_program(name, is_main) || installed().is_some_and(|it| it == BINARY)
+        container.config.has_program(name, is_main) && !self.has_removed(name)
+            || installed().is_some_and(|it| it == BINARY)
+    }
+
+    /// Returns whether the file of one of the image's programs was deleted or moved.
+    pub(crate) fn has_removed(&self, name: &str) -> bool {
+        let layer = &self.container().writable_layer;
+        let is_whiteout = |dir: &str| {
+            layer.get(format!("{dir}/{}", base_name(name)).as_str()).is_some_and(Option::is_none)
+        };
+        !layer.is_empty() && ["/bin", "/usr/bin"].into_iter().any(is_whiteout)
     }
 }
 

@@ -134,7 +134,9 @@ mod tests {
     }
 
     fn limited() -> ContainerInstance {
-        let config = ContainerConfig { started: at(0), cpu: Some(500), ..Default::default() };
+        let image = crate::images::ResolvedImage::new("app:1");
+        let config =
+            ContainerConfig { image, started: at(0), cpu: Some(500), ..Default::default() };
         let mut container = ContainerInstance::new(0, config, None);
         container.meter.throttling.limit = Some(500);
         container

@@ -138,8 +138,7 @@ impl ProbedContainer<'_> {
         }
     }
 
-    /// Returns whether a profile says that the image lacks a probe's program, or the first one of
-    /// its script.
+    /// Returns whether the container lacks a probe's program, or the first one of its script.
     fn lacks_tool(&mut self, args: &[Str]) -> bool {
         let name = self.name().clone();
         let script = args.get(2).filter(|_| args[0].ends_with("sh") && args[1].ends_with('c'));

@@ -13,6 +13,16 @@ use orrery_proxy::Fate;
 use orrery_sim::HostId;
 use orrery_userland::net::{NetResult, lookup_hosts_file};
 
+/// Returns whether an image has the nslookup of BusyBox before 1.29, which uses the search list.
+fn is_old_busybox(image: &str) -> bool {
+    let Some((registry, tag)) = image.split_once("busybox") else { return false };
+    match tag.strip_prefix(":1.").and_then(|it| it.split(['.', '-']).next()?.parse::<u8>().ok()) {
+        Some(minor) => minor < 29,
+        // Google's copy was never updated.
+        None => ["containers/", "k8s.io/", "k8s.gcr.io/"].iter().any(|it| registry.ends_with(it)),
+    }
+}
+
 /// Maximum number of servers in the cluster that one query reaches, which ends a forwarding loop.
 const SERVERS_MAX: u32 = 8;
 
@@ -97,9 +107,7 @@ impl DataPlane<'_> {
             self.query_dns(source, options.port, options.is_tcp, question, trace)
         };
         let (text, code) = match program {
-            "nslookup" if image.contains("busybox:1.28") => {
-                tools::nslookup_of_old_busybox(call, query)
-            }
+            "nslookup" if is_old_busybox(image) => tools::nslookup_of_old_busybox(call, query),
             "nslookup" if image.contains("busybox") || image.contains("alpine") => {
                 let (text, code) = tools::nslookup_of_busybox(call, query);
                 (

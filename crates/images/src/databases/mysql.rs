@@ -3,7 +3,10 @@
 use super::sql::{Dialect, Session, StatementResult};
 use super::wire::{INTERACTIVE, NO_HEADERS, Query, Reply, TTY_OUTPUT};
 use super::{ConnectError, Database, DatabaseClient, View, entrypoint, widths};
+use orrery_api::Str;
+use orrery_sim::format_declined;
 use orrery_userland::Stream;
+use orrery_userland::files::Files;
 use orrery_userland::getopt::{Args, Style, Syntax};
 use orrery_userland::shell::Shell;
 
@@ -84,10 +87,11 @@ fn serve(view: &mut View<'_>, query: &Query, from: Option<&str>) -> Reply {
             "ERROR 1045 (28000): Access denied for user '{user}'@'{from}' (using password: {uses})"
         ));
     }
+    let mut out = replica_notice(view).unwrap_or_default();
     let mut session =
         Session { files: view, root: &root, database: database.clone(), dialect: Dialect::MySql };
     let (results, reason) = session.run(text);
-    let mut out: String = results.iter().map(|result| render_result(result, format)).collect();
+    out.extend(results.iter().map(|result| render_result(result, format)));
     let (line, error) = reason.unwrap_or_default();
     let is_interactive = format.contains(INTERACTIVE);
     let position = if is_interactive { ":".to_owned() } else { format!(" at line {line}:") };
@@ -96,6 +100,18 @@ fn serve(view: &mut View<'_>, query: &Query, from: Option<&str>) -> Reply {
     }
     let error = error.replacen(" at line 1:", &position, 1);
     Reply { database: Some(session.database), error, line, out }
+}
+
+/// Returns a warning if the server's configuration makes it a replica.
+fn replica_notice(view: &View<'_>) -> Option<String> {
+    let files = view.list("/etc/mysql/conf.d").ok()?;
+    let is_of_replica = |text: &Str| text.replace('_', "-").contains("read-only");
+    files.iter().filter_map(|(_, entry)| entry.kind.text()).any(is_of_replica).then(|| {
+        format_declined!(
+            "Warning: replication and read-only mode are not simulated; this server has only its \
+             own data\n"
+        )
+    })
 }
 
 /// Formats a statement's result as the client prints it.

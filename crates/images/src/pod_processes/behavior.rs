@@ -43,13 +43,13 @@ impl PodProcesses {
         Some(&self.containers[self.at(name)?].as_ref()?.overrides.0)
     }
 
-    /// Returns whether a profile says that a container lacks a program, which nobody has installed.
+    /// Returns whether a container lacks a program, as its profile says or since it was removed.
     #[doc(hidden)]
     pub fn lacks_program(&mut self, name: &str, program: &str, disks: &mut Disks) -> bool {
         let Some(at) = self.at(name) else { return false };
         let (view, _) = self.view(Attachment { env_id: at as u16, channel: 0 }, disks);
-        view.container().config.image.has_by_profile(program, false) == Some(false)
-            && !view.has_installed(program, false)
+        let is_absent = view.container().config.image.has_by_profile(program, false) == Some(false);
+        (is_absent || view.has_removed(program)) && !view.has_installed(program, false)
     }
 
     /// Returns whether a container counts or logs its requests, so that no probe may be skipped.
