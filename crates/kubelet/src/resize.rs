@@ -146,15 +146,17 @@ impl PodWorker {
                 inside.resize(&container.name, cgroups::limits(&spec, container), files);
             });
             let before = all_containers(&actual).find(|before| before.name == container.name);
-            let Some(before) = before.filter(|b| b.resources != container.resources) else {
+            let Some(before) = before else { continue };
+            let limits = [cgroups::limits(&actual, before), cgroups::limits(&spec, container)];
+            if before.resources == container.resources && limits[0] == limits[1] {
                 continue;
-            };
+            }
             self.caches[at].status_fields = status_fields(&spec, container);
             let runs = host
                 .runtime
                 .pod(self.uid())
                 .is_some_and(|runtime| runtime.is_running(&container.name));
-            if runs && needs_restart(container, &before.resources) {
+            if runs && needs_restart(container, &before.resources, limits) {
                 outdated.push(at);
             }
         }
@@ -214,11 +216,15 @@ impl Kubelet {
 }
 
 /// Returns whether the container's `resizePolicy` requires a restart for the changed resources.
-fn needs_restart(container: &Container, before: &ResourceRequirements) -> bool {
-    let now = &container.resources;
+/// Its old and new limits of CPU and memory may be the pod's.
+fn needs_restart(
+    container: &Container,
+    before: &ResourceRequirements,
+    [old, new]: [[Option<u64>; 2]; 2],
+) -> bool {
     let differs = |name: &str| {
-        before.requests.get(name) != now.requests.get(name)
-            || before.limits.get(name) != now.limits.get(name)
+        let at = usize::from(name == "memory");
+        before.requests.get(name) != container.resources.requests.get(name) || old[at] != new[at]
     };
     container
         .resize_policy
