@@ -62,6 +62,9 @@ fn validate(object: &Value) -> Verdict {
         *metadata.entry("namespace") = "default".into();
     }
     defaults::apply(resource, &mut object);
+    if resource == Resource::SERVICES && object.at_path(&["spec", "clusterIP"]).text() == "None" {
+        *object.entry_path(&["spec", "clusterIPs"]) = vec![Value::from("None")].into();
+    }
     let mut causes = validate_create(resource, &object);
     // A server fills in these fields before it validates.
     let generated: &[&str] = match resource {

@@ -442,6 +442,13 @@ fn fix_all_does_not_guess() {
 }
 
 #[test]
+fn a_headless_service_needs_no_port_without_a_cluster() {
+    let text = "apiVersion: v1\nkind: Service\nmetadata: {name: a}\nspec: {clusterIP: None}\n";
+    let findings = Checker::default().check(text, &mut Offline);
+    assert!(findings.iter().all(|it| it.severity != Severity::Error), "{findings:?}");
+}
+
+#[test]
 fn lost_indentation_is_said_once() {
     let finding = only_finding(&each_line(|_, line| line.trim_start().to_owned()));
     assert_eq!(finding.sentence[0].matches("indentation").count(), 1);
