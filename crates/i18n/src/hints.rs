@@ -33,6 +33,33 @@ crate::texts! {
     no_context(name: &str) = "The kubeconfig has no context {name}. There is one simulated cluster.",
         "kubeconfig에 {name} 컨텍스트가 없습니다. 시뮬레이션하는 클러스터는 하나입니다.";
     ADD_CONTEXT = "Add the context for this cluster", "이 클러스터를 가리키는 컨텍스트 추가";
+    foreign_context(name: &str, cluster: &str) =
+        "The context {name} names the cluster {cluster}, which the kubeconfig does not have.",
+        "{name} 컨텍스트가 가리키는 {cluster} 클러스터가 kubeconfig에 없습니다.";
+    USE_THIS_CLUSTER = "Point the context at this cluster", "컨텍스트를 이 클러스터로 연결";
+    other_namespace(kind: &str, name: &str, other: &str, own: &str) =
+        "The {kind} {name} is in the namespace {other}, and the command looked in {own}.",
+        "{kind} {name}{은} {other} 네임스페이스에 있는데, 명령은 {own} 네임스페이스에서 \
+         찾았습니다.";
+    similar_object(kind: &str, name: &str, meant: &str) =
+        "There is no {kind} {name}, but there is {meant}.",
+        "{kind} {name}{은} 없고 {meant}{이} 있습니다.";
+    cannot_change(kind: &str, name: &str) =
+        "The {kind} {name} exists, and most of its spec cannot change. Replacing deletes the \
+         manifest's objects and creates them again.",
+        "{kind} {name}{은} 이미 있고, spec은 대부분 바꿀 수 없습니다. 교체하면 매니페스트의 \
+         오브젝트를 삭제한 뒤 다시 만듭니다.";
+    REPLACE = "Replace it", "교체";
+    no_extended_resource(name: &str) =
+        "No node has {name}, so the pod stays Pending. A device plugin or an administrator \
+         advertises such a resource.",
+        "{name} 리소스를 가진 노드가 없어서 파드가 Pending 상태로 남습니다. 확장 리소스는 장치 \
+         플러그인이나 관리자가 노드에 등록합니다.";
+    advertise_on(node: &str) = "Advertise it on {node}", "{node}에 등록";
+    image_volume(image: &str) =
+        "Orrery does not download {image}, so its volume has few of its files or none.",
+        "Orrery는 {image} 이미지를 내려받지 않으므로, 볼륨에는 이미지의 파일이 일부만 있거나 \
+         없습니다.";
     static_pod(name: &str, own: &str) =
         "A static pod is named after its node, so {name} is called {own} here.",
         "스태틱 파드의 이름에는 노드 이름이 붙으므로 여기서는 {name} 대신 {own}입니다.";

@@ -18,7 +18,8 @@ impl Terminal {
     }
 
     /// Returns the workstation's `~/.kube/config`, which is empty if it is missing or invalid.
-    pub(crate) fn default_kubeconfig(&self) -> &Arc<KubeConfig> {
+    #[doc(hidden)]
+    pub fn default_kubeconfig(&self) -> &Arc<KubeConfig> {
         self.parsed_kubeconfig.get_or_init(|| {
             let text = self.own_files().get(DEFAULT_PATH);
             Arc::new(text.and_then(|text| KubeConfig::read(text).ok()).unwrap_or_default())

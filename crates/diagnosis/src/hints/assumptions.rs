@@ -23,7 +23,8 @@ const EDITORS: [&str; 4] = ["apply", "edit", "patch", "replace"];
 pub(super) fn hints(ctx: Context<'_>, results: &Results) -> Vec<RunHint> {
     let writes = results.writes().iter().take(WRITES_MAX);
     let stated = writes.filter(|it| it.effect == Effect::Created || EDITORS.contains(&it.command));
-    let ignored = stated.filter_map(|write| ignored_fields(ctx, write.object.as_ref()?));
+    let objects = stated.filter_map(|write| write.object.as_ref());
+    let ignored = objects.flat_map(|it| [ignored_fields(ctx, it), image_volume(it)]).flatten();
     let reads =
         results.reads().iter().filter(|it| it.command != "get" || has_succeeded(&it.object));
     let shown = reads.take(READS_MAX).flat_map(|read| of_read(ctx, read));
@@ -39,6 +40,12 @@ fn ignored_fields(ctx: Context<'_>, object: &Object) -> Option<Message> {
     let fields: Vec<&str> = options.iter().map(|(_, option)| option.as_str()).collect();
     let text = || texts::ignored_fields(&fields.join(", "), kind_of(object), object.name());
     (!fields.is_empty()).then(text)
+}
+
+fn image_volume(object: &Object) -> Option<Message> {
+    let mut volumes = object.get::<Pod>()?.spec.volumes.iter();
+    let image = volumes.find_map(|it| it.at("image").at("reference").as_str())?;
+    Some(texts::image_volume(image))
 }
 
 fn has_succeeded(object: &Object) -> bool {

@@ -165,7 +165,8 @@ fn output(shell: ShellView<'_>, command: u64) -> impl Iterator<Item = (u64, &Lin
 
 fn of_line(ctx: Context<'_>, typed: &str, line: &Line) -> Option<RunHint> {
     let text = line.text.as_str();
-    if text == "error: Metrics API not available" {
+    let lacks_api = text.ends_with("could not find the requested resource");
+    if text == "error: Metrics API not available" || lacks_api && typed.contains("metrics.k8s.io") {
         return metrics(ctx, &Value::default())
             .map(|hint| RunHint { kind: HintKind::Elsewhere, ..hint });
     }
@@ -182,8 +183,9 @@ fn of_line(ctx: Context<'_>, typed: &str, line: &Line) -> Option<RunHint> {
 fn of_object(ctx: Context<'_>, object: &Object) -> Option<RunHint> {
     let key = object.key();
     let is_pending = || {
-        object.part("spec").at("type").text() == "LoadBalancer"
-            && object.part("status").at("loadBalancer").at("ingress").is_empty()
+        let body = object.body_value();
+        body.at_path(&["spec", "type"]).text() == "LoadBalancer"
+            && body.at_path(&["status", "loadBalancer", "ingress"]).is_empty()
     };
     match object.resource().info().kind {
         _ if object.meta().is_deleting() => None,
@@ -202,6 +204,7 @@ fn of_object(ctx: Context<'_>, object: &Object) -> Option<RunHint> {
                 .filter_map(|it| ctx.get(Resource::PERSISTENTVOLUMECLAIMS, key.namespace(), &it))
                 .find_map(|claim| storage(ctx, claim))
                 .or_else(|| nodes::in_object(ctx, ctx.top_owner(object)))
+                .or_else(|| nodes::extended_resource(ctx, pod))
         }
         "Deployment" | "StatefulSet" | "DaemonSet" | "ReplicaSet" | "Job" | "CronJob"
         | "PersistentVolume" => nodes::in_object(ctx, ctx.top_owner(object)),

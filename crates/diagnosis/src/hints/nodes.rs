@@ -1,4 +1,4 @@
-//! The hint for a node name that this cluster does not have.
+//! The hints for a node, or a resource of a node, that this cluster does not have.
 
 use orrery_api::types::Pod;
 use orrery_api::{Object, Resource, Value};
@@ -12,8 +12,12 @@ const HOSTNAME: &str = "kubernetes.io/hostname";
 /// Maximum number of nodes that are named.
 const NAMES_MAX: usize = 8;
 /// What kubectl, ssh and minikube print before a name that they do not know.
-const ERRORS: [&str; 3] =
-    ["(NotFound): nodes \"", "ssh: Could not resolve hostname ", "Could not find node "];
+const ERRORS: [&str; 4] = [
+    "(NotFound): nodes \"",
+    "(NotFound): node \"",
+    "ssh: Could not resolve hostname ",
+    "Could not find node ",
+];
 
 /// Returns the hint for an error message. Its remedy repeats the command with a node that exists.
 pub(super) fn in_error(ctx: Context<'_>, typed: &str, error: &str) -> Option<RunHint> {
@@ -31,7 +35,8 @@ pub(super) fn in_error(ctx: Context<'_>, typed: &str, error: &str) -> Option<Run
 
 /// Returns the hint for a static pod that is named after another cluster's node.
 pub(super) fn in_pod_name(ctx: Context<'_>, typed: &str, name: &str) -> Option<RunHint> {
-    let mut pods = ctx.list(Resource::PODS, "kube-system");
+    let mut pods =
+        ["kube-system", "default"].into_iter().flat_map(|it| ctx.list(Resource::PODS, it));
     let own = pods.find(|pod| {
         let node = pod.get::<Pod>().map_or("", |it| &it.spec.node_name);
         let component = pod.name().strip_suffix(node).filter(|_| !node.is_empty());
@@ -70,6 +75,23 @@ pub(super) fn in_object(ctx: Context<'_>, object: &Object) -> Option<RunHint> {
         hint(ctx, name, &texts::recreate_on(own), line + " --force --grace-period=0")
     };
     Some(found.in_role(Role::Prepares))
+}
+
+/// Returns the hint for a pod that requests an extended resource which no node has.
+pub(super) fn extended_resource(ctx: Context<'_>, pod: &Pod) -> Option<RunHint> {
+    let has = |node: &Object, name: &str| {
+        !node.body_value().at_path(&["status", "capacity", name]).is_null()
+    };
+    let mut limits = pod.spec.containers.iter().flat_map(|it| it.resources.limits.iter());
+    let (name, amount) = limits.find(|(name, _)| {
+        name.contains('/') && !ctx.list(Resource::NODES, "").any(|node| has(node, name))
+    })?;
+    let topology = ctx.cluster.topology();
+    let node = topology.name(topology.workers().next()?);
+    let patch = shell::word(&format!(r#"{{"status":{{"capacity":{{"{name}":"{amount}"}}}}}}"#));
+    let line = format!("kubectl patch node {node} --subresource=status -p {patch}");
+    let hint = RunHint::new(&texts::no_extended_resource(name), &texts::advertise_on(node), line);
+    Some(hint.in_role(Role::Prepares))
 }
 
 /// Returns the node names in `nodeName`, the node selector and the required affinity of a spec.
@@ -121,7 +143,7 @@ fn counterpart<'a>(ctx: Context<'a>, name: &str) -> Option<&'a str> {
 }
 
 /// Replaces a name wherever it is a whole word, except as the first one, which is the program.
-fn replace_name(line: &str, old: &str, new: &str) -> String {
+pub(super) fn replace_name(line: &str, old: &str, new: &str) -> String {
     let mut result = String::new();
     for piece in line.split_inclusive(|c| !is_name_character(c)) {
         match piece.strip_prefix(old).filter(|rest| !rest.starts_with(is_name_character)) {

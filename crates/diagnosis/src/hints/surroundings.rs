@@ -1,11 +1,17 @@
-//! Hints for what a command expects to exist: a namespace, a context or a static pod.
+//! Hints for what a command expects to exist: a namespace, a context or an object.
 
-use orrery_api::Resource;
+use orrery_api::types::Pod;
+use orrery_api::{Object, Resource};
 use orrery_i18n::hints as texts;
+use orrery_rules::near_miss::is_slip;
 use orrery_terminal::Run;
+use orrery_terminal::results::Cause;
 
 use super::{Role, RunHint, nodes};
 use crate::{Context, shell};
+
+/// Maximum number of objects among which a missing one is sought.
+const OBJECTS_MAX: usize = 500;
 
 pub(super) fn hints(ctx: Context<'_>, run: &Run) -> Vec<RunHint> {
     let failures = run.results.failures();
@@ -19,7 +25,104 @@ pub(super) fn hints(ctx: Context<'_>, run: &Run) -> Vec<RunHint> {
         not_found("namespaces").filter_map(|name| namespace(ctx, &run.line, name)).collect();
     hints.extend(not_found("pods").filter_map(|name| nodes::in_pod_name(ctx, &run.line, name)));
     hints.extend(failures.first().and_then(|_| context(ctx, &run.line)));
+    hints.extend(failures.iter().find_map(|it| replacement(&run.line, &it.cause)));
+    if hints.is_empty() {
+        hints.extend(failures.iter().find_map(|it| meant_object(ctx, &run.line, &it.text)));
+    }
+    if failures.iter().any(|it| it.text.contains("localhost:8080")) {
+        hints.extend(foreign_context(ctx, &run.line));
+    }
     hints
+}
+
+/// Offers to replace a pod or a Job whose manifest changes what cannot change.
+fn replacement(line: &str, cause: &Cause) -> Option<RunHint> {
+    let Cause::Refused(status) = cause else { return None };
+    let is_fixed = match status.kind.as_str() {
+        "Pod" => status.message.contains("pod updates may not change"),
+        "Job" | "Job.batch" => status.message.contains("field is immutable"),
+        _ => false,
+    };
+    let files = line.strip_prefix("kubectl apply ").filter(|_| is_fixed)?;
+    let text = texts::cannot_change(status.kind.trim_end_matches(".batch"), &status.name);
+    let line = format!("kubectl replace --force {files}");
+    Some(RunHint::new(&text, &texts::REPLACE.into(), line).in_role(Role::Corrects))
+}
+
+/// Returns the word after one of some flags.
+fn flag_value<'a>(line: &'a str, flags: &[&str]) -> Option<&'a str> {
+    let words = line.split([' ', '=']).filter(|it| !it.is_empty());
+    words.take_while(|it| *it != "--").skip_while(|it| !flags.contains(it)).nth(1)
+}
+
+fn only<T>(mut all: impl Iterator<Item = T>) -> Option<T> {
+    all.next().filter(|_| all.next().is_none())
+}
+
+/// Offers the one object that a missing one probably means: its namesake in another namespace, or
+/// one with a similar name or with the container that the command names.
+fn meant_object(ctx: Context<'_>, line: &str, error: &str) -> Option<RunHint> {
+    let (before, name) = error.split_once("\" not found")?.0.rsplit_once(" \"")?;
+    let resource = Resource::named(before.rsplit(' ').next()?.split('.').next()?)?;
+    let is_simple = line.matches("kubectl ").count() == 1 && !line.contains("delete");
+    let is_named = nodes::replace_name(line, name, "") != line;
+    if !is_simple || !is_named || !resource.info().namespaced {
+        return None;
+    }
+    let config = ctx.cluster.terminal().kubeconfig()?;
+    let stated = flag_value(line, &["-n", "--namespace"]);
+    let current = config.context(&config.current_context).map(|it| it.text("namespace"));
+    let namespace = stated.or(current).filter(|it| !it.is_empty()).unwrap_or("default");
+    if ctx.get(resource, namespace, name).is_some() || namespace.contains('$') {
+        return None;
+    }
+    let kind = resource.info().kind;
+    let namesakes = ctx.list(resource, "").take(OBJECTS_MAX).filter(|it| it.name() == name);
+    if let Some(other) = only(namesakes).map(Object::namespace) {
+        let flag = format!("-n {other}");
+        let line = match stated {
+            Some(stated) if stated == name => return None,
+            Some(stated) => nodes::replace_name(line, stated, other),
+            None => line.replacen("kubectl ", &format!("kubectl {flag} "), 1),
+        };
+        let text = texts::other_namespace(kind, name, other, namespace);
+        return Some(RunHint::new(&text, &texts::run_with(&flag), line).in_role(Role::Corrects));
+    }
+    let container = flag_value(line, &["-c", "--container"]);
+    let is_similar = |object: &&Object| {
+        let containers = object.get::<Pod>().into_iter().flat_map(|it| it.spec.containers.iter());
+        let has_container = containers.map(|it| it.name.as_str()).any(|it| Some(it) == container);
+        let contains_name = format!("-{}-", object.name()).contains(&format!("-{name}-"));
+        !object.meta().is_deleting()
+            && (has_container || contains_name || is_slip(name, object.name()))
+    };
+    let meant = only(ctx.list(resource, namespace).take(OBJECTS_MAX).filter(is_similar))?.name();
+    let text = texts::similar_object(kind, name, meant);
+    let line = nodes::replace_name(line, name, meant);
+    Some(RunHint::new(&text, &texts::run_with(meant), line).in_role(Role::Corrects))
+}
+
+/// Offers this cluster to the current context, which names a cluster that the kubeconfig lacks.
+fn foreign_context(ctx: Context<'_>, line: &str) -> Option<RunHint> {
+    let config = ctx.cluster.terminal().default_kubeconfig();
+    let current = config.context(&config.current_context)?;
+    if line.contains("--kubeconfig") {
+        return None;
+    }
+    let named = current.text("cluster");
+    let own = only(config.clusters.iter()).filter(|it| it.name != named && !named.is_empty())?;
+    let mut working = config.contexts.iter().filter(|it| own.name == it.text("cluster"));
+    let has_user = config.users.iter().any(|it| it.name == current.text("user"));
+    let user = if has_user { current.text("user") } else { working.next()?.text("user") };
+    let repair = format!(
+        "kubectl config set-context --current --cluster={} --user={}",
+        shell::word(&own.name),
+        shell::word(user),
+    );
+    let text = texts::foreign_context(&current.name, named);
+    // A misspelled name is the author's mistake, which a check must not repair.
+    let role = if is_slip(named, &own.name) { Role::Shows } else { Role::Prepares };
+    Some(RunHint::new(&text, &texts::USE_THIS_CLUSTER.into(), repair).in_role(role))
 }
 
 /// Offers to create a namespace, unless the command is about the namespace itself.
@@ -36,8 +139,7 @@ fn namespace(ctx: Context<'_>, line: &str, name: &str) -> Option<RunHint> {
 
 /// Offers a context of the name that a command selects, with the present cluster and user.
 fn context(ctx: Context<'_>, line: &str) -> Option<RunHint> {
-    let words = line.split([' ', '=']).filter(|it| !it.is_empty());
-    let name = words.skip_while(|it| !matches!(*it, "use-context" | "--context")).nth(1)?;
+    let name = flag_value(line, &["use-context", "--context"])?;
     let config = ctx.cluster.terminal().kubeconfig()?;
     let is_name = name.chars().all(|c| c.is_ascii_alphanumeric() || "-_.@:/".contains(c));
     if !is_name || config.context(name).is_some() || line.contains("--kubeconfig") {

@@ -137,3 +137,64 @@ fn a_success_that_is_assumed_says_so() {
     assert_cured(&mut page, "kubectl get job plain", "Complete");
     assert_cured(&mut page, "kubectl get deploy,pods -l app=server", "Running");
 }
+
+#[test]
+fn a_missing_object_is_found_in_another_namespace_or_by_a_similar_name() {
+    let mut page = Page::new();
+    page.run("kubectl create namespace shop");
+    page.run("kubectl -n shop create configmap prices");
+    page.run("kubectl create configmap web-settings");
+    for (line, meant) in [
+        ("kubectl get cm prices -o name", "prices"),
+        ("kubectl get cm prices -n kube-public -o name", "prices"),
+        ("kubectl get cm/settings -o name", "web-settings"),
+    ] {
+        assert_eq!(follow_hint(&mut page, line).trim(), format!("configmap/{meant}"));
+    }
+    page.run("kubectl create configmap db-settings");
+    for line in ["kubectl get cm settings", "kubectl delete cm prices"] {
+        assert_eq!(hints(&mut page, line), [], "{line}");
+    }
+}
+
+#[test]
+fn a_context_of_another_cluster_is_pointed_at_this_one() {
+    let mut page = Page::new();
+    page.run("kubectl config set-context dev --cluster=theirs --user=them");
+    page.run("kubectl config use-context dev");
+    follow_hint(&mut page, "kubectl get ns");
+    assert_cured(&mut page, "kubectl get ns", "kube-system");
+}
+
+#[test]
+fn an_extended_resource_is_advertised() {
+    let mut page = Page::new();
+    let container = r#"{"name":"a","image":"nginx","resources":{"limits":{"a.io/card":2}}}"#;
+    let overrides = format!(r#"'{{"spec":{{"containers":[{container}]}}}}'"#);
+    follow_hint(&mut page, &format!("kubectl run a --image=nginx --overrides={overrides}"));
+    assert_cured(&mut page, "kubectl get pod a", "Running");
+    let second = format!("kubectl run b --image=nginx --overrides={overrides}");
+    assert_eq!(hints(&mut page, &second), []);
+}
+
+#[test]
+fn a_pending_balancer_gets_its_add_on() {
+    let mut page = Page::new();
+    page.run("kubectl create service loadbalancer web --tcp=80");
+    follow_hint(&mut page, "kubectl get service web");
+    assert_cured(&mut page, "kubectl get service web", "192.168.");
+}
+
+#[test]
+fn a_pod_or_job_that_cannot_change_is_replaced() {
+    let mut page = Page::new();
+    for (kind, create) in [("pod", "run"), ("job", "create job")] {
+        for seconds in [600, 700] {
+            let flags = format!("--image=busybox:1.37 --dry-run=client -o yaml -- sleep {seconds}");
+            page.run(&format!("kubectl {create} a {flags} > {seconds}.yaml"));
+        }
+        page.run("kubectl apply -f 600.yaml");
+        follow_hint(&mut page, "kubectl apply -f 700.yaml");
+        assert_cured(&mut page, &format!("kubectl get {kind} a -o yaml"), "\"700\"");
+    }
+}
