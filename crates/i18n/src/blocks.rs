@@ -29,6 +29,8 @@ crate::texts! {
     CONTRADICTS = "Differs from the page", "문서와 결과가 다름";
     contradicts(shown: &str, own: &str) = "The page shows {shown}, but this cluster has {own}.",
         "문서의 결과({shown})와 이 클러스터의 결과({own})가 다릅니다.";
+    lacks_lines(lines: &str) = "This output lacks lines that the page shows: {lines}",
+        "문서에 실린 줄 중 이 출력에 없는 것: {lines}";
     SHOWN_ERROR = "The page shows this error too.", "문서에도 같은 오류가 나와 있습니다.";
     WORKSTATION = "Workstation", "워크스테이션";
     CONTAINER = "Open container", "열려 있는 컨테이너";
@@ -64,9 +66,11 @@ crate::texts! {
     local_address(url: &str) = "{url} exists only in the simulation, so your browser cannot open it.",
         "{url} 주소는 시뮬레이션 안에만 있어서 브라우저로는 열 수 없습니다.";
     SHOW_ANSWER = "Show its answer", "응답 보기";
-    too_many_files(files: usize, megabytes: usize) =
-        "Orrery reads at most {files} of the author's files and {megabytes} MB, and has left some out.",
-        "작성자의 파일은 {files}개, {megabytes} MB까지만 읽으므로 일부 파일이 빠졌습니다.";
+    too_many_files(each: usize, files: usize, megabytes: usize) =
+        "Orrery has left out some of the author's files. It reads {each} for a command, and \
+         {files} or {megabytes} MiB for a page.",
+        "작성자의 파일 중 일부를 읽지 않았습니다. 명령 하나에 {each}개, 문서 하나에 {files}개 또는 \
+         {megabytes} MiB까지 읽습니다.";
     MERGED =
         "This block is an excerpt, so Orrery merged its fields into the file.",
         "이 블록은 파일의 일부이므로 기존 파일에 필드를 병합했습니다.";

@@ -6,6 +6,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use orrery_api::Value;
+use orrery_i18n::{Message, blocks as texts};
 use orrery_images::base_name;
 use orrery_sim::SharedSort;
 use orrery_userland::files::{absolute_path, parent_dir};
@@ -17,13 +19,16 @@ use crate::kind::file_names;
 use crate::text::is_listed;
 
 /// Maximum number of files that are read for one page, and of their bytes.
-pub(crate) const FILES_MAX: usize = 1000;
-pub(crate) const BYTES_MAX: usize = 16 << 20;
+const FILES_MAX: usize = 1000;
+const BYTES_MAX: usize = 16 << 20;
 /// Maximum number of files that one command reads.
 const COMMAND_FILES_MAX: usize = 200;
 /// Maximum number of files in which a namespace's creation is sought, and how many at a time.
 const SEARCHED_MAX: usize = 300;
 const BATCH: usize = 20;
+/// The fields of a kustomization that hold paths.
+const PATH_KEYS: &str = "resources bases components crds configurations generators transformers \
+    patches patchesStrategicMerge path files env envs";
 
 /// What a command does with a path.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -114,7 +119,7 @@ pub(crate) struct AuthorFiles {
     bytes: usize,
     /// The paths that the host has been asked for, or must be.
     wanted: BTreeSet<String>,
-    pub has_reached_limit: bool,
+    has_reached_limit: bool,
 }
 
 impl AuthorFiles {
@@ -136,6 +141,11 @@ impl AuthorFiles {
     /// Returns the paths that the host must supply, from the top of the repository.
     pub(crate) fn wanted(&self) -> Vec<String> {
         self.wanted.iter().map(|path| path[1..].to_owned()).collect()
+    }
+
+    pub(crate) fn limit_note(&self) -> Option<Message> {
+        let note = || texts::too_many_files(COMMAND_FILES_MAX, FILES_MAX, BYTES_MAX >> 20);
+        self.has_reached_limit.then(note)
     }
 
     pub(crate) fn is_waiting(&self) -> bool {
@@ -355,14 +365,28 @@ fn references(path: &str, text: &str, home: &str, cwd: &str) -> Vec<Mention> {
     if !base_name(path).starts_with("kustomization.") {
         return Vec::new();
     }
-    let mention = |line: &str| {
-        let value = line.split(" #").next()?.rsplit([' ', '=']).next()?.trim_matches(['"', '\'']);
-        let is_path = line.trim_start().starts_with('-') || file_names(value).next().is_some();
-        let is_local = is_path && !value.is_empty() && !value.contains(':');
-        let path = absolute_path(parent_dir(path), value);
-        is_local.then(|| Mention { word: value.to_owned(), path, access: Access::Kustomization })
+    let mention = |value: &Value| {
+        // A generator's file may follow its key.
+        let word = value.as_str()?.rsplit('=').next()?;
+        let is_local = !word.is_empty() && !word.contains([':', '\n']);
+        let path = absolute_path(parent_dir(path), word);
+        is_local.then(|| Mention { word: word.to_owned(), path, access: Access::Kustomization })
     };
-    text.lines().filter_map(mention).collect()
+    let (documents, _) = orrery_manifest::read(text);
+    let mut open: Vec<(&str, &Value)> = documents.iter().map(|it| ("", &it.value)).collect();
+    let mut found = Vec::new();
+    while let Some((key, value)) = open.pop() {
+        open.extend(value.items().iter().map(|item| (key, item)));
+        open.extend(
+            value
+                .as_map()
+                .into_iter()
+                .flat_map(|it| it.iter())
+                .map(|(key, field)| (key.as_str(), field)),
+        );
+        found.extend(mention(value).filter(|_| is_listed(PATH_KEYS, key)));
+    }
+    found
 }
 
 /// Returns whether a text has a command or a manifest that creates a namespace.

@@ -34,6 +34,8 @@ pub struct ShellCommand {
     pub shares_output: bool,
     /// Whether the page gives it as another way to do what the command above it does.
     pub is_alternative: bool,
+    /// Whether it quotes a container's command from a manifest above it.
+    pub is_quotation: bool,
 }
 
 /// A command, and the lines between it and the next one.

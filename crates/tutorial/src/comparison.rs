@@ -117,6 +117,8 @@ fn row<'a>(cells: &[&'a str]) -> Option<Row<'a>> {
     let class = class_of(status);
     let is_ready = status != "Running" || count.is_none_or(|(ready, all)| ready == all);
     let age = rest.iter().rev().find_map(|cell| age_seconds(cell)).unwrap_or(0);
+    // A container that keeps crashing runs now and then.
+    let has_restarted = status == "Running" && rest.get(2).is_some_and(|restarts| *restarts != "0");
     let may_pass = !is_ready || matches!(status, "Pending" | "NotReady");
     let text =
         if is_ready { format!("{name} {status}") } else { format!("{name} {} {status}", rest[0]) };
@@ -125,7 +127,7 @@ fn row<'a>(cells: &[&'a str]) -> Option<Row<'a>> {
         text,
         class: class.unwrap_or(status),
         is_ready,
-        is_settled: class.is_some() && (!may_pass || age >= SETTLED_AGE),
+        is_settled: class.is_some() && (!may_pass && !has_restarted || age >= SETTLED_AGE),
     })
 }
 
@@ -179,7 +181,8 @@ pub(crate) fn compare(page: &str, own: &str, may_refuse: bool) -> Comparison {
     let missing: Vec<String> =
         lines(page).filter(is_missing).take(LISTED_MAX).map(Into::into).collect();
     let awaits = |value: &str| own.contains(value) && !page.contains(value);
-    let is_early = own_lines.is_empty() || awaits("<unknown>") || awaits("<pending>");
+    let is_early =
+        own_lines.is_empty() || ["<unknown>", "<pending>", "<no value>"].into_iter().any(awaits);
     if missing.is_empty() {
         Comparison::Agrees
     } else {

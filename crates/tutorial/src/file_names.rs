@@ -7,7 +7,7 @@ use std::ops::Range;
 
 use crate::Marks;
 use crate::file_uses::{FileUse, plain_path, writes};
-use crate::kind::{file_names, is_manifest, stated_name};
+use crate::kind::{GENERATOR, KUBECONFIG, file_names, is_manifest, stated_name};
 use crate::plan::{Page, Part};
 use crate::shown_files::opened_file;
 use crate::text::{capture, is_listed, patterns};
@@ -145,10 +145,19 @@ fn given_name(page: &Page, at: usize) -> Option<String> {
     };
     let conventional = || {
         let in_lead = lead_names(page, at).find(|name| name.contains("kustomization"));
-        (file.kind() == "kustomization").then(|| in_lead.unwrap_or("kustomization.yaml"))
+        let is_kustomization = file.kind() == "kustomization" || GENERATOR.is_match(&file.text);
+        is_kustomization.then(|| in_lead.unwrap_or("kustomization.yaml"))
+    };
+    // The name of a kubeconfig seldom has an ending.
+    let without_ending = || {
+        let mut commands = page.steps(at..page.parts.len()).map(|step| &step.command.text);
+        let lead = block.lead.split(|c: char| !c.is_ascii_alphanumeric() && c != '-');
+        let name = lead.rev().find(|word| word.contains('-'))?;
+        (KUBECONFIG.is_match(&file.text) && commands.any(|it| it.contains(name))).then_some(name)
     };
     let stated = stated_name(block, &file.text);
-    let name = plain_path(stated.or_else(opened).or_else(conventional).or_else(in_lead)?);
+    let name = stated.or_else(opened).or_else(conventional).or_else(in_lead);
+    let name = plain_path(name.or_else(without_ending)?);
     // The command that reads the file knows its directory best.
     let is_same = |used: &&FileUse| {
         used.path == name
@@ -301,7 +310,8 @@ fn move_to_directory(page: &mut Page, files: Range<usize>, readers: Range<usize>
         let Some(name) = page.file(at).map(|file| file.name.clone()) else { continue };
         let is_fixed = Marks::parse(&page.blocks[at].marks).file.is_some()
             || page.steps(at..page.parts.len()).any(|step| step.command.text.contains(&name));
-        let is_manifest = page.file(at).is_some_and(|file| !file.objects.is_empty());
+        let is_manifest = page.file(at).is_some_and(|file| !file.objects.is_empty())
+            || name.starts_with("kustomization.");
         if is_manifest && !name.contains('/') && !is_fixed && !page.is_output(at) {
             set_name(page, at, format!("{directory}{name}"));
         }

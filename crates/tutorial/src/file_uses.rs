@@ -79,7 +79,7 @@ pub(crate) fn uses(command: &str) -> Vec<FileUse> {
                 "-" => file_names(&head).collect(),
                 list => list.split(',').collect(),
             };
-            for path in paths {
+            for path in paths.into_iter().filter(|path| !path.starts_with('<')) {
                 let path = plain_path(path).to_owned();
                 uses.push(FileUse { path, applies, is_kustomization, is_recursive });
             }

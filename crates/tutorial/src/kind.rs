@@ -49,6 +49,9 @@ patterns! {
     API_VERSION = r#"(?m)^(apiVersion|[{ \t]*"apiVersion") ?:"#;
     KIND = r#"(?m)^kind ?:|"kind" ?:"#;
     METADATA = r#"(?m)^(metadata|items) ?:|"metadata" ?:|^kind: Kustomization"#;
+    /// A kustomization needs no header.
+    GENERATOR = "^(secret|configMap)Generator:";
+    KUBECONFIG = "(?m)^kind: Config$";
     /// An omission, an object that the server printed, or the configuration of kind.
     NOT_A_FILE = r#"(?m)^[ #(\[-]*(\.{3,}|…)[ )\]]*$|^(  uid|    "uid"):|kind\.x-k8s\.io"#;
 }
@@ -75,8 +78,12 @@ pub fn kind(block: &Block) -> Kind {
         || DATA_LANGUAGE.is_match(&language) && is_named_in_lead(block);
     let has_headers =
         is_manifest(&text) || text.starts_with("apiVersion") && METADATA.is_match(&text);
-    let is_file = is_named || !is_other && has_headers;
-    if is_file && !NOT_A_FILE.is_match(&text) { Kind::File } else { Kind::None }
+    let is_configuration =
+        (GENERATOR.is_match(&text) || KUBECONFIG.is_match(&text)) && !prose::may_be_output(block);
+    let is_file = is_named || !is_other && (has_headers || is_configuration);
+    // After `---`, a last line of dots ends the document and leaves nothing out.
+    let body = text.strip_suffix("...\n").filter(|_| text.starts_with("---")).unwrap_or(&text);
+    if is_file && !NOT_A_FILE.is_match(body) { Kind::File } else { Kind::None }
 }
 
 fn is_named_in_lead(block: &Block) -> bool {
@@ -112,7 +119,9 @@ fn has_commands(block: &Block, language: &str, text: &str) -> bool {
         },
     };
     let is_any_command = COMMAND_LIKE.is_match(first) && !OUTPUT.is_match(first);
-    COMMAND.is_match(first)
+    // A node or a context is often called `minikube`.
+    let is_name = !first.contains(' ') && prose::NAMES_OUTPUT.is_match(&block.lead);
+    COMMAND.is_match(first) && !is_name
         || CLIENT_PROMPT.is_match(first)
         || (is_shell && is_any_command && !prose::announces_output(block))
         || (first.starts_with("for ") && text.contains("kubectl "))

@@ -108,6 +108,9 @@ fn replace_names(command: &str, existing: &[&str], blocks: &[Block]) -> String {
         {
             own.push(workload);
         }
+        if own.is_empty() {
+            own.extend(existing.iter().filter(|it| is_indexed_pod(it, family)).take(NAMES_MAX));
+        }
         let rank = rank(name, family, own.len(), so_far);
         let mut candidates = own.iter().cycle().skip(rank).take(own.len());
         if let Some(own) = candidates.find(|own| words(&changed).all(|word| word != **own)) {
@@ -121,6 +124,12 @@ fn replace_names(command: &str, existing: &[&str], blocks: &[Block]) -> String {
         changed = changed.replace(blank, pod);
     }
     changed
+}
+
+/// Returns whether a pod belongs to an indexed Job of a family, so that its name has the index.
+fn is_indexed_pod(name: &str, wanted: Family) -> bool {
+    let parts = capture(&POD, name).and_then(|it| it.rsplit_once('-'));
+    parts.is_some_and(|(job, index)| Family::Pods(job) == wanted && index.parse::<u32>().is_ok())
 }
 
 /// Fills in the names that end in a placeholder.

@@ -139,7 +139,14 @@ impl Page<'_> {
     /// Returns the block below the block `at`, if that is its output.
     pub(crate) fn output_below(&self, at: usize) -> String {
         let is_output = |block: &&Block| match self.parts[at + 1] {
-            Part::None => prose::may_be_output(block) && block.marks.is_empty(),
+            Part::None => {
+                let is_listing = || {
+                    let last = self.steps(at..at + 1).next_back();
+                    block.text.starts_with("NAME ")
+                        && last.is_some_and(|it| words(&it.command.text).any(|word| word == "get"))
+                };
+                (prose::may_be_output(block) || is_listing()) && block.marks.is_empty()
+            }
             _ => self.file(at + 1).is_some() && self.is_output(at + 1),
         };
         self.blocks
@@ -163,6 +170,9 @@ impl Page<'_> {
         let len = self.parts.len();
         // Once commands have run, those after a second version no longer concern this one.
         let commands = (at..len).find(|at| matches!(self.parts[*at], Part::Shell(..)));
+        if commands.is_some_and(|next| self.applies_twin(at, next, file)) {
+            return false;
+        }
         let is_version = |at: &usize| self.file(*at).is_some_and(|other| other.name == file.name);
         let end = (commands.unwrap_or(len)..len).find(is_version).unwrap_or(len);
         let reads = |used: &FileUse| match used.is_kustomization {
@@ -175,6 +185,15 @@ impl Page<'_> {
         let between = || self.steps(at..applier).map(|step| step.command.text.as_str());
         let names_it = |text: &&str| words(text).any(|word| file.has_object(word));
         between().find(names_it).is_some_and(|text| LOOKS_AT_OBJECT.is_match(text))
+    }
+
+    /// Returns whether the block `next` applies another file that stands beside the file `at`, and
+    /// has the same objects.
+    fn applies_twin(&self, at: usize, next: usize, file: &File) -> bool {
+        let before = (0..at).rfind(|at| matches!(self.parts[*at], Part::Shell(..)));
+        let beside = self.files(before.unwrap_or(0)..next);
+        let mut twins = beside.filter(|it| it.name != file.name && it.objects == file.objects);
+        twins.any(|twin| self.uses(next..next + 1).any(|it| it.applies && it.covers(&twin.name)))
     }
 
     /// Returns the text of each block or command that writes a kustomization.

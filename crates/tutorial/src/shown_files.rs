@@ -9,6 +9,9 @@ use crate::kind::{NOT_A_FILE, is_manifest, stated_name};
 use crate::plan::Page;
 use crate::text::{capture, clean, is_comment, is_listed, patterns};
 
+/// The length from which a command does not stand in a manifest by chance.
+const QUOTATION_MIN: usize = 30;
+
 patterns! {
     OPENS = r"^(?:sudo )?(?:cat *> *|(?:cat|vim?|nano|gedit|code) +)([\w./~-]+)(?: +#.*)?$";
 }
@@ -45,9 +48,21 @@ pub(crate) fn commands(page: &Page, at: usize, shell: &ShellBlock) -> Vec<ShellC
         let own = printed(&step.shown);
         let shares_output = own.is_empty() && shell.steps.len() > 1;
         let output = if own.is_empty() { page.output_below(at) } else { own };
-        commands.push(ShellCommand { output, shares_output, ..command.clone() });
+        let is_quotation = is_quotation(page, at, &command.text);
+        commands.push(ShellCommand { output, shares_output, is_quotation, ..command.clone() });
     }
     commands
+}
+
+/// Returns whether the manifest above the block `at` has a command, or the script that it gives to
+/// a shell.
+fn is_quotation(page: &Page, at: usize, command: &str) -> bool {
+    let script = command
+        .split_once("sh -c ")
+        .map_or(command, |(_, script)| script.trim_matches(['"', '\'']));
+    let above = page.files(0..at).next_back();
+    script.len() >= QUOTATION_MIN
+        && above.is_some_and(|file| !file.objects.is_empty() && file.text.contains(script))
 }
 
 /// Returns the lines between two commands, without the author's comments.

@@ -232,9 +232,26 @@ fn printed_objects_and_other_files_are_not_applied() {
 }
 
 #[test]
+fn of_two_manifests_for_one_object_the_command_chooses() {
+    let titled = |title: &str| Block { title: title.into(), ..yaml(POD) };
+    names(&[titled("a.yaml"), titled("b.yaml"), apply("a.yaml")], "a.yaml b.yaml");
+}
+
+#[test]
+fn a_kustomization_and_a_kubeconfig_need_no_metadata() {
+    let after = |lead: &str, text: &str| Block { lead: lead.into(), ..yaml(text) };
+    names(&[after("Literals", "secretGenerator:\n- name: a\n")], "kustomization.yaml");
+    let config = "apiVersion: v1\nkind: Config\n";
+    names(&[after("In my-lab, create lab-2:", config), sh("export KUBECONFIG=a:lab-2")], "lab-2");
+    names(&[after("The output shows lab-2:", config)], "");
+    let named = Block { language: String::new(), ..after("The output is:", "minikube\n") };
+    assert_eq!(commands(&[named]), [""; 0]);
+}
+
+#[test]
 fn the_authors_generated_names_become_the_readers() {
     let existing = "web-7d4b9c8f55 web-7d4b9c8f55-bbbbb web-7d4b9c8f55-ccccc agent-ddddd pi \
-        pi-fffff tick-29460060 tick-29460060-ggggg db-0";
+        pi-fffff tick-29460060 tick-29460060-ggggg db-0 shard-0-hhhhh";
     let existing: Vec<&str> = existing.split(' ').collect();
     let listing = sh("$ kubectl get po -l app=web\nweb-6c9d8b7f54-4kq2x\nweb-6c9d8b7f54-b7wzn\n");
     for (authors, own) in [
@@ -244,6 +261,7 @@ fn the_authors_generated_names_become_the_readers() {
         ("rs web-6c9d8b7f54", Some("rs web-7d4b9c8f55")),
         ("agent-x7k2p pi-5rjx9", Some("agent-ddddd pi-fffff")),
         ("tick-28000001-q2w4z tick-28000001", Some("tick-29460060-ggggg tick-29460060")),
+        ("shard-fdhq5", Some("shard-0-hhhhh")),
         ("<pod-name>", Some("web-7d4b9c8f55-bbbbb")),
         ("<파드 이름>", Some("web-7d4b9c8f55-bbbbb")),
         ("<pod name from the last step>", Some("web-7d4b9c8f55-bbbbb")),

@@ -194,6 +194,8 @@ pub struct BlockView {
     /// The block's number among those with a button, from 1.
     pub number: usize,
     pub state: BlockState,
+    /// Whether `orrery tutorial check` would pass this run.
+    pub passes: bool,
     /// The name of the block's file; empty for commands.
     pub label: String,
     /// The state in a word or two, such as `Applied` or `Exit code 1`.

@@ -6,17 +6,42 @@ use orrery_api::{Object, Resource, Value};
 use orrery_cluster::Cluster;
 use orrery_sim::SharedSort;
 use orrery_view::subject::is_system_namespace;
-use orrery_view::tutorial::Blank;
+use orrery_view::tutorial::{Blank, Block};
 
 use super::settling::objects;
 use super::steps::NODE_LOGIN;
 use super::{Remedy, Runner, lines, own_values};
 use crate::placeholder;
+use crate::text::{is_listed, patterns};
 
 /// The most blanks of one command, candidates for one blank, and values that are kept.
 const BLANKS_MAX: usize = 8;
 const CANDIDATES_MAX: usize = 30;
 const VALUES_MAX: usize = 200;
+/// The variables that a shell has by itself.
+const SHELL_VARIABLES: &str =
+    "HOME HOSTNAME KUBECONFIG OLDPWD PATH PWD RANDOM SECONDS SHELL UID USER";
+
+patterns! {
+    VARIABLE = r"\$\{[A-Z][A-Z0-9_]+\}|\$[A-Z][A-Z0-9_]+\b";
+}
+
+/// Returns the uses of variables that the reader must set, because no block does. Those for a
+/// container or in a here-document are left out.
+pub(super) fn unset_variables<'a>(
+    command: &'a str,
+    blocks: &'a [Block],
+) -> impl Iterator<Item = String> {
+    let own = command.split(" -- ").next().and_then(|it| it.split(['\'', '<']).next());
+    let is_unset = |used: &&str| {
+        let name = used.trim_matches(['$', '{', '}']);
+        let forms = [format!("{name}="), format!(" {name} in "), format!("read {name}")];
+        let sets_it = |block: &Block| forms.iter().any(|form| block.text.contains(form));
+        !is_listed(SHELL_VARIABLES, name) && !blocks.iter().any(sets_it)
+    };
+    let uses = VARIABLE.find_iter(own.unwrap_or_default()).take(BLANKS_MAX).map(|it| it.as_str());
+    uses.filter(is_unset).map(str::to_owned)
+}
 
 /// Returns the blanks of a command.
 pub(super) fn blanks(command: &str) -> Vec<String> {
@@ -54,6 +79,7 @@ enum Field {
     Name,
     Address,
     NodePort,
+    ExternalAddress,
 }
 
 /// Returns what a blank asks for, by its place in the command or else by its own words.
@@ -68,6 +94,9 @@ fn subject(blank: &str, command: &str) -> Option<(Resource, Field)> {
     if letters.ends_with("nodeport") {
         return Some((Resource::SERVICES, Field::NodePort));
     }
+    if letters.ends_with("externalip") && named != Some(Resource::NODES) {
+        return Some((Resource::SERVICES, Field::ExternalAddress));
+    }
     if letters.ends_with("ip") || letters.ends_with("address") {
         let owner = Resource::named(letters.trim_end_matches("ip")).or(named);
         return Some((
@@ -75,11 +104,12 @@ fn subject(blank: &str, command: &str) -> Option<(Resource, Field)> {
             Field::Address,
         ));
     }
-    let mut before =
-        words_before(blank, command).filter(|word| !matches!(*word, "-it" | "-ti" | "-f"));
-    let is_whole_name = command.split(blank).next()?.ends_with([' ', '/']);
+    let mut before = words_before(blank, command).filter(|word| !word.starts_with('-'));
+    let is_value =
+        matches!(words_before(blank, command).next(), Some("-f" | "-k" | "-c" | "-l" | "-o"));
+    let is_whole_name = command.split(blank).next()?.ends_with([' ', '/']) && !is_value;
     let resource = match before.next()? {
-        _ if !is_whole_name || lines::has(command, &["create", "run"]) => None,
+        _ if !is_whole_name || lines::has(command, &["create", "run", "crictl", "docker"]) => None,
         "logs" | "exec" | "attach" | "port-forward" => Some(Resource::PODS),
         "drain" | "cordon" | "uncordon" | "ssh" => Some(Resource::NODES),
         word => Resource::named(word),
@@ -89,16 +119,22 @@ fn subject(blank: &str, command: &str) -> Option<(Resource, Field)> {
 
 fn value_of(object: &Object, field: Field) -> Option<String> {
     let text = |value: &Value| value.as_str().filter(|it| *it != "None").map(str::to_owned);
+    if let Field::Name = field {
+        return Some(object.name().to_owned());
+    }
+    let body = object.body_value();
+    let spec = body.at("spec");
+    let status = body.at("status");
     match (field, object.resource()) {
-        (Field::Name, _) => Some(object.name().to_owned()),
-        (Field::NodePort, _) => Some(
-            object.part("spec").at("ports").items().first()?.at("nodePort").as_int()?.to_string(),
-        ),
-        (_, Resource::NODES) => {
-            text(object.part("status").at("addresses").items().first()?.at("address"))
+        (Field::NodePort, _) => {
+            Some(spec.at("ports").items().first()?.at("nodePort").as_int()?.to_string())
         }
-        (_, Resource::PODS) => text(object.part("status").at("podIP")),
-        _ => text(object.part("spec").at("clusterIP")),
+        (Field::ExternalAddress, _) => {
+            text(status.at("loadBalancer").at("ingress").items().first()?.at("ip"))
+        }
+        (_, Resource::NODES) => text(status.at("addresses").items().first()?.at("address")),
+        (_, Resource::PODS) => text(status.at("podIP")),
+        _ => text(spec.at("clusterIP")),
     }
 }
 
@@ -142,11 +178,22 @@ impl Runner {
     pub(super) fn with_values(&self, command: &str) -> String {
         let given = blanks(command).into_iter().filter_map(|it| self.values.get_key_value(&it));
         let given = given.filter(|_| command != NODE_LOGIN);
-        given.fold(command.to_owned(), |text, (blank, value)| text.replace(blank, value))
+        let filled =
+            given.fold(command.to_owned(), |text, (blank, value)| text.replace(blank, value));
+        let value_of = |used: &regex_lite::Captures<'_>| {
+            self.values.get(&used[0]).cloned().unwrap_or_else(|| used[0].to_owned())
+        };
+        VARIABLE.replace_all(&filled, value_of).into_owned()
     }
 
     /// Describes a blank. It has a value of its own accord only where any candidate would do.
     fn blank(&self, name: &str, command: &str, block: usize, cluster: &Cluster) -> Blank {
+        let given = self.values.get(name).cloned();
+        if words_before(name, command).next() == Some("-k") {
+            let here = ".".to_owned();
+            let value = given.unwrap_or_else(|| here.clone());
+            return Blank { name: name.to_owned(), value, candidates: vec![here] };
+        }
         let subject = subject(name, command);
         let candidates = subject.map(|it| candidates(it, command, cluster)).unwrap_or_default();
         let pod = || {
@@ -161,10 +208,12 @@ impl Runner {
             _ => !lines::has(command, &["delete"]),
         };
         let suggestion = || match subject?.0 {
+            // The reader may have set a variable in the terminal.
+            _ if name.starts_with('$') => None,
             Resource::PODS => pod().or_else(|| candidates.first().filter(|_| is_harmless).cloned()),
             _ => candidates.first().filter(|_| is_harmless).cloned(),
         };
-        let value = self.values.get(name).cloned().or_else(suggestion).unwrap_or_default();
+        let value = given.or_else(suggestion).unwrap_or_default();
         Blank { name: name.to_owned(), value, candidates }
     }
 

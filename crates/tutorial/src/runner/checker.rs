@@ -1,6 +1,7 @@
 //! Runs whole pages without a reader, for `orrery tutorial check`.
 
 use std::collections::BTreeMap;
+use std::time::Duration;
 
 use orrery_cluster::{Command, Session};
 use orrery_diagnosis::assumed_probes;
@@ -106,7 +107,7 @@ impl Checker {
                 self.stop_spinning();
             }
         }
-        self.runner.collect(&mut self.session);
+        self.finish_deletions();
         for at in self.runner.open_entries(&self.session) {
             let is_endless = lines::is_endless(&self.runner.entries[at].text);
             let outcome = if is_endless { Outcome::Stopped } else { Outcome::TimedOut };
@@ -117,7 +118,28 @@ impl Checker {
         blocks.into_iter().map(|block| self.report(block, &assumed)).collect()
     }
 
-    /// Stops the loops that never sleep, and whose calls take so little time that they would not end.
+    /// Returns the sentence that says so, if a limit has kept one of the author's files from the
+    /// last page.
+    pub fn files_left_out(&self) -> Option<String> {
+        self.runner.files.limit_note().map(|it| it.text(Lang::En))
+    }
+
+    /// Gives the deletions that ran beside later commands the rest of their time.
+    fn finish_deletions(&mut self) {
+        loop {
+            self.runner.collect(&mut self.session);
+            let open = self.runner.open_entries(&self.session);
+            let is_deleting = open.into_iter().map(|at| &self.runner.entries[at]).any(|it| {
+                it.text.contains(" delete ") && it.age(&self.session) < lines::patience(&it.text)
+            });
+            let until = self.session.cluster().now() + Duration::from_secs(1);
+            if !is_deleting || self.session.play(until, TURN_EVENTS_MAX) == TURN_EVENTS_MAX {
+                return;
+            }
+        }
+    }
+
+    /// Stops the loops that never sleep, whose calls take so little time that they would not end.
     fn stop_spinning(&mut self) {
         for at in self.runner.open_entries(&self.session) {
             let text = &self.runner.entries[at].text;
@@ -170,7 +192,7 @@ impl Checker {
             });
             let lacks = lacks.chain(absent).map(|name| workload_of(name).unwrap_or(name));
             // A command that lost its shell was stopped too, but must not pass.
-            let may_stop = lines::is_endless(&entry.text) || lines::is_exit(&entry.text);
+            let may_stop = lines::may_stop(&entry.text);
             let outcome =
                 review.map(|it| it.outcome).filter(|it| may_stop || *it != Outcome::Stopped);
             CommandReport {

@@ -44,6 +44,11 @@ pub(super) fn is_endless(text: &str) -> bool {
     only_observes(text) || (serves || loops) && !has(text, &["timeout", "break"])
 }
 
+/// Returns whether a command passes although it was stopped.
+pub(super) fn may_stop(text: &str) -> bool {
+    is_endless(text) || is_exit(text)
+}
+
 /// Returns whether a command is an endless loop on the reader's machine that never sleeps.
 pub(super) fn spins(text: &str) -> bool {
     program(text) == "while" && is_endless(text) && !has(text, &["sleep"])
@@ -153,7 +158,7 @@ pub(super) fn is_exit(text: &str) -> bool {
 }
 
 /// Returns the local port of a `port-forward`.
-pub(super) fn forwarded_port(text: &str) -> Option<u16> {
+fn forwarded_port(text: &str) -> Option<u16> {
     let mut arguments = words(text).skip_while(|word| *word != "port-forward");
     arguments.find_map(|word| word.split(':').next()?.parse().ok())
 }

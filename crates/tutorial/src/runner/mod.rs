@@ -72,6 +72,8 @@ pub struct Runner {
     home: Option<String>,
     entries: Vec<Entry>,
     keeps_all_entries: bool,
+    /// Whether blocks name the page's lines that their outputs lack, as they do after Run all.
+    lists_differences: bool,
     jobs: VecDeque<Job>,
     next_turn: Option<Time>,
     is_hurrying: bool,
@@ -83,6 +85,7 @@ impl Runner {
         self.setup = setup.to_owned();
         self.home = setup::argument_of("terminal", setup).filter(|host| host != "you");
         self.entries.clear();
+        self.lists_differences = false;
         self.cancel();
     }
 
@@ -185,7 +188,7 @@ impl Runner {
         earlier.split_off(earlier.iter().rposition(has_run).map_or(0, |at| at + 1))
     }
 
-    /// Queues a block, with the reader's text if it is edited. `applies` overrides the plan of a file.
+    /// Queues a block, with the reader's text if it is edited. `applies` overrides a file's plan.
     pub fn run(
         &mut self,
         block: usize,
@@ -212,6 +215,7 @@ impl Runner {
 
     /// Queues the blocks after the last one that has run, to run without the reader.
     pub fn run_all(&mut self, session: &Session) {
+        self.lists_differences = true;
         self.jobs.retain(|job| job.question.is_none());
         for block in self.skipped_before(self.plans.len(), session) {
             self.enqueue(block, None, None, true);

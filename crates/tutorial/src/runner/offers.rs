@@ -173,6 +173,7 @@ impl Runner {
 
     pub(super) fn offers_of(&self, entry: &Entry, session: &Session) -> Vec<Offer> {
         let mut all = entry.past_review(session).map(|it| it.offers.clone()).unwrap_or_default();
+        all.extend(self.machine(entry, session));
         let hints = entry.terminal_run(session).map(|run| hints::of_run(session.cluster(), run));
         all.extend(hints.into_iter().flatten().map(|hint| Offer::of_hint(entry, hint)));
         let is_serving = entry.shell(session).is_some_and(|it| it.is_serving());
@@ -219,6 +220,8 @@ impl Runner {
         if let Some(shell) = shell {
             let prefix = supplies::prefix(shell);
             let [home, cwd] = shell.directories();
+            let is_manifest =
+                |it: &Mention| it.access == Access::Files && !entry.text.contains("--from-file");
             for mention in mentions(&entry.text, home, cwd) {
                 let name = format!("{prefix}{}", mention.path);
                 let is_refused = results
@@ -226,14 +229,13 @@ impl Runner {
                     .iter()
                     .any(|it| !matches!(it.cause, Cause::UnknownKind { .. }));
                 all.extend(match session.cluster().terminal().file(&name) {
-                    Some(text) if mention.access == Access::Files && is_refused => {
+                    Some(text) if is_manifest(&mention) && is_refused => {
                         repair(entry, &mention, name, text)
                     }
                     Some(_) => None,
                     None => self.other_file(block, entry, &mention, home),
                 });
             }
-            all.extend(self.machine(entry, results, session).filter(|_| prefix.is_empty()));
         }
         all.extend(needs(entry, session));
         all
@@ -329,7 +331,13 @@ impl Runner {
 
     /// Offers a machine to a command that needs a node's program or file. The author's prompt may
     /// name it.
-    fn machine(&self, entry: &Entry, results: &Results, session: &Session) -> Option<Offer> {
+    fn machine(&self, entry: &Entry, session: &Session) -> Option<Offer> {
+        let review = entry.past_review(session).filter(|_| entry.role == Role::Own)?;
+        let results = &entry.terminal_run(session)?.results;
+        let is_remote = lines::has(&entry.text, &["kubectl", "k", "ssh", "minikube", "docker"]);
+        if !review.is_on_workstation || is_remote && !review.has_failed() {
+            return None;
+        }
         let mut missing = results.missing_programs().iter().map(|it| it.name.as_str());
         let folder = || NODE_FOLDERS.into_iter().find(|it| entry.text.contains(it));
         let lack = missing.find(|it| HOST_TOOLS.contains(it)).or_else(folder)?;
@@ -368,7 +376,7 @@ impl Runner {
             // A page that knows this cluster's names has misspelled one.
             (_, Remedy::Node { .. }) => {
                 let topology = session.cluster().topology();
-                let is_own = |word: &str| topology.host(word).is_some();
+                let is_own = |word: &str| topology.hosts().any(|host| topology.name(host) == word);
                 setup::argument_of("node", &self.setup).is_none()
                     && !texts.any(|text| words(text).any(is_own))
             }
@@ -416,6 +424,10 @@ impl Runner {
             Action::Show(line) => return self.replace_running(block, line, session),
             Action::First(line) | Action::Instead(line) if !has_failed => {
                 return self.replace_running(block, line, session);
+            }
+            Action::On(host) if !has_failed => {
+                self.hosts.insert(self.keys[block], host.clone());
+                return self.enqueue(block, None, None, false);
             }
             _ => {}
         }

@@ -1,13 +1,14 @@
 //! What a block's buttons and fields need to know of its page, worked out once.
 
+use std::collections::BTreeSet;
+
 use orrery_api::{Key, Resource};
 use orrery_cluster::Cluster;
 use orrery_view::tutorial::Block;
 
-use super::blanks::{blanks, current_namespace};
+use super::blanks::{blanks, current_namespace, unset_variables};
 use super::steps::{Place, first_places};
-use crate::text::words;
-use crate::{Marks, Plan};
+use crate::{Marks, Plan, ShellCommand};
 
 pub(super) struct Outline {
     pub marks: Marks,
@@ -19,35 +20,48 @@ pub(super) struct Outline {
     new_objects: Vec<(Resource, Key)>,
 }
 
-fn new_objects(manifest: &str, earlier: &[Block]) -> Vec<(Resource, Key)> {
+fn objects_of(manifest: &str) -> Vec<(Resource, Key)> {
     let (documents, _) = orrery_manifest::read(manifest);
     let object = |value: &orrery_api::Value| {
-        let kind = value.at("kind").text();
-        let name = value.at("metadata").at("name").text();
-        let header = format!("kind: {kind}");
-        let defines = |it: &Block| {
-            it.text.contains(&header)
-                && words(&it.text).any(|word| Some(word) == words(name).next())
-        };
-        let resource = Resource::of_kind(value.at("apiVersion").text(), kind)?;
-        let key = Key::new(value.at("metadata").at("namespace").text(), name);
-        (!earlier.iter().any(defines)).then_some((resource, key))
+        let metadata = value.at("metadata");
+        let resource = Resource::of_kind(value.at("apiVersion").text(), value.at("kind").text())?;
+        Some((resource, Key::new(metadata.at("namespace").text(), metadata.at("name").text())))
     };
     documents.iter().filter_map(|it| object(&it.value)).collect()
 }
 
+/// Returns the objects of a block's file, or of the here-documents in its commands.
+fn defined_by(plan: &Plan) -> Vec<(Resource, Key)> {
+    if let Plan::File { text, .. } = plan {
+        return objects_of(text);
+    }
+    let bodies = plan.commands().iter().filter_map(|it| {
+        let (_, rest) = it.text.split_once("<<")?.1.split_once('\n')?;
+        Some(rest.trim_end().rsplit_once('\n')?.0)
+    });
+    bodies.flat_map(objects_of).collect()
+}
+
 impl Outline {
     pub(super) fn of_all(blocks: &[Block], plans: &[Plan]) -> Vec<Self> {
-        let outline = |(at, place): (usize, Place)| Self {
-            marks: Marks::parse(&blocks[at].marks),
-            place,
-            blanks: plans[at].commands().iter().map(|it| blanks(&it.text)).collect(),
-            new_objects: match &plans[at] {
-                Plan::File { text, applies: true, .. } => new_objects(text, &blocks[..at]),
-                _ => Vec::new(),
-            },
-        };
-        first_places(plans).into_iter().enumerate().map(outline).collect()
+        let mut defined: BTreeSet<(&str, String)> = BTreeSet::new();
+        let mut outlines = Vec::new();
+        for (at, place) in first_places(plans).into_iter().enumerate() {
+            let mut new_objects = defined_by(&plans[at]);
+            new_objects.retain(|(it, key)| defined.insert((it.info().kind, key.name().to_owned())));
+            new_objects.retain(|_| matches!(plans[at], Plan::File { applies: true, .. }));
+            let blanks_of = |command: &ShellCommand| {
+                let mut all = blanks(&command.text);
+                if place != Place::Container {
+                    all.extend(unset_variables(&command.text, blocks));
+                }
+                all
+            };
+            let blanks = plans[at].commands().iter().map(blanks_of).collect();
+            let marks = Marks::parse(&blocks[at].marks);
+            outlines.push(Self { marks, place, blanks, new_objects });
+        }
+        outlines
     }
 
     /// Returns an object that applying the block would change, although the page has not made it.

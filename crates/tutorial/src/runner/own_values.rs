@@ -51,8 +51,12 @@ pub(super) fn adapt(
     at: usize,
 ) -> Option<String> {
     let so_far = blocks.get(..=at)?;
-    let kinds = [Resource::PODS, Resource::REPLICASETS, Resource::JOBS];
-    let all = kinds.into_iter().flat_map(|kind| objects(cluster, kind));
+    let names_slices = |word: &str| Resource::named(word) == Some(Resource::ENDPOINTSLICES);
+    let kinds: &[Resource] = match lines::words(command).any(names_slices) {
+        true => &[Resource::ENDPOINTSLICES],
+        false => &[Resource::PODS, Resource::REPLICASETS, Resource::JOBS],
+    };
+    let all = kinds.iter().flat_map(|kind| objects(cluster, *kind));
     let mut all: Vec<_> = all.collect();
     all.retain(|it| !it.meta().is_deleting() || command.contains(it.name()));
     all.shared_sort_by_key(|it| (it.meta().creation_timestamp, revision(it)));

@@ -31,6 +31,7 @@ const TRIES_MAX: usize = 16;
 pub(super) struct Review {
     pub outcome: Outcome,
     pub comparison: Comparison,
+    pub is_on_workstation: bool,
     /// The ways on from a failure, besides the terminal's hints.
     pub offers: Vec<Offer>,
 }
@@ -69,7 +70,13 @@ fn judge(
     let outcome = match reading.outcome.unwrap_or(Outcome::Stopped) {
         Outcome::Failed(1) if is_answer && !reading.output.is_empty() => Outcome::Done,
         // A pipe has the exit code of its last program.
-        Outcome::Done if !errors.is_empty() && !lines::handles_errors(text) => Outcome::Failed(1),
+        Outcome::Done
+            if !errors.is_empty()
+                && text.contains(['|', ';', '('])
+                && !lines::handles_errors(text) =>
+        {
+            Outcome::Failed(1)
+        }
         other => other,
     };
     if let Outcome::Failed(_) = outcome {
@@ -112,6 +119,8 @@ fn may_appear(entry: &Entry, results: &Results, cluster: &Cluster) -> bool {
     };
     let Some(failure) = results.failures().first() else { return own().next().is_some() };
     match failure.text.split_once("\" not found") {
+        _ if failure.text.contains("\nSee '") => false,
+        _ if lines::has(&entry.text, &["top"]) => failure.text.contains("metrics"),
         Some((before, _)) => {
             let (kind, name) = before.rsplit_once(" \"").unwrap_or_default();
             let is_generated = ["pods", "jobs.batch", "claims"].iter().any(|it| kind.ends_with(it));
@@ -119,8 +128,6 @@ fn may_appear(entry: &Entry, results: &Results, cluster: &Cluster) -> bool {
                 |it: &Object| matches!(it.resource(), Resource::CRONJOBS | Resource::STATEFULSETS);
             is_generated && own().any(|it| makes_it(it) && name.contains(it.name()))
         }
-        None if failure.text.contains("\nSee '") => false,
-        None if lines::has(&entry.text, &["top"]) => true,
         None => {
             own().next().is_some()
                 && (lines::has(&entry.text, &["logs", "wait"]) || entry.text.contains("jsonpath"))
@@ -144,7 +151,9 @@ impl Runner {
             let results = entry.terminal_run(session).map_or(&none, |run| &*run.results);
             let (outcome, comparison) =
                 judge(&entry.text, &end.reading, results, self.command_of(entry));
-            let mut review = Review { outcome, comparison, offers: Vec::new() };
+            let shell = entry.shell(session).filter(|_| !entry.is_in_container);
+            let is_on_workstation = shell.is_some_and(|it| it.login().is_none());
+            let mut review = Review { outcome, comparison, is_on_workstation, offers: Vec::new() };
             if entry.role == Role::Own && (review.has_failed() || review.is_early()) {
                 review.offers = self.ways_on(block, entry, results, session);
             }

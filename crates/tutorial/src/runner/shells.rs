@@ -71,9 +71,9 @@ impl Runner {
     /// Selects the shell in which a step belongs, which may need a moment to prompt.
     pub(super) fn prepare_shell(&mut self, step: &Step, session: &mut Session) {
         // Authors rarely mention the Ctrl+C that frees a port.
-        let port = lines::forwarded_port(step.text());
+        let address = lines::served_address(step.text());
         for at in self.open_entries(session) {
-            if port.is_some() && lines::forwarded_port(&self.entries[at].text) == port {
+            if address.is_some() && lines::served_address(&self.entries[at].text) == address {
                 self.interrupt(at, Outcome::Stopped, session);
             }
         }

@@ -190,7 +190,10 @@ impl<'a> Author<'a> {
             self.is_open = self.exit_follows || prompt.ends_with('>');
             return Place::Container;
         }
-        if self.exit_follows || CLIENT_PROMPT.is_match(&format!("{} _", command.prompt)) {
+        if self.exit_follows
+            || command.is_quotation
+            || CLIENT_PROMPT.is_match(&format!("{} _", command.prompt))
+        {
             Place::Container
         } else if prompt.is_empty() {
             Place::Current

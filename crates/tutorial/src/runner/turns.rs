@@ -11,7 +11,8 @@ use super::review::Retry;
 use super::settling::{QUIET, Settling, has_autoscaler, is_worth_watching};
 use super::shells::{self, execute_in};
 use super::steps::{Place, Step};
-use super::{Runner, excerpts, lines, own_values, pod_kubectl};
+use super::{Remedy, Runner, excerpts, lines, own_values, pod_kubectl};
+use crate::Plan;
 use crate::comparison::is_passing;
 use crate::kind::is_manifest;
 
@@ -249,7 +250,8 @@ impl Runner {
         let commands = self.block_of(job.key).map(|block| self.plans[block].commands());
         let command = commands.zip(step.index).and_then(|(all, index)| all.get(index));
         let follows_deletion =
-            self.entries.last().is_some_and(|it| it.text.contains("--wait=false"));
+            self.entries.last().is_some_and(|it| it.text.contains("--wait=false"))
+                || self.entries.iter().any(|it| it.end.is_none() && it.text.contains(" delete "));
         lines::only_reads(step.text())
             && (follows_deletion || command.is_some_and(|it| is_passing(&it.output)))
     }
@@ -270,7 +272,11 @@ impl Runner {
                 .for_each(|it| it.is_last |= job.started == job.steps.len());
             return Next::Phase(Phase::New);
         }
-        match if job.is_unattended { self.retry(step, session) } else { Retry::No } {
+        // An add-on that the reader has just enabled needs time to work.
+        let awaits_addon =
+            |it: &Remedy| matches!(it, Remedy::Command(it) if it.contains("enable "));
+        let may_retry = job.is_unattended || step.remedies.iter().any(awaits_addon);
+        match if may_retry { self.retry(step, session) } else { Retry::No } {
             Retry::No => {}
             Retry::Undecided => return Next::Wait,
             Retry::After(pause, steps) => {
@@ -302,7 +308,7 @@ impl Runner {
                 return Next::Wait;
             }
             self.interrupt(at, Outcome::NotRun, session);
-        } else if age < lines::patience(&entry.text) {
+        } else if age < self.patience(entry) {
             return if is_pressed || age < PROMPT_ANSWER { Next::Hurry } else { Next::Wait };
         } else if job.is_unattended && lines::only_observes(&entry.text) {
             if lines::is_watch(&entry.text) && job.keeps_watching(entry, session) {
@@ -319,6 +325,20 @@ impl Runner {
             self.open_copy(session);
         }
         Next::Phase(Phase::New)
+    }
+
+    /// Returns how long later commands wait for one. They do not wait for a deletion if the page
+    /// goes on to show the pod terminating.
+    fn patience(&self, entry: &Entry) -> Duration {
+        let is_watched = || {
+            let plans = self.plans[self.block_of(entry.key)?..].iter();
+            let next = plans.flat_map(Plan::commands).nth(entry.index? + 1)?;
+            Some(is_passing(&next.output))
+        };
+        match lines::has(&entry.text, &["delete"]) && is_watched() == Some(true) {
+            true => PROMPT_ANSWER,
+            false => lines::patience(&entry.text),
+        }
     }
 
     /// Returns the outcome of a step that must not be given to the selected shell.
@@ -414,7 +434,7 @@ impl Runner {
     }
 }
 
-/// Returns a command that reads the files that a step does. An excerpt reads the file that it changes.
+/// Returns a command that reads the same files as a step. An excerpt reads the file it changes.
 fn read_by(step: &Step) -> String {
     match &step.command {
         Command::Write { name, text } if !is_manifest(text) => format!("cat {name}"),

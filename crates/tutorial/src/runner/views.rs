@@ -5,11 +5,10 @@ use orrery_i18n::{Message, Texts, blocks as texts, in_both, shorten};
 use orrery_view::Bilingual;
 use orrery_view::tutorial::{BlockState, BlockView};
 
-use super::Runner;
 use super::entry::{Entry, OUTPUT_MAX, Outcome, cut};
 use super::steps::Place;
 use super::turns::Question;
-use crate::author_files::{BYTES_MAX, FILES_MAX};
+use super::{Runner, lines};
 use crate::kind::API_VERSION;
 use crate::{Comparison, Plan, placeholder};
 
@@ -91,6 +90,16 @@ fn note(entry: &Entry, outcome: Option<Outcome>, session: &Session) -> Option<Me
     }
 }
 
+/// Names the lines of the page that a command's output lacks.
+fn difference(entry: &Entry, session: &Session) -> Option<Message> {
+    let Comparison::Differs { lines, .. } = &entry.past_review(session)?.comparison else {
+        return None;
+    };
+    let joined = lines.join(" · ");
+    let words: Vec<&str> = joined.split_whitespace().collect();
+    Some(texts::lacks_lines(&shorten(&words.join(" "), QUOTE_MAX)))
+}
+
 /// Names the lines that may be commands, unless the reader has made them run.
 fn doubt(plan: &Plan, entries: &[&Entry]) -> Option<Message> {
     let lines = plan.doubtful().iter().take(QUOTE_MAX).map(|it| it.text.as_str());
@@ -125,10 +134,8 @@ impl Runner {
             }
             views.push(view);
         }
-        if let Some(last) =
-            views.iter_mut().rfind(|it| it.time.is_some()).filter(|_| self.files.has_reached_limit)
-        {
-            last.notes.push(in_both(texts::too_many_files(FILES_MAX, BYTES_MAX >> 20)));
+        if let Some(last) = views.iter_mut().rfind(|it| it.time.is_some()) {
+            last.notes.extend(self.files.limit_note().map(in_both));
         }
         views
     }
@@ -164,8 +171,8 @@ impl Runner {
             Some(host) => [host.to_owned(), host.to_owned()],
         };
         let topology = cluster.topology();
-        view.hosts =
-            topology.hosts().take(HOSTS_MAX).map(|it| topology.name(it).to_string()).collect();
+        let nodes = topology.hosts().filter(|it| topology.is_master(*it)).chain(topology.workers());
+        view.hosts = nodes.take(HOSTS_MAX).map(|it| topology.name(it).to_string()).collect();
         for (command, names) in self.plans[block].commands().iter().zip(&outline.blanks) {
             for blank in self.describe_blanks(&command.text, names, block, cluster).1 {
                 if view.blanks.iter().all(|other| other.name != blank.name) {
@@ -186,6 +193,8 @@ impl Runner {
         view.time = first.at.find(session).map(|it| it.at.time.since(start));
         let mut outcomes = Vec::new();
         let mut is_cut = false;
+        let mut has_failed = false;
+        let mut is_unfinished = false;
         for entry in &entries {
             let reading = entry.read(session);
             view.output += &reading.output;
@@ -193,11 +202,21 @@ impl Runner {
             let outcome = entry.past_review(session).map(|it| it.outcome).or(reading.outcome);
             view.notes.extend(entry.remedies.iter().map(|it| in_both(it.message())));
             view.notes.extend(note(entry, outcome, session).map(in_both));
+            if self.lists_differences {
+                view.notes.extend(difference(entry, session).map(in_both));
+            }
+            match outcome {
+                Some(Outcome::Done) => {}
+                Some(Outcome::Failed(_)) => has_failed = true,
+                None | Some(Outcome::Stopped) if lines::may_stop(&entry.text) => {}
+                _ => is_unfinished = true,
+            }
             outcomes.push(outcome);
         }
         if !self.entries_of(view.block, session).iter().any(|it| it.is_last) {
             let mut own = self.entries.iter().filter(|it| it.key == first.key);
             let next = own.find(|it| it.at.find(session).is_some() && !it.at.is_past(session));
+            is_unfinished = true;
             outcomes.push(next.is_none_or(|it| it.is_first).then_some(Outcome::Stopped));
         }
         let outcome = outcomes.into_iter().min_by_key(rank).flatten();
@@ -212,7 +231,13 @@ impl Runner {
             let lines = orrery_terminal::LINES_MAX;
             view.notes.push(in_both(texts::output_cut(OUTPUT_MAX / 1000, lines)));
         }
-        if view.state == BlockState::Failed && self.outlines[view.block].marks.fails {
+        let should_fail = self.outlines[view.block].marks.fails;
+        let shows_error = |entry: &&Entry| {
+            entry.past_review(session).is_some_and(|it| it.comparison == Comparison::ShownError)
+        };
+        let has_error = has_failed || entries.iter().any(shows_error);
+        view.passes = !is_unfinished && if should_fail { has_error } else { !has_failed };
+        if view.state == BlockState::Failed && should_fail {
             view.notes.push(in_both(texts::MEANT_TO_FAIL));
         }
         view.prompt = self.prompt_of(view.block, session).map(|it| it.1).unwrap_or_default();

@@ -103,7 +103,10 @@ impl Reader {
 
     /// Reads prose, or kramdown's attributes for the block above or below.
     fn text(&mut self, text: &str, line: usize) {
-        if !text.starts_with("{:") {
+        // The indentation of a comment in a list arrives as text.
+        if text.trim().is_empty() {
+            self.lead += text;
+        } else if !text.starts_with("{:") {
             self.marks.clear();
             self.lead += text;
         } else if line == self.last_end + 1
@@ -227,6 +230,7 @@ mod tests {
         for source in [
             "<!-- orrery: fails -->\n```sh\nls\n```",
             "<div data-orrery=\"fails\" markdown>\n```sh\nls\n```\n</div>",
+            "1. Step\n\n    <!-- orrery: fails -->\n    ```sh\n    ls\n    ```",
             "```sh {.orrery-fails}\nls\n```",
             "```{ .sh data-orrery='fails' }\nls\n```",
             "```sh\nls\n```\n{: .orrery-fails}",

@@ -129,6 +129,7 @@ impl Check<'_> {
             }
         }
         self.taken.add(&results, &read);
+        let left_out = cluster.checker.files_left_out();
         self.course = self.flags.course.then_some(cluster);
         let report = Report {
             file: &page.id,
@@ -136,7 +137,10 @@ impl Check<'_> {
             own_downloads: answered.into_inner(),
             is_verbose: self.flags.verbose,
         };
-        Ok(report.print(&document, &results))
+        if let Some(message) = &left_out {
+            println!("{}: {message}", page.id);
+        }
+        Ok(report.print(&document, &results) && left_out.is_none())
     }
 
     fn cluster_for(&mut self, page: &TutorialPage, document: &Document) -> Result<Cluster, String> {

@@ -1,7 +1,7 @@
 //! Judges the blocks of a file, and prints each problem as `FILE:LINE: MESSAGE`.
 //!
-//! The causes come first, then their consequences, and then what needs the reader. With `--verbose`,
-//! every command is printed in the order of the page.
+//! The causes come first, then their consequences, and then what needs the reader. With
+//! `--verbose`, every command is printed in the order of the page.
 
 use std::fmt::Write;
 

@@ -87,8 +87,9 @@ fn a_hint_has_a_button_that_runs_its_command() {
     let mut reader = Reader::new(&["kubectl top nodes"]);
     assert_eq!(reader.run(0).choices.len(), 1);
     reader.choose(0, 0);
-    reader.wait(30);
-    check(&reader.blocks[&0], Failed, "metrics-server");
+    reader.wait(120);
+    check(&reader.blocks[&0], Done, "CPU(cores)");
+    assert!(reader.blocks[&0].notes[0][0].ends_with("enable metrics-server"));
     assert!(reader.blocks[&0].choices.is_empty());
 }
 

@@ -3,6 +3,7 @@
 mod blocks;
 mod checker;
 mod implied;
+mod offers;
 mod sessions;
 mod shells;
 
@@ -42,6 +43,8 @@ struct Reader {
     blocks: BTreeMap<usize, BlockView>,
     errors: Vec<String>,
     download: Option<DownloadRequest>,
+    /// The author's files that the presenter has asked for.
+    wanted: Vec<String>,
 }
 
 impl Reader {
@@ -51,7 +54,13 @@ impl Reader {
 
     fn open(saved: Option<String>, page: TutorialPage) -> Self {
         let host = Presenter::new(Config::teaching(7));
-        let mut reader = Self { host, blocks: BTreeMap::new(), errors: Vec::new(), download: None };
+        let mut reader = Self {
+            host,
+            blocks: BTreeMap::new(),
+            errors: Vec::new(),
+            download: None,
+            wanted: Vec::new(),
+        };
         saved.into_iter().for_each(|saved| reader.send(Intent::Open(saved)));
         reader.act(TutorialAction::Page(page));
         reader
@@ -103,6 +112,7 @@ impl Reader {
                 }
                 Change::Tutorial(TutorialChange::Cleared) => self.blocks.clear(),
                 Change::Tutorial(TutorialChange::Error([text, _])) => self.errors.push(text),
+                Change::Tutorial(TutorialChange::Wanted(paths)) => self.wanted.extend(paths),
                 Change::Download(request) => self.download = request,
                 Change::Opened(opened) => assert!(opened.is_loaded, "{opened:?}"),
                 _ => {}
