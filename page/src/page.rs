@@ -230,6 +230,9 @@ impl Page {
         if panel == LayoutPanel::Editor && is_raft && !self.embed {
             self.show_view(Centre::Cluster);
         }
+        if panel == LayoutPanel::Editor {
+            self.layout.wants_editor.set(true);
+        }
         self.layout.panel.set(panel);
     }
 

@@ -48,7 +48,11 @@ fn reveal_panel(page: Page) {
     Effect::new(move |before: Option<()>| match page.layout.panel.get() {
         LayoutPanel::Editor => {
             layout.close_details();
-            layout.wants_editor.set(true);
+            // A phone's first tab leads back to a tutorial's text.
+            let keeps_tab = untrack(|| layout.is_phone.get() && page.store.tutorial.is_reading());
+            if !keeps_tab {
+                layout.wants_editor.set(true);
+            }
             untrack(|| page.end_comparison());
         }
         LayoutPanel::Terminal | LayoutPanel::Activity => layout.open_terminal(),

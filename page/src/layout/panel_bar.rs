@@ -11,7 +11,7 @@ use crate::text::t;
 use crate::widgets::menu::{Group, MenuButton};
 use crate::widgets::{Button, ButtonKind};
 use crate::{dom, editor};
-use orrery_i18n::{chrome, layout as texts, panels};
+use orrery_i18n::{chrome, layout as texts, manual, panels};
 
 const TABS: [(LayoutPanel, &str); 3] = [
     (LayoutPanel::Editor, "file"),
@@ -30,6 +30,9 @@ pub fn PanelBar() -> impl IntoView {
     let item = move |(panel, icon): (LayoutPanel, &'static str)| {
         let label = move || match panel {
             LayoutPanel::Editor if has_raft_panel(page) => texts::CONTROLS[page.lang.get()],
+            LayoutPanel::Editor if page.store.tutorial.is_reading() => {
+                manual::TUTORIAL[page.lang.get()]
+            }
             LayoutPanel::Editor => texts::EDITOR[page.lang.get()],
             LayoutPanel::Stage => texts::MAP[page.lang.get()],
             _ => panels::TERMINAL[page.lang.get()],
@@ -70,6 +73,7 @@ pub fn FirstApply() -> impl IntoView {
             && !page.store.shells.has_lines()
             && page.engine.queued.with(Vec::is_empty)
             && !page.store.is_guided()
+            && !page.store.tutorial.is_reading()
             && editor::has_manifest(page)
     });
     let apply = move |_| {

@@ -1,4 +1,4 @@
-//! The menus of the page's blocks: rewinding to one, finding it in the text, and tracing it.
+//! The menus of the page's blocks: running all, and rewinding to, finding and tracing one.
 
 use std::sync::Arc;
 
@@ -26,7 +26,12 @@ pub fn open_menu(tutorial: Tutorial) {
     let rewind = |tutorial: Tutorial, index| tutorial.act(TutorialAction::Rewind(index));
     let reveal = |tutorial: Tutorial, index: usize| tutorial.emit("reveal", index.into());
     let earlier = blocks.iter().filter(|it| it.time.is_some() && Some(it.block) != current);
+    let has_run = blocks.iter().any(|it| it.time.is_some());
+    let passed = blocks.iter().filter(|it| it.passes).count();
+    let result = has_run.then(|| texts::passed(passed, blocks.len()).text(lang));
+    let run_all = Item::new(texts::RUN_ALL[lang], move || tutorial.act(TutorialAction::RunAll));
     let groups = vec![
+        Group::new(&result.unwrap_or_default(), vec![run_all]),
         Group::new(texts::REWIND[lang], earlier.map(|it| item(it, rewind)).collect()),
         Group::new(texts::REVEAL[lang], blocks.iter().map(|it| item(it, reveal)).collect()),
     ];

@@ -121,6 +121,7 @@ fn block_event(block: &BlockView, lang: Lang) -> JsValue {
         ("place", lang.pick(&block.place).into()),
         ("hosts", list(&block.hosts)),
         ("host", block.host.as_deref().into()),
+        ("passes", block.passes.into()),
         ("applies", block.applies.into()),
         ("blanks", block.blanks.iter().map(blank).collect::<Array>().into()),
         ("block", block.block.into()),

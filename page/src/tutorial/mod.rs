@@ -1,5 +1,5 @@
-//! A runnable tutorial: the dock that `embed/tutorial.js` puts beside a page's text, and the `reader`
-//! in the playground's left column.
+//! A runnable tutorial: the dock that `embed/tutorial.js` puts beside a page's text, and the
+//! `reader` in the playground's left column.
 //!
 //! `requests` and `events` talk to the script that shows the text. The dock is an embed below a
 //! `header`, whose menu lists the `blocks`.

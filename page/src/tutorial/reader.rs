@@ -10,7 +10,7 @@ use web_sys::{Event, MessageChannel};
 use super::{Tutorial, blocks};
 use crate::dom::{self, call, get, object};
 use crate::icons::Icon;
-use crate::page::Page;
+use crate::page::{LayoutPanel, Page};
 use crate::text::{label, t};
 use crate::widgets::{Button, ButtonKind, IconButton};
 use crate::workspace::Workspace;
@@ -73,7 +73,9 @@ pub fn Reader(workspace: Workspace) -> impl IntoView {
                 {t(&dock::BLOCKS)}
                 <Icon name="chevron-down"/>
             </Button>
-            <Button kind=ButtonKind::Quiet on_click=move |_| tutorial.reset()>{t(&dock::RESET)}</Button>
+            <Button kind=ButtonKind::Quiet on_click=move |_| tutorial.reset()>
+                {t(&dock::RESET)}
+            </Button>
             <IconButton icon="close" label=label(&texts::CLOSE_TUTORIAL) on_click=close/>
         </div>
         <Show when=move || has_failed.get()>
@@ -103,6 +105,9 @@ fn start_script(tutorial: Tutorial, host: NodeRef<Div>, has_failed: RwSignal<boo
             return;
         };
         page.layout.wants_editor.set(false);
+        if page.layout.is_phone.get_untracked() {
+            page.layout.panel.set(LayoutPanel::Editor);
+        }
         tutorial.emit("open", object(&[("address", address.into()), ("text", text.into())]));
     });
     leptos::task::spawn_local(async move {
