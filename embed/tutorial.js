@@ -1,12 +1,11 @@
-// Makes the code blocks of a page runnable in one cluster, and defines <kube-orrery> for its lessons
-// and figures. See docs/teach/tutorials.md.
+// Makes the code blocks of a page runnable in one cluster, and loads <kube-orrery> for its lessons and
+// figures. See docs/teach/tutorials.md.
 // The build joins this module and its imports into one classic script.
 
-import { defineElement } from "./src/element.js";
 import { TUTORIAL } from "./src/additions.js";
 import { Autosave } from "./src/autosave.js";
 import { findBlocks, watchBlocks } from "./src/blocks.js";
-import { SLIDE, serveEmbeds } from "./src/host.js";
+import { SLIDE, baseUrl, serveEmbeds } from "./src/host.js";
 import { hasMark } from "./src/kind.js";
 import { Session } from "./src/session.js";
 import { STORAGE_KEY } from "./src/storage.js";
@@ -17,6 +16,7 @@ import { settings } from "./src/texts.js";
 /** A line that only a lesson has. */
 const DIRECTIVE = /^(cluster|nodes|file|wait|beat|task|action|show|goal|until|ask)( [^:]|$)/m;
 
+const elementScript = document.createElement("script");
 /** @type {Session | undefined} */
 let shared;
 /**
@@ -57,6 +57,15 @@ function skipDirectives({ pre, source }) {
   if (isOrrery && DIRECTIVE.test(source.text)) source.marks += " skip";
 }
 
+/** Loads the script of <kube-orrery>, once a page has one. */
+function defineElement() {
+  if (elementScript.src || !document.querySelector("kube-orrery:not(:defined)")) return;
+  const url = new URL("embed/orrery.classic.js", baseUrl).href;
+  const policy = Reflect.get(window, "trustedTypes")?.createPolicy("orrery", { createScriptURL: () => url });
+  elementScript.src = policy?.createScriptURL("") ?? url;
+  document.head.append(elementScript);
+}
+
 function updateSessions() {
   const blocks = findBlocks();
   blocks.forEach(skipDirectives);
@@ -67,6 +76,7 @@ function updateSessions() {
   }
   shared.show(pageId(), blocks);
   updateSeparate(blocks.filter(({ source }) => hasMark(source, "separate")));
+  defineElement();
 }
 
 function restartShared() {
@@ -78,7 +88,6 @@ function restartShared() {
 // Some sites run their scripts again after each navigation.
 if (!(TUTORIAL in document)) {
   Reflect.set(document, TUTORIAL, true);
-  defineElement();
   serveEmbeds();
   watchBlocks(updateSessions);
   addEventListener("pageshow", ({ persisted }) => persisted && shared?.autosave?.catchUp());

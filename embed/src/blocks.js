@@ -17,6 +17,7 @@ import { ADDED } from "./additions.js";
  */
 
 export const PRE = "pre,marp-pre";
+const WATCHED = `${PRE},kube-orrery`;
 const WRAPPER = /highlight|language-|code-?(block|toolbar)|sourceCode|expressive-code|\borrery\b/i;
 const NOT_CODE = "button,.linenos,.lineno,.ln,.gutter,.hljs-ln-numbers,.md-annotation";
 const TITLE = ".filename,figcaption,[class*=title i]:not(pre,pre *)";
@@ -146,7 +147,7 @@ function affectsBlocks({ target, addedNodes, removedNodes }) {
   const elements = [...addedNodes, ...removedNodes].filter((node) => node instanceof Element);
   return (
     parent?.closest(PRE) ||
-    elements.some((it) => ADDED in it || it.matches(PRE) || it.querySelector(PRE))
+    elements.some((it) => ADDED in it || it.matches(WATCHED) || it.querySelector(WATCHED))
   );
 }
 

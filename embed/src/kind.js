@@ -32,6 +32,7 @@ const FILE_NAME = RegExp(
 const API_VERSION = /^(apiVersion|[{ \t]*"apiVersion") ?:/m;
 const KIND = /^kind ?:|"kind" ?:/m;
 const METADATA = /^(metadata|items) ?:|"metadata" ?:|^kind: Kustomization/m;
+const CONFIGURATION = /^(secret|configMap)Generator:|(^|\n)kind: Config(\n|$)/;
 const NOT_A_FILE = /^[ #([-]*(\.{3,}|…)[ )\]]*$|^( {2}uid| {4}"uid"):|kind\.x-k8s\.io/m;
 
 /**
@@ -82,7 +83,7 @@ function hasCommands(lead, language, text) {
   };
   const isAnnounced = lead.length <= ANNOUNCEMENT_MAX && NAMES_OUTPUT.test(lead);
   return (
-    COMMAND.test(first) ||
+    (COMMAND.test(first) && (first.includes(" ") || !NAMES_OUTPUT.test(lead))) ||
     CLIENT_PROMPT.test(first) ||
     (isShell && COMMAND_LIKE.test(first) && !OUTPUT.test(first) && !isAnnounced) ||
     (first.startsWith("for ") && text.includes("kubectl ")) ||
@@ -126,6 +127,8 @@ export function kindOf(source) {
   if (!isOther && hasCommands(lead, language, text)) return "shell";
   const isNamedInLead = DATA_LANGUAGE.test(language) && namesFile(lead) && !NAMES_OUTPUT.test(lead);
   const hasHeaders = isManifest(text) || (text.startsWith("apiVersion") && METADATA.test(text));
-  const isFile = statedName(source, lines) || isNamedInLead || (!isOther && hasHeaders);
-  return isFile && !NOT_A_FILE.test(text) ? "file" : "none";
+  const isConfiguration = CONFIGURATION.test(text) && lead && !NAMES_OUTPUT.test(lead);
+  const isFile = statedName(source, lines) || isNamedInLead || (!isOther && (hasHeaders || isConfiguration));
+  const body = text.startsWith("---") ? text.replace(/\.{3}\n?$/, "") : text;
+  return isFile && !NOT_A_FILE.test(body) ? "file" : "none";
 }

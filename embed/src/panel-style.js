@@ -39,7 +39,8 @@ button:focus-visible { outline-offset: 1px; }
 textarea { flex: auto; height: calc(var(--height) + 3em); resize: none; }
 textarea { border-bottom: 1px dashed var(--accent); }
 label { display: flex; flex: 1; align-items: center; gap: .5em; }
-select { max-width: 11em; padding: .2em; border: 0; background: var(--surface); color: inherit; font: inherit; }
+.bar { justify-content: flex-end; gap: .3em; padding-inline: .7em; }
+select { field-sizing: content; max-width: 11em; padding: .2em; border: 0; background: var(--surface); color: inherit; font: inherit; }
 .blanks label { min-width: 14em; }
 input {
   flex: 1; width: 6em; padding: .2em .5em; border: 1px solid var(--line); border-radius: 4px;
@@ -60,7 +61,7 @@ button {
   min-height: 2.1em; padding: 0 .8em; border: 1px solid var(--line); border-radius: 6px;
   background: none; color: inherit; font: inherit; cursor: pointer;
 }
-.quiet { border-color: transparent; }
+.quiet { padding: 0 .35em; border-color: transparent; }
 button:hover { border-color: var(--accent); }
 .run::before, .stop::before {
   content: ""; display: inline-block; margin-right: .5em; border: .35em solid;

@@ -49,7 +49,7 @@ export class Panel {
   #code = addChild(this.#card, "div", "code");
   #editor = addChild(this.#card, "textarea");
   #blanks = addChild(this.#card, "p", "blanks");
-  #bar = addChild(this.#card, "p");
+  #bar = addChild(this.#card, "p", "bar");
   #number = addChild(this.#bar, "b");
   #place = addChild(this.#bar, "select");
   #name = addChild(this.#bar, "span", "name");

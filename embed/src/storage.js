@@ -15,6 +15,7 @@
  * @property {string} [place] Where the block would run.
  * @property {string[]} [hosts]
  * @property {string} [host] The machine that was chosen.
+ * @property {boolean} [passes] Whether the check would pass its run.
  * @property {boolean} [applies] Whether a manifest's first button applies it.
  * @property {{ name: string, value: string, candidates: string[] }[]} [blanks]
  *

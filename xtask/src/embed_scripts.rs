@@ -41,8 +41,7 @@ fn inline(file: &Path, included: &mut Vec<PathBuf>) -> Result<String> {
     for line in read(file)?.lines() {
         let is_comment =
             ["//", "/**", "* ", "*/"].iter().any(|it| line.trim_start().starts_with(it));
-        // The caller decides what a script exports.
-        if is_comment || matches!(line.trim(), "" | "*") || line.starts_with("export {") {
+        if is_comment || matches!(line.trim(), "" | "*") {
             continue;
         }
         if !line.starts_with("import ") {

@@ -174,7 +174,7 @@ class Reader {
 
   #drawCounts() {
     const { panels } = this.#blocks;
-    const passed = panels.filter(({ view }) => view?.state === "done");
+    const passed = panels.filter(({ view }) => view?.passes);
     const hasRun = panels.some((panel) => panel.hasRun);
     setText(this.#counts, hasRun ? say("counts", `${passed.length}/${panels.length}`) : "");
   }

@@ -1,6 +1,6 @@
 // A strict web server for the built page: `dist/`, or the directory that ORRERY_DIST names.
 //
-// It serves the page under a subpath and with the content security policy from docs/teach/embedding.md,
+// It serves the page under a subpath and with the content security policy from docs/reference/site.md,
 // so every test also checks that URLs are relative and that the page complies with the policy. By
 // default it sends no cache headers, so the browser cannot reuse responses.
 

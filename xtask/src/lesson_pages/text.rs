@@ -1,4 +1,4 @@
-//! A lesson's Markdown, in the subset of docs/teach/lessons.md, and its conversion to HTML.
+//! A lesson's Markdown, in the subset of docs/reference/lesson-format.md, and its HTML.
 //!
 //! Invariant: every character of a lesson reaches a page through `escape`.
 
