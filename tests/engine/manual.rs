@@ -170,7 +170,8 @@ fn every_runnable_page_passes_the_tutorial_check() {
 
 #[test]
 fn every_example_lesson_passes_its_check() {
-    let page = fs::read_to_string(checkout().join("docs/teach/lessons.md")).unwrap();
+    let pages = ["docs/teach/lessons.md", "docs/reference/lesson-format.md"];
+    let page = pages.map(|it| fs::read_to_string(checkout().join(it)).unwrap()).concat();
     let markdown = page.split("````markdown\n").nth(1).unwrap().split("````").next().unwrap();
     let markdown = scenario::from_markdown("lesson.md", markdown).unwrap();
     for example in examples(&page).chain([markdown.as_str()]) {

@@ -13,10 +13,11 @@ const END: &str = "<!-- End of the generated part -->\n";
 
 /// The sections and their rows. A row has two lines: `FILE CONSTANT UNIT`, and
 /// `DESCRIPTION | WHAT HAPPENS BEYOND IT`. [`format_value`] lists the units.
-const SECTIONS: [(&str, &str); 9] = [
+const SECTIONS: [(&str, &str); 10] = [
     ("Clusters", CLUSTERS),
     ("Manifests and the API", MANIFESTS),
     ("History, scripts and links", SCRIPTS),
+    ("Tutorials", TUTORIALS),
     ("Shell and tools", TOOLS),
     ("Terminal, files and logs", FILES),
     ("Pods and traffic", PODS),
@@ -134,12 +135,26 @@ crates/view/src/grading/records.rs COLUMNS_MAX count
     Columns of a form's export | The rest join the last column
 crates/view/src/grading/mod.rs NAME_MAX characters
     Learner's name | It is cut
-page/src/manual.rs TUTORIAL_BYTES_MAX bytes
-    Markdown for **Run as a tutorial** | Not opened
 page/src/embed/api.rs TEXT_MAX bytes
     Text passed to an embedded cluster | Error
 page/src/embed/api.rs STEPS_MAX count
     Steps in one call to an embedded cluster | Error";
+
+const TUTORIALS: &str = "\
+crates/view/src/tutorial.rs TEXT_BYTES_MAX bytes
+    A page, a block, or one of the author's files | Not opened or not read
+crates/view/src/tutorial.rs BLOCKS_MAX count
+    Code blocks of a page | Error
+crates/view/src/tutorial.rs LISTED_MAX count
+    Files in the listing of a repository | The rest cannot be read
+crates/tutorial/src/author_files.rs FILES_MAX count
+    The author's files that are read for one page | The rest are missing, with a note
+crates/tutorial/src/author_files.rs BYTES_MAX bytes
+    Their total size | The rest are missing, with a note
+crates/tutorial/src/author_files.rs COMMAND_FILES_MAX count
+    The author's files that one command reads | The rest are missing, with a note
+crates/tutorial/src/author_files.rs SEARCHED_MAX count
+    Files in which the creation of a namespace is sought | The namespace is not added unasked";
 
 const TOOLS: &str = "\
 crates/userland/src/net/url.rs URLS_MAX count

@@ -54,11 +54,13 @@ fn assert_readmes_say(phrases: [String; 2]) {
 fn the_table_has_the_figures_of_the_manual_and_no_others() {
     let conformance = cell(FIDELITY, "[Conformance]", 2);
     let (passed, total) = conformance.split_once(" of ").unwrap();
+    let tutorials = cell(FIDELITY, "Tutorials in public", 2);
     let download = benchmark("Download", "MB");
     let figures = [
         equal_commands("`kubectl`"),
         equal_commands("`kubectl`, with third-party data"),
         [format!("{passed} of {total}"), format!("{total}개 중 {passed}개")],
+        [tutorials.clone(), tutorials],
         [format!("{download} MB"), format!("{download} MB")],
         seconds("First visit until a pod runs"),
         seconds("10,000 pods on 1,000 nodes, in the browser"),
