@@ -10,7 +10,7 @@ import { baseUrl, pageLanguage, serveEmbeds, themeAround } from "./src/host.js";
 import { fetchLesson, lessonUrl } from "./src/lesson.js";
 
 /** The options that become query parameters. */
-const PARAMETERS = "title view lang theme seed masters members play only nodes zoom highlight";
+const PARAMETERS = "figure title view lang theme seed masters members play only nodes zoom highlight";
 
 /** Returns the iframe URL for `options`. With `load: "click"` it points to the poster page. */
 function frameUrl({ src, yaml, load = "click", ...options }) {
@@ -19,6 +19,7 @@ function frameUrl({ src, yaml, load = "click", ...options }) {
   // Not every server has directory indexes.
   url.pathname = load === "click" ? `${dir}embed/index.html` : `${dir}index.html`;
   if (yaml) url.hash = `yaml=${encodeURIComponent(yaml)}`;
+  if (options.figure) url.hash = `example=${options.figure}`;
   url.searchParams.set("embed", 1);
   const pageLang = pageLanguage();
   if (pageLang && !url.searchParams.has("lang")) url.searchParams.set("lang", pageLang);

@@ -11,7 +11,7 @@
   /** The longest address that is printed as text. In a PDF file, any address is a link. */
   const PRINTED_MAX = 300;
   /**
-   * Why `embed/src/lesson.js` has no lesson, in English and Korean.
+   * Why there is no lesson, in English and Korean. All but `no-figure` come from `embed/src/lesson.js`.
    * @type {Record<string, string[]>}
    */
   const ERRORS = {
@@ -32,8 +32,15 @@
       "레슨 파일이 아닙니다. Markdown 레슨에는 언어가 orrery인 코드 블록이, 스크립트에는 cluster 줄이나 단계가 있어야 합니다.",
     ],
     "too-large": ["The file is larger than 300 kB.", "파일 크기가 300 kB를 넘습니다."],
+    "no-figure": [
+      "There is no figure with this name. The manual's page Figures lists the names.",
+      "이런 이름의 그림은 없습니다. 매뉴얼의 그림 페이지에서 이름을 확인하세요.",
+    ],
   };
   const query = new URLSearchParams(location.search);
+  const figure = query.get("figure");
+  /** What the playground opens. It knows a figure as an entry of the library. */
+  const hash = figure === null ? location.hash : `#example=${figure}`;
   const root = document.documentElement;
 
   /** Returns the language of the link, else of a host page of the same origin, else the browser's. */
@@ -58,7 +65,7 @@
   /** Returns the manifest or the lesson in the address. */
   function hashText() {
     try {
-      return decodeURIComponent(location.hash).replace(/^#(yaml|lesson)=/, "");
+      return decodeURIComponent(hash).replace(/^#(yaml|lesson)=/, "");
     } catch {
       // A truncated link still gets a poster, without a title.
       return "";
@@ -104,7 +111,7 @@
   }
 
   /**
-   * Replaces the poster with the reason why a lesson's file did not open.
+   * Replaces the poster with the reason why a lesson did not open.
    * @param {string} error A key of `ERRORS`, or an HTTP status.
    * @param {boolean} isKorean
    */
@@ -115,7 +122,7 @@
     byId("title").textContent = document.title;
     byId("about").textContent = messages[Number(isKorean)].replace("STATUS", status);
     const text = /** @type {HTMLElement} */ (byId("title").parentElement);
-    add(text, "poster__file", query.get("file") ?? "");
+    add(text, "poster__file", query.get("file") ?? query.get("figure") ?? "");
     text.setAttribute("role", "alert");
     document.body.classList.add("poster-error");
     for (const id of ["picture", "run", "address"]) byId(id).remove();
@@ -181,7 +188,7 @@
   function storedState() {
     const settings = ["view", "seed", "masters", "members", "scene"].map((key) => query.get(key) ?? "");
     try {
-      return sessionStorage.getItem(`orrery.embed ${settings.join(" ")} ${location.hash}`)?.split(" ")[0];
+      return sessionStorage.getItem(`orrery.embed ${settings.join(" ")} ${hash}`)?.split(" ")[0];
     } catch {
       // A sandboxed frame has no storage.
       return undefined;
@@ -204,11 +211,12 @@
   const error = query.get("error");
   if (error) return showError(error, isKorean);
 
-  const name = /^#example=([\w-]+)/.exec(location.hash)?.[1] ?? query.get("scene") ?? "";
   /** @type {Record<string, Poster>} */
   const posters = Reflect.get(globalThis, "posters");
+  if (figure !== null && !Object.hasOwn(posters, figure)) return showError("no-figure", isKorean);
+  const name = /^#example=([\w-]+)/.exec(hash)?.[1] ?? query.get("scene") ?? "";
   const ofLibrary = Object.hasOwn(posters, name) ? posters[name] : undefined;
-  const poster = location.hash.startsWith("#lesson=") ? lessonPoster(hashText()) : ofLibrary;
+  const poster = hash.startsWith("#lesson=") ? lessonPoster(hashText()) : ofLibrary;
   const map = parseMap(query.get("map") || poster?.map || impliedMap());
   const view = poster?.view || query.get("view") || "";
   const isRing = view.startsWith("raft") || map.workers.length === 0;
@@ -229,6 +237,7 @@
   if (isRing) drawRing(map);
   else drawCluster(map);
 
+  query.delete("figure");
   query.delete("map");
   query.delete("title");
   query.delete("steps");
@@ -238,7 +247,7 @@
   if (!steps) query.set("play", "1");
   // A server that needs the poster's file name needs the playground's too.
   const playground = location.pathname.endsWith(".html") ? "../index.html" : "../";
-  const target = `${playground}?${query}${location.hash}`;
+  const target = `${playground}?${query}${hash}`;
   byId("run").setAttribute("href", target);
   byId("run").addEventListener("click", (event) => {
     if (event.ctrlKey || event.metaKey || event.shiftKey) return;
@@ -248,7 +257,7 @@
   });
   query.delete("embed");
   query.delete("play");
-  const address = String(new URL(`${playground}?${query}${location.hash}`, location.href));
+  const address = String(new URL(`${playground}?${query}${hash}`, location.href));
   const tooLong = isKorean ? "이 클러스터 열기 (주소가 길어 링크로만 제공합니다)" : "Open this cluster (the address is too long to print)";
   byId("address").setAttribute("href", address);
   byId("address").textContent = address.length <= PRINTED_MAX ? address : tooLong;

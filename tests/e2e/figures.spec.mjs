@@ -1,0 +1,26 @@
+// Named figures: `embed/?figure=NAME`.
+
+import assert from "node:assert/strict";
+import { see } from "./lib/screen.mjs";
+import { playground, test } from "./lib/test.mjs";
+
+const size = { width: 700, height: 420 };
+
+test("a figure's poster leads to its close-up, and an unknown name is explained", async () => {
+  await playground.visit({ path: "embed/", query: { figure: "scheduler" }, size }, async (page) => {
+    await see(page, "h1", "Inside the scheduler");
+    await page.getByRole("link", { name: "Start the lesson" }).click();
+    await see(page, ".player__progress", /^1 \//);
+    await see(page, ".inside", "node-3");
+  });
+  for (const [lang, reason] of [
+    ["en", "There is no figure with this name."],
+    ["ko", "이런 이름의 그림은 없습니다."],
+  ]) {
+    await playground.visit({ lang, path: "embed/", query: { figure: "schedular" }, size }, async (page) => {
+      await see(page, "[role=alert]", reason);
+      await see(page, ".poster__file", "schedular");
+      assert.equal(await page.getByRole("link").count(), 0);
+    });
+  }
+});
