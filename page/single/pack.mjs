@@ -65,6 +65,8 @@ const replace = (pattern, text) => {
 };
 replace(/<link rel="modulepreload"[^>]*>/, "");
 replace(/<link rel="preload"[^>]*>/, "");
+// Without the build's ID, the page registers no service worker.
+page = page.replace(/ data-build="\w+"/, "");
 const stylesheets = readdirSync(join(dist, "lazy")).filter((name) => name.endsWith(".css"));
 const dataUrl = (name) => `data:text/css;base64,${readFileSync(join(dist, "lazy", name)).toString("base64")}`;
 const styles = Object.fromEntries(stylesheets.map((name) => [name.replace(".css", ""), dataUrl(name)]));

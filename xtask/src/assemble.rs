@@ -19,6 +19,8 @@ const DOWNLOADS: &str = "id=\"downloads\"";
 pub const LESSON_FILES: &str = "lazy/lessons/";
 /// The page's own license and those of its dependencies. The page never requests them.
 pub const LICENSE_FILES: [&str; 2] = ["LICENSE", "NOTICES.txt"];
+/// The service worker, which `editor/offline.mjs` writes.
+pub const SERVICE_WORKER: &str = "service-worker.js";
 
 /// Adds the engine, its preview, the examples and the lessons to the page in `dir`, and lists them
 /// in its `index.html`. Also adds the lessons' static pages and the scripts for other sites.
@@ -97,6 +99,15 @@ pub fn add_licenses(dir: &Path) -> Result<()> {
         run(tools::node()?.arg("page/notices.mjs").arg(dir.join(notices)))
     })?;
     scorm::write_file_list(dir)
+}
+
+/// Adds `SERVICE_WORKER` to the page in `dir`. It holds the hash of every file, so it comes last.
+pub fn add_service_worker(dir: &Path) -> Result<()> {
+    if !tools::has_node() {
+        println!("-- Node.js 20 or newer not found: the page does not work offline");
+        return Ok(());
+    }
+    step("writing the service worker", || run(tools::node()?.arg("editor/offline.mjs").arg(dir)))
 }
 
 /// Writes the site's URL into the pages in `dir`. Link previews need an absolute image URL.

@@ -25,7 +25,10 @@ pub fn build(args: &[String]) -> Result<()> {
                 [other, ..] => return Err(unknown_argument("build", other)),
             };
             build_page(Profile::Release, &dist())?;
-            site.map_or(Ok(()), |url| assemble::set_site_url(&dist(), url))?;
+            if let Some(url) = site {
+                assemble::set_site_url(&dist(), url)?;
+                assemble::add_service_worker(&dist())?;
+            }
             size::compress().map(drop)
         }
         [single] if single == "--single-file" => {
@@ -152,6 +155,10 @@ impl Build {
         }
         if self.profile != Profile::Dev {
             assemble::add_licenses(&staging)?;
+        }
+        // The worker keeps a whole build, and `serve` adds the manual later.
+        if self.profile == Profile::Release && self.has_manual {
+            assemble::add_service_worker(&staging)?;
         }
         files::remove_directory(directory)?;
         fs::rename(&staging, directory).map_err(with_path(directory))

@@ -64,6 +64,7 @@ fn is_in_first_visit(name: &str) -> bool {
         "lazy/pictures",
         scorm::PREFIX,
         assemble::LESSON_FILES,
+        assemble::SERVICE_WORKER,
         lesson_pages::DIRECTORY,
         manual::DIRECTORY,
     ];

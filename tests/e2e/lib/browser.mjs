@@ -76,8 +76,9 @@ export function launchOptions({ testing }) {
 export class Profile {
   #holder;
 
-  static async open(browser) {
-    const context = await browser.newContext({ locale: "en-US", viewport: { width: 1440, height: 900 } });
+  /** A service worker would answer in place of the server and of routes, so it is blocked by default. */
+  static async open(browser, { serviceWorkers = "block" } = {}) {
+    const context = await browser.newContext({ locale: "en-US", viewport: { width: 1440, height: 900 }, serviceWorkers });
     context.setDefaultTimeout(TIMEOUT_MS);
     return new Profile(context);
   }

@@ -11,7 +11,7 @@ import { extname, join, normalize, resolve, sep } from "node:path";
 import { fileURLToPath } from "node:url";
 
 const built = fileURLToPath(new URL("../../../dist", import.meta.url));
-const dist = resolve(process.env.ORRERY_DIST || built) + sep;
+export const dist = resolve(process.env.ORRERY_DIST || built) + sep;
 
 const types = {
   ".html": "text/html; charset=utf-8",
@@ -29,6 +29,9 @@ const types = {
  * Brotli-compressed copies, as a production server would; `cacheable` adds a cache header, and a
  * `connection` slows the responses. The result has the page's `url` and `requests`, the path of
  * every request so far. A `plain` server sends neither the policy nor a CORS header.
+ *
+ * The service worker is an empty file unless `serviceWorker` is set, because only Playwright can
+ * block one. After a change of the files, `refresh()` makes the server read them again.
  */
 export async function startServer({
   files = dist,
@@ -36,6 +39,7 @@ export async function startServer({
   compressed = false,
   cacheable = false,
   plain = false,
+  serviceWorker = false,
   connection = { send: (response, body) => response.end(body) },
 } = {}) {
   const requests = [];
@@ -45,7 +49,7 @@ export async function startServer({
     requests.push(pathname);
     if (cacheable) response.setHeader("cache-control", "max-age=600");
     if (!responses.has(pathname)) {
-      responses.set(pathname, loadResponse(pathname, { files, basePath, compressed, plain }));
+      responses.set(pathname, loadResponse(pathname, { files, basePath, compressed, plain, serviceWorker }));
     }
     responses.get(pathname).then(
       ([headers, body]) => connection.send(response.writeHead(200, headers), body),
@@ -56,6 +60,7 @@ export async function startServer({
   return {
     url: `http://127.0.0.1:${server.address().port}${basePath}`,
     requests,
+    refresh: () => responses.clear(),
     close() {
       server.close();
       server.closeAllConnections();
@@ -63,13 +68,14 @@ export async function startServer({
   };
 }
 
-async function loadResponse(path, { files, basePath, compressed, plain }) {
+async function loadResponse(path, { files, basePath, compressed, plain, serviceWorker }) {
   if (!path.startsWith(basePath)) throw new Error("outside the base path");
   const name = path.slice(basePath.length);
   const file = join(files, normalize(/(^|\/)$/.test(name) ? `${name}index.html` : name));
   if (!file.startsWith(files)) throw new Error("outside the page");
   const body = await readFile(file);
   const headers = { "content-type": types[extname(file)] ?? "application/octet-stream" };
+  if (file.endsWith(`${sep}service-worker.js`) && !serviceWorker) return [headers, ""];
   if (plain) return [headers, body];
   // Requests from sandboxed frames and other sites are cross-origin.
   headers["access-control-allow-origin"] = "*";
