@@ -11,8 +11,8 @@ use orrery_view::tutorial::{Blank, Block};
 use super::settling::objects;
 use super::steps::NODE_LOGIN;
 use super::{Remedy, Runner, lines, own_values};
-use crate::placeholder;
 use crate::text::{is_listed, patterns};
+use crate::{Plan, placeholder};
 
 /// The most blanks of one command, candidates for one blank, and values that are kept.
 const BLANKS_MAX: usize = 8;
@@ -189,7 +189,11 @@ impl Runner {
     /// Describes a blank. It has a value of its own accord only where any candidate would do.
     fn blank(&self, name: &str, command: &str, block: usize, cluster: &Cluster) -> Blank {
         let given = self.values.get(name).cloned();
-        if words_before(name, command).next() == Some("-k") {
+        let is_kustomization =
+            |it: &Plan| matches!(it, Plan::File { name, .. } if name == "kustomization.yaml");
+        if words_before(name, command).next() == Some("-k")
+            && self.plans[..block].iter().any(is_kustomization)
+        {
             let here = ".".to_owned();
             let value = given.unwrap_or_else(|| here.clone());
             return Blank { name: name.to_owned(), value, candidates: vec![here] };
