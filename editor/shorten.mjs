@@ -4,6 +4,7 @@
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { transform } from "esbuild";
+import { tighten } from "./tighten.mjs";
 
 const target = "es2022";
 
@@ -34,5 +35,9 @@ for (const name of readdirSync(dir, { recursive: true })) {
   // The editor is already minified. The other HTML pages contain YAML and must stay readable.
   if (!kind || name.endsWith("editor.js") || (kind === "html" && name !== "index.html")) continue;
   const text = readFileSync(file, "utf8");
+  if (/^embed.(tutorial|orrery(\.classic)?)\.js$/.test(name)) {
+    writeFileSync(file, await tighten(text));
+    continue;
+  }
   writeFileSync(file, kind === "html" ? await minifyPage(text) : await minify(text, kind, kind === "js" ? "esm" : undefined));
 }

@@ -5,7 +5,7 @@ export const PANEL_CSS = `
 :host { all: initial; display: flow-root; color: inherit; }
 :host { margin: 0 0 20px !important; contain: inline-size; scroll-margin: 16px; }
 [hidden], p:empty, pre:empty { display: none !important; }
-* { box-sizing: border-box; }
+*{ box-sizing: border-box; }
 .card {
   --surface: #fff; --sunken: #f0f2f6; --line: #c3cad9; --ink: #384258;
   --accent: #2f54d1; --ok: #00714a; --wait: #7a5d00; --bad: #8b0709;
@@ -51,10 +51,7 @@ b { min-width: 1.7em; border: 1px solid var(--line); border-radius: 1em; text-al
 .name { flex: 1 1 0; overflow: hidden; text-overflow: ellipsis; white-space: nowrap; }
 .notes { white-space: pre-line; word-break: keep-all; }
 .done { color: var(--ok); }
-.done::before {
-  content: ""; display: inline-block; width: .3em; height: .6em; margin: 0 .6em .1em;
-  border: solid; border-width: 0 2px 2px 0; rotate: 45deg;
-}
+.done::before { content: "✓ " / ""; }
 .failed { color: var(--bad); }
 .not-simulated, .notes { color: var(--wait); }
 button {

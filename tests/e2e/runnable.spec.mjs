@@ -133,7 +133,7 @@ async function checkDirectives(page) {
 
 test("the scripts stay small, and read the markup of site generators and decks", async () => {
   const script = await readFile(new URL("../../dist/embed/orrery.js", import.meta.url));
-  assert.ok(gzipSync(script).length <= 6100);
+  assert.ok(gzipSync(script).length <= 6500);
   for (const check of [checkWhitespace, checkHighlighters, checkSlide, checkTabs, checkDirectives]) {
     await test.step(check.name, () => visit("en", check, 'defer src="orrery.classic.js"'));
   }

@@ -62,6 +62,17 @@ test("the script and the command agree on which blocks run", async () => {
   assert.deepEqual(rows.map((row) => ({ ...row, kind: kindOf(row) })), rows);
 });
 
+test("the script loads the element of a figure only for a page that has one", () =>
+  visit({ content: code("ls") }, async (page, requests) => {
+    assert.deepEqual(requests, ["tutorial.js"]);
+    await page.locator("main").evaluate((main) => {
+      const figure = document.createElement("kube-orrery");
+      figure.setAttribute("figure", "one-heartbeat");
+      main.append(figure);
+    });
+    await page.frameLocator("kube-orrery iframe").getByText("Start the lesson").waitFor();
+  }));
+
 test("the dock shows what each block touched, traces it, rewinds to it and resets", () => {
   const content =
     code("kubectl create ns shop\nkubectl -n shop create quota small --hard=pods=4") +
