@@ -166,6 +166,6 @@ export async function buildPackage(chosen, read, onProgress) {
   const list = JSON.stringify(lessons).replaceAll("<", "\\u003c");
   files["index.html"] = strToU8(strFromU8(files["index.html"]).replace("[]</script>", () => `${list}</script>`));
   // `cargo xtask serve` appends a script that polls its server.
-  files["page/index.html"] = strToU8(strFromU8(files["page/index.html"]).replace(/(?<=<\/html>)\s*<script>.*/s, ""));
+  files["page/index.html"] = strToU8(strFromU8(files["page/index.html"]).replace(/ data-build="\w+"/, "").replace(/(?<=<\/html>)\s*<script>.*/s, ""));
   return zipSync({ "imsmanifest.xml": strToU8(manifest(lessons, Object.keys(files))), ...files });
 }
