@@ -351,6 +351,12 @@ impl Apiserver {
         (self.watchers.len(), self.inflight.len())
     }
 
+    /// Returns the client and the resource of each open watch.
+    #[doc(hidden)]
+    pub fn watches(&self) -> impl Iterator<Item = (orrery_sim::Address, Resource)> {
+        self.watchers.iter().map(|((client, _), watch)| (*client, watch.selection.resource))
+    }
+
     /// Authenticates a bearer token. Returns `None` unless it is a valid service account token or
     /// bootstrap token.
     pub fn subject_of(&self, token: &str, now: Time) -> Option<Subject> {

@@ -37,6 +37,20 @@ pub const PARTS: [&str; 22] = [
     "liveness",
 ];
 
+/// What `zoom` has before the name of a component. No pod's name has a colon.
+pub const COMPONENT_PREFIX: &str = "component:";
+
+/// The components that `zoom` opens. `kubelet/NODE` names one kubelet.
+pub const COMPONENTS: [&str; 6] =
+    ["api-server", "scheduler", "replicaset-controller", "node-controller", "etcd", "kubelet"];
+
+/// Returns whether a value of `zoom` asks for a component that has no close-up.
+pub fn is_unknown_component(zoom: &str) -> bool {
+    zoom.strip_prefix(COMPONENT_PREFIX).is_some_and(|name| {
+        !COMPONENTS.contains(&name) && name.strip_prefix("kubelet/").is_none_or(str::is_empty)
+    })
+}
+
 /// Returns whether the text after `show` is about the picture, and names no view or object.
 pub fn is_setting(shown: &str) -> bool {
     match shown.split_once(' ') {

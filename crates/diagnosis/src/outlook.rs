@@ -134,7 +134,7 @@ fn is_replaced(ctx: Context<'_>, pod: &Object) -> bool {
 }
 
 /// Returns how long a pod still tolerates a taint; `None` for longer than a day.
-fn seconds_left(ctx: Context<'_>, pod: &Object, taint: &Taint) -> Option<u64> {
+pub fn seconds_left(ctx: Context<'_>, pod: &Object, taint: &Taint) -> Option<u64> {
     const DAY: i64 = 86_400;
     let toleration = pod.get::<Pod>()?.spec.tolerations.iter().find(|it| it.tolerates(taint));
     let seconds = toleration.map_or(Some(0), |it| it.toleration_seconds).filter(|it| *it <= DAY)?;

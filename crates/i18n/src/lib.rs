@@ -16,6 +16,8 @@ pub mod blocks;
 pub mod caption;
 pub mod chrome;
 pub mod compare;
+#[doc(hidden)]
+pub mod component;
 pub mod course;
 pub mod dashboards;
 pub mod diagnosis;

@@ -15,6 +15,7 @@ mod app;
 mod branches;
 mod command_events;
 mod compare;
+mod component;
 mod console;
 mod context;
 mod document;

@@ -30,7 +30,8 @@ fn group(id: &str) -> Vec<ExampleView> {
 fn every_lesson_reaches_its_goals_and_has_text_in_both_languages() {
     let library = library();
     // `orrery lesson check` covers the course; see tests/engine/course.rs.
-    let narrated = library.groups.iter().filter(|group| ["lessons", RAFT].contains(&group.id));
+    let groups = ["lessons", "figures", RAFT];
+    let narrated = library.groups.iter().filter(|group| groups.contains(&group.id));
     let lessons: Vec<_> = narrated.flat_map(|group| &group.examples).collect();
     assert!(!lessons.is_empty());
     for lesson in lessons {

@@ -41,8 +41,7 @@ struct BranchSummary {
     view: LanesView,
     /// The scheduling decisions for each pod, oldest first.
     decisions: VecMap<Uid, Vec<RecordId>>,
-    /// All scheduling decisions (and, in `controller_actions`, controller log lines), oldest first.
-    all_decisions: Vec<RecordId>,
+    /// The controllers' log lines, oldest first.
     controller_actions: Vec<RecordId>,
     /// The user's commands, oldest first.
     commands: Vec<RecordId>,
@@ -70,7 +69,6 @@ impl History {
             add_time(&mut summary.view, &record.payload, at, session);
             if let Record::Scheduler(_, scheduler::Record::Decided(decision)) = &record.payload {
                 summary.decisions.entry(decision.uid).or_default().push(id);
-                summary.all_decisions.push(id);
             }
             if let Record::Controllers(_, controllers::Record::Line(_)) = &record.payload {
                 summary.controller_actions.push(id);
@@ -147,11 +145,10 @@ impl History {
         recent(decisions, session).last().copied()
     }
 
-    /// Returns the latest scheduling decisions or controller actions.
-    pub(crate) fn recent_actions(&self, session: &Session, of_scheduler: bool) -> &[RecordId] {
-        let Some(summary) = self.branches.get(&session.active()) else { return &[] };
-        let all = if of_scheduler { &summary.all_decisions } else { &summary.controller_actions };
-        recent(all, session)
+    /// Returns the latest actions of the controllers.
+    pub(crate) fn recent_actions(&self, session: &Session) -> &[RecordId] {
+        let summary = self.branches.get(&session.active());
+        summary.map_or(&[], |it| recent(&it.controller_actions, session))
     }
 
     /// Returns a component's latest transitions.

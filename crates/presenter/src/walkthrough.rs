@@ -300,6 +300,7 @@ impl Walkthrough<'_> {
                 | Intent::PodDetails(_)
                 | Intent::PodEnv(_)
                 | Intent::Zoom(_)
+                | Intent::ZoomComponent(_)
                 | Intent::Bench(_)
                 | Intent::Network(_)
                 | Intent::App(_)

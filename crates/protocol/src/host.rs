@@ -18,6 +18,7 @@ use orrery_view::Bilingual;
 use orrery_view::app::AppView;
 use orrery_view::clock::{BranchId, BranchView, ClockView, Speed};
 use orrery_view::compare::Comparison;
+use orrery_view::component::ComponentView;
 use orrery_view::document::{Imported, OpenAt, OpenResult, SavedSession, Workspace};
 use orrery_view::download::DownloadRequest;
 use orrery_view::editor::{Caret, Diagnostic, ExampleGroup, FileView, Suggestions};
@@ -166,6 +167,9 @@ pub enum Change {
     /// The zoomed pod, or `None` when the close-up closes.
     #[doc(hidden)]
     CloseUp(Option<Arc<CloseUp>>),
+    /// The zoomed component, or `None` when its close-up closes.
+    #[doc(hidden)]
+    Component(Option<Arc<ComponentView>>),
     /// The controls and the picture of steady traffic.
     Traffic(Arc<TrafficView>),
     /// The counts and the moving requests of that picture.

@@ -11,6 +11,7 @@ use smol_str::SmolStr;
 use orrery_i18n::Lang;
 use orrery_view::app::{AppQuery, CallChoice};
 use orrery_view::clock::{BranchId, SeekTo, Speed, StepSize};
+use orrery_view::component::Component;
 use orrery_view::document::NewCluster;
 use orrery_view::download::DownloadFailure;
 use orrery_view::editor::FileView;
@@ -148,6 +149,9 @@ pub enum Intent {
     PodEnv(bool),
     /// Opens or closes the close-up of a pod.
     Zoom(Option<ObjectId>),
+    /// Opens the close-up of a component. Any [`Intent::Zoom`] closes it.
+    #[doc(hidden)]
+    ZoomComponent(Component),
     /// Replays the branch with the fix of the selected failure, as a new branch. The editor's
     /// files get the fix too.
     ReplayWithFix(Vec<FileView>),
@@ -208,6 +212,7 @@ impl Intent {
                 | Self::PodDetails(_)
                 | Self::PodEnv(_)
                 | Self::Zoom(_)
+                | Self::ZoomComponent(_)
                 | Self::Compare(_)
                 | Self::Bench(_)
                 | Self::Network(_)

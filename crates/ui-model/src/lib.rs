@@ -15,6 +15,8 @@ pub mod actions;
 pub mod announce;
 pub mod app_faults;
 pub mod caption;
+#[doc(hidden)]
+pub mod component;
 pub mod component_status;
 pub mod console;
 pub mod embed;

@@ -5,7 +5,7 @@ use smol_str::SmolStr;
 
 use crate::pod::{PodDisplayState, PodView};
 use crate::pod_detail::ProbeKind;
-use orrery_bundle::picture::{EVERYTHING, OUTPUT};
+use orrery_bundle::picture::{EVERYTHING, OUTPUT, is_unknown_component};
 pub use orrery_bundle::picture::{PARTS, SETTINGS, is_setting};
 
 /// A part of the picture. Nodes and pods, with their names, are always drawn.
@@ -100,7 +100,8 @@ pub struct Focus {
     /// The only workers to draw, or none for all.
     pub nodes: Vec<SmolStr>,
     pub highlighted: Vec<Part>,
-    /// The pod or the workload to show in the close-up, as `NAME` or `NAMESPACE/NAME`; or empty.
+    /// What the close-up shows: a pod or a workload as `NAME` or `NAMESPACE/NAME`, or
+    /// `component:NAME`; or empty.
     pub zoom: SmolStr,
     /// The texts to mark in the terminal.
     pub output: Vec<SmolStr>,
@@ -119,6 +120,7 @@ impl Focus {
             "only" => self.parts = Some(parts?),
             "highlight" => self.highlighted = parts?,
             "nodes" => self.nodes = names.map(SmolStr::from).collect(),
+            "zoom" if is_unknown_component(values) => return Err(values),
             "zoom" => self.zoom = values.into(),
             OUTPUT => self.output.push(values.into()),
             _ => {}

@@ -23,6 +23,8 @@ pub mod app_layout;
 pub mod citation;
 pub mod clock;
 pub mod compare;
+#[doc(hidden)]
+pub mod component;
 pub mod course;
 pub mod document;
 pub mod download;

@@ -47,7 +47,9 @@ impl<V: StoredValue> Member<V> {
         self.respond_after(delay, client, result, out);
     }
 
-    fn status(&self) -> Status {
+    /// Returns what `etcdctl endpoint status` prints.
+    #[doc(hidden)]
+    pub fn status(&self) -> Status {
         let leader = self.node.leader();
         let mut errors: Vec<String> = self.state.alarms.iter().map(Alarm::to_string).collect();
         if leader == 0 {

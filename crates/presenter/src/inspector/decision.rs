@@ -10,7 +10,7 @@ use orrery_view::inspector::{Decision, NodeScore, NodeVerdict};
 use orrery_view::story::{Deciding, Explanation};
 
 /// Returns a decision as a table, with the plugins selected by `is_relevant`.
-pub(super) fn table(decision: &explain::Decision) -> Decision {
+pub(crate) fn table(decision: &explain::Decision) -> Decision {
     let chosen = match &decision.result {
         Decided::Chosen(node) => Some(node),
         Decided::Unschedulable(..) => None,

@@ -3,7 +3,7 @@
 
 pub(crate) mod causes;
 mod component;
-mod decision;
+pub(crate) mod decision;
 pub(crate) mod logs;
 mod message;
 mod object;

@@ -7,12 +7,13 @@ use orrery_scenario::{self as scenario, Script};
 use orrery_ui_model::intent::Intent;
 use orrery_view::app::CallChoice;
 use orrery_view::clock::{BranchId, StepSize};
+use orrery_view::component::Component;
 use orrery_view::document::NewCluster;
 use orrery_view::editor::FileView;
 use orrery_view::player::PlayerAction;
 use orrery_view::review::FixRequest;
 use orrery_view::story::StoryAction;
-use orrery_view::subject::Subject;
+use orrery_view::subject::{ObjectId, Subject};
 
 use super::Presenter;
 use crate::app::choice::is_set_later;
@@ -63,6 +64,15 @@ impl Presenter {
         let has_intents = !intents.is_empty();
         intents.into_iter().for_each(|intent| self.receive(intent));
         has_intents
+    }
+
+    /// Opens one close-up in the place of any other.
+    fn zoom(&mut self, pod: Option<ObjectId>, component: Option<Component>) {
+        self.pod_details.zoom(pod, &mut self.out);
+        match component {
+            Some(component) => self.component.open(component),
+            None => self.out.extend(self.component.close()),
+        }
     }
 
     fn dispatch(&mut self, intent: Intent) {
@@ -144,7 +154,8 @@ impl Presenter {
             Intent::Overview(query) => self.large_map.set_query(context!(self), query),
             Intent::PodDetails(is_wanted) => self.pod_details.is_wanted = is_wanted,
             Intent::PodEnv(is_wanted) => self.pod_details.wants_env = is_wanted,
-            Intent::Zoom(target) => self.pod_details.zoom(target, &mut self.out),
+            Intent::Zoom(target) => self.zoom(target, None),
+            Intent::ZoomComponent(component) => self.zoom(None, Some(component)),
             Intent::ReplayWithFix(drafts) => self.replay_with_fix(drafts),
             Intent::SetPullPolicy(image, drafts) => {
                 self.out.extend(application::set_pull_policy(&image, drafts))

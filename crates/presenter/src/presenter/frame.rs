@@ -179,6 +179,7 @@ impl Presenter {
         self.emit_picture();
         let cx = context!(self);
         self.pod_details.emit(cx, &mut self.out);
+        self.out.extend(self.component.update(cx));
         if self.is_due(UpdateSlot::Stored) && self.work != Work::Boot {
             self.derived.stored.hide_causes(self.hides_causes());
             self.derived.stored.update(&self.session, &self.pictures, &self.console, &mut self.out);

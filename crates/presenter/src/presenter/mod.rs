@@ -26,6 +26,7 @@ use orrery_view::subject::Subject;
 
 use crate::activity::ActivityLog;
 use crate::app::AppState;
+use crate::component::ComponentZoom;
 use crate::console::Console;
 use crate::console::presses::Presses;
 use crate::context::Refresh;
@@ -58,6 +59,7 @@ pub struct Presenter {
     step_size: StepSize,
     pub(super) pictures: PictureTracker,
     pod_details: PodDetails,
+    component: ComponentZoom,
     throttle: ChangeThrottle,
     activity: ActivityLog,
     pub(super) console: Console,
@@ -97,6 +99,7 @@ impl Presenter {
             step_size: StepSize::default(),
             pictures: PictureTracker::default(),
             pod_details: PodDetails::default(),
+            component: ComponentZoom::default(),
             throttle: ChangeThrottle::default(),
             activity: ActivityLog::default(),
             console: Console::default(),

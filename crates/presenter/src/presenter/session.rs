@@ -32,6 +32,7 @@ impl Presenter {
         // These outlive a session, because they hold the page's settings or what it shows.
         self.pictures.switch_session();
         self.out.extend(self.pod_details.reset());
+        self.out.extend(self.component.close());
         self.activity.reset();
         self.console.reset();
         self.out.extend(self.presses.abandon());
@@ -249,6 +250,7 @@ impl Presenter {
         let mut changes: Vec<Change> = self.derived.removals().collect();
         changes.extend([Change::Download(None), Change::Overview(None)]);
         changes.extend(self.pod_details.reset());
+        changes.extend(self.component.close());
         changes.extend([Change::Traffic(Default::default()), Change::Rollouts(Default::default())]);
         changes.push(Change::Requests(Default::default()));
         changes.extend(removals.into_iter().map(Change::Picture));

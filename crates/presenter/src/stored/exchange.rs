@@ -105,12 +105,12 @@ pub(super) fn answer(all: &mut [Exchange], response: RecordId, code: u16, packet
     exchange.outcome = outcome.or(raw).or(Some(Outcome::Objects(Vec::new(), Effect::Read)));
 }
 
-fn is_relayed(part: Part) -> bool {
+pub(crate) fn is_relayed(part: Part) -> bool {
     matches!(part, Part::Log | Part::Exec | Part::Attach | Part::Proxy | Part::PortForward)
 }
 
 /// Returns the check at which a request failed. Only a write records its stages.
-fn gate(request: &RequestInfo, code: u16, completed: Option<&CompletedRequest>) -> Gate {
+pub(crate) fn gate(request: &RequestInfo, code: u16, completed: Option<&CompletedRequest>) -> Gate {
     let stage = completed.and_then(|it| it.stages.as_ref()).map(|stages| stages.reached);
     let message = completed.and_then(|it| it.refusal.as_deref()).unwrap_or_default();
     match (code, stage) {
@@ -134,6 +134,22 @@ fn gate(request: &RequestInfo, code: u16, completed: Option<&CompletedRequest>) 
     }
 }
 
+/// Returns whether a request is a review, which the records list as a Role without a namespace.
+fn is_review(request: &RequestInfo) -> bool {
+    let RequestInfo { verb, resource, key, .. } = request;
+    *verb == "create" && *resource == Resource::ROLES && key.namespace().is_empty()
+}
+
+fn is_discovery(request: &RequestInfo) -> bool {
+    request.path.is_none() && request.verb == "get" && request.key.name().is_empty()
+}
+
+/// Returns the object or the list that a request asks for.
+pub(crate) fn target(request: &RequestInfo) -> Option<ObjectId> {
+    let is_resource = request.path.is_none() && !is_review(request) && !is_discovery(request);
+    is_resource.then(|| object_id(request.resource, &request.key))
+}
+
 impl Exchange {
     pub(super) fn new(sent: RecordId, request: Arc<RequestInfo>) -> Self {
         Self { sent, request, outcome: None }
@@ -146,29 +162,15 @@ impl Exchange {
         }
     }
 
-    /// Returns whether it is a review, which the records list as a Role without a namespace.
-    fn is_review(&self) -> bool {
-        let RequestInfo { verb, resource, key, .. } = &*self.request;
-        *verb == "create" && *resource == Resource::ROLES && key.namespace().is_empty()
-    }
-
-    fn is_discovery(&self) -> bool {
-        self.request.path.is_none()
-            && self.request.verb == "get"
-            && self.request.key.name().is_empty()
-    }
-
-    /// Returns the object or the list that it asks for.
     pub(super) fn target(&self) -> Option<ObjectId> {
-        let is_resource = self.request.path.is_none() && !self.is_review() && !self.is_discovery();
-        is_resource.then(|| object_id(self.request.resource, &self.request.key))
+        target(&self.request)
     }
 
     fn success(&self, response: RecordId, code: u16, packets: &mut Packets) -> Option<Outcome> {
         let RequestInfo { verb, part, resource, .. } = *self.request;
         let query = match (verb, self.target()) {
-            _ if self.is_review() => Query::Review,
-            _ if self.is_discovery() => Query::Discovery,
+            _ if is_review(&self.request) => Query::Review,
+            _ if is_discovery(&self.request) => Query::Discovery,
             ("watch" | "deletecollection", _) | (_, None) => return None,
             (_, Some(id)) if is_relayed(part) => Query::Relayed(id, part.name().into()),
             ("create", Some(id)) if code == 200 && resource == Resource::SERVICEACCOUNTS => {

@@ -6,7 +6,7 @@
 mod command;
 mod contents;
 mod details;
-mod exchange;
+pub(crate) mod exchange;
 
 use std::sync::Arc;
 

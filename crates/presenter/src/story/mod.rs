@@ -186,6 +186,7 @@ pub(crate) const fn pauses(intent: &Intent) -> bool {
             | Intent::Seek(_)
             | Intent::Select(Some(_))
             | Intent::Zoom(Some(_))
+            | Intent::ZoomComponent(_)
     )
 }
 

@@ -4,6 +4,7 @@ mod app;
 mod app_faults;
 mod application;
 mod applied;
+mod component_truth;
 mod diagnosis;
 mod document;
 mod downloads;

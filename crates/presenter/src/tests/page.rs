@@ -33,6 +33,7 @@ pub(super) struct Page<H = Presenter> {
     pub app: app::Shown,
     pub pod_details: BTreeMap<PodId, Arc<PodDetail>>,
     pub close_up: Option<Arc<CloseUp>>,
+    pub component: Option<Arc<orrery_view::component::ComponentView>>,
     pub traffic: traffic::Shown,
 }
 
@@ -120,6 +121,7 @@ impl<H: Host> Page<H> {
             app: app::Shown::default(),
             pod_details: BTreeMap::new(),
             close_up: None,
+            component: None,
             traffic: traffic::Shown::default(),
         }
     }
@@ -196,6 +198,7 @@ impl<H: Host> Page<H> {
                 Change::PodDetail(id, Some(detail)) => _ = self.pod_details.insert(id, detail),
                 Change::PodDetail(id, None) => _ = self.pod_details.remove(&id),
                 Change::CloseUp(close_up) => self.close_up = close_up,
+                Change::Component(view) => self.component = view,
                 Change::Step(step) => self.step = step,
                 Change::Notice(Notice::AppliedWhilePaused) => self.paused_notices += 1,
                 Change::Console(ConsoleChange::Clear) => self.output.clear(),

@@ -5,7 +5,9 @@ use super::{Lines, Reader, text};
 use crate::tokens::{Token, Tokens};
 use crate::translation::{Translation, markup_warning};
 use crate::{Action, Control, LessonStep, ScriptError, Task};
-use orrery_bundle::picture::{EVERYTHING, OUTPUT, PARTS, SETTINGS};
+use orrery_bundle::picture::{
+    COMPONENT_PREFIX, COMPONENTS, EVERYTHING, OUTPUT, PARTS, SETTINGS, is_unknown_component,
+};
 
 /// Returns a warning for each line of a lesson's text with Markdown that is shown as plain text.
 pub fn text_warnings(script: &str) -> Vec<ScriptError> {
@@ -113,7 +115,15 @@ fn shown_setting(name: Token<'_>, tokens: &mut Tokens<'_>) -> Result<Option<Stri
     match name.text {
         EVERYTHING => return Ok(Some(EVERYTHING.to_owned())),
         "files" => return Ok(tokens.next().map(|file| format!("files {}", file.text))),
-        "zoom" => return Ok(Some(format!("zoom {}", tokens.require("a pod or a workload")?.text))),
+        "zoom" => {
+            let target = tokens.require("a pod or a workload")?;
+            if is_unknown_component(target.text) {
+                let names = COMPONENTS.map(|it| format!("{COMPONENT_PREFIX}{it}"));
+                let names = names.each_ref().map(String::as_str);
+                return Err(target.unknown("unknown component", &names));
+            }
+            return Ok(Some(format!("zoom {}", target.text)));
+        }
         OUTPUT => {
             tokens.clone().require("the text to mark")?;
             return Ok(Some(format!("{OUTPUT} {}", tokens.take_rest())));

@@ -26,24 +26,24 @@ pub enum Content {
 }
 
 impl Element {
-    pub(super) fn new(class: &str, content: Content) -> Self {
+    pub(crate) fn new(class: &str, content: Content) -> Self {
         Self { class: class.to_owned(), style: String::new(), content }
     }
 
     /// Appends a child, if there is one, to a [`group`].
-    pub(super) fn push(&mut self, child: impl Into<Option<Self>>) {
+    pub(crate) fn push(&mut self, child: impl Into<Option<Self>>) {
         if let Content::Children(children) = &mut self.content {
             children.extend(child.into());
         }
     }
 
     #[inline(never)]
-    pub(super) fn with(mut self, child: impl Into<Option<Self>>) -> Self {
+    pub(crate) fn with(mut self, child: impl Into<Option<Self>>) -> Self {
         self.push(child);
         self
     }
 
-    pub(super) fn class_if(mut self, class: &str, applies: bool) -> Self {
+    pub(crate) fn class_if(mut self, class: &str, applies: bool) -> Self {
         if applies {
             self.class.push(' ');
             self.class.push_str(class);
@@ -51,27 +51,27 @@ impl Element {
         self
     }
 
-    pub(super) fn var(mut self, name: &str, value: u64) -> Self {
+    pub(crate) fn var(mut self, name: &str, value: u64) -> Self {
         self.style += &format!("--{name}:{value};");
         self
     }
 
     /// Places the element in `count` rows of a grid, whose first row is 1.
-    pub(super) fn in_rows(self, first: usize, count: usize) -> Self {
+    pub(crate) fn in_rows(self, first: usize, count: usize) -> Self {
         self.var("row", first as u64).var("rows", count as u64)
     }
 }
 
-pub(super) fn group(class: &str) -> Element {
+pub(crate) fn group(class: &str) -> Element {
     Element::new(class, Content::Children(Vec::new()))
 }
 
-pub(super) fn text(class: &str, text: &str) -> Element {
+pub(crate) fn text(class: &str, text: &str) -> Element {
     Element::new(class, Content::Text(text.to_owned()))
 }
 
 /// Returns a text in which backticks enclose names.
-pub(super) fn prose(class: &str, sentence: &str) -> Element {
+pub(crate) fn prose(class: &str, sentence: &str) -> Element {
     if !sentence.contains('`') {
         return text(class, sentence);
     }
@@ -83,7 +83,7 @@ pub(super) fn prose(class: &str, sentence: &str) -> Element {
 }
 
 /// Returns some items, followed by the number of those among `count` that are left out.
-pub(super) fn excerpt(items: Vec<Element>, count: usize) -> Option<Element> {
+pub(crate) fn excerpt(items: Vec<Element>, count: usize) -> Option<Element> {
     if items.is_empty() {
         return None;
     }
@@ -92,15 +92,15 @@ pub(super) fn excerpt(items: Vec<Element>, count: usize) -> Option<Element> {
     Some(group("pod-excerpt").with(items).with(more))
 }
 
-pub(super) fn icon(name: &str) -> Element {
+pub(crate) fn icon(name: &str) -> Element {
     Element::new("icon", Content::Symbol { href: format!("#i-{name}"), view_box: "0 0 16 16" })
 }
 
-pub(super) fn state_icon(state: PodDisplayState) -> Element {
+pub(crate) fn state_icon(state: PodDisplayState) -> Element {
     let href = format!("#look-{}", state.slug());
     Element::new("look", Content::Symbol { href, view_box: "0 0 10 10" })
 }
 
-pub(super) fn arrow(label: &str) -> Element {
+pub(crate) fn arrow(label: &str) -> Element {
     group("pod-arrow").with(group("pod-arrow__line").with(text("pod-arrow__label", label)))
 }

@@ -8,7 +8,7 @@
 pub mod card;
 pub mod close_up;
 mod container;
-mod element;
+pub(crate) mod element;
 mod env;
 mod kubelet;
 pub mod probe;
@@ -36,12 +36,12 @@ pub struct Context<'a> {
 }
 
 impl Context<'_> {
-    fn say(self, message: impl Into<Message>) -> String {
+    pub(crate) fn say(self, message: impl Into<Message>) -> String {
         message.into().brief(self.lang)
     }
 
     /// Returns an element with a message, in which backticks enclose names.
-    fn label(self, class: &str, message: impl Into<Message>) -> Element {
+    pub(crate) fn label(self, class: &str, message: impl Into<Message>) -> Element {
         element::prose(class, &self.say(message))
     }
 
@@ -58,7 +58,7 @@ impl Context<'_> {
         })
     }
 
-    fn since(self, moment: Moment) -> String {
+    pub(crate) fn since(self, moment: Moment) -> String {
         self.say(match self.now.saturating_sub(moment).as_secs() {
             seconds @ ..120 => texts::seconds(seconds),
             seconds @ 120..7200 => texts::minutes(seconds / 60),
@@ -74,7 +74,7 @@ impl Context<'_> {
 }
 
 /// Returns `part` as a percentage of `whole`, at most 100.
-fn percent(part: u64, whole: u64) -> u64 {
+pub(crate) fn percent(part: u64, whole: u64) -> u64 {
     (part as f64 * 100.0 / whole.max(1) as f64).round().min(100.0) as u64
 }
 
