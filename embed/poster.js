@@ -237,7 +237,6 @@
   if (isRing) drawRing(map);
   else drawCluster(map);
 
-  query.delete("figure");
   query.delete("map");
   query.delete("title");
   query.delete("steps");
@@ -255,6 +254,7 @@
     event.preventDefault();
     location.replace(target);
   });
+  query.delete("figure");
   query.delete("embed");
   query.delete("play");
   const address = String(new URL(`${playground}?${query}${hash}`, location.href));

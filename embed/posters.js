@@ -1783,6 +1783,136 @@ Object.assign(globalThis, {
       view: "placement",
       map: "1.1.1.0",
     },
+    "components": {
+      title: [
+        "The components of a cluster",
+        "클러스터의 컴포넌트",
+      ],
+      about: [
+        "The control plane decides, and three programs on each worker carry it out.",
+        "컨트롤 플레인이 결정하고, 워커마다 있는 프로그램 3개가 실행합니다.",
+      ],
+      steps: 5,
+      view: "placement",
+      map: "1.1.0.1.1",
+    },
+    "command-to-pod": {
+      title: [
+        "From one command to a running pod",
+        "명령 하나가 파드가 되기까지",
+      ],
+      about: [
+        "What each component does after kubectl creates a Deployment.",
+        "kubectl로 디플로이먼트를 만들면 각 컴포넌트가 무엇을 하는지 따라갑니다.",
+      ],
+      steps: 5,
+      view: "placement",
+      map: "1.1.0.0.1",
+    },
+    "api-server": {
+      title: [
+        "Inside the API server",
+        "API 서버 내부",
+      ],
+      about: [
+        "A write passes five gates on its way to etcd, and any of them can refuse it.",
+        "쓰기 요청은 관문 5개를 지나야 etcd에 저장되며, 어느 관문에서든 거부될 수 있습니다.",
+      ],
+      steps: 5,
+      view: "placement",
+      map: "1.1.1.0.0",
+    },
+    "scheduler": {
+      title: [
+        "Inside the scheduler",
+        "스케줄러 내부",
+      ],
+      about: [
+        "Filters rule out nodes, and the best score among the rest wins.",
+        "필터로 노드를 걸러 낸 뒤, 남은 노드 중 점수가 가장 높은 곳을 고릅니다.",
+      ],
+      steps: 4,
+      view: "placement",
+      map: "1.1.0.0.0.1",
+    },
+    "controller": {
+      title: [
+        "Inside a controller",
+        "컨트롤러 내부",
+      ],
+      about: [
+        "The ReplicaSet controller compares wanted with present pods, and acts on the difference.",
+        "레플리카셋 컨트롤러는 목표 파드 수와 현재 파드 수를 비교해 차이를 없앱니다.",
+      ],
+      steps: 4,
+      view: "placement",
+      map: "1.1.0.1.1",
+    },
+    "etcd": {
+      title: [
+        "Inside etcd",
+        "etcd 내부",
+      ],
+      about: [
+        "Each object is one key, and each write gets the next revision.",
+        "오브젝트는 키 하나로 저장되고, 쓰기마다 리비전이 올라갑니다.",
+      ],
+      steps: 4,
+      view: "placement",
+      map: "3.1.0.0.0-2",
+    },
+    "kubelet-start": {
+      title: [
+        "Inside the kubelet",
+        "kubelet 내부",
+      ],
+      about: [
+        "The six steps from an assigned pod to a running one, and two that can hold it up.",
+        "배정된 파드가 실행되기까지의 6단계와, 도중에 멈추는 두 가지 경우를 봅니다.",
+      ],
+      steps: 4,
+      view: "placement",
+      map: "1.1.0.1",
+    },
+    "node-controller": {
+      title: [
+        "Inside the node controller",
+        "노드 컨트롤러 내부",
+      ],
+      about: [
+        "A lost node misses its heartbeats, becomes NotReady, and has its pod evicted.",
+        "하트비트가 끊긴 노드는 NotReady가 되고, 그 노드의 파드는 축출됩니다.",
+      ],
+      steps: 4,
+      view: "placement",
+      map: "1.1.0.1.1-2",
+    },
+    "deployment-rollout": {
+      title: [
+        "A Deployment’s rollout",
+        "디플로이먼트의 롤아웃",
+      ],
+      about: [
+        "A new ReplicaSet grows while the old one shrinks, so three pods are always ready.",
+        "새 레플리카셋이 늘어나는 만큼 이전 레플리카셋이 줄어, 파드 3개가 항상 준비되어 있습니다.",
+      ],
+      steps: 4,
+      view: "placement",
+      map: "1.1.0.2.2",
+    },
+    "service-types": {
+      title: [
+        "The types of Service",
+        "서비스의 종류",
+      ],
+      about: [
+        "ClusterIP, NodePort and LoadBalancer each add a way to reach the same pods.",
+        "ClusterIP, NodePort, LoadBalancer 순으로 같은 파드에 접근하는 경로가 하나씩 늘어납니다.",
+      ],
+      steps: 3,
+      view: "network",
+      map: "1.1.0.1.2",
+    },
     "large-spread": {
       title: [
         "10,000 replicas in five zones",

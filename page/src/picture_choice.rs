@@ -11,6 +11,7 @@ use crate::widgets::Button;
 use orrery_i18n::focus as texts;
 use orrery_ui_model::intent::Intent;
 use orrery_view::citation::{self, Citation};
+use orrery_view::component::Component;
 use orrery_view::focus::{Focus, Part, SETTINGS};
 use orrery_view::pod::PodView;
 use orrery_view::pod_detail::PodDetail;
@@ -41,10 +42,11 @@ pub fn follow(page: Page) {
         if !awaits_pod.get() || is_busy.get() {
             return;
         }
-        let pod = chosen_pod(page);
-        if pod.is_some() {
+        let component = store.focus.with(|it| Component::named(&it.zoom));
+        let pod = || chosen_pod(page).map(|it| Intent::Zoom(Some(it)));
+        if let Some(intent) = component.map(Intent::ZoomComponent).or_else(pod) {
             awaits_pod.set(false);
-            untrack(|| page.send(Intent::Zoom(pod)));
+            untrack(|| page.send(intent));
         }
     });
     let substitute = memo(move || substitute(page));
@@ -117,7 +119,9 @@ fn citations(page: Page) -> Vec<Citation> {
 /// Returns the query parameters with which a link shows the present picture.
 pub fn params(page: Page) -> Vec<(&'static str, String)> {
     let close_up = page.store.close_up.get_untracked().filter(|_| !page.store.has_lesson());
-    let zoom = close_up.map(|it| format!("{}/{}", it.pod.namespace, it.pod.name));
+    let component = page.store.component.get_untracked().filter(|_| !page.store.has_lesson());
+    let pod = close_up.map(|it| format!("{}/{}", it.pod.namespace, it.pod.name));
+    let zoom = pod.or(component.map(|it| it.component.name()));
     let value = |setting: &str| match setting {
         "zoom" => zoom.clone().unwrap_or_default(),
         _ => url::param(setting),

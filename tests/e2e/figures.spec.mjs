@@ -1,8 +1,10 @@
 // Named figures: `embed/?figure=NAME`.
 
 import assert from "node:assert/strict";
-import { see } from "./lib/screen.mjs";
+import { assertAccessible } from "./lib/accessibility.mjs";
+import { run, see } from "./lib/screen.mjs";
 import { playground, test } from "./lib/test.mjs";
+import { ready } from "./lib/wait.mjs";
 
 const size = { width: 700, height: 420 };
 
@@ -10,7 +12,7 @@ test("a figure's poster leads to its close-up, and an unknown name is explained"
   await playground.visit({ path: "embed/", query: { figure: "scheduler" }, size }, async (page) => {
     await see(page, "h1", "Inside the scheduler");
     await page.getByRole("link", { name: "Start the lesson" }).click();
-    await see(page, ".player__progress", /^1 \//);
+    await see(page, "[data-figure] .player__body", "Filter, then score");
     await see(page, ".inside", "node-3");
   });
   for (const [lang, reason] of [
@@ -24,3 +26,16 @@ test("a figure's poster leads to its close-up, and an unknown name is explained"
     });
   }
 });
+
+test("a component opens from the map by keyboard, shows a refusal, and returns the focus", () =>
+  playground.visit({ paused: false }, async (page) => {
+    await ready(page);
+    const server = page.locator('.map__part[data-part="apiserver"]').first();
+    await server.press("z");
+    await page.getByText("Inside the API server").waitFor();
+    await run(page, "kubectl get pods --as=jane");
+    await page.locator(".gate.inside--failed", { hasText: "Authorization" }).waitFor();
+    await assertAccessible(page);
+    await page.locator("#close-up-back").press("Escape");
+    await server.and(page.locator(":focus")).waitFor();
+  }));

@@ -4,17 +4,19 @@ use std::time::Duration;
 
 use leptos::prelude::*;
 
+use crate::close_up::zoom_component;
 use crate::derived::{distinct, memo};
 use crate::page::{Centre, Page, page};
 use crate::panel::{blocks, panel_memo};
 use crate::text::RichText;
 use crate::widgets::Button;
 use crate::{story, url};
-use orrery_i18n::{caption as texts, story as story_texts, timebar};
+use orrery_i18n::{caption as texts, pod_card, story as story_texts, timebar};
 use orrery_ui_model::caption::{emphasized, pods_state};
 use orrery_ui_model::intent::Intent;
 use orrery_ui_model::panel::Topic;
 use orrery_view::clock::SeekTo;
+use orrery_view::component::Component;
 use orrery_view::format::columns;
 use orrery_view::stored::CommandEffects;
 use orrery_view::story::{ActivityEvent, Sentence, plain};
@@ -217,8 +219,20 @@ fn step_button(page: Page, step: &Step) -> Option<AnyView> {
     if content.is_failure {
         return Some(button(texts::WHY[lang], Box::new(move || story::explain(page, &object))));
     }
-    let label = texts::why_node(content.chosen_node.as_ref()?).brief(lang);
+    let Some(node) = &content.chosen_node else { return look_inside(page, step) };
+    let label = texts::why_node(node).brief(lang);
     Some(button(&label, Box::new(move || page.select(object.clone().into()))))
+}
+
+/// Renders the button that opens the component of a step, unless it is open.
+fn look_inside(page: Page, step: &Step) -> Option<AnyView> {
+    let all = || step.locations.iter().filter_map(Component::at);
+    // Every other component talks to the API server too.
+    let actor = all().find(|it| !matches!(it, Component::Apiserver | Component::Etcd));
+    let component = actor.or_else(|| all().next())?;
+    let is_open = page.store.component.with(Option::is_some);
+    let open = move || zoom_component(page, component.clone());
+    (!is_open).then(|| button(pod_card::ZOOM[page.lang.get()], Box::new(open)))
 }
 
 fn button(label: &str, on_click: Box<dyn Fn() + Send + Sync>) -> AnyView {

@@ -9,7 +9,7 @@ use leptos::prelude::*;
 pub use branches::{menu as branch_menu, name_of as branch_name};
 
 use super::app::{AppPanel, AppTools};
-use super::close_up::CloseUp;
+use super::close_up::{CloseUp, ComponentCloseUp};
 use super::compare::Compare;
 use super::derived::distinct;
 use super::loading::LoadingProgress;
@@ -30,7 +30,9 @@ pub fn CentrePanel() -> impl IntoView {
     let has_engine = move || page.workspace.is_started();
     let is_comparing = distinct(move || page.store.comparison.with(Option::is_some));
     let centre = distinct(move || page.centre.get());
-    let is_zoomed = distinct(move || page.store.close_up.with(Option::is_some));
+    let has_component = distinct(move || page.store.component.with(Option::is_some));
+    let is_zoomed =
+        distinct(move || page.store.close_up.with(Option::is_some) || has_component.get());
     let placement = move || page.centre.get() == Centre::Cluster && !is_comparing.get();
     let is_app = move || centre.get() == Centre::App && !is_comparing.get();
     let is_sampled = distinct(move || page.store.overview.get().is_some_and(|it| it.is_sampled));
@@ -62,6 +64,9 @@ pub fn CentrePanel() -> impl IntoView {
             {move || match centre.get() {
                 Centre::Raft => view! { <RaftSandbox/> }.into_any(),
                 _ if is_comparing.get() => view! { <Compare/> }.into_any(),
+                Centre::App | Centre::Cluster if has_component.get() => {
+                    view! { <ComponentCloseUp/> }.into_any()
+                }
                 Centre::App | Centre::Cluster if is_zoomed.get() => {
                     view! { <CloseUp/> }.into_any()
                 }

@@ -1,5 +1,6 @@
-//! The close-up of one pod, which takes the place of the map or of the App view.
+//! The close-up of one pod or component, which takes the place of the map or of the App view.
 
+mod component;
 mod zoom;
 
 use leptos::prelude::*;
@@ -7,14 +8,18 @@ use web_sys::MouseEvent;
 
 use crate::actions::open_context_menu;
 use crate::derived::memo;
-use crate::page::{Centre, page};
+use crate::page::{Centre, Page, page};
 use crate::pod_card::render::{picture, ticks};
 use crate::widgets::{Button, IconButton};
 use orrery_i18n::{chrome, pod_card as texts};
 use orrery_ui_model::pod_card::{Context, close_up};
 use orrery_view::rollout;
 
-pub use zoom::{details_button, end_zoom, leave_zoom, zoom, zoom_button, zoom_by_key, zoom_group};
+pub use component::ComponentCloseUp;
+pub use zoom::{
+    details_button, end_zoom, leave_zoom, zoom, zoom_button, zoom_by_key, zoom_component,
+    zoom_group,
+};
 
 #[derive(Clone, Copy, Default)]
 pub struct CloseUpState {
@@ -24,6 +29,13 @@ pub struct CloseUpState {
 
 /// The `id` of the button that closes the close-up.
 const BACK: &str = "close-up-back";
+
+fn back_label(page: Page) -> &'static str {
+    match page.centre.get() {
+        Centre::App => texts::BACK_TO_APP[page.lang.get()],
+        _ => texts::BACK_TO_MAP[page.lang.get()],
+    }
+}
 
 #[component]
 pub fn CloseUp() -> impl IntoView {
@@ -42,10 +54,6 @@ pub fn CloseUp() -> impl IntoView {
         let label = texts::SUCCESSOR[page.lang.get()];
         let open = move |_| zoom(page, pod.clone());
         Some(view! { <Button on_click=open>{label}</Button> }.into_any())
-    };
-    let back = move || match page.centre.get() {
-        Centre::App => texts::BACK_TO_APP[page.lang.get()],
-        _ => texts::BACK_TO_MAP[page.lang.get()],
     };
     let open_menu = move |event: MouseEvent| {
         if let Some(view) = shown.get_untracked() {
@@ -74,7 +82,9 @@ pub fn CloseUp() -> impl IntoView {
                     disabled=Signal::derive(move || shown.get().is_none_or(|it| it.is_gone))
                     on_click=open_menu
                 />
-                <Button id=BACK icon="zoom-out" on_click=move |_| leave_zoom(page)>{back}</Button>
+                <Button id=BACK icon="zoom-out" on_click=move |_| leave_zoom(page)>
+                    {move || back_label(page)}
+                </Button>
             </div>
             <section
                 class="close-up__port"

@@ -69,6 +69,7 @@ pub fn frame(workspace: Workspace, listed: Vec<Pane>, header: Option<AnyView>) -
             id="stage"
             tabindex="-1"
             data-front=front
+            data-figure=super::is_figure().then_some("")
             data-left=move || panes.places.with(|it| it.left.map(Pane::slug))
             data-terminal=move || has_row.get().then(|| page.layout.terminal.get().slug())
             data-time-above=is_time_above.then_some("")

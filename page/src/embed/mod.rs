@@ -52,7 +52,13 @@ fn listed() -> Vec<Pane> {
 
 /// Returns whether a lesson leaves the terminal closed until the learner has to type.
 pub fn spares_terminal(page: Page) -> bool {
-    page.embed && dom::window_size().1 < TALL_MIN && !listed().contains(&Pane::Terminal)
+    let is_low = dom::window_size().1 < TALL_MIN;
+    page.embed && (is_low || is_figure()) && !listed().contains(&Pane::Terminal)
+}
+
+/// Returns whether the poster of a named figure has opened this embed.
+fn is_figure() -> bool {
+    !url::param("figure").is_empty()
 }
 
 fn release_focus_on_escape() {

@@ -4,6 +4,7 @@ use leptos::prelude::*;
 
 use super::scene::tab_stop;
 use crate::actions::open_context_menu;
+use crate::close_up::zoom_by_key;
 use crate::derived::memo;
 use crate::dom;
 use crate::page::Page;
@@ -81,6 +82,7 @@ pub(super) fn disc(
             on:focus=move |_| page.map.focus.set(Some(focused.clone()))
             on:click=open
             on:contextmenu=open_menu
+            on:keydown=move |event| zoom_by_key(page, &event, &untrack(subject))
         >
             <span class="map__disc">{glyph(slug)}</span>
             <b class="map__name">{move || label.get().name}</b>

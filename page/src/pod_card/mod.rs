@@ -108,7 +108,7 @@ pub fn PodCard(
                 on:click=move |_| page.select(object().into())
                 on:contextmenu=open_menu
                 on:dblclick=move |_| zoom(page, object())
-                on:keydown=move |event| zoom_by_key(page, &event, object())
+                on:keydown=move |event| zoom_by_key(page, &event, &object().into())
             >
                 {cube()}
                 {move || if is_tile.get() { card.badge() } else { card.head() }}
@@ -116,7 +116,7 @@ pub fn PodCard(
                 {move || has_details.get().then(|| card.containers())}
                 <span class="unseen">" "{label}</span>
             </button>
-            {move || (!is_tile.get()).then(|| zoom_button(page, object(), None))}
+            {move || (!is_tile.get()).then(|| zoom_button(page, object().into(), None))}
             {move || is_hovered.get().then(&more)}
         </div>
     }

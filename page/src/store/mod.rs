@@ -24,6 +24,7 @@ use orrery_view::app::AppView;
 use orrery_view::citation::Citation;
 use orrery_view::clock::{BranchView, ClockView, StepSize};
 use orrery_view::compare::Comparison;
+use orrery_view::component::ComponentView;
 use orrery_view::download::DownloadRequest;
 use orrery_view::editor::{ExampleGroup, ExampleView, FileView};
 use orrery_view::flight::{Flight, StepView};
@@ -107,6 +108,7 @@ pub struct ViewStore {
     pub pod_details: PodDetails,
     /// The zoomed pod, if any.
     pub close_up: RwSignal<Option<Arc<CloseUp>>>,
+    pub component: RwSignal<Option<Arc<ComponentView>>>,
     /// Objects other than pods.
     pub objects: Keyed<ObjectId, ObjectView>,
     pub stored: StoredSignals,
@@ -294,6 +296,7 @@ impl ViewStore {
             Change::Picture(change) => self.apply_picture(change),
             Change::PodDetail(id, detail) => self.pod_details.set(id, detail),
             Change::CloseUp(close_up) => self.close_up.set(close_up),
+            Change::Component(view) => self.component.set(view),
             Change::Stored(contents) => self.stored.contents.set(contents),
             Change::CommandEffects(command) => self.stored.command.set(command),
             Change::Flights(flights) => {

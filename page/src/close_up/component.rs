@@ -1,0 +1,58 @@
+//! The close-up of a component.
+
+use leptos::prelude::*;
+
+use super::zoom::zoom_component;
+use super::{BACK, back_label, leave_zoom};
+use crate::derived::memo;
+use crate::page::{Centre, page};
+use crate::pod_card::render::{picture, ticks};
+use crate::widgets::Button;
+use orrery_i18n::component as texts;
+use orrery_ui_model::component;
+use orrery_ui_model::pod_card::Context;
+use orrery_view::component::Component;
+
+#[component]
+pub fn ComponentCloseUp() -> impl IntoView {
+    let page = page();
+    let shown = page.store.component;
+    let open = memo(move || shown.get().map(|it| it.component.clone()));
+    let related = move || {
+        let (label, other) = match open.get().filter(|_| !page.store.has_lesson())? {
+            Component::ReplicaSetController => (texts::TO_NODES, Some(Component::NodeController)),
+            Component::NodeController => {
+                (texts::TO_REPLICA_SETS, Some(Component::ReplicaSetController))
+            }
+            Component::Etcd if !page.embed => (texts::TO_RAFT, None),
+            _ => return None,
+        };
+        let go = move |_| match other.clone() {
+            Some(other) => zoom_component(page, other),
+            None => page.show_view(Centre::Raft),
+        };
+        Some(view! { <Button on_click=go>{label[page.lang.get()]}</Button> }.into_any())
+    };
+    let on_key = crate::dom::on_escape(move || leave_zoom(page));
+    let ticks = ticks(page, Signal::stored(true));
+    let headline = move |cx: Context| Some(component::headline(cx, &*shown.get()?));
+    let inside = move |cx: Context| {
+        ticks.track();
+        Some(component::picture(cx, &*shown.get()?))
+    };
+    let title = move || shown.get().map(|it| component::title(&it, page.lang.get()));
+    view! {
+        <div class="close-up close-up--component" on:keydown=on_key>
+            <div class="close-up__bar">
+                <p class="close-up__headline">{picture(page, Box::new(headline))}</p>
+                {related}
+                <Button id=BACK icon="zoom-out" on_click=move |_| leave_zoom(page)>
+                    {move || back_label(page)}
+                </Button>
+            </div>
+            <section class="close-up__port" tabindex="0" aria-label=title>
+                {picture(page, Box::new(inside))}
+            </section>
+        </div>
+    }
+}
