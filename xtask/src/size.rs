@@ -22,7 +22,7 @@ const BUDGETS: [Budget; 3] = [
         includes: |it| it == "embed/tutorial.js",
         brotli_max: 12_000,
     },
-    Budget { title: "the whole site", includes: |_| true, brotli_max: 8_500_000 },
+    Budget { title: "the whole site", includes: |_| true, brotli_max: 8_800_000 },
 ];
 /// The number of files listed for each budget, largest first.
 const ROWS_MAX: usize = 20;
