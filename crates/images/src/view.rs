@@ -137,7 +137,7 @@ impl View<'_> {
             all.iter().find(|(known, _)| *known == path).map(|(_, text)| *text)
         };
         let os_release = config.image.os_release().filter(|_| path == OS_RELEASE);
-        if let Some(found) = known.or(find(&users)).or(find(config.image.files())).or(os_release) {
+        if let Some(found) = known.or(find(config.image.files())).or(find(&users)).or(os_release) {
             return Some(text(found));
         }
         if mounts::TABLES.contains(&path) {

@@ -93,6 +93,12 @@ pub(super) fn files(image: Image) -> &'static [(&'static str, &'static str)] {
         }
         "flannel-io/flannel-cni-plugin" => &[("/flannel", BINARY)],
         "registry.k8s.io/e2e-test-images/agnhost" => &[
+            (
+                "/etc/group",
+                "root:x:0:\ndaemon:x:1:\nwheel:x:10:root\nusers:x:100:\nnobody:x:65534:\n\
+                 user-defined-in-image:x:1000:\n\
+                 group-defined-in-image:x:50000:user-defined-in-image\n",
+            ),
             ("/localhost.crt", "This certificate is not simulated.\n"),
             ("/localhost.key", "This key is not simulated.\n"),
         ],
