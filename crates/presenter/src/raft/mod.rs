@@ -46,8 +46,8 @@ const DEPTH: u64 = 64;
 const STARTUP: Duration = Duration::from_secs(4);
 
 /// Cache key for a member's log cells: the window, the last entry (which identifies all earlier
-/// ones) and the applied index.
-type CellsKey = ((u64, u64), EntryId, u64);
+/// ones), the applied index, and the first cell's revision, which a restart can forget.
+type CellsKey = ((u64, u64), EntryId, u64, Option<u64>);
 
 /// The page's settings of the Raft view.
 #[derive(Clone, Copy, Default)]
@@ -199,7 +199,7 @@ impl RaftState {
         };
         let cell = |entry| cell(entry, member.revision_of(entry.index));
         let read = || node.entries(window.0, window.1 + 1).map(cell).collect();
-        let key = (window, last, member.state().applied);
+        let key = (window, last, member.state().applied, member.revision_of(window.0));
         let known = self.cells.get(&at).filter(|(known, _)| *known == key);
         let cells: Arc<[LogCell]> = known.map_or_else(read, |(_, cells)| cells.clone());
         self.cells.insert(at, (key, cells.clone()));
