@@ -46,6 +46,9 @@ texts! {
         "마지막 요청은 {gate} 단계에서 거부되었습니다.";
     request_failed(code: u16) = "Your last request failed with status {code}.",
         "마지막 요청은 상태 코드 {code}{으로} 실패했습니다.";
+    etcd_failed(code: u16) = "etcd did not confirm your last write, so it failed with status {code}.",
+        "etcd가 마지막 쓰기를 확인해 주지 않아 상태 코드 {code}{으로} 실패했습니다.";
+    UNKNOWN = "Unknown", "알 수 없음";
     UNDECIDED = "Undecided", "미정";
     UNANSWERED = "Your last request has no response yet.", "마지막 요청에 아직 응답이 없습니다.";
     WAS_READ = "Your last request only read, so it needed two gates.",

@@ -103,6 +103,8 @@ pub enum Progress {
     Failed,
     /// The stage does not apply.
     Skipped,
+    /// The records do not tell.
+    Unknown,
 }
 
 /// The request that a user's latest command was about.
@@ -133,6 +135,8 @@ pub enum Effect {
     /// The write was accepted, and etcd stored nothing.
     Unchanged,
     Failed,
+    /// The write failed after it was sent to etcd, which may have stored it or may yet do so.
+    Uncertain,
 }
 
 /// The open watches of one kind of client.

@@ -148,6 +148,7 @@ fn describe(answered: Answered<'_>, session: &Session) -> Request {
         gates: gates(request),
         changed_by: changed_by.map(|it| SmolStr::new_static(it)).collect(),
         effect: match request.code {
+            500.. if reached(request) == Stage::Storage => Effect::Uncertain,
             400.. => Effect::Failed,
             _ if is_read(request) => Effect::Read,
             _ => revision_between(answered.after, answered.response, session)
@@ -169,8 +170,12 @@ fn revision_between(after: RecordId, before: RecordId, session: &Session) -> Opt
     own.map(|it| it.revision)
 }
 
+fn reached(request: &CompletedRequest) -> Stage {
+    request.stages.as_ref().map(|it| it.reached).unwrap_or_default()
+}
+
 fn gates(request: &CompletedRequest) -> [Progress; 5] {
-    let reached = request.stages.as_ref().map(|it| it.reached).unwrap_or_default();
+    let reached = reached(request);
     let refusal = (request.code >= 400).then(|| gate(&request.what, request.code, Some(request)));
     // The number of gates that it has passed, and whether the next one refused it.
     let (passed, is_refused) = match refusal {
@@ -182,9 +187,11 @@ fn gates(request: &CompletedRequest) -> [Progress; 5] {
         Some(Gate::Validation) => (3, true),
         Some(Gate::Conflict) if reached >= Stage::ValidatingAdmission => (5, false),
         Some(Gate::NotFound | Gate::Conflict) => (2, false),
-        // Such a failure may come before or after authorization.
+        Some(Gate::Other) if reached == Stage::Storage => (5, false),
         Some(Gate::Other) => (1, false),
     };
+    // Any other failure may come before or after each gate.
+    let is_unknown = refusal == Some(Gate::Other) && reached != Stage::Fairness;
     let is_unused = |at: usize| match at {
         0 | 1 => false,
         _ if is_read(request) => true,
@@ -197,6 +204,7 @@ fn gates(request: &CompletedRequest) -> [Progress; 5] {
         _ if at == passed && is_refused => Progress::Failed,
         _ if is_unused(at) && !(is_refused && at > passed) => Progress::Skipped,
         _ if at < passed => Progress::Passed,
+        _ if is_unknown => Progress::Unknown,
         _ => Progress::NotReached,
     })
 }

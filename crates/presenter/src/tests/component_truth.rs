@@ -59,6 +59,24 @@ fn the_gate_that_refuses_is_the_one_that_kubectl_reports() {
 }
 
 #[test]
+fn a_server_error_blames_no_gate_and_leaves_the_write_uncertain() {
+    let mut page = inside_of(Component::Apiserver);
+    page.run("kubectl create configmap kept");
+    for host in ["master-2", "master-3"] {
+        page.send(Intent::Fault(Fault::StopPart(Location::part(host, Part::Etcd))));
+    }
+    let mut effects = Vec::new();
+    for line in ["kubectl create configmap a", "kubectl get configmap kept"] {
+        page.run_for(line, 90);
+        let Inside::Apiserver(Some(request), _) = inside(&page) else { panic!("{line}") };
+        assert!(request.code >= Some(500), "{request:?}");
+        assert!(!request.gates.iter().any(|it| [Failed, NotReached].contains(it)), "{request:?}");
+        effects.push(request.effect);
+    }
+    assert_eq!(effects[0], Effect::Uncertain);
+}
+
+#[test]
 fn only_a_stored_write_has_a_revision() {
     let mut page = inside_of(Component::Apiserver);
     let (created, version) =

@@ -23,6 +23,7 @@ pub(super) fn sentence(request: Option<&Request>, lang: Lang) -> Message {
     match (request.effect, request.gates.iter().position(|it| *it == Progress::Failed)) {
         (_, Some(at)) => texts::stopped_at(GATES[at].0[lang]),
         (Effect::Failed, _) => texts::request_failed(request.code.unwrap_or_default()),
+        (Effect::Uncertain, _) => texts::etcd_failed(request.code.unwrap_or_default()),
         (Effect::UnderWay, _) => texts::UNANSWERED.into(),
         (Effect::Read, _) => texts::WAS_READ.into(),
         (Effect::Stored(_), _) => texts::WAS_STORED.into(),
@@ -45,6 +46,7 @@ pub(super) fn picture(cx: Context<'_>, request: Option<&Request>, watchers: &[Wa
     }
     let effect = request.map(|it| match it.effect {
         Effect::Stored(revision) => cx.label("inside__pill", texts::revision(revision)),
+        Effect::Uncertain => cx.label("inside__note", texts::UNKNOWN),
         _ => cx.label("inside__note", texts::UNCHANGED),
     });
     let etcd = group("gates__end").with(glyph("etcd")).with(text("inside__name", "etcd"));
@@ -62,6 +64,7 @@ fn gate(cx: Context<'_>, at: usize, request: Option<&Request>) -> Element {
         Progress::Skipped => texts::NOT_USED,
         Progress::NotReached => texts::NOT_REACHED,
         Progress::Running => texts::UNDECIDED,
+        Progress::Unknown => texts::UNKNOWN,
     });
     let (name, question) = GATES[at];
     stage("gate", progress)
@@ -72,7 +75,7 @@ fn gate(cx: Context<'_>, at: usize, request: Option<&Request>) -> Element {
 }
 
 fn response(cx: Context<'_>, request: &Request, code: u16) -> Element {
-    let has_failed = request.effect == Effect::Failed;
+    let has_failed = matches!(request.effect, Effect::Failed | Effect::Uncertain);
     let message = match request.changed_by.join(", ") {
         _ if has_failed => Some(text("inside__message", &request.message)),
         plugins if plugins.is_empty() => None,

@@ -67,7 +67,7 @@ fn stage(class: &str, progress: Progress) -> Element {
         Progress::Passed => "inside--passed",
         Progress::Failed => "inside--failed",
         Progress::Running => "inside--running",
-        Progress::NotReached | Progress::Skipped => "inside--idle",
+        Progress::NotReached | Progress::Skipped | Progress::Unknown => "inside--idle",
     };
     group(class).class_if(tone, true)
 }
@@ -79,7 +79,7 @@ fn mark(progress: Progress) -> Element {
         Progress::Failed => Some("close"),
         Progress::Running => Some("more"),
         Progress::Skipped => Some("minus"),
-        Progress::NotReached => None,
+        Progress::NotReached | Progress::Unknown => None,
     };
     group("inside__mark").with(symbol.map(icon))
 }
