@@ -13,6 +13,8 @@ use crate::{Lang, Message, traffic};
 const REASONS_MAX: usize = 4;
 
 crate::texts! {
+    OUTSIDE = "Outside the cluster", "클러스터 외부";
+    LOAD_BALANCER = "Load balancer", "로드 밸런서";
     CLIENTS = "Clients", "클라이언트";
     RULES = "Node rules", "노드의 규칙";
     REQUESTS = "Requests", "요청";

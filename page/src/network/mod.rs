@@ -22,6 +22,7 @@ use orrery_i18n::{app, network as texts, pod_card};
 use orrery_ui_model::intent::Intent;
 use orrery_ui_model::keys::Area;
 use orrery_view::network::{NetworkView, PathHop, RequestPath, RulesSync};
+use orrery_view::subject::Subject;
 use orrery_view::walkthrough::current_step;
 
 pub use choice::{NetworkState, look_inside};
@@ -115,6 +116,10 @@ impl Trace {
     fn new(page: Page) -> Self {
         let now = memo(move || {
             let inspector = page.store.inspector.get()?;
+            // A lesson's step shows the whole path.
+            if inspector.subject == Subject::Script {
+                return Some(usize::MAX);
+            }
             let cursor = page.store.clock.with(|clock| clock.cursor());
             current_step(&inspector.walkthrough.as_ref()?.steps, cursor)
         });

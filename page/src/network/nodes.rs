@@ -28,6 +28,7 @@ pub fn Nodes(
     let targets = move || if has_service.get() { texts::ENDPOINTS } else { texts::PODS };
     view! {
         <div class="net" style=move || format!("--columns:{}", names.with(Vec::len).max(1))>
+            {outside(page)}
             <p class="net__label net__label--clients">{t(&texts::CLIENTS)}</p>
             <p class="net__label net__label--rules">{t(&texts::RULES)}</p>
             <p class="net__label net__label--endpoints">{move || targets()[page.lang.get()]}</p>
@@ -41,6 +42,26 @@ pub fn Nodes(
             {no_endpoints(page)}
         </div>
     }
+}
+
+/// Renders where the clients of a Service's node ports are, with its load balancer.
+fn outside(page: Page) -> AnyView {
+    let addresses = network_memo(page, |view| {
+        Some(view.service.as_ref().filter(|it| !it.node_ports.is_empty())?.external.join(", "))
+    });
+    let draw = |addresses: String| {
+        let balancer = (!addresses.is_empty())
+            .then(|| view! { <b class="net__port">{t(&texts::LOAD_BALANCER)}" "{addresses}</b> });
+        view! { <p class="net__outside">{t(&texts::OUTSIDE)}" "{balancer}</p> }
+    };
+    (move || addresses.get().map(draw)).into_any()
+}
+
+/// Renders a node's first node port, on the way from outside to its rules. The sheet lists all.
+fn node_port(page: Page) -> AnyView {
+    let port = network_memo(page, |view| view.service.as_ref()?.node_ports.first().copied());
+    let draw = |port: u16| view! { <p class="net__door"><b class="net__port">":"{port}</b></p> };
+    (move || port.get().map(draw)).into_any()
 }
 
 /// Renders the wires between the rules and the pods at one end of a request.
@@ -102,6 +123,7 @@ fn Node(
             aria-label=move || title.get()
             style=format!("grid-column:{}", at + 2)
         >
+            {node_port(page)}
             <Pods row=Row::Clients column=at/>
             <Proxy at=at node=name expanded=expanded/>
             <Pods row=Row::Endpoints column=at/>

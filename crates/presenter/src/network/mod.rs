@@ -16,7 +16,7 @@ use smol_str::SmolStr;
 
 use orrery_api::{Collection, Resource};
 use orrery_cluster::Session;
-use orrery_sim::Duration;
+use orrery_sim::{Duration, RecordId};
 use orrery_view::network::{Column, NetworkView, NoEndpoints, RequestOutcome, RulesSync};
 use orrery_view::node::NodeCondition;
 use orrery_view::picture::Picture;
@@ -65,8 +65,10 @@ impl NetworkState {
             self.idle_clients = services::idle_clients(cluster, picture, &self.backends);
         }
         let selected = inspector.request();
+        let is_narrated = inspector.is_in_lesson() && !inspector.is_away_from_lesson();
         let calls = inspector.calls(session);
         let selected = selected.and_then(|id| Some((id, calls.get(id)?)));
+        let selected = selected.or_else(|| last_call(session, calls).filter(|_| is_narrated));
         let builder = GridBuilder {
             session,
             picture,
@@ -127,6 +129,15 @@ impl NetworkState {
             .or_else(last_called)
             .or_else(|| self.backends.iter().find(|it| it.is_users()))
     }
+}
+
+/// Returns the first call of the latest command, once it has ended. A narrated step draws its path.
+fn last_call<'a>(session: &Session, calls: &'a Calls) -> Option<(RecordId, &'a Call)> {
+    let command = session.done().last()?.at.position;
+    let now = session.cluster().moment().position;
+    let is_within =
+        |call: &Call| call.hops.iter().all(|hop| (command..=now).contains(&hop.position));
+    calls.all().find(|(_, call)| is_within(call))
 }
 
 /// Removes the reasons of failures, which would give a challenge's cause away.

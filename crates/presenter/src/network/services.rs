@@ -71,6 +71,7 @@ pub(super) fn all(cluster: &Cluster, picture: &Picture) -> Vec<ServiceBackends> 
         let is_alias = service.spec.kind == "ExternalName";
         let balancers = service.status.load_balancer.ingress.iter();
         let external = balancers.flat_map(|it| [it.at("ip").text(), it.at("hostname").text()]);
+        let node_ports = service.spec.ports.iter().filter_map(|it| it.node_port.try_into().ok());
         let sheet = ServiceSheet {
             kind: service.spec.kind.clone(),
             address: match is_alias {
@@ -79,6 +80,7 @@ pub(super) fn all(cluster: &Cluster, picture: &Picture) -> Vec<ServiceBackends> 
             },
             external: external.filter(|it| !it.is_empty()).map(SmolStr::from).collect(),
             ports: service.spec.ports.iter().map(port_text).collect(),
+            node_ports: node_ports.filter(|port| *port != 0).collect(),
             selector: Selector::from_map(&service.spec.selector).to_smolstr(),
             endpoints,
             ready,

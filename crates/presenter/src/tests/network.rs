@@ -187,3 +187,15 @@ fn requests_and_rules_are_shown_without_a_service() {
     page.send(Intent::Rules(Some(node.clone())));
     assert!(!page.network.rules_of(&node).unwrap().chains.is_empty());
 }
+
+#[test]
+fn a_narrated_step_draws_its_request_and_the_node_ports() {
+    let mut page = Page::opened("example=service-types");
+    page.perform(Intent::Network(true));
+    let path = page.network.path.clone().unwrap();
+    let (column, index) = path.target.unwrap();
+    assert_eq!(page.network.endpoints[column].pods[index].received, 1);
+    assert!(path.client.is_some() && sheet(&page).node_ports.is_empty());
+    page.seek(SeekTo::Step(1));
+    assert_eq!(sheet(&page).node_ports, [30080]);
+}

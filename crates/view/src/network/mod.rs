@@ -96,6 +96,8 @@ pub struct ServiceSheet {
     pub external: Vec<SmolStr>,
     /// Each port with its target: `80 → 8080, nodePort 30080`.
     pub ports: Vec<SmolStr>,
+    /// The ports on which every node accepts its connections.
+    pub node_ports: Vec<u16>,
     /// The selector: `app=web`.
     pub selector: SmolStr,
     /// The number of addresses in its EndpointSlices.
