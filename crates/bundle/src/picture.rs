@@ -12,7 +12,7 @@ pub const EVERYTHING: &str = "everything";
 pub const OUTPUT: &str = "output";
 
 /// The parts that `only` and `highlight` name.
-pub const PARTS: [&str; 22] = [
+pub const PARTS: [&str; 26] = [
     "control-plane",
     "kubelet",
     "containerd",
@@ -35,6 +35,10 @@ pub const PARTS: [&str; 22] = [
     "startup",
     "readiness",
     "liveness",
+    "api-server",
+    "scheduler",
+    "controller-manager",
+    "etcd",
 ];
 
 /// What `zoom` has before the name of a component. No pod's name has a colon.

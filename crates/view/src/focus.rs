@@ -42,6 +42,11 @@ pub enum Part {
     Startup,
     Readiness,
     Liveness,
+    /// One program of the control plane, like the next three.
+    Apiserver,
+    Scheduler,
+    ControllerManager,
+    Etcd,
 }
 
 impl Part {
@@ -69,7 +74,14 @@ impl Part {
         Self::Startup,
         Self::Readiness,
         Self::Liveness,
+        Self::Apiserver,
+        Self::Scheduler,
+        Self::ControllerManager,
+        Self::Etcd,
     ];
+
+    const PLANE_PROGRAMS: [Self; 4] =
+        [Self::Apiserver, Self::Scheduler, Self::ControllerManager, Self::Etcd];
 
     const PROBE_KINDS: [Self; 3] = [Self::Startup, Self::Readiness, Self::Liveness];
 
@@ -173,13 +185,20 @@ impl Focus {
 
     /// Returns whether a part is named, and so is drawn even where the page would leave it out.
     pub fn asks_for(&self, part: Part) -> bool {
-        self.parts.iter().flatten().any(|it| it.includes(part)) || self.highlights(part)
+        // The control plane is drawn whole or not at all.
+        let needs_plane =
+            |it: &Part| part == Part::ControlPlane && Part::PLANE_PROGRAMS.contains(it);
+        self.named().any(|it| it.includes(part) || needs_plane(it))
+    }
+
+    fn named(&self) -> impl Iterator<Item = &Part> {
+        self.parts.iter().flatten().chain(&self.highlighted)
     }
 
     /// Returns whether a part of a pod is named, which only its card can show.
     pub fn asks_for_cards(&self) -> bool {
         use Part::{Containerd, ControlPlane, KubeProxy, Kubelet, Meters};
-        let mut named = self.parts.iter().flatten().chain(&self.highlighted);
+        let mut named = self.named().filter(|it| !Part::PLANE_PROGRAMS.contains(it));
         named.any(|it| !matches!(it, ControlPlane | Kubelet | Containerd | KubeProxy | Meters))
     }
 

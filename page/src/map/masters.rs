@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 use smol_str::SmolStr;
 
-use super::part::{Label, disc, words};
+use super::part::{Label, disc, is_lit, words};
 use super::scene::{Scene, is_acting, pods_on};
 use super::wire::wire;
 use super::{floor, node};
@@ -110,7 +110,7 @@ fn master(page: Page, scene: Scene, name: SmolStr) -> AnyView {
     let component = |part: Part| {
         let cell = cell.clone();
         let label = memo(move || cell.with(|it| label(page, it, part)));
-        let is_active = is_acting(page, Location::part(&name, part));
+        let is_active = is_lit(page, part, is_acting(page, Location::part(&name, part)));
         disc(page, MapKey::Part(name.clone(), part), part.short(), label, is_active)
     };
     let components = COLUMNS.map(component);

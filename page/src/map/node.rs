@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 use smol_str::SmolStr;
 
-use super::part::{Label, disc, words};
+use super::part::{Label, disc, focus_part, is_lit, words};
 use super::scene::{Scene, changed, is_acting, is_selected, pods_on, tab_stop};
 use super::wire::{line, wire};
 use super::{floor, meters};
@@ -15,7 +15,7 @@ use orrery_i18n::focus::EMPTY_NODE;
 use orrery_i18n::stage;
 use orrery_ui_model::component_status::{PartStatus, Tone};
 use orrery_ui_model::map::{HostState, Note, PodTally};
-use orrery_view::focus::{self, Focus};
+use orrery_view::focus::Focus;
 use orrery_view::geometry::roving::MapKey;
 use orrery_view::map::wire::{Wire, is_reporting};
 use orrery_view::node::{NodeComponents, NodeCondition, Power};
@@ -193,14 +193,6 @@ pub(super) fn node(page: Page, scene: Scene, name: SmolStr) -> AnyView {
 }
 
 /// Returns the name by which a lesson asks for a component.
-const fn focus_part(part: Part) -> focus::Part {
-    match part {
-        Part::Runtime => focus::Part::Containerd,
-        Part::Proxy => focus::Part::KubeProxy,
-        _ => focus::Part::Kubelet,
-    }
-}
-
 fn agent(host: Host, components: Memo<Option<NodeComponents>>, part: Part) -> AnyView {
     let page = host.page;
     let location = move || Location::Part(host.name.get_value(), part);
@@ -218,8 +210,6 @@ fn agent(host: Host, components: Memo<Option<NodeComponents>>, part: Part) -> An
             tone: unusual.map_or(Tone::Running, |it| it.tone),
         }
     });
-    let acts = is_acting(page, location());
-    let is_active =
-        memo(move || acts.get() || page.store.focus.with(|it| it.highlights(focus_part(part))));
+    let is_active = is_lit(page, part, is_acting(page, location()));
     disc(page, MapKey::Part(host.name.get_value(), part), part.short(), label, is_active)
 }

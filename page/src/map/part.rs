@@ -10,6 +10,7 @@ use crate::dom;
 use crate::page::Page;
 use orrery_i18n::{Lang, map as texts};
 use orrery_ui_model::component_status::Tone;
+use orrery_view::focus;
 use orrery_view::geometry::roving::MapKey;
 use orrery_view::subject::{Location, Part, Subject};
 
@@ -34,6 +35,24 @@ pub(super) fn words(part: Part, lang: Lang) -> (&'static str, &'static str) {
         Part::Runtime => (texts::RUNTIME[lang], texts::RUNTIME_ROLE[lang]),
         Part::Proxy => ("kube-proxy", texts::PROXY_ROLE[lang]),
     }
+}
+
+/// Returns the name by which a lesson or a link chooses a program.
+pub(super) const fn focus_part(part: Part) -> focus::Part {
+    match part {
+        Part::Etcd => focus::Part::Etcd,
+        Part::Apiserver => focus::Part::Apiserver,
+        Part::Scheduler => focus::Part::Scheduler,
+        Part::Controllers => focus::Part::ControllerManager,
+        Part::Kubelet | Part::Host => focus::Part::Kubelet,
+        Part::Runtime => focus::Part::Containerd,
+        Part::Proxy => focus::Part::KubeProxy,
+    }
+}
+
+/// Returns whether a program `acts` or is highlighted.
+pub(super) fn is_lit(page: Page, part: Part, acts: Memo<bool>) -> Memo<bool> {
+    memo(move || acts.get() || page.store.focus.with(|it| it.highlights(focus_part(part))))
 }
 
 /// Renders the symbol `#g-NAME` of the icon sprite.

@@ -4,7 +4,7 @@ use leptos::prelude::*;
 use smol_str::SmolStr;
 
 use super::masters;
-use super::part::{Label, disc, words};
+use super::part::{Label, disc, is_lit, words};
 use super::scene::{Scene, is_acting};
 use super::wire::{line, wire};
 use crate::derived::memo;
@@ -125,7 +125,8 @@ fn component(page: Page, scene: Scene, part: Part) -> AnyView {
             tone: if is_well { Tone::Plain } else { Tone::Down },
         }
     });
-    disc(page, MapKey::Part(SmolStr::default(), part), part.short(), label, acts(page, part))
+    let is_active = is_lit(page, part, acts(page, part));
+    disc(page, MapKey::Part(SmolStr::default(), part), part.short(), label, is_active)
 }
 
 /// Returns whether any replica of a component takes part in the current step.
