@@ -3,6 +3,7 @@
 use leptos::html;
 use leptos::prelude::*;
 
+use super::centre::caption::look_inside;
 use super::derived::memo;
 use super::dom;
 use super::icons::Icon;
@@ -10,7 +11,7 @@ use super::network::MatchedRules;
 use super::page::{Page, page};
 use super::text::{PlainText, t};
 use super::widgets::Button;
-use orrery_i18n::{panels, story};
+use orrery_i18n::{panels, pod_card, story};
 use orrery_ui_model::intent::Intent;
 use orrery_view::clock::{SeekTo, StepSize};
 use orrery_view::format::instant;
@@ -140,6 +141,7 @@ fn details(page: Page, step: &Step) -> AnyView {
         <p class="walkthrough__note"><PlainText sentence=story::step_note(&step.content, lang)/></p>
         <MatchedRules content=step.content.clone()/>
         {requests}
+        {look_inside(page, step, pod_card::ZOOM[lang])}
     }
     .into_any()
 }

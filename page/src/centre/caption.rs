@@ -219,20 +219,19 @@ fn step_button(page: Page, step: &Step) -> Option<AnyView> {
     if content.is_failure {
         return Some(button(texts::WHY[lang], Box::new(move || story::explain(page, &object))));
     }
-    let Some(node) = &content.chosen_node else { return look_inside(page, step) };
-    let label = texts::why_node(node).brief(lang);
-    Some(button(&label, Box::new(move || page.select(object.clone().into()))))
+    let label = content.chosen_node.as_ref().map(|node| texts::why_node(node).brief(lang));
+    look_inside(page, step, label.as_deref().unwrap_or(pod_card::ZOOM[lang]))
 }
 
 /// Renders the button that opens the component of a step, unless it is open.
-fn look_inside(page: Page, step: &Step) -> Option<AnyView> {
+pub fn look_inside(page: Page, step: &Step, label: &str) -> Option<AnyView> {
     let all = || step.locations.iter().filter_map(Component::at);
     // Every other component talks to the API server too.
     let actor = all().find(|it| !matches!(it, Component::Apiserver | Component::Etcd));
     let component = actor.or_else(|| all().next())?;
     let is_open = page.store.component.with(Option::is_some);
     let open = move || zoom_component(page, component.clone());
-    (!is_open).then(|| button(pod_card::ZOOM[page.lang.get()], Box::new(open)))
+    (!is_open).then(|| button(label, Box::new(open)))
 }
 
 fn button(label: &str, on_click: Box<dyn Fn() + Send + Sync>) -> AnyView {
