@@ -13,26 +13,27 @@ const CORNERS = ["top-left", "top-right", "bottom-right", "bottom-left"];
  * @param {Box} box
  */
 export function edge({ style, width, height }, inset = 0, x = 0, y = 0) {
-  const shorter = Math.min(width, height);
-  const radii = CORNERS.map((corner) => {
-    const radius = pixels(
-      split(style.getPropertyValue(`border-${corner}-radius`), " ")[0],
-      shorter,
-    );
-    return radius && round(Math.max(0, Math.min(radius, shorter / 2) - inset));
+  const wanted = CORNERS.map((corner) => {
+    const [across, down = across] = split(style.getPropertyValue(`border-${corner}-radius`), " ");
+    return [pixels(across, width), pixels(down, height)];
+  });
+  const radii = wanted.map(([across, down]) => {
+    // A corner that does not fit shrinks in both directions.
+    const scale = Math.min(1, width / 2 / across, height / 2 / down) || 0;
+    return [across, down].map((radius) => round(Math.max(0, radius && radius * scale - inset)));
   });
   const left = x + inset;
   const top = y + inset;
   const right = x + width - inset;
   const bottom = y + height - inset;
-  /** @type {(radius: number, dx: number, dy: number) => string} */
-  const arc = (radius, dx, dy) =>
-    radius ? `a${radius} ${radius} 0 0 1 ${dx * radius} ${dy * radius}` : "";
+  /** @type {(radius: number[], dx: number, dy: number) => string} */
+  const arc = ([across, down], dx, dy) =>
+    across || down ? `a${across} ${down} 0 0 1 ${dx * across} ${dy * down}` : "";
   return [
-    `M${round(left)} ${round(top + radii[0])}${arc(radii[0], 1, -1)}`,
-    `H${round(right - radii[1])}${arc(radii[1], 1, 1)}`,
-    `V${round(bottom - radii[2])}${arc(radii[2], -1, 1)}`,
-    `H${round(left + radii[3])}${arc(radii[3], -1, -1)}z`,
+    `M${round(left)} ${round(top + radii[0][1])}${arc(radii[0], 1, -1)}`,
+    `H${round(right - radii[1][0])}${arc(radii[1], 1, 1)}`,
+    `V${round(bottom - radii[2][1])}${arc(radii[2], -1, 1)}`,
+    `H${round(left + radii[3][0])}${arc(radii[3], -1, -1)}z`,
   ].join("");
 }
 
