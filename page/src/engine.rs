@@ -1,7 +1,7 @@
 //! The engine: its handle, its WebAssembly module and the other files that `index.html` downloads.
 //!
 //! The script in `index.html` reports a failed download and offers a retry, so its promises stay
-//! pending until they succeed. Only the optional preview can fail.
+//! pending until they succeed. Only a recording, which is optional, can fail.
 
 use std::cell::RefCell;
 use std::collections::VecDeque;
@@ -12,11 +12,11 @@ use leptos::prelude::*;
 use wasm_bindgen::prelude::*;
 
 use orrery_protocol::host::Host;
+use orrery_protocol::recording::Recording;
 use orrery_protocol::relay::Relay;
 use orrery_protocol::remote::{Remote, try_decode};
 use orrery_protocol::worker::Port;
 use orrery_view::clock::Speed;
-use orrery_view::picture::PictureChange;
 
 use crate::dom;
 use crate::frame::Frame;
@@ -25,15 +25,21 @@ use crate::store::set_if_changed;
 /// The handle of the page's engine.
 #[derive(Clone, Copy)]
 pub struct Engine {
-    pub relay: StoredValue<RefCell<Relay>, LocalStorage>,
+    relay: StoredValue<RefCell<Relay>, LocalStorage>,
     pub frame: StoredValue<Frame, LocalStorage>,
-    /// Whether the map shows the prerecorded default cluster instead of a live one.
-    pub shows_preview: RwSignal<bool>,
+    /// Whether the page shows a recording instead of a live cluster.
+    pub shows_recording: RwSignal<bool>,
+    /// Whether there is anything to do that no recording has.
+    pub is_needed: RwSignal<bool>,
+    /// Whether an action in a recorded lesson waits for the engine.
+    pub has_left_recording: RwSignal<bool>,
+    /// Whether a command waits for the texts of `kubectl explain`.
+    pub awaits_descriptions: RwSignal<bool>,
     /// Commands queued until the cluster is ready.
     pub queued: RwSignal<Vec<String>>,
     /// The speed actually achieved, if lower than requested.
     pub actual_speed: RwSignal<Option<Speed>>,
-    /// Changes when the engine's worker has a new response to a query.
+    /// Changes when a query has a new response: from a worker, or after a recording.
     pub query_updates: RwSignal<u64>,
     /// The number of the host page's requests that wait for the simulation. While there are any,
     /// the frame loop also runs out of view.
@@ -41,11 +47,15 @@ pub struct Engine {
 }
 
 impl Engine {
-    pub fn new(relay: Relay) -> Self {
+    pub fn new(mut relay: Relay) -> Self {
+        relay.defer_descriptions();
         Self {
             relay: StoredValue::new_local(RefCell::new(relay)),
             frame: StoredValue::default(),
-            shows_preview: RwSignal::default(),
+            shows_recording: RwSignal::default(),
+            is_needed: RwSignal::default(),
+            has_left_recording: RwSignal::default(),
+            awaits_descriptions: RwSignal::default(),
             queued: RwSignal::default(),
             actual_speed: RwSignal::default(),
             query_updates: RwSignal::default(),
@@ -54,8 +64,12 @@ impl Engine {
     }
 
     /// Calls `with` on the relay, which stands in for the engine until it has loaded.
+    pub fn with_relay<T>(self, with: impl FnOnce(&mut Relay) -> T) -> T {
+        self.relay.with_value(|relay| with(&mut relay.borrow_mut()))
+    }
+
     pub fn with_host<T>(self, with: impl FnOnce(&mut dyn Host) -> T) -> T {
-        self.relay.with_value(|relay| with(&mut *relay.borrow_mut()))
+        self.with_relay(|relay| with(relay))
     }
 
     /// Returns whether the engine is in a worker that has yet to respond to an intent or a query.
@@ -65,15 +79,20 @@ impl Engine {
 
     /// Returns whether playback is making up for the time that loading took.
     pub fn is_catching_up(self) -> bool {
-        self.relay.with_value(|relay| relay.borrow().is_catching_up())
+        self.with_relay(|relay| relay.is_catching_up())
     }
 
     /// Copies the relay's state into the signals.
     pub fn publish(self) {
-        let worker = self.with_host(|host| host.worker());
-        set_if_changed(self.query_updates, worker.unwrap_or_default().updates);
-        set_if_changed(self.shows_preview, self.relay.with_value(|it| it.borrow().shows_preview()));
-        set_if_changed(self.queued, self.relay.with_value(|it| it.borrow().queued_lines()));
+        self.with_relay(|relay| {
+            let updates = relay.worker().unwrap_or_default().updates;
+            set_if_changed(self.query_updates, updates + u64::from(!relay.shows_recording()));
+            set_if_changed(self.shows_recording, relay.shows_recording());
+            set_if_changed(self.is_needed, relay.needs_engine());
+            set_if_changed(self.has_left_recording, relay.has_left_recording());
+            set_if_changed(self.awaits_descriptions, relay.awaits_descriptions());
+            set_if_changed(self.queued, relay.queued_lines());
+        });
     }
 }
 
@@ -160,6 +179,11 @@ pub async fn own_port() -> Option<Box<dyn Port>> {
     Some(Box::new(OwnPort(download("engine").await?.unchecked_into(), RefCell::default())))
 }
 
+/// Starts downloading the engine, unless `index.html` already has.
+pub fn prefetch() {
+    start_download("engine", &[]);
+}
+
 /// Waits for the engine's module and starts a cluster with `seed` in it.
 pub async fn start(seed: u64, examples: String) -> Option<Remote> {
     let module: Module = download("engine").await?.unchecked_into();
@@ -178,9 +202,10 @@ pub fn lesson_file(file: &str) -> impl Future<Output = Option<String>> + use<> {
     async move { JsFuture::from(promise?).await.ok()?.as_string() }
 }
 
-/// Waits for the prerecorded view of the default cluster. A build without Node.js has none.
-pub async fn preview() -> Option<Vec<PictureChange>> {
-    let bytes: js_sys::Uint8Array = download("preview").await?.dyn_into().ok()?;
+/// Waits for a recording: the `preview` of the default cluster, or the `recording` of an embed's
+/// lesson. A build without Node.js has neither.
+pub async fn recording(name: &str) -> Option<Recording> {
+    let bytes: js_sys::Uint8Array = download(name).await?.dyn_into().ok()?;
     try_decode(&bytes.to_vec())
 }
 

@@ -6,7 +6,7 @@
 
 use leptos::prelude::*;
 
-use orrery_protocol::host::{Host, Slice};
+use orrery_protocol::host::Slice;
 use orrery_protocol::pace::Pace;
 use std::time::Duration;
 
@@ -40,12 +40,6 @@ pub fn wake(page: Page) {
             state.timeout = set_timeout_with_handle(run, FRAME_TIMEOUT).ok();
         }
     });
-}
-
-/// Boots the cluster of `engine` for as long as one frame would, before the page is connected.
-pub fn begin_boot(engine: &mut dyn Host) {
-    let start = dom::now_ms();
-    Pace::default().run(engine, &|pace, _| has_time(start, pace.share(true)));
 }
 
 fn has_time(start_ms: f64, budget: Duration) -> bool {

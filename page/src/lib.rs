@@ -5,7 +5,7 @@
 //! change to one pod updates only that pod's element.
 //!
 //! - `page`: the engine's handle and each feature's state, provided as a context.
-//! - `engine`: loads the engine, a second WebAssembly module.
+//! - `engine`: loads the engine, a second WebAssembly module; `startup`: when that happens.
 //! - `workspace`: saves and restores the user's work; `embed`: embedded mode; `share`: links.
 //! - `storage`: what is kept on the device.
 //! - `store`: turns engine changes into signals; `derived`: values derived from per-frame signals;
@@ -55,6 +55,7 @@ mod player;
 mod pod_card;
 mod raft;
 mod share;
+mod startup;
 mod storage;
 mod store;
 mod stored;
@@ -74,12 +75,10 @@ mod workspace;
 use leptos::mount::{UnmountHandle, mount_to};
 use leptos::prelude::*;
 use leptos::tachys::view::Mountable;
-use leptos::task::spawn_local_scoped_with_cancellation;
 use wasm_bindgen::closure::Closure;
 use web_sys::HtmlElement;
 
 use orrery_protocol::remote::DEFAULT_SEED;
-use orrery_protocol::worker::Router;
 use orrery_ui_model::intent::Intent;
 use orrery_view::library::Library;
 use orrery_view::raft::SandboxMembers;
@@ -139,7 +138,7 @@ fn App(examples: Option<String>) -> impl IntoView {
             page.send(Intent::Troupe(SandboxMembers::Alone(members)));
         }
     }
-    spawn_local_scoped_with_cancellation(connect(page, seed, examples, is_first_cluster));
+    startup::start(page, startup::FirstCluster { seed, examples, is_default: is_first_cluster });
     learn::follow_language(page);
     story::follow(page);
     picture_choice::follow(page);
@@ -148,41 +147,8 @@ fn App(examples: Option<String>) -> impl IntoView {
         // The loading shell stays until the embed is ready to replace it.
         return (move || page.workspace.get().map(embed::embed)).into_any();
     }
-    if is_first_cluster {
-        spawn_local_scoped_with_cancellation(async move {
-            engine::preview().await.into_iter().for_each(|picture| page.show_preview(picture));
-        });
-    }
     leptos::task::spawn_local(page.sessions.sync());
     learn::follow_player(page);
     dom::remove("shell");
     view! { <layout::Layout/> }.into_any()
-}
-
-/// Connects the engine once it and the lessons' titles have downloaded.
-async fn connect(page: Page, seed: u64, examples: String, is_first_cluster: bool) {
-    let examples = examples + &engine::text("lessons").await.unwrap_or_default();
-    match Library::parse(&examples) {
-        // The Learn view and a lesson's summary need no engine.
-        Ok(library) => {
-            page.store.examples.set(library.groups);
-            let document = url::document().unwrap_or_default();
-            learn::preview_lesson(page, &document);
-            page.learn.download_lesson(&page.learn.lesson_files(&document)).await;
-        }
-        Err(error) if !examples.is_empty() => page.toasts.offer(&error, None),
-        Err(_) => {}
-    }
-    let Some(mut remote) = engine::start(seed, examples.clone()).await else { return };
-    if is_first_cluster {
-        // The descriptions are still downloading, and only commands need them.
-        frame::begin_boot(&mut remote);
-    }
-    // Load descriptions before any command runs, so `kubectl explain` never prints an empty one.
-    let descriptions = engine::text("descriptions").await.unwrap_or_default();
-    remote.describe(descriptions.clone());
-    bench::start(page, remote.clone());
-    workspace::start(page, workspace::initial_session(page).await);
-    let router = Router::new(remote, Box::new(engine::start_worker), examples, descriptions);
-    page.connect(Box::new(router));
 }

@@ -15,7 +15,6 @@ use orrery_ui_model::shells::ShellInput;
 use orrery_view::editor::Caret;
 use orrery_view::layout::prints_answer;
 use orrery_view::library::Library;
-use orrery_view::picture::PictureChange;
 use orrery_view::story::StoryAction;
 use orrery_view::subject::{ObjectId, Subject};
 
@@ -324,17 +323,11 @@ impl Page {
         });
     }
 
-    /// Connects the engine and replays the intents queued so far.
-    pub fn connect(self, engine: Box<dyn Host>) {
-        self.engine.relay.with_value(|relay| relay.borrow_mut().connect(engine));
+    /// Changes the relay, and applies what follows from that.
+    pub fn update_relay(self, update: impl FnOnce(&mut Relay)) {
+        self.engine.with_relay(update);
         self.drain();
         self.wake();
-    }
-
-    /// Shows the prerecorded default cluster until the engine has booted it.
-    pub fn show_preview(self, picture: Vec<PictureChange>) {
-        self.engine.relay.with_value(|relay| relay.borrow_mut().show_preview(picture));
-        self.drain();
     }
 
     /// Selects `subject`, and opens Details unless the picture itself tells of it.
@@ -382,7 +375,8 @@ impl Page {
     pub fn query<T>(self, read: impl FnOnce(&mut dyn Host) -> T) -> T {
         self.engine.query_updates.track();
         let result = self.engine.with_host(read);
-        if self.engine.waits_for_worker() {
+        let is_needed = self.engine.with_relay(|relay| relay.needs_engine());
+        if self.engine.waits_for_worker() || is_needed != self.engine.is_needed.get_untracked() {
             self.wake();
         }
         result
@@ -406,6 +400,24 @@ impl Page {
             return set_timeout(move || self.after_worker(then), POLL_INTERVAL);
         }
         then();
+    }
+
+    /// Calls `then` once the engine has replaced a recorded lesson, and responded.
+    pub fn after_engine(self, then: Box<dyn FnOnce()>) {
+        const POLL_INTERVAL: Duration = Duration::from_millis(50);
+        if self.embed && self.engine.shows_recording.get_untracked() {
+            self.update_relay(Relay::request_engine);
+            return set_timeout(move || self.after_engine(then), POLL_INTERVAL);
+        }
+        self.after_worker(then);
+    }
+
+    /// Calls `then` once the engine has responded to everything sent so far, even if it must load.
+    pub fn after_response(self, then: Box<dyn FnOnce()>) {
+        match self.engine.has_left_recording.get_untracked() {
+            true => self.after_engine(then),
+            false => self.after_worker(then),
+        }
     }
 
     /// Applies all pending changes from the engine.
@@ -435,9 +447,10 @@ impl Page {
         let shown = self.store.inspector.with_untracked(|inspector| {
             inspector.as_ref().map(|inspector| inspector.subject.clone())
         });
-        // A worker may not have received the latest selection yet.
+        // The engine may not have received the latest selection yet.
         if shown.is_some()
             && !self.engine.waits_for_worker()
+            && !self.engine.has_left_recording.get_untracked()
             && shown != self.selected.get_untracked()
         {
             self.selected.set(shown);

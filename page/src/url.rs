@@ -89,14 +89,18 @@ pub fn view_name(page: Page) -> Option<&'static str> {
     page.centre.get_untracked().slug().or(pins_cluster(page).then_some("cluster"))
 }
 
-/// Returns the URL of the full page with this view. `document` replaces the hash, if there is one.
-pub fn full_page_url(view: Option<&str>, document: Option<String>) -> String {
+/// Returns the URL of the full page with this view, and at this step of a lesson. `document`
+/// replaces the hash, if there is one.
+pub fn full_page_url(view: Option<&str>, step: Option<usize>, document: Option<String>) -> String {
     let location = window().location();
     let address = location.href().unwrap_or_default();
     let page = address.split(['?', '#']).next().unwrap_or_default();
     let hash = document.map_or_else(|| location.hash().unwrap_or_default(), |it| format!("#{it}"));
     let query = query().map_or_else(String::new, |query| {
-        ["embed", "tutorial", "play", "view"].iter().for_each(|name| query.delete(name));
+        for name in ["embed", "tutorial", "play", "view", "figure", "step"] {
+            query.delete(name);
+        }
+        step.into_iter().for_each(|step| query.set("step", &step.to_string()));
         view.into_iter().for_each(|view| query.set("view", view));
         query.to_string().into()
     });

@@ -100,7 +100,7 @@ test("the map comes before the engine, work waits for it, and a crash keeps the 
     engine.release();
     await assertWorkDone(page);
     await assertFirstCluster(page);
-    assert.equal(requested(extras), 2);
+    assert.equal(requested(extras), 1, "only the editor follows");
 
     await page.evaluate(() => dispatchEvent(new ErrorEvent("error", { error: new WebAssembly.RuntimeError("unreachable") })));
     await page.locator("#rescue").waitFor();

@@ -9,7 +9,7 @@ use std::path::Path;
 use crate::console::{run, step};
 use crate::files::{copy, copy_directory, digest, files_below, read, with_path, write};
 use crate::modules::BindgenOutput;
-use crate::{Result, embed_scripts, lesson_pages, library, scorm, tools};
+use crate::{Result, embed_scripts, lesson_pages, library, recordings, scorm, tools};
 
 const LINK: &str = "<link data-trunk ";
 /// The `index.html` element that receives the content-hashed file names.
@@ -22,8 +22,8 @@ pub const LICENSE_FILES: [&str; 2] = ["LICENSE", "NOTICES.txt"];
 /// The service worker, which `editor/offline.mjs` writes.
 pub const SERVICE_WORKER: &str = "service-worker.js";
 
-/// Adds the engine, its preview, the examples and the lessons to the page in `dir`, and lists them
-/// in its `index.html`. Also adds the lessons' static pages and the scripts for other sites.
+/// Adds the engine, its recordings, the examples and the lessons to the page in `dir`, and lists
+/// them in its `index.html`. Also adds the lessons' static pages and the scripts for other sites.
 pub fn add_downloads(engine: &BindgenOutput, dir: &Path) -> Result<()> {
     copy_directory(&engine.directory, &dir.join("lazy"))?;
     let examples = library::bundle()?;
@@ -44,9 +44,7 @@ pub fn add_downloads(engine: &BindgenOutput, dir: &Path) -> Result<()> {
     let titles = lessons.into_iter().map(|(path, text)| (path, library::summary_of(path, text)));
     add("examples", "txt", orrery_bundle::pack(manifests).as_bytes())?;
     add("lazy/lessons", "txt", orrery_bundle::pack(titles).as_bytes())?;
-    if let Some(preview) = &engine.preview {
-        add("preview", "bin", &fs::read(preview).map_err(with_path(preview))?)?;
-    }
+    attributes += &recordings::add(engine, &examples, dir)?;
     let file = dir.join("index.html");
     let page = read(&file)?;
     if !page.contains(DOWNLOADS) {

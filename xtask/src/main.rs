@@ -26,6 +26,7 @@ mod library;
 mod manual;
 mod modules;
 mod page;
+mod recordings;
 mod scorm;
 mod serve;
 mod size;
@@ -58,7 +59,7 @@ cargo xtask COMMAND
   conformance PATH [FLAG...]
                           run upstream's e2e.test at PATH against orrery serve (Linux only)
   notices FILE            write the license notices of the command's dependencies
-  picture                 take the screenshots of the README again
+  picture [NAME...]       take the manual's screenshots and the figures' posters again
   schema                  regenerate the API field table from the recorded OpenAPI document
 
 serve, build and test need only Rust; the code editor and the manual need Node.js 20 or newer.

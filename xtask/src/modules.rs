@@ -4,7 +4,7 @@
 //! does not affect the other, and editing a lesson or a stylesheet affects neither.
 
 use std::fs;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::process::Command;
 
 use crate::Result;
@@ -38,8 +38,6 @@ pub struct BindgenOutput {
     pub directory: PathBuf,
     /// The base file name, which ends with the module's digest.
     pub name: String,
-    /// The engine's snapshot of the initial cluster; `None` for the page, or without Node.js.
-    pub preview: Option<PathBuf>,
 }
 
 impl Profile {
@@ -98,15 +96,5 @@ pub fn bind(profile: Profile, module: Module) -> Result<BindgenOutput> {
         })?;
         fs::rename(&staging, &directory).map_err(with_path(&directory))?;
     }
-    let preview = home.join("preview.bin");
-    if module == Module::Engine && !preview.is_file() && tools::has_node() {
-        record_preview(&directory.join(&name), &preview)?;
-    }
-    Ok(BindgenOutput { directory, name, preview: preview.is_file().then_some(preview) })
-}
-
-fn record_preview(engine: &Path, preview: &Path) -> Result<()> {
-    step("recording the cluster preview", || {
-        run(tools::node()?.arg("crates/wasm/preview.mjs").arg(engine).arg(preview))
-    })
+    Ok(BindgenOutput { directory, name })
 }

@@ -28,6 +28,9 @@ crate::texts! {
         "`{name}`의 전원을 껐습니다. 실수였다면 **초기화**를 누르세요.";
     SKIP_TO_TERMINAL = "Skip to the terminal", "터미널로 바로 가기";
     DOWNLOADING = "Downloading the lesson…", "레슨을 내려받는 중…";
+    LOADING_ENGINE = "Loading the simulation…", "시뮬레이션을 불러오는 중…";
+    LOADING_ENGINE_HINT = "The steps so far were recorded. The cluster goes on from this one.",
+        "지금까지는 녹화된 단계였습니다. 클러스터가 이 단계부터 이어서 실행됩니다.";
     DOWNLOAD_IS_SLOW = "The lesson has not arrived yet.", "레슨을 아직 받지 못했습니다.";
     TRY_AGAIN = "Try again", "다시 시도";
 }

@@ -37,6 +37,7 @@ mod playhead;
 mod pod_detail;
 mod presenter;
 mod raft;
+mod recorder;
 mod records;
 mod replay;
 mod server;
@@ -60,5 +61,6 @@ mod library_tests;
 mod tests;
 
 pub use presenter::Presenter;
+pub use recorder::{preview, record};
 pub use replay::replay;
-pub use server::{BenchmarkSuite, Server, preview};
+pub use server::{BenchmarkSuite, Server};

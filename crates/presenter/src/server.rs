@@ -4,13 +4,12 @@ use orrery_cluster::Config;
 use orrery_manifest::descriptions;
 use orrery_protocol::host::{Change, Host, Slice};
 use orrery_protocol::pace::Pace;
-use orrery_protocol::remote::{Benchmarks, DEFAULT_SEED, Request, decode, encode};
+use orrery_protocol::remote::{Benchmarks, Request, decode, encode};
 use orrery_protocol::worker::{Batch, BatchResult, Snapshot};
 use orrery_sim::{Duration, percentile};
 use orrery_stress::pool::SharedTest;
 use orrery_ui_model::intent::Intent;
 use orrery_view::library::Library;
-use orrery_view::picture::PictureChange;
 
 use crate::teaching::Teaching;
 use crate::{Presenter, document, editor, stress};
@@ -141,16 +140,4 @@ impl Server {
     fn host(&mut self) -> &mut Presenter {
         self.host.as_mut().expect("the first request is Start")
     }
-}
-
-/// Boots the cluster of a first visit and returns its picture. The build stores the picture, and
-/// the page shows it while the engine downloads.
-pub fn preview() -> Vec<PictureChange> {
-    let mut host = Presenter::new(Config::teaching(DEFAULT_SEED));
-    while host.run(Duration::ZERO).busy {}
-    let picture = |change: Change| match change {
-        Change::Picture(change) => Some(change),
-        _ => None,
-    };
-    host.changes().into_iter().filter_map(picture).collect()
 }

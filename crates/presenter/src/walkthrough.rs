@@ -7,6 +7,7 @@ use std::sync::Arc;
 
 use orrery_cluster::Session;
 use orrery_protocol::host::{Change, Notice, Slice};
+use orrery_protocol::recording::STEP_DURATION;
 use orrery_sim::{Duration, Time};
 use orrery_ui_model::intent::Intent;
 use orrery_view::clock::{SeekTo, StepSize};
@@ -23,8 +24,6 @@ use super::work::Work;
 
 /// Maximum simulated time to wait for a next step, which may never happen.
 const WAIT_MAX: Duration = Duration::from_secs(60);
-/// Time that autoplay shows each step, at real-time speed.
-const STEP_DURATION: Duration = Duration::from_secs(4);
 /// Maximum number of messages drawn for a step.
 const FLIGHTS_MAX: usize = 6;
 

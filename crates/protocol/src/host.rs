@@ -82,6 +82,10 @@ pub trait Host {
         None
     }
 
+    /// Provides the field descriptions that `kubectl explain` prints. A native engine has them.
+    #[doc(hidden)]
+    fn provide_descriptions(&mut self, _descriptions: String) {}
+
     /// Returns the completions at a position in a manifest, or `None` if there are none.
     fn suggest(&self, text: &str, at: Caret) -> Option<Suggestions>;
 

@@ -1,6 +1,7 @@
 //! The queue between the page and an engine that is still downloading or booting.
 //!
-//! The user can edit, browse and type commands at once.
+//! The user can edit, browse and type commands at once. A recording shows the first cluster
+//! meanwhile, or plays a lesson until the reader does something else.
 //!
 //! Invariant: intents sent before the cluster is up are queued and run first, in order, so kubectl
 //! never reports an unreachable server merely because it is still booting.
@@ -8,7 +9,9 @@
 use std::mem::{discriminant, take};
 use std::time::Duration;
 
+use crate::descriptions;
 use crate::host::{Change, Host, Slice};
+use crate::recording::{Playback, Progress, Recording, Views, chooses_step};
 use crate::worker::WorkerStatus;
 use orrery_i18n::Lang;
 use orrery_ui_model::console::ConsoleChange;
@@ -18,7 +21,6 @@ use orrery_view::clock::{ClockView, Speed};
 use orrery_view::document::{OpenAt, SavedSession, Workspace};
 use orrery_view::editor::{Caret, Suggestions};
 use orrery_view::library::Library;
-use orrery_view::picture::PictureChange;
 use orrery_view::player::PlayerAction;
 use orrery_view::story::StoryAction;
 use orrery_view::subject::Subject;
@@ -46,9 +48,24 @@ pub struct Relay {
     clock: ClockView,
     /// The simulated time that should have passed while there was no cluster.
     missed: Duration,
-    /// The changes that remove the preview from the map; empty when none is shown.
-    preview_removals: Vec<PictureChange>,
+    /// The recorded views that the page has, until the engine's replace them.
+    recorded: Option<Views>,
+    /// The recorded lesson, until the engine has arrived at its step.
+    playback: Option<Playback>,
+    descriptions: Descriptions,
     out: Vec<Change>,
+}
+
+/// Where the API's field descriptions are.
+#[derive(PartialEq)]
+enum Descriptions {
+    /// Nothing has needed them yet.
+    Deferred,
+    /// All intents wait for them.
+    Awaited,
+    /// They wait for the engine.
+    Downloaded(String),
+    InEngine,
 }
 
 impl Relay {
@@ -75,23 +92,58 @@ impl Relay {
             queue: Vec::new(),
             clock,
             missed: Duration::ZERO,
-            preview_removals: Vec::new(),
+            recorded: None,
+            playback: None,
+            descriptions: Descriptions::InEngine,
             out,
         }
     }
 
-    /// Shows a recorded picture of the cluster until the engine has booted it. Does nothing once
-    /// an engine is connected.
-    pub fn show_preview(&mut self, picture: Vec<PictureChange>) {
-        if self.engine.is_none() {
-            self.preview_removals.extend(picture.iter().filter_map(removal));
-            self.out.extend(picture.into_iter().map(Change::Picture));
+    /// Shows a recording in place of the engine's views. Does nothing once an engine is connected.
+    pub fn show_recording(&mut self, recording: Recording) {
+        if self.engine.is_some() {
+            return;
         }
+        let Some(first) = recording.views().into_iter().next() else { return };
+        let opened = recording.lesson.as_ref().map(|(_, opened)| Change::Opened(opened.clone()));
+        self.playback = Playback::new(recording);
+        if self.playback.is_some() {
+            // The lesson has its own cluster.
+            self.queue.retain(|intent| !is_setup(intent));
+        }
+        self.show(first);
+        self.out.extend(opened);
     }
 
-    /// Returns whether the map shows the preview.
-    pub fn shows_preview(&self) -> bool {
-        !self.preview_removals.is_empty()
+    /// Returns whether the page shows a recording.
+    pub const fn shows_recording(&self) -> bool {
+        self.recorded.is_some()
+    }
+
+    /// Returns whether there is anything to do that no recording has.
+    pub fn needs_engine(&self) -> bool {
+        self.playback.as_ref().is_none_or(Playback::needs_engine)
+    }
+
+    /// Asks for the engine in place of a recorded lesson.
+    pub fn request_engine(&mut self) {
+        self.playback.iter_mut().for_each(Playback::request_engine);
+    }
+
+    /// Returns whether the reader of a recorded lesson has done something that waits for the
+    /// engine.
+    pub const fn has_left_recording(&self) -> bool {
+        self.playback.is_some() && !self.queue.is_empty()
+    }
+
+    /// Notes that the engine lacks the field descriptions until [`Host::provide_descriptions`].
+    pub fn defer_descriptions(&mut self) {
+        self.descriptions = Descriptions::Deferred;
+    }
+
+    /// Returns whether intents wait for the field descriptions.
+    pub fn awaits_descriptions(&self) -> bool {
+        self.descriptions == Descriptions::Awaited
     }
 
     /// Returns whether playback is making up for the time that loading took.
@@ -112,15 +164,99 @@ impl Relay {
 
     /// Connects the engine. Intents that choose the cluster go to it now, the others once that
     /// cluster is up.
-    pub fn connect(&mut self, engine: Box<dyn Host>) {
+    pub fn connect(&mut self, mut engine: Box<dyn Host>) {
+        if let Descriptions::Downloaded(text) = &mut self.descriptions {
+            engine.provide_descriptions(take(text));
+            self.descriptions = Descriptions::InEngine;
+        }
         self.engine = Some(engine);
-        let (setup, others): (Vec<_>, _) = take(&mut self.queue).into_iter().partition(is_setup);
+        self.send_queued();
+    }
+
+    /// Sends the queued intents for which the engine is ready.
+    fn send_queued(&mut self) {
+        if self.playback.is_some() {
+            return;
+        }
+        let is_ready = |intent: &Intent| self.is_up || is_setup(intent);
+        let (ready, others): (Vec<_>, _) = take(&mut self.queue).into_iter().partition(is_ready);
         self.queue = others;
-        setup.into_iter().for_each(|intent| self.send(intent));
+        ready.into_iter().for_each(|intent| self.send(intent));
+    }
+
+    /// Replaces the views that the page has from a recording.
+    fn show(&mut self, views: Views) {
+        let changes = self.recorded.take().unwrap_or_default().changes_to(&views);
+        self.emit(changes);
+        self.recorded = Some(views);
+    }
+
+    /// Replaces the recording with an engine's views and events.
+    fn show_live(&mut self, views: Views, events: Vec<Change>) {
+        self.show(views);
+        self.emit(events);
+        self.recorded = None;
+    }
+
+    fn emit(&mut self, changes: Vec<Change>) {
+        for change in changes {
+            if let Change::Loading(percent) = change {
+                self.is_loading = percent.is_some();
+            }
+            let change = match change {
+                Change::Clock(clock) => {
+                    self.clock = clock;
+                    Change::Clock(self.pending_clock())
+                }
+                other => other,
+            };
+            self.out.push(change);
+        }
+    }
+
+    fn send_to_playback(&mut self, intent: Intent) {
+        // Another step would end these anyway, so the reader need not wait for them.
+        let only_looks = |it: &Intent| {
+            matches!(it, Intent::Select(Some(_)) | Intent::Zoom(_) | Intent::ZoomComponent(_))
+        };
+        if chooses_step(&intent) && self.queue.iter().all(only_looks) {
+            self.queue.clear();
+        }
+        // So would clearing the selection, which returns to the lesson.
+        let is_selection = |it: &Intent| matches!(it, Intent::Select(Some(subject)) if *subject != Subject::Script);
+        let has_only_selected = !self.queue.is_empty() && self.queue.iter().all(is_selection);
+        if intent == Intent::Select(None) && has_only_selected {
+            return self.queue.clear();
+        }
+        let is_queue_empty = self.queue.is_empty();
+        let unanswered = self.playback.as_mut().and_then(|it| it.receive(intent, is_queue_empty));
+        unanswered.into_iter().for_each(|intent| self.enqueue(intent));
+    }
+
+    /// Runs a slice of the recorded lesson, or of the engine's way to it; `None` without one.
+    fn run_playback(&mut self, owed: Duration) -> Option<Slice> {
+        let progress = self.playback.as_mut()?.run(self.engine.as_mut(), owed);
+        if let Progress::Working(slice) = progress {
+            return Some(slice);
+        }
+        let (views, events) = self.playback.take()?.into_live();
+        self.show_live(views, events);
+        self.is_up = true;
+        self.has_booted = true;
+        self.send_queued();
+        Some(Slice { busy: true, ..Slice::default() })
+    }
+
+    /// Gives up the command lines that wait for the descriptions, whose download may have failed.
+    fn stop_waiting_for_descriptions(&mut self) {
+        self.queue.retain(|it| !it.is_command() || !descriptions::are_needed_for(it));
+        self.descriptions = Descriptions::Deferred;
+        self.send_queued();
     }
 
     fn enqueue(&mut self, intent: Intent) {
-        if is_read_only(&intent) {
+        // In a lesson, the effect of a selection depends on the one before it.
+        if is_read_only(&intent) && self.playback.is_none() {
             // Only the response to the last one would be read.
             self.queue.retain(|old| discriminant(old) != discriminant(&intent));
         }
@@ -143,18 +279,6 @@ impl Relay {
             apply_to_clock(&mut clock, intent);
         }
         clock
-    }
-}
-
-/// Returns the change that removes what `change` puts on the map.
-fn removal(change: &PictureChange) -> Option<PictureChange> {
-    match change {
-        PictureChange::Master(view) => Some(PictureChange::MasterGone(view.name.clone())),
-        PictureChange::Worker(view) => Some(PictureChange::WorkerGone(view.name.clone())),
-        PictureChange::Pod(view) => Some(PictureChange::PodGone(view.id.clone())),
-        PictureChange::Object(view) => Some(PictureChange::ObjectGone(view.id.clone())),
-        PictureChange::Balancer(_) => Some(PictureChange::Balancer(Default::default())),
-        _ => None,
     }
 }
 
@@ -200,7 +324,17 @@ const fn is_setup(intent: &Intent) -> bool {
 
 impl Host for Relay {
     fn send(&mut self, intent: Intent) {
+        if self.descriptions == Descriptions::Deferred && descriptions::are_needed_for(&intent) {
+            self.descriptions = Descriptions::Awaited;
+        }
+        if self.playback.is_some() {
+            return self.send_to_playback(intent);
+        }
+        if self.awaits_descriptions() && self.is_up && intent == Intent::Interrupt {
+            self.stop_waiting_for_descriptions();
+        }
         match &mut self.engine {
+            _ if self.descriptions == Descriptions::Awaited => self.enqueue(intent),
             Some(engine) if self.is_up || is_setup(&intent) => {
                 // A new cluster has to boot too.
                 self.is_up &= !chooses_cluster(&intent) && !matches!(intent, Intent::Import(_));
@@ -216,6 +350,9 @@ impl Host for Relay {
     }
 
     fn speed(&self) -> Option<Speed> {
+        if let Some(playback) = &self.playback {
+            return playback.speed();
+        }
         match &self.engine {
             // Playback runs faster until it has caught up on the missed time.
             Some(engine) if self.has_booted => engine.speed().map(|speed| match self.missed {
@@ -230,6 +367,9 @@ impl Host for Relay {
     }
 
     fn run(&mut self, owed: Duration) -> Slice {
+        if let Some(slice) = self.run_playback(owed) {
+            return slice;
+        }
         if let Some(engine) = self.engine.as_mut().filter(|_| self.is_up) {
             let slice = engine.run(owed);
             let caught_up = slice.simulated * (CATCH_UP_FACTOR - 1) / CATCH_UP_FACTOR;
@@ -254,39 +394,37 @@ impl Host for Relay {
             self.missed = Duration::ZERO;
         }
         (self.is_up, self.has_booted) = (true, true);
-        take(&mut self.queue).into_iter().for_each(|intent| self.send(intent));
+        self.send_queued();
         Slice { busy: true, ..idle }
     }
 
     fn changes(&mut self) -> Vec<Change> {
-        let mut changes = take(&mut self.out);
-        // Intermediate boot states would flicker over the preview.
-        let is_covered = self.shows_preview() && !self.has_booted && !self.is_opening;
-        let Some(engine) = self.engine.as_mut().filter(|_| !is_covered) else { return changes };
-        let engine_changes = engine.changes();
-        // An engine's first changes hold its whole picture, so the rest of the preview is removed.
-        for gone in take(&mut self.preview_removals) {
-            let is_replaced = |change: &Change| match change {
-                Change::Picture(new) => removal(new).as_ref() == Some(&gone),
-                _ => false,
-            };
-            if !engine_changes.iter().any(is_replaced) {
-                changes.push(Change::Picture(gone));
+        // Intermediate boot states would flicker over the first cluster's recording.
+        let is_covered = self.shows_recording() && !self.has_booted && !self.is_opening;
+        if let Some(playback) = &self.playback {
+            self.show(playback.views());
+        } else if let Some(engine) = self.engine.as_mut().filter(|_| !is_covered) {
+            let changes = engine.changes();
+            if self.shows_recording() {
+                // An engine's first changes hold all of its views.
+                let mut views = Views::default();
+                let events = views.apply_all(changes);
+                self.show_live(views, events);
+            } else {
+                self.emit(changes);
             }
         }
-        for change in engine_changes {
-            if let Change::Loading(percent) = change {
-                self.is_loading = percent.is_some();
-            }
-            changes.push(match change {
-                Change::Clock(clock) => {
-                    self.clock = clock;
-                    Change::Clock(self.pending_clock())
-                }
-                other => other,
-            });
-        }
-        changes
+        take(&mut self.out)
+    }
+
+    fn provide_descriptions(&mut self, descriptions: String) {
+        let Some(engine) = &mut self.engine else {
+            self.descriptions = Descriptions::Downloaded(descriptions);
+            return;
+        };
+        engine.provide_descriptions(descriptions);
+        self.descriptions = Descriptions::InEngine;
+        self.send_queued();
     }
 
     fn worker(&self) -> Option<WorkerStatus> {
@@ -302,6 +440,10 @@ impl Host for Relay {
     }
 
     fn panel(&mut self, topic: &Topic, lang: Lang) -> Panel {
+        if let Some(playback) = &mut self.playback {
+            playback.read_panel(topic);
+            return Panel::default();
+        }
         self.engine.as_mut().map(|engine| engine.panel(topic, lang)).unwrap_or_default()
     }
 

@@ -157,6 +157,10 @@ impl Host for Remote {
         self.call(&Request::Changes)
     }
 
+    fn provide_descriptions(&mut self, descriptions: String) {
+        self.describe(descriptions);
+    }
+
     fn suggest(&self, text: &str, at: Caret) -> Option<Suggestions> {
         self.call(&Request::Suggest(text.to_owned(), at))
     }

@@ -45,10 +45,20 @@ pub fn handle(request: &[u8]) -> Vec<u8> {
     SERVER.with_borrow_mut(|server| server.handle(request))
 }
 
-/// Returns the encoded snapshot of the initial cluster, which the build stores.
+/// Returns the encoded recording of the initial cluster, which the build stores.
 #[wasm_bindgen]
 pub fn preview() -> Vec<u8> {
     orrery_protocol::remote::encode(&orrery_presenter::preview())
+}
+
+/// Returns the encoded recording of the lesson `name` in a bundle of examples.
+///
+/// # Errors
+///
+/// Throws if that is no narrated lesson, or has errors.
+#[wasm_bindgen]
+pub fn record(examples: &str, name: &str) -> Result<Vec<u8>, String> {
+    Ok(orrery_protocol::remote::encode(&orrery_presenter::record(examples, name)?))
 }
 
 /// Replays a link, for the test that compares this module with the native engine.

@@ -87,7 +87,7 @@ fn open(page: Page, intent: Intent) {
     page.end_comparison();
     page.layout.panel.set(LayoutPanel::Stage);
     page.send(intent);
-    page.after_worker(Box::new(|| dom::focus_soon(super::BACK)));
+    page.after_response(Box::new(|| dom::focus_soon(super::BACK)));
 }
 
 /// Opens a close-up if the key is Z.

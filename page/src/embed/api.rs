@@ -87,10 +87,23 @@ fn on_message(workspace: Workspace, tutorial: Option<Tutorial>, port: &MessagePo
             Ok(line) => return exec(workspace.page, port.clone(), id, line),
             Err(error) => Err(error),
         },
+        ("getState" | "getShareUrl", _) if workspace.recorded_step().is_some() => {
+            return respond_live(workspace, port.clone(), id, kind);
+        }
         ("tutorial", Some(tutorial)) => tutorial.handle(&value).map(|()| JsValue::UNDEFINED),
         _ => handle_request(workspace, &kind, &value),
     };
     respond(port, id, result);
+}
+
+/// Responds to a request once the engine has replaced a recording, which has no session to save.
+fn respond_live(workspace: Workspace, port: MessagePort, id: f64, kind: String) {
+    let page = workspace.page;
+    page.engine.open_requests.update_value(|count| *count += 1);
+    page.after_engine(Box::new(move || {
+        page.engine.open_requests.update_value(|count| *count -= 1);
+        respond(&port, id, handle_request(workspace, &kind, &JsValue::UNDEFINED));
+    }));
 }
 
 fn respond(port: &MessagePort, id: f64, result: Result<JsValue, String>) {

@@ -37,7 +37,11 @@ fn OpenFull(workspace: Workspace) -> impl IntoView {
     let href = move || {
         let is_changed = page.workspace.change_count.get_untracked() > 0;
         let saved = is_changed.then(|| workspace.saveable_document()).flatten();
-        url::full_page_url(url::view_name(page), saved.map(|saved| saved.hash))
+        url::full_page_url(
+            url::view_name(page),
+            workspace.recorded_step(),
+            saved.map(|saved| saved.hash),
+        )
     };
     // Saving takes time, so the address is updated only when the link is about to be used.
     let update = move |event: &Event| {

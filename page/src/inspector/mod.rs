@@ -26,7 +26,7 @@ use super::widgets::{Empty, Tab, Tabs};
 use crate::dom;
 use crate::panel::application::{self, application, overview};
 use crate::panel::{TopicPanel, behavior};
-use orrery_i18n::{chrome, inspector as texts, panels};
+use orrery_i18n::{chrome, inspector as texts, panels, player};
 use orrery_ui_model::panel::Topic;
 use orrery_view::inspector::InspectorView;
 use orrery_view::subject::{ObjectId, Subject};
@@ -67,6 +67,8 @@ pub fn show_replicas(page: Page, id: ObjectId) {
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Content {
+    /// A selection in a recording waits for the engine.
+    Loading,
     Failure,
     Subject,
     Application,
@@ -83,6 +85,7 @@ pub fn Inspector() -> impl IntoView {
         None => application.only_workload.get().map(Subject::from),
     });
     let content = memo(move || match subject.with(Option::is_some) {
+        _ if page.engine.has_left_recording.get() => Content::Loading,
         _ if has_selected_request(page) => Content::Failure,
         true => Content::Subject,
         false if application.exists.get() => Content::Application,
@@ -92,17 +95,20 @@ pub fn Inspector() -> impl IntoView {
         Content::Failure => FailureDetails().into_any(),
         Content::Subject => view! { <Details subject=subject/> }.into_any(),
         Content::Application => overview(),
-        Content::Nothing => view! {
-            <div class="inspector">
-                <Empty
-                    icon="inspect"
-                    title=label(&chrome::NOTHING_SELECTED)
-                    hint=label(&chrome::NOTHING_SELECTED_HINT)
-                />
-            </div>
+        Content::Loading => view! {
+            {empty(&player::LOADING_ENGINE, &player::LOADING_ENGINE_HINT)}
+            <div class="application__close">{close_button(page)}</div>
         }
         .into_any(),
+        Content::Nothing => empty(&chrome::NOTHING_SELECTED, &chrome::NOTHING_SELECTED_HINT),
     }
+}
+
+fn empty(title: Message, hint: Message) -> AnyView {
+    view! {
+        <div class="inspector"><Empty icon="inspect" title=label(title) hint=label(hint)/></div>
+    }
+    .into_any()
 }
 
 /// Returns the view of the selection, unless that is a lesson, which the player shows.

@@ -89,7 +89,7 @@ pub fn Layout() -> impl IntoView {
             data-panel=move || page.layout.panel.get().slug()
             data-terminal=move || terminal::size(layout).slug()
             data-booting=flag(booting.into())
-            data-preview=flag(page.engine.shows_preview.into())
+            data-preview=flag(page.engine.shows_recording.into())
             data-view=move || page.centre.get().slug()
             data-walkthrough=flag(has_walkthrough.into())
             data-player=flag(has_player.into())

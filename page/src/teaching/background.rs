@@ -4,6 +4,7 @@
 use gloo_timers::future::TimeoutFuture;
 
 use crate::engine;
+use orrery_protocol::descriptions::may_explain;
 use orrery_protocol::remote::{self, encode, try_decode};
 use orrery_protocol::teaching::{Description, Graded, LessonCheck, LessonName, Request};
 use orrery_protocol::worker::Port;
@@ -74,7 +75,17 @@ impl Background {
     }
 
     async fn exchange(&self, port: &dyn Port, request: Request, ticks: u32) -> Option<Vec<u8>> {
-        port.post(&encode(&remote::Request::Teaching(request)));
+        let request = encode(&remote::Request::Teaching(request));
+        if may_explain(&request) {
+            let descriptions = engine::text("descriptions").await?;
+            self.post(port, &encode(&remote::Request::Describe(descriptions)), ticks).await?;
+        }
+        self.post(port, &request, ticks).await
+    }
+
+    /// Sends an encoded request and waits for its response.
+    async fn post(&self, port: &dyn Port, request: &[u8], ticks: u32) -> Option<Vec<u8>> {
+        port.post(request);
         for _ in 0..ticks {
             TimeoutFuture::new(TICK_MS).await;
             if port.has_failed() || !self.is_wanted() {

@@ -15,6 +15,8 @@ use crate::storage::{TAB, new_session, random};
 use crate::url;
 use orrery_i18n::workspace;
 use orrery_sessions::{Entry, Session, Verdict};
+use orrery_ui_model::intent::Intent;
+use orrery_view::clock::SeekTo;
 use orrery_view::document::{STORED_PREFIX, TAB_PREFIX};
 use orrery_view::library::example_name;
 
@@ -129,7 +131,20 @@ impl Workspace {
         if terminal_input().is_some_and(|input| !input.value().is_empty()) {
             self.page.workspace.note_change();
         }
-        self.open_in_place(session, None);
+        let step = url::param("step");
+        // A reload returns to where the user is by then.
+        url::write(&[("step", None)], false);
+        let has_step = !step.is_empty();
+        let go_to_step: OnOpened = Box::new(move || self.go_to_step(&step));
+        self.open_in_place(session, has_step.then_some(go_to_step));
+    }
+
+    /// Goes to the step of a narrated lesson that has this number, from 1.
+    pub(super) fn go_to_step(self, number: &str) {
+        let is_narrated = self.page.store.narration.with_untracked(Option::is_some);
+        if let (Ok(number @ 1..), true) = (number.parse::<usize>(), is_narrated) {
+            untrack(|| self.page.send(Intent::Seek(SeekTo::Step(number - 1))));
+        }
     }
 
     /// Opens a session in the current history entry.

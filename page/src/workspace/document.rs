@@ -17,16 +17,26 @@ impl Workspace {
         self.opening.get() || self.is_loading()
     }
 
-    /// Returns whether the engine is booting a cluster, or has been given another document.
+    /// Returns whether the engine is booting a cluster, has been given another document, or has yet
+    /// to replace a recording.
     fn is_loading(self) -> bool {
         let store = self.page.store;
         let has_document = self.opening.get() && self.arriving.with_value(Option::is_some);
-        has_document || store.clock.with(|it| it.booting) || store.loading.get().is_some()
+        has_document
+            || store.clock.with(|it| it.booting)
+            || store.loading.get().is_some()
+            || self.page.engine.shows_recording.get()
     }
 
     /// Returns the document to save, or `None` while the engine loads, and after a panic.
     pub fn saveable_document(self) -> Option<SavedSession> {
         (!untrack(|| self.is_loading()) && !panic::has_panicked()).then(|| self.document())
+    }
+
+    /// Returns the number of a recorded lesson's step, from 1. It is all that there is to save.
+    pub fn recorded_step(self) -> Option<usize> {
+        let lesson = self.page.store.lesson.get_untracked()?;
+        self.page.engine.shows_recording.get_untracked().then_some(lesson.current + 1)
     }
 
     /// Serializes the current session and stores it for the crash page.

@@ -40,7 +40,7 @@ pub use address::initial_session;
 pub use files::{pick, save_script};
 pub use new_cluster::NewClusterDialog;
 pub use recent::recent_dialog;
-pub use resume::Driver;
+pub use resume::{Driver, may_play_recording};
 
 /// What there is to save. The user can act before the engine has loaded.
 #[derive(Clone, Copy, Default)]
@@ -55,7 +55,7 @@ pub struct WorkspaceState {
 }
 
 impl WorkspaceState {
-    /// Returns the workspace; `None` until the engine has loaded.
+    /// Returns the workspace; `None` until the engine or a recorded lesson has loaded.
     pub fn get(self) -> Option<Workspace> {
         self.started.get()
     }

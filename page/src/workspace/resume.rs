@@ -8,10 +8,15 @@ use std::sync::Arc;
 use leptos::prelude::*;
 
 use super::Workspace;
+use super::open::OnOpened;
+use crate::page::Page;
 use crate::storage::{TAB, new_session};
 use crate::url;
 use orrery_i18n::embed as texts;
 use orrery_view::player::Outcome;
+
+/// The stored state of a reader who has only stepped through a recording. The step follows it.
+const RECORDED: &str = "step";
 
 /// Who has acted on an embed's cluster. A later variant overrides an earlier one.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -28,6 +33,17 @@ fn storage_name() -> String {
     format!("embed {settings} {hash}")
 }
 
+/// Returns whether an embed stores its reader's work. A tutorial's script stores its cluster.
+fn resumes() -> bool {
+    url::param("resume") != "0" && url::param("tutorial") != "1"
+}
+
+/// Returns whether the page is an embed whose reader has left nothing that a recording lacks.
+pub fn may_play_recording(page: Page) -> bool {
+    let stored = || TAB.find(&storage_name()).filter(|_| resumes());
+    page.embed && stored().is_none_or(|stored| stored.starts_with(RECORDED))
+}
+
 impl Workspace {
     pub fn note_driver(self, driver: Driver) {
         self.driver.update_value(|known| *known = driver.max(*known));
@@ -38,22 +54,25 @@ impl Workspace {
 
     /// Opens the stored work, or else the document in the URL, and stores the work on leaving.
     pub(super) fn open_embed(self) {
-        // A tutorial's script stores its cluster.
-        if url::param("resume") == "0" || url::param("tutorial") == "1" {
-            return self.open_link();
+        if !resumes() {
+            return self.open_link(url::param("step"));
         }
         self.embed_name.set_value(storage_name());
         let stored = TAB.find(&self.embed_name.get_value()).unwrap_or_default();
         // If the document cannot be opened, the next reload starts afresh.
         TAB.remove(&self.embed_name.get_value());
         match stored.split_once(' ') {
+            Some((RECORDED, step)) => {
+                self.note_driver(Driver::Reader);
+                self.open_link(step.to_owned());
+            }
             Some((_, document)) => {
                 self.open(
                     new_session(document.to_owned()),
                     Some(Box::new(move || self.offer_start_over())),
                 );
             }
-            None => self.open_link(),
+            None => self.open_link(url::param("step")),
         }
         for event in ["pointerup", "keyup"] {
             self.listen(event, |workspace| workspace.note_driver(Driver::Reader));
@@ -63,13 +82,23 @@ impl Workspace {
         }
     }
 
-    fn open_link(self) {
-        url::document().into_iter().for_each(|document| self.open(new_session(document), None));
+    /// Opens the document in the URL, which a recording may already show, at a lesson's `step`.
+    fn open_link(self, step: String) {
+        if self.recorded_step().is_some() {
+            self.go_to_step(&step);
+        } else if let Some(document) = url::document() {
+            let has_step = !step.is_empty();
+            let go_to_step: OnOpened = Box::new(move || self.go_to_step(&step));
+            self.open(new_session(document), has_step.then_some(go_to_step));
+        }
     }
 
     fn store_work(self) {
         if self.driver.get_value() != Driver::Reader {
             return;
+        }
+        if let Some(step) = self.recorded_step() {
+            TAB.put(&self.embed_name.get_value(), &format!("{RECORDED} {step}"));
         }
         let Some(saved) = self.saveable_document() else { return };
         let outcome = self.page.store.player.with_untracked(|view| view.as_ref()?.outcome);

@@ -24,6 +24,7 @@ mod profiles;
 mod raft;
 mod raft_sandbox;
 mod raft_writes;
+mod recordings;
 mod relay;
 mod results;
 mod router;

@@ -67,7 +67,7 @@ fn queued_sandbox_members_apply_before_boot() {
 #[test]
 fn the_preview_is_the_first_cluster_and_stays_while_it_boots() {
     let mut page = Page::waiting();
-    page.host.show_preview(preview());
+    page.host.show_recording(preview());
     page.drain();
     assert_eq!((page.picture.masters.len(), page.picture.workers.len()), (3, 3));
     let recorded = page.picture.clone();
@@ -76,15 +76,15 @@ fn the_preview_is_the_first_cluster_and_stays_while_it_boots() {
         page.drain();
         assert_eq!(page.picture, recorded);
     }
-    assert!(!page.host.shows_preview());
+    assert!(!page.host.shows_recording());
 }
 
 #[test]
 fn preview_is_cleared_for_another_cluster() {
     for intent in [Intent::Masters(1), Intent::Open("cluster etcd 3\n".into())] {
-        let [with, without] = [preview(), Vec::new()].map(|recorded| {
+        let [with, without] = [preview(), Default::default()].map(|recorded| {
             let mut page = Page::waiting();
-            page.host.show_preview(recorded);
+            page.host.show_recording(recorded);
             page.send(intent.clone());
             let mut page = page.connect();
             page.work();
@@ -92,4 +92,25 @@ fn preview_is_cleared_for_another_cluster() {
         });
         assert_eq!(with, without, "{intent:?}");
     }
+}
+
+#[test]
+fn intents_wait_in_order_behind_one_that_needs_the_descriptions() {
+    let mut page = Page::waiting();
+    page.host.defer_descriptions();
+    let mut page = page.connect();
+    page.perform(Intent::Type("kubectl get nodes".into()));
+    assert!(!page.host.awaits_descriptions());
+    page.perform(Intent::Type("kubectl explain node".into()));
+    page.perform(Intent::Interrupt);
+    assert!(!page.host.awaits_descriptions(), "Ctrl+C gives the line up");
+    page.perform(Intent::Type("kubectl explain pod".into()));
+    page.perform(Intent::Type("echo after".into()));
+    assert_eq!(page.host.queued_lines(), ["kubectl explain pod", "echo after"]);
+    assert!(page.host.awaits_descriptions() && !page.host.report().contains("explain"));
+    page.host.provide_descriptions(String::new());
+    page.work();
+    let report = page.host.report();
+    let lines: Vec<&str> = report.lines().filter_map(|it| Some(it.split_once("$ ")?.1)).collect();
+    assert_eq!(lines, ["kubectl get nodes", "kubectl explain pod", "echo after"], "{report}");
 }

@@ -63,7 +63,7 @@ impl Tab {
         let port = Rc::downgrade(&worker);
         let spawn = Box::new(move || Some(Box::new(Handle(port.upgrade()?)) as Box<dyn Port>));
         let mut tab = Self { page: Page::waiting(), worker };
-        tab.page.host.connect(Box::new(Router::new(local, spawn, String::new(), String::new())));
+        tab.page.host.connect(Box::new(Router::new(local, spawn, String::new())));
         tab.finish(Intent::Run("kubectl run old --image=nginx".into()));
         tab
     }

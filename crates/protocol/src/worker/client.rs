@@ -57,6 +57,11 @@ impl Client {
         self.port.has_failed()
     }
 
+    /// Sends the field descriptions, ahead of every intent that has not been posted.
+    pub(super) fn describe(&self, descriptions: &str) {
+        self.port.post(&encode(&Request::Describe(descriptions.to_owned())));
+    }
+
     /// Queues an intent. Typing and dragging send many, of which only the last matters.
     pub(super) fn send(&mut self, intent: Intent) {
         self.outbox.pop_if(|last| match (&*last, &intent) {
@@ -142,7 +147,7 @@ impl Client {
 
     fn receive(&mut self) {
         while let Some(bytes) = self.port.receive() {
-            // Only the start-up requests have empty responses.
+            // Only batches have responses that are not empty.
             let Some(batch) = self.in_flight.pop_front_if(|_| !bytes.is_empty()) else { continue };
             let result: BatchResult = decode(&bytes);
             for (request, response) in batch.queries.iter().zip(result.responses) {

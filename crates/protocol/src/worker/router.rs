@@ -32,18 +32,20 @@ struct Candidate {
 pub struct Router {
     local: Remote,
     spawn: Spawn,
-    /// The bundle of examples and the API field descriptions, which a worker needs too.
-    files: [String; 2],
+    /// The bundle of examples, which a worker needs too.
+    examples: String,
+    /// The API field descriptions, once they have been provided.
+    descriptions: Option<String>,
     candidate: Option<Candidate>,
     /// The worker that has taken over.
     worker: Option<Client>,
 }
 
 impl Router {
-    /// Creates a router for an engine that was started with `examples` and `descriptions`.
-    pub fn new(local: Remote, spawn: Spawn, examples: String, descriptions: String) -> Self {
+    /// Creates a router for an engine that was started with `examples`.
+    pub fn new(local: Remote, spawn: Spawn, examples: String) -> Self {
         local.call::<()>(&Request::UseWorker(true));
-        Self { local, spawn, files: [examples, descriptions], candidate: None, worker: None }
+        Self { local, spawn, examples, descriptions: None, candidate: None, worker: None }
     }
 
     /// Starts or stops the candidate, as the page's engine asks.
@@ -64,10 +66,10 @@ impl Router {
 
     fn start_worker(&self, seed: u64, intents: Vec<Intent>) -> Option<Candidate> {
         let port = (self.spawn)()?;
-        let [examples, descriptions] = self.files.clone();
-        port.post(&encode(&Request::Start { seed, examples }));
-        port.post(&encode(&Request::Describe(descriptions)));
-        Some(Candidate { client: Client::new(port, intents), held: Vec::new(), percent: 0 })
+        port.post(&encode(&Request::Start { seed, examples: self.examples.clone() }));
+        let client = Client::new(port, intents);
+        self.descriptions.iter().for_each(|descriptions| client.describe(descriptions));
+        Some(Candidate { client, held: Vec::new(), percent: 0 })
     }
 
     /// Returns the changes while a candidate loads: the old cluster's, with the new progress.
@@ -160,6 +162,13 @@ impl Host for Router {
     fn worker(&self) -> Option<WorkerStatus> {
         let loading = self.candidate.as_ref().map(|_| WorkerStatus::default());
         self.worker.as_ref().map(Client::status).or(loading)
+    }
+
+    fn provide_descriptions(&mut self, descriptions: String) {
+        let candidate = self.candidate.as_ref().map(|candidate| &candidate.client);
+        self.worker.iter().chain(candidate).for_each(|client| client.describe(&descriptions));
+        self.local.describe(descriptions.clone());
+        self.descriptions = Some(descriptions);
     }
 
     fn suggest(&self, text: &str, at: Caret) -> Option<Suggestions> {

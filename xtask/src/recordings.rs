@@ -1,0 +1,68 @@
+//! Records the first cluster and the narrated lessons with the engine that was just built.
+//!
+//! Invariant: a recording is reused only for the same engine and the same lesson.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use crate::console::{run, step};
+use crate::files::{digest, with_path, write};
+use crate::library::{self, Lesson};
+use crate::modules::BindgenOutput;
+use crate::{Result, tools};
+
+/// The directory of the lessons' recordings. They are in a subdirectory named by their hash.
+pub const DIRECTORY: &str = "lazy/recordings/";
+/// The groups of the library whose lessons play without the engine in an embed.
+const GROUPS: [&str; 2] = ["figures", "raft"];
+
+/// Adds the recordings to the page in `dir`, and returns the attributes that name them in its
+/// `index.html`. Without Node.js there are none.
+pub fn add(engine: &BindgenOutput, examples: &str, dir: &Path) -> Result<String> {
+    if !tools::has_node() {
+        return Ok(String::new());
+    }
+    // A new engine empties the parent directory.
+    let cache = engine.directory.with_file_name("recordings");
+    let preview = cache.join("preview.bin");
+    let groups = library::groups(examples)?;
+    let lessons = groups.iter().filter(|it| GROUPS.contains(&it.id)).flat_map(|it| &it.lessons);
+    let files: Vec<(&str, PathBuf)> =
+        lessons.map(|it| (it.name, cache.join(file_of(it)))).collect();
+    let mut missing = [files.as_slice(), &[("", preview.clone())]].concat();
+    missing.retain(|(_, file)| !file.is_file());
+    if !missing.is_empty() {
+        let bundle = cache.join("examples.txt");
+        write(&bundle, examples)?;
+        record(engine, &bundle, &missing)?;
+    }
+
+    let preview = fs::read(&preview).map_err(with_path(&preview))?;
+    let preview_name = format!("preview-{}.bin", digest(&preview));
+    write(&dir.join(&preview_name), preview)?;
+    // A lesson with errors has no recording.
+    let read = |(name, file): (&str, PathBuf)| Some((name.to_owned(), fs::read(file).ok()?));
+    let (names, contents): (Vec<String>, Vec<Vec<u8>>) = files.into_iter().filter_map(read).unzip();
+    let directory = format!("{DIRECTORY}{}/", digest(&contents.concat()));
+    for (name, content) in names.iter().zip(contents) {
+        write(&dir.join(format!("{directory}{name}.bin")), content)?;
+    }
+    let names = names.join(" ");
+    Ok(format!(
+        r#" data-preview="{preview_name}" data-recordings="{directory}" data-recorded="{names}""#
+    ))
+}
+
+fn file_of(lesson: &Lesson<'_>) -> String {
+    let source = [lesson.script, lesson.markdown[0], lesson.markdown[1]].concat();
+    format!("{}-{}.bin", lesson.name, digest(source.as_bytes()))
+}
+
+fn record(engine: &BindgenOutput, bundle: &Path, files: &[(&str, PathBuf)]) -> Result<()> {
+    let mut node = tools::node()?;
+    node.arg("crates/wasm/record.mjs").arg(engine.directory.join(&engine.name)).arg(bundle);
+    for (name, file) in files {
+        node.arg(name).arg(file);
+    }
+    step("recording the first cluster and the figures", || run(&mut node))
+}
