@@ -9,11 +9,12 @@
 // that sends no cache headers: `first-cluster`, until the live cluster is up; `first-pod`, until a
 // pod runs after immediately pressing Apply and skipping its story.
 // `return-cluster` is `first-cluster` on a second visit, from a host that allows caching.
-// `large-10000`, `large-150000`, `boutique`, `findings-boutique` and `stress-test` run only when they
-// are named.
+// `first-figure`, `first-posters`, `offline-pod`, `large-10000`, `large-150000`, `boutique`,
+// `findings-boutique` and `stress-test` run only when they are named.
 
 import { measureBoutique, measureFindings } from "./lib/app-benchmark.mjs";
 import { Connection } from "./lib/connection.mjs";
+import { measureFigure, measureOffline, measurePosters } from "./lib/figure-benchmarks.mjs";
 import { largeBenchmarks, measureLarge } from "./lib/large-benchmarks.mjs";
 import { Playground } from "./lib/playground.mjs";
 import { measureStress } from "./lib/stress.mjs";
@@ -27,7 +28,7 @@ const runningPod = { selector: ".pod__face", text: "Running" };
 const connection = new Connection({ bitsPerSecond: 10_000_000, roundTripMs: 20 });
 
 const requested = process.argv.slice(2);
-const outside = [...startupBenchmarks, ...Object.keys(largeBenchmarks), "stress-test", "boutique", "findings-boutique", "return-cluster"];
+const outside = [...startupBenchmarks, ...Object.keys(largeBenchmarks), "stress-test", "boutique", "findings-boutique", "return-cluster", "first-figure", "first-posters", "offline-pod"];
 const inPage = requested.filter((name) => !outside.includes(name));
 
 if (requested.includes("boutique")) await open(new Playground(), measureBoutique);
@@ -45,6 +46,12 @@ if (!requested.length || requested.some((name) => startupBenchmarks.includes(nam
 }
 if (!requested.length || requested.includes("return-cluster")) {
   await open(new Playground({ compressed: true, connection, cacheable: true }), measureReturn);
+}
+if (requested.includes("first-figure")) await open(new Playground({ compressed: true, connection }), measureFigure);
+if (requested.includes("first-posters")) await open(new Playground({ compressed: true }), measurePosters);
+if (requested.includes("offline-pod")) {
+  const runPod = (page) => applyAndSkip(page).then(() => page.evaluate(untilShown, runningPod));
+  await open(new Playground({ serviceWorker: true }), (playground) => measureOffline(playground, runPod));
 }
 if (!requested.length || inPage.length) {
   const query = { bench: inPage.join(",") };

@@ -23,7 +23,8 @@ pub fn run_benchmarks(args: &[String]) -> Result<()> {
     }
     // These time the page from outside, so they get the engine that visitors download.
     let is_outside = |name: &&String| {
-        ["findings-", "first-", "large-", "stress-"].iter().any(|it| name.starts_with(it))
+        let prefixes = ["findings-", "first-", "large-", "offline-", "stress-"];
+        prefixes.iter().any(|it| name.starts_with(it))
     };
     let is_shipped = !names.is_empty() && names.iter().all(is_outside);
     let profile = if is_shipped { Profile::Release } else { Profile::Bench };
