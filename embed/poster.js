@@ -3,11 +3,18 @@
 // This is a classic script, because a sandboxed frame loads modules only with CORS headers.
 
 /**
- * An entry of posters.js. Texts are in English and Korean.
- * @typedef {{ title: string[], about?: string[], steps?: number, view?: string, map?: string }} Poster
+ * An entry of posters.js, or of figures.js, whose `about` is the text of the first step. Texts are in
+ * English and Korean.
+ * @typedef {object} Poster
+ * @property {string[]} title
+ * @property {string[]} [about]
+ * @property {number} [steps]
+ * @property {string} [view]
+ * @property {string} [map]
+ * @property {boolean} [isRecorded] Whether it plays without the engine.
  */
 
-(function () {
+(async function () {
   /** The longest address that is printed as text. In a PDF file, any address is a link. */
   const PRINTED_MAX = 300;
   /**
@@ -42,6 +49,11 @@
   /** What the playground opens. It knows a figure as an entry of the library. */
   const hash = figure === null ? location.hash : `#example=${figure}`;
   const root = document.documentElement;
+  /** @type {Record<string, Poster>} */
+  const figures = Reflect.get(globalThis, "figures");
+  /** @type {(map: string, view: string, isKorean: boolean) => Picture} */
+  const drawPoster = Reflect.get(globalThis, "drawPoster");
+  const isFigure = figure !== null && Object.hasOwn(figures, figure);
 
   /** Returns the language of the link, else of a host page of the same origin, else the browser's. */
   function language() {
@@ -137,54 +149,53 @@
   }
 
   /**
-   * Parses the master count, the etcd leader's number, the unscheduled pods, and each worker's pods.
-   * The positions of the hosts that are off follow, each after a hyphen.
-   * @param {string} text
+   * Returns the entry of the library with this name. A figure needs only the smaller of the lists.
+   * @param {string} name
+   * @returns {Promise<Poster | undefined>}
    */
-  function parseMap(text) {
-    const [counts, ...off] = text.split("-");
-    const numbers = counts.split(".").map(Number);
-    const isValid = numbers.length >= 3 && numbers.every((n) => n >= 0 && n < 1000);
-    const [masters, leader, unscheduled, ...workers] = isValid ? numbers : [3, 0, 0, 0, 0, 0];
-    return { masters: Math.min(masters, 9), leader, unscheduled, workers: workers.slice(0, 10), off };
+  async function libraryEntry(name) {
+    if (isFigure) return figures[name];
+    if (!name) return undefined;
+    const script = Object.assign(document.createElement("script"), { src: "posters.js" });
+    await new Promise((resolve) => {
+      script.onload = script.onerror = resolve;
+      document.head.append(script);
+    });
+    /** @type {Record<string, Poster>} */
+    const posters = Reflect.get(globalThis, "posters") ?? {};
+    return Object.hasOwn(posters, name) ? posters[name] : undefined;
   }
 
-  /** @param {ReturnType<typeof parseMap>} map */
-  function drawCluster({ masters, leader, unscheduled, workers, off }) {
-    /** @type {(box: HTMLElement, className: string, count: number) => void} */
-    const addPods = (box, className, count) => {
-      for (let pod = 0; pod < Math.min(count, 24); pod += 1) add(box, className);
-    };
-    const hosts = [];
-    for (let master = 1; master <= masters; master += 1) {
-      hosts.push(add(byId("masters"), master === leader ? "master master--leader" : "master"));
-    }
-    addPods(byId("records"), "record record--waiting", unscheduled);
-    for (const [index, pods] of workers.entries()) {
-      const host = add(byId("workers"), "host");
-      add(host, "host__part", "kubelet");
-      addPods(add(host, "host__pods"), "pod", pods);
-      add(host, "host__name", `node-${index + 1}`);
-      addPods(byId("records"), "record", pods);
-      hosts.push(host);
-    }
-    for (const at of off) hosts[Number(at)]?.classList.add("off");
+  /** Shows the picture of the figure's first step, which `cargo xtask picture figures` has traced. */
+  function showFigure() {
+    const stem = `figures/${figure}${root.lang === "ko" ? ".ko" : ""}`;
+    const narrow = Object.assign(document.createElement("source"), { media: "(max-width: 559px)", srcset: `${stem}.narrow.svg` });
+    const image = Object.assign(document.createElement("img"), { alt: "" });
+    const picture = document.createElement("picture");
+    // Outside the element, the image would load its own file too.
+    picture.append(narrow, image);
+    image.src = `${stem}.svg`;
+    byId("picture").append(picture);
+    document.body.classList.add("poster-figure");
+    const parts = (byId("about").textContent ?? "").replaceAll("**", "").split("`");
+    /** @param {string} textContent */
+    const code = (textContent) => Object.assign(document.createElement("code"), { textContent });
+    byId("about").replaceChildren(...parts.map((part, at) => (at % 2 ? code(part) : part)));
   }
 
-  /** @param {ReturnType<typeof parseMap>} map */
-  function drawRing({ masters, leader, workers }) {
-    byId("picture").replaceChildren();
-    const ring = add(byId("picture"), "ring");
-    for (let member = 1; member <= masters; member += 1) {
-      const kind = member === leader ? "member member--leader" : "member";
-      const { style } = add(ring, kind, workers.length > 0 ? `etcd ${member}` : `m${member}`);
-      const angle = (2 * Math.PI * (member - 1)) / masters;
-      style.left = `${50 + 50 * Math.sin(angle)}%`;
-      style.top = `${50 - 50 * Math.cos(angle)}%`;
-    }
+  /**
+   * Returns what a click downloads: from its size with Brotli to that with gzip.
+   * @param {Poster | undefined} poster
+   * @param {string | undefined} state
+   */
+  function downloadSize(poster, state) {
+    const panes = (query.get("view") ?? "").split(",");
+    const hasOnlyRecordedPanes = panes.every((pane) => ["", "placement", "raft", "time", "terminal"].includes(pane));
+    const isRecorded = poster?.isRecorded && hasOnlyRecordedPanes && state !== "begun";
+    return byId("size").dataset[isRecorded ? "recorded" : "live"];
   }
 
-  /** Returns "solved" or "begun" if the embed has stored a reader's work: page/src/workspace/resume.rs. */
+  /** Returns "solved", "begun" or "step" if the embed has stored a reader's work: page/src/workspace/resume.rs. */
   function storedState() {
     const settings = ["view", "seed", "masters", "members", "scene"].map((key) => query.get(key) ?? "");
     try {
@@ -211,31 +222,33 @@
   const error = query.get("error");
   if (error) return showError(error, isKorean);
 
-  /** @type {Record<string, Poster>} */
-  const posters = Reflect.get(globalThis, "posters");
-  if (figure !== null && !Object.hasOwn(posters, figure)) return showError("no-figure", isKorean);
-  const name = /^#example=([\w-]+)/.exec(hash)?.[1] ?? query.get("scene") ?? "";
-  const ofLibrary = Object.hasOwn(posters, name) ? posters[name] : undefined;
+  const name = figure ?? /^#example=([\w-]+)/.exec(hash)?.[1] ?? query.get("scene") ?? "";
+  const ofLibrary = await libraryEntry(name);
+  const hasLibrary = isFigure || "posters" in globalThis;
+  if (figure !== null && !ofLibrary) return showError(hasLibrary || !name ? "no-figure" : "network", isKorean);
   const poster = hash.startsWith("#lesson=") ? lessonPoster(hashText()) : ofLibrary;
-  const map = parseMap(query.get("map") || poster?.map || impliedMap());
   const view = poster?.view || query.get("view") || "";
-  const isRing = view.startsWith("raft") || map.workers.length === 0;
-  const ringTitle = isKorean ? `Raft: etcd 멤버 ${map.masters}개` : `Raft: etcd cluster of ${map.masters}`;
+  const { html, isRing, masters } = drawPoster(query.get("map") || poster?.map || impliedMap(), view, isKorean);
+  const ringTitle = isKorean ? `Raft: etcd 멤버 ${masters}개` : `Raft: etcd cluster of ${masters}`;
   const named = query.get("title") || poster?.title[Number(isKorean)] || manifestTitle() || name;
   const title = named || (isRing ? ringTitle : "");
   byId("title").textContent = title;
   document.title = title || document.title;
   byId("about").textContent = poster?.about?.[Number(isKorean)] ?? "";
   const steps = poster?.steps || Number(query.get("steps"));
-  if (steps) {
+  if (isFigure) {
+    byId("action").textContent = isKorean ? `다음 (2/${steps})` : `Next (2 of ${steps})`;
+  } else if (steps) {
     byId("steps").textContent = isKorean ? `레슨 · ${steps}단계` : `Lesson · ${steps} ${steps === 1 ? "step" : "steps"}`;
     byId("action").textContent = isKorean ? "레슨 시작하기" : "Start the lesson";
   }
   const state = query.get("resume") === "0" ? undefined : storedState();
   if (state) byId("action").textContent = isKorean ? "이어서 하기" : "Continue";
   if (state === "solved") byId("steps").textContent = isKorean ? "레슨 · 해결함" : "Lesson · Solved";
-  if (isRing) drawRing(map);
-  else drawCluster(map);
+  const size = downloadSize(poster, state);
+  byId("size").textContent = isKorean ? `${size}를 내려받습니다` : `Loads ${size}`;
+  if (isFigure) showFigure();
+  else byId("picture").innerHTML = html;
 
   query.delete("map");
   query.delete("title");
@@ -244,6 +257,9 @@
   query.set("embed", "1");
   // A lesson waits for its reader at the first step.
   if (!steps) query.set("play", "1");
+  const step = query.get("step");
+  // The poster is the figure's first step.
+  if (isFigure && !step) query.set("step", "2");
   // A server that needs the poster's file name needs the playground's too.
   const playground = location.pathname.endsWith(".html") ? "../index.html" : "../";
   const target = `${playground}?${query}${hash}`;
@@ -254,6 +270,7 @@
     event.preventDefault();
     location.replace(target);
   });
+  if (!step) query.delete("step");
   query.delete("figure");
   query.delete("embed");
   query.delete("play");

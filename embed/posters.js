@@ -1795,6 +1795,7 @@ Object.assign(globalThis, {
       steps: 5,
       view: "placement",
       map: "1.1.0.1.1",
+      isRecorded: true,
     },
     "command-to-pod": {
       title: [
@@ -1808,6 +1809,7 @@ Object.assign(globalThis, {
       steps: 5,
       view: "placement",
       map: "1.1.0.0.1",
+      isRecorded: true,
     },
     "api-server": {
       title: [
@@ -1821,6 +1823,7 @@ Object.assign(globalThis, {
       steps: 5,
       view: "placement",
       map: "1.1.1.0.0",
+      isRecorded: true,
     },
     "scheduler": {
       title: [
@@ -1834,6 +1837,7 @@ Object.assign(globalThis, {
       steps: 4,
       view: "placement",
       map: "1.1.0.0.0.1",
+      isRecorded: true,
     },
     "controller": {
       title: [
@@ -1847,6 +1851,7 @@ Object.assign(globalThis, {
       steps: 4,
       view: "placement",
       map: "1.1.0.1.1",
+      isRecorded: true,
     },
     "etcd": {
       title: [
@@ -1860,6 +1865,7 @@ Object.assign(globalThis, {
       steps: 4,
       view: "placement",
       map: "3.1.0.0.0-2",
+      isRecorded: true,
     },
     "kubelet-start": {
       title: [
@@ -1873,6 +1879,7 @@ Object.assign(globalThis, {
       steps: 4,
       view: "placement",
       map: "1.1.0.1",
+      isRecorded: true,
     },
     "node-controller": {
       title: [
@@ -1886,6 +1893,7 @@ Object.assign(globalThis, {
       steps: 4,
       view: "placement",
       map: "1.1.0.1.1-2",
+      isRecorded: true,
     },
     "deployment-rollout": {
       title: [
@@ -1899,6 +1907,7 @@ Object.assign(globalThis, {
       steps: 4,
       view: "placement",
       map: "1.1.0.2.2",
+      isRecorded: true,
     },
     "service-types": {
       title: [
@@ -1912,6 +1921,7 @@ Object.assign(globalThis, {
       steps: 3,
       view: "network",
       map: "1.1.0.1.2",
+      isRecorded: true,
     },
     "large-spread": {
       title: [
@@ -1958,6 +1968,7 @@ Object.assign(globalThis, {
       steps: 5,
       view: "raft",
       map: "3.3.0",
+      isRecorded: true,
     },
     "one-write": {
       title: [
@@ -1971,6 +1982,7 @@ Object.assign(globalThis, {
       steps: 7,
       view: "raft",
       map: "3.3.0",
+      isRecorded: true,
     },
     "first-election": {
       title: [
@@ -1984,6 +1996,7 @@ Object.assign(globalThis, {
       steps: 3,
       view: "raft",
       map: "3.3.0",
+      isRecorded: true,
     },
     "leader-crash": {
       title: [
@@ -1997,6 +2010,7 @@ Object.assign(globalThis, {
       steps: 4,
       view: "raft",
       map: "3.1.0",
+      isRecorded: true,
     },
     "old-leader-returns": {
       title: [
@@ -2010,6 +2024,7 @@ Object.assign(globalThis, {
       steps: 4,
       view: "raft",
       map: "3.3.0",
+      isRecorded: true,
     },
     "split-vote": {
       title: [
@@ -2023,6 +2038,7 @@ Object.assign(globalThis, {
       steps: 4,
       view: "raft",
       map: "3.1.0",
+      isRecorded: true,
     },
     "pre-vote": {
       title: [
@@ -2036,6 +2052,7 @@ Object.assign(globalThis, {
       steps: 3,
       view: "raft",
       map: "3.3.0",
+      isRecorded: true,
     },
     "transfer": {
       title: [
@@ -2049,6 +2066,7 @@ Object.assign(globalThis, {
       steps: 3,
       view: "raft",
       map: "3.3.0",
+      isRecorded: true,
     },
     "quorum-lost": {
       title: [
@@ -2062,6 +2080,7 @@ Object.assign(globalThis, {
       steps: 4,
       view: "raft",
       map: "3.3.0",
+      isRecorded: true,
     },
     "partition": {
       title: [
@@ -2075,6 +2094,7 @@ Object.assign(globalThis, {
       steps: 6,
       view: "raft",
       map: "5.3.0",
+      isRecorded: true,
     },
     "figure-7": {
       title: [
@@ -2088,6 +2108,7 @@ Object.assign(globalThis, {
       steps: 15,
       view: "raft",
       map: "7.3.0",
+      isRecorded: true,
     },
     "figure-8": {
       title: [
@@ -2101,6 +2122,7 @@ Object.assign(globalThis, {
       steps: 10,
       view: "raft",
       map: "5.3.0",
+      isRecorded: true,
     },
     "membership": {
       title: [
@@ -2114,6 +2136,7 @@ Object.assign(globalThis, {
       steps: 7,
       view: "raft",
       map: "5.3.0",
+      isRecorded: true,
     },
     "snapshot": {
       title: [
@@ -2127,6 +2150,7 @@ Object.assign(globalThis, {
       steps: 4,
       view: "raft",
       map: "3.3.0",
+      isRecorded: true,
     },
     "restore": {
       title: [
@@ -2140,6 +2164,7 @@ Object.assign(globalThis, {
       steps: 7,
       view: "raft",
       map: "3.3.0",
+      isRecorded: true,
     },
     "deployment": {
       title: [

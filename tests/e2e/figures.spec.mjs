@@ -1,7 +1,9 @@
 // Named figures: `embed/?figure=NAME`.
 
 import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
 import { assertAccessible } from "./lib/accessibility.mjs";
+import { embedOf, figures, fileOf, frames, trace } from "./lib/figures.mjs";
 import { run, see } from "./lib/screen.mjs";
 import { playground, test } from "./lib/test.mjs";
 import { ready } from "./lib/wait.mjs";
@@ -11,8 +13,12 @@ const size = { width: 700, height: 420 };
 test("a figure's poster leads to its close-up, and an unknown name is explained", async () => {
   await playground.visit({ path: "embed/", query: { figure: "scheduler" }, size }, async (page) => {
     await see(page, "h1", "Inside the scheduler");
-    await page.getByRole("link", { name: "Start the lesson" }).click();
-    await see(page, "[data-figure] .player__body", "Filter, then score");
+    await see(page, ".poster__about", "node-1 is too small");
+    await page.waitForLoadState();
+    assert.ok(await page.locator("img").evaluate((image) => image.naturalWidth > 600));
+    await assertAccessible(page);
+    await page.getByRole("link", { name: "Next (2 of 4) Loads 1." }).click();
+    await see(page, "[data-figure] .player__body", "Requests change the score");
     await see(page, ".inside", "node-3");
   });
   for (const [lang, reason] of [
@@ -24,6 +30,18 @@ test("a figure's poster leads to its close-up, and an unknown name is explained"
       await see(page, ".poster__file", "schedular");
       assert.equal(await page.getByRole("link").count(), 0);
     });
+  }
+});
+
+test("each poster has the texts of its figure's first step", async () => {
+  // Lines break where this machine's fonts make them.
+  const letters = (svg) => [...[...svg.matchAll(/<text [^>]*>([^<]*)/g)].map((it) => it[1]).join("").replaceAll(" ", "")].sort().join("");
+  for (const name of Object.keys(figures)) {
+    for (const [lang, ending] of [["en", ""], ["ko", ".narrow"]]) {
+      const traced = await playground.visit({ ...embedOf(name), lang, size: frames[ending] }, trace);
+      const stored = readFileSync(fileOf(name, lang, ending), "utf8");
+      assert.equal(letters(stored), letters(traced), `${name} has changed: run \`cargo xtask picture figures\``);
+    }
   }
 });
 

@@ -1,13 +1,15 @@
 // Takes the pictures of the manual and the README, in both languages: `cargo xtask picture`.
 //
-// Arguments choose pictures by name. ImageMagick reduces their colors, for the site's size budget.
+// Arguments choose pictures by name; `figures` stands for those of embed/figures.
+// ImageMagick reduces their colors, for the site's size budget.
 
 import { execFileSync } from "node:child_process";
-import { readFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { basename } from "node:path";
 import { fileURLToPath } from "node:url";
 import { chromium } from "playwright-core";
 import { launchOptions, Profile } from "./lib/browser.mjs";
+import { embedOf, figures, fileOf, frames, trace } from "./lib/figures.mjs";
 import { link } from "./lib/link.mjs";
 import { Playground, sizes } from "./lib/playground.mjs";
 import { openDetails, paste, pause, pods, press, run } from "./lib/screen.mjs";
@@ -185,6 +187,19 @@ async function take(name, lang) {
   console.log(`docs/${file}`);
 }
 
+/**
+ * @param {string} name
+ * @param {string} lang
+ */
+async function traceFigure(name, lang) {
+  for (const [ending, size] of Object.entries(frames)) {
+    /** @type {any} */
+    const options = { ...embedOf(name), lang, size };
+    writeFileSync(fileOf(name, lang, ending), await playground.visit(options, trace));
+  }
+  console.log(`embed/figures/${name} (${lang})`);
+}
+
 const requested = process.argv.slice(2);
 const { executablePath, args } = launchOptions({ testing: true });
 // Text with colored fringes would use up the palette.
@@ -195,6 +210,9 @@ try {
   for (const name of Object.keys(PICTURES)) {
     if (requested.length > 0 && !requested.includes(basename(name))) continue;
     for (const lang of ["en", "ko"]) await take(name, lang);
+  }
+  for (const name of requested.length === 0 || requested.includes("figures") ? Object.keys(figures) : []) {
+    for (const lang of ["en", "ko"]) await traceFigure(name, lang);
   }
 } finally {
   await playground.stop();

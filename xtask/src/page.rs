@@ -51,13 +51,13 @@ pub fn package(args: &[String]) -> Result<()> {
     })
 }
 
-/// Runs `cargo xtask picture`: builds the page and takes the README's screenshots.
-pub fn picture(args: &[String]) -> Result<()> {
-    if let Some(argument) = args.first() {
-        return Err(unknown_argument("picture", argument));
+/// Runs `cargo xtask picture`: builds the page and takes the pictures with these names, or all.
+pub fn picture(names: &[String]) -> Result<()> {
+    if let Some(flag) = names.iter().find(|name| name.starts_with('-')) {
+        return Err(unknown_argument("picture", flag));
     }
     build_page(Profile::Release, &dist())?;
-    run(tools::browser_script()?.arg("tests/e2e/picture.mjs"))
+    run(tools::browser_script()?.arg("tests/e2e/picture.mjs").args(names))
 }
 
 /// Runs `cargo xtask editor`, Trunk's pre-build hook.

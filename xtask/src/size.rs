@@ -5,7 +5,7 @@
 use crate::console::{capture, step};
 use crate::files::{files_below, read};
 use crate::page::dist;
-use crate::{Result, assemble, lesson_pages, manual, scorm, tools};
+use crate::{Result, assemble, lesson_pages, manual, recordings, scorm, tools};
 
 /// A group of files in `dist/` with a budget.
 struct Budget {
@@ -15,14 +15,15 @@ struct Budget {
     brotli_max: u64,
 }
 
-const BUDGETS: [Budget; 3] = [
+const BUDGETS: [Budget; 4] = [
     Budget { title: "a first visit", includes: is_in_first_visit, brotli_max: 6_000_000 },
+    Budget { title: "a recorded lesson", includes: is_in_recorded_lesson, brotli_max: 1_400_000 },
     Budget {
         title: "the script for other sites",
         includes: |it| it == "embed/tutorial.js",
         brotli_max: 12_000,
     },
-    Budget { title: "the whole site", includes: |_| true, brotli_max: 8_800_000 },
+    Budget { title: "the whole site", includes: |_| true, brotli_max: 9_200_000 },
 ];
 /// The number of files listed for each budget, largest first.
 const ROWS_MAX: usize = 20;
@@ -54,14 +55,18 @@ pub fn compress() -> Result<Vec<String>> {
             errors.push(format!("{title}: {} bytes, over the budget of {brotli_max}", total[1]));
         }
     }
-    errors.extend(poster_error(&files)?);
+    let poster = read(&tools::root().join("embed/index.html"))?;
+    errors.extend(poster_error(&poster, "data-live", &files, is_in_first_visit));
+    errors.extend(poster_error(&poster, "data-recorded", &files, is_in_recorded_lesson));
     Ok(errors)
 }
 
 fn is_in_first_visit(name: &str) -> bool {
     let on_demand = [
         "embed/",
+        "lazy/descriptions",
         "lazy/pictures",
+        recordings::DIRECTORY,
         scorm::PREFIX,
         assemble::LESSON_FILES,
         assemble::SERVICE_WORKER,
@@ -71,20 +76,39 @@ fn is_in_first_visit(name: &str) -> bool {
     !on_demand.iter().any(|prefix| name.starts_with(prefix))
 }
 
-/// Returns an error message if the poster of an embed states another size than a click downloads.
-fn poster_error(files: &[PageFile]) -> Result<Option<String>> {
-    let loaded = files.iter().filter(|file| is_in_first_visit(&file.name));
-    let bytes: u64 = loaded.map(|file| file.bytes[1]).sum();
-    let poster = read(&tools::root().join("embed/index.html"))?;
-    let megabytes = bytes as f64 / 1e6;
-    let error = || format!("embed/index.html must state {megabytes:.1} MB in both languages");
-    Ok((!states_twice(&poster, megabytes)).then(error))
+/// Returns whether the embed of Figure 8, one of the longest recordings, downloads a file.
+fn is_in_recorded_lesson(name: &str) -> bool {
+    let is_for_page = !name.starts_with("lazy/") || name.ends_with(".css");
+    is_in_first_visit(name) && is_for_page
+        || name.ends_with("/figure-8.bin")
+        || name.ends_with("/glossary.ko.md.txt")
 }
 
-/// Returns whether a text has a size, rounded to a tenth, once for each language.
-fn states_twice(text: &str, megabytes: f64) -> bool {
-    let roundings = [megabytes - BUILD_VARIATION_MB, megabytes + BUILD_VARIATION_MB];
-    roundings.iter().any(|size| text.matches(&format!(" {size:.1} MB")).count() == 2)
+/// Returns an error message unless an attribute of the poster states the size of what a click
+/// downloads, from Brotli to gzip.
+fn poster_error(
+    poster: &str,
+    attribute: &str,
+    files: &[PageFile],
+    is_loaded: fn(&str) -> bool,
+) -> Option<String> {
+    let loaded = files.iter().filter(|file| is_loaded(&file.name));
+    let total = |column: usize| loaded.clone().map(|file| file.bytes[column]).sum::<u64>();
+    let [brotli, gzip] = [1, 2].map(|column| total(column) as f64 / 1e6);
+    let stated =
+        poster.split(&format!("{attribute}=\"")).nth(1).and_then(|it| it.split('"').next());
+    let error = format!("embed/index.html must have {attribute}=\"{brotli:.1}–{gzip:.1} MB\"");
+    (!stated.is_some_and(|stated| states(stated, brotli, gzip))).then_some(error)
+}
+
+/// Returns whether a text such as `1.3–1.8 MB` has both sizes, rounded to a tenth.
+fn states(text: &str, brotli: f64, gzip: f64) -> bool {
+    let is_rounded = |stated: &str, megabytes: f64| {
+        let roundings = [megabytes - BUILD_VARIATION_MB, megabytes + BUILD_VARIATION_MB];
+        roundings.iter().any(|size| stated == format!("{size:.1}"))
+    };
+    let range = text.strip_suffix(" MB").and_then(|range| range.split_once('–'));
+    range.is_some_and(|(least, most)| is_rounded(least, brotli) && is_rounded(most, gzip))
 }
 
 fn measure() -> Result<Vec<PageFile>> {
@@ -112,12 +136,13 @@ fn print_row([raw, brotli, gzip]: [u64; 3], name: &str) {
 
 #[cfg(test)]
 mod tests {
-    use super::states_twice;
+    use super::states;
 
     #[test]
     fn a_size_between_two_tenths_may_be_stated_as_either() {
-        let poster = "약 5.4 MB, about 5.4 MB";
-        assert!(states_twice(poster, 5.449) && states_twice(poster, 5.451));
-        assert!(!states_twice(poster, 5.48) && !states_twice("about 5.4 MB", 5.4));
+        let poster = "5.4–7.2 MB";
+        assert!(states(poster, 5.449, 7.2) && states(poster, 5.451, 7.2));
+        assert!(!states(poster, 5.48, 7.2) && !states(poster, 5.4, 7.3));
+        assert!(!states("5.4 MB", 5.4, 5.4));
     }
 }

@@ -2,6 +2,8 @@
 //!
 //! Invariant: a challenge shows nothing after its goals until the reader opens it.
 
+use std::collections::BTreeMap;
+
 use orrery_bundle::LANGUAGES;
 
 use super::INDEX;
@@ -14,14 +16,14 @@ use crate::library::{Group, Lesson};
 const ANSWER: &str = "{answer}";
 
 /// The pages of one language.
-pub struct Site<'a> {
+pub struct Site {
     /// An index into `LANGUAGES`.
     pub language: usize,
-    /// The text of `embed/posters.js`.
-    pub posters: &'a str,
+    /// The lessons' pictures, by name.
+    pub pictures: BTreeMap<String, Picture>,
 }
 
-impl Site<'_> {
+impl Site {
     /// Returns the page of a lesson.
     pub fn lesson(&self, group: &Group<'_>, lesson: &Lesson<'_>) -> String {
         let text = Text::parse(lesson.markdown[self.language]);
@@ -36,9 +38,9 @@ impl Site<'_> {
             "It runs on a simulated cluster in your browser, with nothing to install.",
             "브라우저 안의 시뮬레이션 클러스터에서 실행되므로 설치할 것이 없습니다.",
         );
-        let picture = Picture::of(name, self.posters).map(|picture| {
-            picture.svg(&format!("role=\"img\" aria-label=\"{}\"", self.describe(&picture)))
-        });
+        let describe =
+            |it: &Picture| it.element(&format!(r#"role="img" aria-label="{}""#, it.label));
+        let picture = self.pictures.get(name).map(describe);
         let body = format!(
             "<div class=\"intro\"><div>\n<p class=\"group\">{}</p>\n<h1>{}</h1>\n{}{run}\n\
              <p class=\"note\">{note}</p>\n</div>{}</div>\n{}<p class=\"end\">{run}</p>\n",
@@ -71,8 +73,7 @@ impl Site<'_> {
 
     fn card(&self, lesson: &Lesson<'_>) -> String {
         let text = Text::parse(lesson.markdown[self.language]);
-        let picture =
-            Picture::of(lesson.name, self.posters).map(|it| it.svg("aria-hidden=\"true\""));
+        let picture = self.pictures.get(lesson.name).map(|it| it.element("aria-hidden=\"true\""));
         format!(
             "<li>{}<div><a href=\"{}.{}.html\">{}</a>{}</div></li>\n",
             picture.unwrap_or_default(),
@@ -136,19 +137,6 @@ impl Site<'_> {
             }
         }
         (exercise, explanation)
-    }
-
-    fn describe(&self, picture: &Picture) -> String {
-        let masters = picture.masters;
-        let workers = picture.workers.len();
-        let counted = |n: usize, noun: &str| format!("{n} {noun}{}", if n == 1 { "" } else { "s" });
-        match picture.is_ring {
-            true => self.pick(counted(masters, "etcd member"), format!("etcd 멤버 {masters}개")),
-            false => self.pick(
-                format!("{} and {}", counted(masters, "master"), counted(workers, "worker")),
-                format!("마스터 {masters}대와 워커 {workers}대"),
-            ),
-        }
     }
 
     /// Returns the page `name`. Its `og:image` is a PNG, because link previews do not support SVG.

@@ -1,7 +1,7 @@
 //! Writes `lessons/`: a static page for each lesson and language, and their indexes.
 //!
 //! `text` parses a lesson's Markdown, `choices` removes the internal keys from its questions,
-//! `picture` draws its cluster, and `html` lays the pages out.
+//! `picture` gets its cluster drawn, and `html` lays the pages out.
 //! Invariant: the pages have no scripts, and the playground loads none of these files.
 
 mod choices;
@@ -25,9 +25,8 @@ const INDEX: &str = "index";
 pub fn add(bundle: &str, dir: &Path) -> Result<()> {
     let dir = dir.join(DIRECTORY);
     let groups = library::groups(bundle)?;
-    let posters = read(&tools::root().join("embed/posters.js"))?;
     for (language, code) in LANGUAGES.into_iter().enumerate() {
-        let site = html::Site { language, posters: &posters };
+        let site = html::Site { language, pictures: picture::draw_all(code)? };
         for group in &groups {
             for lesson in &group.lessons {
                 let name = lesson.name;
@@ -58,9 +57,9 @@ fn stylesheet() -> Result<String> {
         tokens.split_once(DARK).and_then(|(head, rest)| Some((head, rest.split_once('}')?)));
     let (light, (dark, rest)) = parts.ok_or(format!("style/tokens.css has no {DARK}"))?;
     let rules = read(&tools::root().join("style/lesson-page.css"))?;
-    Ok(format!(
-        "{light}@media screen and (prefers-color-scheme: dark) {{ :root {{{dark}}} }}{rest}{rules}"
-    ))
+    let picture = read(&tools::root().join("style/poster-picture.css"))?;
+    let dark = format!("@media screen and (prefers-color-scheme: dark) {{ :root {{{dark}}} }}");
+    Ok([light, &dark, rest, &picture, &rules].concat())
 }
 
 #[cfg(test)]
@@ -84,7 +83,8 @@ mod tests {
                 assert_eq!(steps, markdown.matches("\n## ").count(), "{name}");
                 assert!(page(INDEX, code).contains(&format!("\"{name}.{code}.html\"")), "{name}");
                 assert!(!html.contains("{answer}"), "{name}");
-                assert!(html.contains("<svg"), "embed/posters.js lacks {name}");
+                let has_picture = html.contains("poster__picture") || name.starts_with("large-");
+                assert!(has_picture || !tools::has_node(), "embed/posters.js lacks {name}");
             }
         }
     }

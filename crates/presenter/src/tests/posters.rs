@@ -1,16 +1,21 @@
-//! Checks that `embed/posters.js` has the title and the picture of every entry of the library.
+//! Checks that `embed/posters.js` has the title and the picture of every entry of the library, and
+//! `embed/figures.js` the first step of every figure.
 
 use std::fmt::Write;
 
 use orrery_api::Value;
 use orrery_ui_model::share::placeholder;
 use orrery_view::editor::ExampleView;
-use orrery_view::library::SCRIPT;
+use orrery_view::library::{RAFT, SCRIPT};
 use orrery_view::walkthrough::StepContent;
 
 use super::*;
 
 const COMMAND: &str = "ORRERY_REWRITE=1 cargo test -p orrery-presenter posters";
+
+/// The figures outside the group `figures`.
+const RAFT_FIGURES: [&str; 2] = ["one-heartbeat", "first-election"];
+const IS_RECORDED: &str = "      isRecorded: true,\n";
 
 /// Returns a property whose value is a text in both languages.
 fn texts(name: &str, texts: &[smol_str::SmolStr; 2]) -> String {
@@ -68,22 +73,47 @@ fn manifest(entry: &ExampleView) -> String {
     format!("      map: \"{}\",\n", placeholder(&page.picture))
 }
 
-#[test]
-fn posters_are_current() {
-    let mut page = Page::new();
+/// Returns the properties of a figure: the text of its first step, and its length.
+fn figure(entry: &ExampleView) -> String {
+    let (script, _) = orrery_scenario::Script::parse(&entry.text);
+    let about = texts("about", &script.beats[0].words.each_ref().map(|it| it.text.as_str().into()));
+    format!("{about}      steps: {},\n{IS_RECORDED}", script.beats.len())
+}
+
+/// Compares `embed/NAME.js` with these entries and their further properties.
+fn assert_current(name: &str, entries: Vec<(&ExampleView, String)>) {
     let mut current =
-        format!("// Generated: {COMMAND}\n\nObject.assign(globalThis, {{\n  posters: {{\n");
-    for entry in library().entries() {
-        let more =
-            if entry.file.ends_with(SCRIPT) { lesson(&mut page, entry) } else { manifest(entry) };
+        format!("// Generated: {COMMAND}\n\nObject.assign(globalThis, {{\n  {name}: {{\n");
+    for (entry, more) in entries {
         let title = texts("title", &entry.title);
         writeln!(current, "    \"{}\": {{\n{title}{more}    }},", entry.id).unwrap();
     }
     current += "  },\n});\n";
-    let path = orrery_testkit::checkout().join("embed/posters.js");
+    let path = orrery_testkit::checkout().join(format!("embed/{name}.js"));
     if orrery_testkit::is_rewriting() {
         return std::fs::write(path, current).unwrap();
     }
     let stale = orrery_diff::unified(&std::fs::read_to_string(path).unwrap(), &current);
-    assert!(stale.is_empty(), "run `{COMMAND}` to update embed/posters.js:\n{stale}");
+    assert!(stale.is_empty(), "run `{COMMAND}` to update embed/{name}.js:\n{stale}");
+}
+
+#[test]
+fn posters_are_current() {
+    let library = library();
+    let mut page = Page::new();
+    let mut posters = Vec::new();
+    let mut figures = Vec::new();
+    for group in &library.groups {
+        let recorded = if ["figures", RAFT].contains(&group.id) { IS_RECORDED } else { "" };
+        for entry in &group.examples {
+            let is_lesson = entry.file.ends_with(SCRIPT);
+            let more = if is_lesson { lesson(&mut page, entry) } else { manifest(entry) };
+            posters.push((entry, more + recorded));
+            if group.id == "figures" || RAFT_FIGURES.contains(&entry.id.as_str()) {
+                figures.push((entry, figure(entry)));
+            }
+        }
+    }
+    assert_current("posters", posters);
+    assert_current("figures", figures);
 }
