@@ -217,10 +217,10 @@ function borders(box, definitions) {
     const line = stroke(style, `border-${side}`);
     if (!line) return "";
     const next = (at + 1) % 4;
-    const isCircle = style.borderRadius === "50%";
-    const inner = isCircle ? [[width / 2, height / 2]] : [inside[next], inside[at]];
+    const isRound = style.borderRadius.startsWith("50%");
+    const inner = isRound ? [[width / 2, height / 2]] : [inside[next], inside[at]];
     const points = [outside[at], outside[next], ...inner].flat().map(round).join(" ");
-    if (isCircle || line["stroke-dasharray"])
+    if (isRound || line["stroke-dasharray"])
       return definitions.clip(rings[at], tag("polygon", { points }));
     return tag("polygon", {
       points,

@@ -34,7 +34,7 @@ export async function trace(page) {
     return route.fulfill({ body, contentType: "text/javascript" });
   });
   // The poster's caption has the title.
-  await page.addStyleTag({ content: ".close-up__lead { display: none }" });
+  await page.addStyleTag({ content: ".close-up__lead { display: none !important }" });
   await elapse(page, 500);
   return page.evaluate(traceBothThemes, ["./tracer/view.js", "./tracer/markup.js"]);
 }
