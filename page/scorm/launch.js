@@ -38,13 +38,13 @@ let lang = initialLanguage();
 let cluster;
 
 /**
- * Returns the language of the link, else of the platform's page, else the browser's.
+ * Returns the language of the link, else of the page that packed this, else of the platform's page, else the browser's.
  * @returns {"en" | "ko"}
  */
 function initialLanguage() {
   const host = /^(en|ko)\b/.exec(window.frameElement?.ownerDocument.documentElement.lang ?? "");
   const asked = new URLSearchParams(location.search).get("lang");
-  return /^ko/i.test(asked || host?.[1] || navigator.language) ? "ko" : "en";
+  return /^ko/i.test(asked || root.dataset.packedIn || host?.[1] || navigator.language) ? "ko" : "en";
 }
 
 /**

@@ -30,5 +30,6 @@ async function download(path) {
  * @param {OnProgress} [onProgress] Called with the number of files that have been downloaded.
  */
 export async function pack(lessons, onProgress) {
-  return new Blob([await buildPackage(lessons, download, onProgress)], { type: "application/zip" });
+  const lang = document.documentElement.lang === "ko" ? "ko" : "en";
+  return new Blob([await buildPackage(lessons, download, onProgress, lang)], { type: "application/zip" });
 }

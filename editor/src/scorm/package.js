@@ -27,6 +27,7 @@ const LICENSE_FILES = ["LICENSE", "NOTICES.txt"];
 const READERS = 6;
 /** The length of `cmi.suspend_data` in SCORM 1.2, less the room for its commit counter. */
 const SUSPEND_DATA_MAX = 4096 - 16;
+const TITLE = { en: "Kubernetes lessons", ko: "쿠버네티스 레슨" };
 /** The length of a title in a SCORM 1.2 manifest. */
 const TITLE_MAX = 200;
 /** Firefox refuses a URL over 1 MiB. */
@@ -83,11 +84,12 @@ function checkLimits(lessons) {
 /**
  * @param {Lesson[]} lessons
  * @param {string[]} paths
+ * @param {"en" | "ko"} lang
  */
-function manifest(lessons, paths) {
+function manifest(lessons, paths, lang) {
   // Platforms tell packages apart by identifier, and keep progress if an update has the same one.
   const id = digest(lessons.map(({ name }) => name).join()).slice(0, 12);
-  const heading = lessons.length === 1 ? lessons[0].title.en : "Kubernetes lessons";
+  const heading = lessons.length === 1 ? lessons[0].title[lang] : TITLE[lang];
   // XML cannot hold these characters, not even escaped.
   const characters = [...heading.replace(/[\p{Cc}\p{Cs}\ufffe\uffff]/gu, " ")];
   const title = escapeXml(characters.slice(0, TITLE_MAX).join(""));
@@ -158,14 +160,16 @@ async function readFiles(read, onProgress) {
  * @param {Lesson[]} chosen
  * @param {Read} read
  * @param {OnProgress} [onProgress] Called with the number of files that have been read.
+ * @param {"en" | "ko"} [lang] The language in which it opens; by default the platform's.
  */
-export async function buildPackage(chosen, read, onProgress) {
+export async function buildPackage(chosen, read, onProgress, lang) {
   const lessons = withSafeNames(chosen);
   checkLimits(lessons);
   const files = await readFiles(read, onProgress);
   const list = JSON.stringify(lessons).replaceAll("<", "\\u003c");
-  files["index.html"] = strToU8(strFromU8(files["index.html"]).replace("[]</script>", () => `${list}</script>`));
+  const launchPage = strFromU8(files["index.html"]).replace("<html", lang ? `<html data-packed-in="${lang}"` : "<html");
+  files["index.html"] = strToU8(launchPage.replace("[]</script>", () => `${list}</script>`));
   // `cargo xtask serve` appends a script that polls its server.
   files["page/index.html"] = strToU8(strFromU8(files["page/index.html"]).replace(/ data-build="\w+"/, "").replace(/(?<=<\/html>)\s*<script>.*/s, ""));
-  return zipSync({ "imsmanifest.xml": strToU8(manifest(lessons, Object.keys(files))), ...files });
+  return zipSync({ "imsmanifest.xml": strToU8(manifest(lessons, Object.keys(files), lang ?? "en")), ...files });
 }
