@@ -6,6 +6,8 @@
 //! Invariant: credit comes only from that replay. A hand-in's own set-up, checks and claims to have
 //! solved a task earn none.
 
+use std::sync::OnceLock;
+
 use super::check_texts::{check_view, goal_names};
 use super::hand_in::{Attempt, Budget, Work};
 use orrery_cluster::IssuedCommand;
@@ -24,6 +26,15 @@ const MARGIN: Duration = Duration::from_secs(60);
 pub struct Grader {
     titles: Bilingual,
     tasks: Vec<TaskStart>,
+    /// The lesson's [`directives`].
+    directives: Vec<String>,
+    frozen: Option<Box<Frozen>>,
+}
+
+/// An earlier version of a lesson. It is played only for a hand-in that needs it.
+struct Frozen {
+    script: Script,
+    grader: OnceLock<Result<Grader, GradeError>>,
 }
 
 /// The teacher's lesson at the start of a task.
@@ -67,7 +78,18 @@ impl Grader {
                 break;
             }
         }
-        Ok(Self { titles: script.titles.clone(), tasks })
+        let titles = script.titles.clone();
+        Ok(Self { titles, tasks, directives: directives(script), frozen: None })
+    }
+
+    /// Lets the script of an earlier version grade the hand-ins that were not made with this one.
+    /// Both must have the same tasks, with the same number of checks.
+    pub fn with_frozen(mut self, frozen: Option<&str>) -> Self {
+        self.frozen = frozen.map(|text| {
+            let script = Script { titles: self.titles.clone(), ..Script::parse(text).0 };
+            Box::new(Frozen { script, grader: OnceLock::new() })
+        });
+        self
     }
 
     /// Grades one hand-in. The work that it can cause is bounded.
@@ -92,6 +114,11 @@ impl Grader {
         let theirs = &work.player.script;
         if !theirs.titles.iter().any(|title| self.titles.contains(title)) {
             return Err(GradeError::OtherLesson(theirs.titles.clone()));
+        }
+        if let Some(frozen) = self.frozen.as_ref().filter(|_| directives(theirs) != self.directives)
+        {
+            let grader = frozen.grader.get_or_init(|| Self::new(&frozen.script));
+            return grader.as_ref().map_err(Clone::clone)?.grade_tasks(work, learner, budget);
         }
         let steps: Vec<usize> = graded_steps(theirs).map(|(at, _)| at).collect();
         if steps.len() != self.tasks.len() {
@@ -197,6 +224,14 @@ impl TaskStart {
 /// Returns whether each check held when a runner's wait for its task ended.
 fn holding(runner: &ScriptRunner) -> Vec<bool> {
     runner.check_results().iter().map(|it| it.as_ref().is_some_and(|it| it.holds)).collect()
+}
+
+/// Returns what a lesson does and checks, without what it only says or shows.
+fn directives(script: &Script) -> Vec<String> {
+    let actions = script.steps.iter().filter(|step| step.action != Action::Tell);
+    let checks = script.beats.iter().flat_map(|step| &step.task).flat_map(|task| &task.checks);
+    let sources = actions.map(|step| &step.source).chain(checks.map(|check| &check.source));
+    sources.cloned().chain([orrery_scenario::cluster(&script.config)]).collect()
 }
 
 /// Returns the steps that count, each with its index.

@@ -17,8 +17,8 @@ pub enum Request {
     Check(String),
     /// Returns a [`Description`], without playing the lesson.
     Describe(String),
-    /// Returns [`Graded`].
-    Grade(String, HandIn),
+    /// Returns [`Graded`]. The second script is the lesson's [`frozen_copy`].
+    Grade(String, Option<String>, HandIn),
     /// Returns the [`LessonName`] of a hand-in's text, if that can be read.
     Identify(String),
 }
@@ -38,4 +38,13 @@ pub struct LessonCheck {
     pub warnings: Vec<ScriptDiagnostic>,
     /// The line of each step that asks, and the cluster's answer.
     pub answers: Vec<(u32, String)>,
+}
+
+/// The file among the lessons that holds their earlier versions.
+pub const FROZEN_FILE: &str = "frozen.txt";
+
+/// Returns the earlier script of the library's lesson `name`, from the text of [`FROZEN_FILE`].
+pub fn frozen_copy<'a>(file: &'a str, name: &str) -> Option<&'a str> {
+    let mut sections = file.split("\n=== ").skip(1).filter_map(|it| it.split_once('\n'));
+    sections.find_map(|(heading, script)| (heading == name).then_some(script))
 }

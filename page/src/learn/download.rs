@@ -9,6 +9,7 @@ use super::{LearnState, entries};
 use crate::derived::memo;
 use crate::engine;
 use crate::page::Page;
+use orrery_protocol::teaching::{FROZEN_FILE, frozen_copy};
 use orrery_ui_model::intent::Intent;
 use orrery_view::editor::ExampleView;
 use orrery_view::library::{LANGUAGES, SCRIPT, example_name, with_translations};
@@ -48,6 +49,13 @@ impl LearnState {
         let files = files_of(name, &LANGUAGES);
         self.download_lesson(&files).await;
         self.lesson_script(&files)
+    }
+
+    /// Returns the earlier script of a lesson of the library, if that lesson has changed.
+    pub async fn frozen_script(self, name: &str) -> Option<String> {
+        self.download_lesson(&[FROZEN_FILE.to_owned()]).await;
+        self.downloaded
+            .try_with_value(|all| Some(frozen_copy(all.get(FROZEN_FILE)?, name)?.into()))?
     }
 
     /// Downloads those of the files that are missing, side by side.

@@ -105,6 +105,10 @@ async fn fill_table(page: Page, mut background: Background) -> Option<()> {
         Some(name) => page.learn.library_script(name).await?,
         None => grades.own.get_untracked().into_iter().find(|it| it.file == key)?.script,
     };
+    let frozen = match key.strip_prefix(LIBRARY) {
+        Some(name) => page.learn.frozen_script(name).await,
+        None => None,
+    };
     let lesson = background.describe(script.clone()).await;
     let has_tasks = |it: GradedLesson| Some(it).filter(|it| !it.tasks.is_empty());
     let lesson = lesson.and_then(|it| has_tasks(it).ok_or(GradeError::NoTasks));
@@ -115,7 +119,7 @@ async fn fill_table(page: Page, mut background: Background) -> Option<()> {
         let submission = grades.hand_ins.with_untracked(|all| all.get(done).cloned())?;
         let graded = match submission.failed_row() {
             Some(row) => Ok(row),
-            None => background.grade(script.clone(), submission.hand_in).await,
+            None => background.grade(script.clone(), frozen.clone(), submission.hand_in).await,
         };
         match Some(graded).filter(|_| background.is_wanted())? {
             Ok(row) => grades.rows.update(|rows| rows.push(row)),

@@ -10,6 +10,7 @@ use orrery::sim::SharedSort;
 use orrery::view::library::{SCRIPT, built_in};
 use orrery_i18n::{Lang, teaching as texts};
 use orrery_player::{Grader, describe};
+use orrery_protocol::teaching::frozen_copy;
 use orrery_ui_model::grades;
 use orrery_view::grading::{
     GradeRow, GradedLesson, Submission, clean_name, has_link, legacy_encodings,
@@ -21,6 +22,8 @@ use crate::CommandResult;
 use crate::script_file::ScriptFile;
 use crate::threads::{cores, in_parallel};
 
+/// The earlier versions of the course's lessons.
+const FROZEN: &str = include_str!("../../../examples/lessons/frozen.txt");
 /// The depth below a directory to which hand-ins are looked for. It also ends a loop of links.
 const DEPTH_MAX: usize = 4;
 /// Maximum number of characters that the terminal shows of a form's cell. The CSV has them all.
@@ -62,6 +65,8 @@ pub(crate) fn grade(flags: &Flags) -> CommandResult {
     let grader = Grader::new(&script).map_err(|error| {
         format!("{}: {}", flags.lesson.display(), texts::grade_error(&error, lang))
     })?;
+    let frozen = library_name(&flags.lesson).and_then(|name| frozen_copy(FROZEN, name));
+    let grader = grader.with_frozen(frozen);
     let rows = vec![OnceLock::new(); hand_ins.len()];
     let row = |it: &Submission| it.failed_row().unwrap_or_else(|| grader.grade(&it.hand_in));
     in_parallel(cores(), rows.len(), &|at| _ = rows[at].set(row(&hand_ins[at])));
@@ -75,8 +80,12 @@ pub(crate) fn grade(flags: &Flags) -> CommandResult {
     Ok(rows.iter().all(|row| row.grades.is_ok()))
 }
 
+fn library_name(lesson: &Path) -> Option<&str> {
+    lesson.to_str().filter(|_| !lesson.is_file())
+}
+
 fn read_lesson(path: &Path) -> Result<Script, String> {
-    let name = path.to_str().filter(|_| !path.is_file());
+    let name = library_name(path);
     match name.and_then(|name| built_in().named(name)).filter(|it| it.name.ends_with(SCRIPT)) {
         Some(lesson) => ScriptFile::generated(path, lesson.text).parse(),
         None => ScriptFile::read(path)?.parse(),

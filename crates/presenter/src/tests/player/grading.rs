@@ -38,7 +38,7 @@ pub(super) fn grades(
     text: &str,
 ) -> Result<Vec<Grade>, GradeError> {
     let hand_in = HandIn { source: "a.orrery".into(), text: text.into() };
-    teaching.grade(lesson.into(), &hand_in)?.grades
+    teaching.grade(lesson.into(), None, &hand_in)?.grades
 }
 
 fn summary(grades: &[Grade]) -> Vec<(TaskState, u8)> {
@@ -67,6 +67,21 @@ fn each_task_gets_the_credit_of_its_replay() {
         let found = grades(&mut teaching, TWO_TASKS, &Page::after(lines).hand_in());
         assert_eq!(summary(&found.unwrap()), expected, "{lines:?}");
     }
+}
+
+#[test]
+fn a_hand_in_is_graded_against_the_version_that_it_was_made_with() {
+    let changed = TWO_TASKS.replace("namespace/b", "namespace/c").replace("ns b", "ns c");
+    let mut new = Page::opened(&changed);
+    new.enter("kubectl create ns a; kubectl create ns c");
+    let old = Page::after(&[BOTH]).hand_in();
+    let mut teaching = Teaching::default();
+    for text in [old.clone(), new.hand_in()] {
+        let hand_in = HandIn { source: "a.orrery".into(), text };
+        let row = teaching.grade(changed.clone(), Some(TWO_TASKS), &hand_in).unwrap();
+        assert_eq!(row.grades.unwrap()[0].percent, 100);
+    }
+    assert_eq!(grades(&mut Teaching::default(), &changed, &old).unwrap()[0].percent, 50);
 }
 
 #[test]
