@@ -10,9 +10,9 @@ use orrery_view::editor::ExampleView;
 use orrery_view::exam::Style;
 use orrery_view::glossary::Glossary;
 
-fn lesson_check(paths: &[std::path::PathBuf]) -> (Option<i32>, String) {
+fn lesson_check(arguments: &[std::path::PathBuf]) -> (Option<i32>, String) {
     let mut orrery = Command::new(env!("CARGO_BIN_EXE_orrery"));
-    let output = orrery.args(["lesson", "check"]).args(paths).output().unwrap();
+    let output = orrery.args(["lesson", "check"]).args(arguments).output().unwrap();
     (output.status.code(), String::from_utf8(output.stdout).unwrap())
 }
 
@@ -44,14 +44,20 @@ fn right_positions(report: &str) -> Vec<(usize, usize)> {
 
 #[test]
 fn every_lesson_and_challenge_passes_its_check_and_no_position_of_a_choice_is_favored() {
-    let names = ["first-steps", "course", "production", "exams", "challenges"];
-    let (code, report) =
-        lesson_check(&names.map(|it| checkout().join("examples/lessons").join(it)));
+    let directory = |name: &str| checkout().join("examples/lessons").join(name);
+    let mut lessons = Vec::from(["first-steps", "course", "production", "exams"].map(directory));
+    lessons.push("--strict".into());
+    // A challenge must not explain a failure, because that would name its cause.
+    let challenges = vec![directory("challenges")];
     let all = Path::ALL.into_iter().flat_map(entries).count();
-    assert!(
-        code == Some(0) && report.ends_with(&format!("{all} of {all} lessons pass\n")),
-        "{report}"
-    );
+    let challenge_count = entries(Path::ExamPractice).len();
+    let mut report = String::new();
+    for (arguments, count) in [(lessons, all - challenge_count), (challenges, challenge_count)] {
+        let (code, text) = lesson_check(&arguments);
+        let summary = format!("{count} of {count} lessons pass\n");
+        assert!(code == Some(0) && text.ends_with(&summary), "{text}");
+        report += &text;
+    }
     assert!(!report.contains("warning: "), "{report}");
     let found = right_positions(&report);
     assert!(found.len() > 80, "only {} questions have choices", found.len());
@@ -164,4 +170,22 @@ fn lesson_files_are_read_as_people_save_them_or_refused_by_name() {
     assert_eq!(check(&utf16.collect::<Vec<u8>>()).0, Some(0));
     let (code, report) = check(b"# Title\n## \xb0\xaa\n");
     assert!(code == Some(1) && report.contains("a.ko.md:2:1: this is not UTF-8"), "{report}");
+}
+
+#[test]
+fn each_frozen_copy_has_the_tasks_and_checks_of_its_lesson() {
+    let file = std::fs::read_to_string(checkout().join("examples/lessons/frozen.txt")).unwrap();
+    let checks = |text: &str| {
+        let (script, errors) = Script::parse(text);
+        assert_eq!(errors, []);
+        let tasks = script.beats.iter().filter(|step| step.is_graded()).flat_map(|step| &step.task);
+        tasks.map(|task| task.checks.len()).collect::<Vec<usize>>()
+    };
+    let library = built_in();
+    let names: Vec<&str> = file.lines().filter_map(|line| line.strip_prefix("=== ")).collect();
+    assert!(names.len() > 50);
+    for name in names {
+        let frozen = orrery_protocol::teaching::frozen_copy(&file, name).unwrap();
+        assert_eq!(checks(frozen), checks(&library.named(name).unwrap().text), "{name}");
+    }
 }

@@ -3,7 +3,7 @@
 use orrery_player::{Grader, Player, describe, lesson_of};
 use orrery_protocol::remote::encode;
 use orrery_protocol::teaching::{Description, Graded, LessonCheck, Request};
-use orrery_scenario::{Script, check_lesson, text_warnings};
+use orrery_scenario::{Script, check_lesson, text_warnings, unchecked_values};
 use orrery_view::grading::{GradeError, HandIn};
 
 use crate::document::open::script_error;
@@ -22,15 +22,22 @@ impl Teaching {
             Request::Ping => encode(&true),
             Request::Check(lesson) => encode(&check(&lesson)),
             Request::Describe(lesson) => encode(&description(&lesson)),
-            Request::Grade(lesson, hand_in) => encode(&self.grade(lesson, &hand_in)),
+            Request::Grade(lesson, frozen, hand_in) => {
+                encode(&self.grade(lesson, frozen.as_deref(), &hand_in))
+            }
             Request::Identify(text) => encode(&lesson_of(&text)),
         }
     }
 
-    pub(crate) fn grade(&mut self, lesson: String, hand_in: &HandIn) -> Graded {
+    pub(crate) fn grade(
+        &mut self,
+        lesson: String,
+        frozen: Option<&str>,
+        hand_in: &HandIn,
+    ) -> Graded {
         let grader = match self.last.take() {
             Some((last, grader)) if last == lesson => grader,
-            _ => Grader::new(&parse(&lesson)?)?,
+            _ => Grader::new(&parse(&lesson)?)?.with_frozen(frozen),
         };
         let row = grader.grade(hand_in);
         self.last = Some((lesson, grader));
@@ -53,15 +60,19 @@ pub(crate) fn check(lesson: &str) -> LessonCheck {
     let (script, mut errors) = Script::parse(lesson);
     let has_steps = !script.beats.is_empty();
     let mut answers = Vec::new();
+    let mut warnings = text_warnings(lesson);
     if errors.is_empty() && has_steps {
         let report = check_lesson(&script);
         errors = report.errors;
         answers.extend(report.answers.into_iter().map(|(line, answer)| (line as u32, answer)));
     }
+    if errors.is_empty() && has_steps {
+        warnings.extend(unchecked_values(&script));
+    }
     LessonCheck {
         has_steps,
         errors: errors.into_iter().map(script_error).collect(),
-        warnings: text_warnings(lesson).into_iter().map(script_error).collect(),
+        warnings: warnings.into_iter().map(script_error).collect(),
         answers,
     }
 }

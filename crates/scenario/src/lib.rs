@@ -86,7 +86,9 @@ pub use addons::{addon_manifest, addon_names};
 pub use control::Control;
 pub use goal::{Goal, simulation_annotations};
 pub use lesson::{LessonStep, LessonText, add_translation, with_translations};
-pub use lesson_check::{LessonReport, check_lesson, failure as step_failure};
+pub use lesson_check::{
+    LessonReport, check_lesson, failure as step_failure, strict_errors, unchecked_values,
+};
 pub use orrery_bundle::from_markdown;
 pub use parse::lesson_directives::text_warnings;
 pub use question::Question;

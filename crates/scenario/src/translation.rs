@@ -126,7 +126,9 @@ impl Translation {
                 is_ask = text.trim_start_matches('#').trim() == "Ask";
             }
             let choice = numbered_choice(text).filter(|_| is_ask);
-            let warning = markup_warning(line, choice.unwrap_or(text)).filter(|_| !is_code)?;
+            let warning = markup_warning(line, choice.unwrap_or(text));
+            let warning = warning.or_else(|| crate::task::placeholder_warning(line, text));
+            let warning = warning.filter(|_| !is_code)?;
             Some(ScriptError { file: self.file.clone(), ..warning })
         })
     }

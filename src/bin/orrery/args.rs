@@ -93,6 +93,10 @@ pub(crate) enum Lesson {
         /// Lessons, or directories of lessons
         #[arg(value_name = "PATH", required = true)]
         paths: Vec<PathBuf>,
+        /// Also require that the learner acts in every third step, and that each check of a task
+        /// explains its failure
+        #[arg(long)]
+        strict: bool,
     },
     Grade(grade_command::Flags),
 }

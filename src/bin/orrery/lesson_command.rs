@@ -10,14 +10,14 @@ use crate::threads::{cores, in_parallel};
 use crate::{CommandResult, files_below, read_text};
 
 /// Runs `orrery lesson check PATH...`.
-pub(crate) fn check_all(paths: &[PathBuf]) -> CommandResult {
+pub(crate) fn check_all(paths: &[PathBuf], is_strict: bool) -> CommandResult {
     let mut files = Vec::new();
     for path in paths {
         files.extend(lessons_below(path)?);
     }
     let passed = AtomicUsize::new(0);
     in_parallel(cores(), files.len(), &|at| {
-        let (text, has_passed) = check(&files[at]);
+        let (text, has_passed) = check(&files[at], is_strict);
         print!("{text}");
         passed.fetch_add(usize::from(has_passed), Ordering::Relaxed);
     });
@@ -42,13 +42,13 @@ fn lessons_below(path: &Path) -> Result<Vec<PathBuf>, String> {
 }
 
 /// Returns the report on one lesson, and whether it passed.
-fn check(file: &Path) -> (String, bool) {
+fn check(file: &Path, is_strict: bool) -> (String, bool) {
     let lesson = match ScriptFile::read(file) {
         Ok(lesson) => lesson,
         Err(error) => return (format!("{error}\n"), false),
     };
     let (script, mut errors) = Script::parse(&lesson.text);
-    let warnings = orrery_scenario::text_warnings(&lesson.text);
+    let mut warnings = orrery_scenario::text_warnings(&lesson.text);
     if errors.is_empty() && script.beats.is_empty() {
         return (format!("{}: this script has no beat or task\n", file.display()), false);
     }
@@ -59,6 +59,13 @@ fn check(file: &Path) -> (String, bool) {
             |(line, answer): (usize, String)| format!("  line {line} answers {answer:?}\n");
         lines.extend(report.answers.into_iter().map(answer));
         errors = report.errors;
+        if is_strict {
+            errors.extend(orrery_scenario::strict_errors(&script));
+        }
+    }
+    // A draft is a Markdown lesson. Playing every script once more for each value would be slow.
+    if errors.is_empty() && is_markdown(file) {
+        warnings.extend(orrery_scenario::unchecked_values(&script));
     }
     lines.extend(warnings.iter().map(|it| format!("warning: {}", lesson.describe(it))));
     lines.extend(errors.iter().map(|error| lesson.describe(error)));

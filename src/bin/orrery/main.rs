@@ -79,7 +79,9 @@ fn run() -> CommandResult {
         Command::Export { file } => export(&file),
         Command::Link { file } => link(&file),
         Command::Open { link } => open(&link),
-        Command::Lesson(Lesson::Check { paths }) => lesson_command::check_all(&paths),
+        Command::Lesson(Lesson::Check { paths, strict }) => {
+            lesson_command::check_all(&paths, strict)
+        }
         Command::Lesson(Lesson::Grade(flags)) => grade_command::grade(&flags),
         Command::Tutorial(Tutorial::Check(flags)) => tutorial::check(&flags),
         Command::Completions { shell } => completions(shell),

@@ -1,5 +1,8 @@
 //! `orrery lesson check`: proves that a lesson's goals, tasks and questions work.
 
+mod strict;
+mod variations;
+
 use std::time::Duration;
 
 use super::task::{Attempt, Evaluation, Task};
@@ -8,6 +11,9 @@ use super::{
 };
 use orrery_bundle::LANGUAGES;
 use orrery_bundle::picture::{OUTPUT, find_words};
+
+pub use strict::strict_errors;
+pub use variations::unchecked_values;
 
 /// How much longer than the solution an attempt that must fail is watched.
 const WRONG_MARGIN: Duration = Duration::from_secs(60);

@@ -9,7 +9,8 @@ use orrery_bundle::picture::{
     COMPONENT_PREFIX, COMPONENTS, EVERYTHING, OUTPUT, PARTS, SETTINGS, is_unknown_component,
 };
 
-/// Returns a warning for each line of a lesson's text with Markdown that is shown as plain text.
+/// Returns a warning for each line of a lesson's text with Markdown that is shown as plain text,
+/// or with a draft's placeholder.
 pub fn text_warnings(script: &str) -> Vec<ScriptError> {
     let mut reader = Reader::new(script);
     reader.read(usize::MAX);

@@ -8,8 +8,9 @@ use std::time::Duration;
 
 use super::outcomes::{self, Change, DraftGoal, GOALS_MAX};
 use crate::document::{drafted, is_clear};
-use crate::setup;
+use crate::{ScriptError, setup};
 use orrery_cluster::{Command, IssuedCommand, Session, Time};
+use orrery_terminal::RunState;
 
 /// The time that the solution gets to take effect, since the teacher may not have waited.
 const SETTLE: Duration = Duration::from_secs(60);
@@ -54,7 +55,9 @@ pub fn task_draft(session: &Session, is_korean: bool) -> String {
     for part in &parts {
         let next = offset + part.len() + 1;
         let end = session.done().get(next).map_or(session.cluster().now(), |it| it.at.time);
-        blocks.push(lines(session, offset..next - 1, &|_| true, Some(end)));
+        // A narrated step may be about an error.
+        let is_wanted = |it: &IssuedCommand| offset > 0 || !is_slip(session, it);
+        blocks.push(lines(session, offset..next - 1, &is_wanted, Some(end)));
         offset = next;
     }
     let solution = offset..session.done().len();
@@ -71,7 +74,7 @@ pub fn task_draft(session: &Session, is_korean: bool) -> String {
     for (heading, script) in steps {
         text += &format!("## {heading}\n\n{}\n\n{}", NARRATION[language], block(&script));
     }
-    let commands = lines(session, solution, &|it| !is_given(it), None);
+    let commands = lines(session, solution, &|it| !is_given(it) && !is_slip(session, it), None);
     text + &task(session, offset, &commands, edited, language)
 }
 
@@ -173,6 +176,25 @@ fn lines(
     text
 }
 
+/// Returns whether a line has failed without changing anything. A line of several commands or with
+/// a redirection may have changed a file.
+fn is_slip(session: &Session, issued: &IssuedCommand) -> bool {
+    session.run_of(&issued.command).is_some_and(|run| {
+        let has_written = run.results.changed() > 0 || run.results.deleted().next().is_some();
+        let has_failed = matches!(run.state, RunState::Exited(code) if code != 0);
+        has_failed && !has_written && !run.line.contains([';', '&', '>', '\n'])
+    })
+}
+
+/// Returns a warning if a line of a lesson's text is still as its draft had it.
+pub(crate) fn placeholder_warning(line: usize, text: &str) -> Option<ScriptError> {
+    let sentences = [SUMMARY, NARRATION, TASK, HINT, WHY];
+    let is_placeholder = text.strip_prefix("# ").is_some_and(|title| TITLE.contains(&title))
+        || sentences.as_flattened().iter().any(|sentence| text.starts_with(sentence));
+    let message = "this is still the draft's placeholder; write your own text".to_owned();
+    is_placeholder.then(|| ScriptError { file: String::new(), line, column: 1, message })
+}
+
 /// Returns the name of the file that a command writes.
 fn written(issued: &IssuedCommand) -> Option<&str> {
     match &*issued.command {
@@ -253,7 +275,7 @@ mod tests {
             let creates: String = creates.collect();
             let draft = draft_of(&format!("cluster bare\nnodes 1\n{creates}wait 5s\n"));
             assert_eq!(draft.lines().filter(|line| line.starts_with("goal")).count(), GOALS_MAX);
-            assert_eq!(draft.contains("Only the first 10 changes"), is_cut, "{draft}");
+            assert_eq!(draft.contains("Only the first 25 changes"), is_cut, "{draft}");
         }
     }
 
@@ -302,6 +324,46 @@ mod tests {
                 "{draft}"
             );
         }
+    }
+
+    #[test]
+    fn each_value_of_a_new_object_is_a_goal_and_a_slip_is_dropped() {
+        let create = "$ kubectl create deployment web --image=httpd:2.4 --replicas=3\n";
+        let limit = "$ kubectl set resources deployment web --limits=memory=128Mi\n";
+        let variables = "$ kubectl set env deployment web A=1 B=2\n";
+        let slip = "$ kubectl create deploymnet web\n";
+        let draft =
+            draft_of(&format!("cluster bare\nnodes 1\n$ clear\n{slip}{create}{limit}{variables}"));
+        assert!(!draft.contains("deploymnet"), "{draft}");
+        let attempt = |kind: &str, lines: [&str; 3]| format!("{kind} {}", lines.join("then "));
+        let reordered =
+            "$ kubectl set env deployment web B=2; kubectl set env deployment web A=1\n";
+        let attempts = [
+            attempt("also", [create, limit, reordered]),
+            attempt("wrong", [&create.replace("httpd:2.4", "nginx"), limit, variables]),
+            attempt("wrong", [create, &limit.replace("128", "256"), variables]),
+        ];
+        let draft = draft.replacen("wrong $", &(attempts.concat() + "wrong $"), 1);
+        let expected = [
+            "Deployment `web` has 3 ready pods.",
+            "The `env[name=A].value` of Deployment `web` is `1`.",
+            "The `env[name=B].value` of Deployment `web` is `2`.",
+            "The `image` of Deployment `web` is `httpd:2.4`.",
+            "The `limits.memory` of Deployment `web` is `128Mi`.",
+        ];
+        assert_eq!(checked_goals(&draft), expected, "{draft}");
+    }
+
+    #[test]
+    fn each_placeholder_gets_a_warning_at_its_line() {
+        let draft = draft_of("cluster bare\nnodes 1\n$ clear\n$ kubectl create namespace a\n");
+        let warned = |draft: &str| -> Vec<String> {
+            let warnings = crate::text_warnings(&from_markdown("a.md", draft).unwrap());
+            let line = |it: &ScriptError| draft.lines().nth(it.line - 1).unwrap().to_owned();
+            warnings.iter().map(line).collect()
+        };
+        assert_eq!(warned(&draft), ["# Title", SUMMARY[0], NARRATION[0], TASK[0], HINT[0], WHY[0]]);
+        assert_eq!(warned(&draft.replace("# Title", "# Namespaces")).len(), 5);
     }
 
     #[test]

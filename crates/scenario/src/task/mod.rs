@@ -28,9 +28,11 @@ use std::time::Duration;
 use super::{Action, Goal, Script};
 use orrery_cluster::Cluster;
 
+pub(crate) use draft::placeholder_warning;
 pub use draft::task_draft;
 pub use evaluation::{CheckResult, Evaluation};
 pub use monitor::{FinalResult, Monitor};
+pub(crate) use outcomes::chosen_values;
 pub(crate) use probe::Probe;
 
 /// How long the checks of a task must hold together, unless it has a `hold` line.

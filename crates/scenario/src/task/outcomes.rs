@@ -8,7 +8,7 @@ use orrery_cluster::portable::{clean, stripped};
 use orrery_cluster::{Cluster, Session};
 
 /// Maximum number of goals in a draft.
-pub(super) const GOALS_MAX: usize = 10;
+pub(super) const GOALS_MAX: usize = 25;
 /// The kinds that only the cluster's own components write.
 const AUTOMATIC: [&str; 8] = [
     "Event",
@@ -63,6 +63,19 @@ pub(super) fn changes(before: &Cluster, after: &Cluster) -> Vec<Change> {
         changes.extend(old.into_iter().map(|old| Change { resource, old: Some(old), new: None }));
     }
     changes
+}
+
+/// Returns each value that was given to an object between two moments, once.
+pub(crate) fn chosen_values(before: &Cluster, after: &Cluster) -> Vec<String> {
+    let mut values = Vec::new();
+    for change in changes(before, after) {
+        for field in change.new.iter().flat_map(|new| change.fields(new)) {
+            if !field.is_removed && !values.contains(&field.value) {
+                values.push(field.value);
+            }
+        }
+    }
+    values
 }
 
 fn objects(cluster: &Cluster, resource: Resource) -> Vec<Value> {
@@ -181,14 +194,23 @@ impl Change {
             Some(old) => COMPARED.iter().for_each(|it| {
                 changed_fields(&it.join("."), old.at_path(it), new.at_path(it), &mut fields);
             }),
-            None if self.kind() == "ConfigMap" => {
-                changed_fields("data", Value::null(), new.at("data"), &mut fields);
-            }
             None if self.kind() == "Service" => {
                 let default = Value::from("ClusterIP");
                 changed_fields("spec.type", &default, new.at("spec").at("type"), &mut fields);
             }
-            None => {}
+            None => {
+                // Without its defaults, an object has the values that the teacher chose.
+                let chosen = clean(self.resource, new);
+                for part in [&["spec"][..], &["data"], &["metadata", "labels"]] {
+                    changed_fields(
+                        &part.join("."),
+                        Value::null(),
+                        chosen.at_path(part),
+                        &mut fields,
+                    );
+                }
+                fields.retain(|field| !field.is_free_choice(key(new).1));
+            }
         }
         fields
     }
@@ -271,11 +293,27 @@ impl Change {
 }
 
 impl Field {
+    /// Returns whether a new object named `name` works as well with another value here: its
+    /// containers' names, and the labels that kubectl derives from its name.
+    fn is_free_choice(&self, name: &str) -> bool {
+        let is_label = self.path.contains("metadata.labels") || self.path.contains(".selector.");
+        let owner = self.path.strip_suffix("].name").and_then(|it| it.rsplit_once('['));
+        let is_container = owner.is_some_and(|(list, _)| list.ends_with("ontainers"));
+        is_container || is_label && (self.value == name || self.path.contains(".selector."))
+    }
+
+    /// Returns the field's name in a sentence: its last part, and what tells it from its like.
+    fn name(&self) -> &str {
+        let path = self.path.as_str();
+        let start = ["limits.", "requests.", "env["].iter().find_map(|part| path.rfind(part));
+        let last = path.rfind('.').filter(|_| !path.ends_with(']')).map(|dot| dot + 1);
+        &path[start.or(last).unwrap_or(0)..]
+    }
+
     /// Returns the goal for this field of the object that a goal calls `object`.
     fn goal(&self, object: &str, label: &str) -> DraftGoal {
         let Self { path, value, is_removed } = self;
-        let last = path.rsplit_once('.').filter(|_| !path.ends_with(']'));
-        let last = last.map_or(path.as_str(), |(_, last)| last);
+        let last = self.name();
         let (prefix, en, ko) = match is_removed {
             true => ("no ", "is no longer", format!("`{last}`에서 `{value}` 값이 제거되었습니다")),
             false => ("", "is", format!("`{last}` 값이 `{value}`입니다")),
@@ -306,12 +344,19 @@ fn changed_fields(path: &str, old: &Value, new: &Value, found: &mut Vec<Field>) 
         }
     }
     for (at, item) in new.items().iter().enumerate() {
-        let old = old.items().get(at).unwrap_or(Value::null());
-        changed_fields(&format!("{path}[{at}]"), old, item, found);
+        // A learner may list variables in another order.
+        let name = Some(item.at("name").text()).filter(|_| path.ends_with(".env"));
+        let is_same = |old: &&Value| Some(old.at("name").text()) == name;
+        let (step, old) = match name {
+            Some(name) => (format!("[name={name}]"), old.items().iter().find(is_same)),
+            None => (format!("[{at}]"), old.items().get(at)),
+        };
+        changed_fields(&format!("{path}{step}"), old.unwrap_or(Value::null()), item, found);
     }
     let scalar = new.as_int().map(|it| it.to_string()).or(new.as_bool().map(|it| it.to_string()));
     let text = scalar.unwrap_or_else(|| new.text().to_owned());
-    if !text.is_empty() && text.trim() == text && !text.contains(['\n', '`']) {
+    let is_in_path = path.ends_with(&format!("[name={text}].name"));
+    if !is_in_path && !text.is_empty() && text.trim() == text && !text.contains(['\n', '`']) {
         found.push(Field { path: path.to_owned(), value: text, is_removed: false });
     }
 }
