@@ -65,6 +65,16 @@ test("a teacher writes, tries and embeds a lesson, and reads a right and a wrong
   });
   assert.ok(!lesson.includes("deployment.yaml"), lesson);
 
+  await playground.visit({ size: sizes.laptop }, async (page) => {
+    await ready(page);
+    await openFiles(page, { "lesson.md": lesson });
+    await see(page, ".player__head", "Title");
+    await chooseFromMenu(page, "Edit this lesson");
+    await see(page, ".cm-content", "# Title");
+    await page.locator("#check-lesson").click();
+    await see(page, ".teaching__warning", "placeholder");
+  });
+
   const right = { name: "김민준", command: SOLUTION, met: 2 };
   const file = await attempt(lesson, right, (page) => saved(page, "Save as file"));
   const wrong = { name: "=Lee <b>", command: "kubectl scale deploy web --replicas=4; kubectl create service clusterip web --tcp=9:9", met: 1 };

@@ -77,6 +77,7 @@ crate::texts! {
     PLAYER_CLOCK = "The cluster’s time", "클러스터 시간";
     PLAYER_FAILED = "This lesson has an error in line", "레슨에 오류가 있습니다. 줄";
     PLAYER_RUN = "Run in the terminal", "터미널에서 실행";
+    EDIT_LESSON = "Edit this lesson", "이 레슨 편집하기";
     MAKE_LESSON = "Make a lesson from this", "이 작업으로 레슨 만들기";
     TRY_LESSON = "Try it", "실행해 보기";
 

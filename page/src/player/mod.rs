@@ -47,7 +47,7 @@ const BODY: &str = ".player__body";
 /// A lesson's title and the index of one of its steps.
 type StepKey = (Bilingual, usize);
 
-fn act(page: Page, action: PlayerAction) {
+pub fn act(page: Page, action: PlayerAction) {
     if let (PlayerAction::Leave, Some(workspace)) = (&action, page.workspace.get_untracked()) {
         workspace.store();
         // The lesson's cluster is the user's own from here on.

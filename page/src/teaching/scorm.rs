@@ -20,7 +20,10 @@ use orrery_view::grading::GradeError;
 
 pub fn scorm_dialog(page: Page) -> AnyView {
     let lang = page.lang.get_untracked();
-    let own = lessons_among(&page.editor.files.all());
+    let mut files = page.editor.files.all();
+    let opened = page.workspace.get_untracked().into_iter().flat_map(|it| it.opened_lesson());
+    files.extend(opened.filter(|(name, _)| untrack(|| page.editor.files.named(name)).is_none()));
+    let own = lessons_among(&files);
     // The teacher's files, and the names of the library's lessons.
     let chosen = RwSignal::new(own.iter().map(|it| it.file.clone()).collect::<BTreeSet<_>>());
     let status = RwSignal::new(None);

@@ -9,6 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use js_sys::{Array, Uint8Array};
 use leptos::prelude::*;
+use smol_str::SmolStr;
 use wasm_bindgen::JsValue;
 use wasm_bindgen::prelude::Closure;
 
@@ -21,6 +22,7 @@ use orrery_ui_model::intent::Intent;
 use orrery_view::editor::{Caret, to_text};
 use orrery_view::grading::{HandIn, legacy_encodings};
 use orrery_view::library;
+use orrery_view::player::PlayerAction;
 use orrery_view::progress::{self, Progress};
 
 /// The file extension of scripts.
@@ -47,6 +49,16 @@ pub fn save(workspace: Workspace) {
 pub fn make_lesson(workspace: Workspace) {
     let page = workspace.page;
     page.send(Intent::MakeLesson(page.lang.get_untracked()));
+    page.focus_editor(Caret { line: 1, col: 1 });
+}
+
+/// Leaves the lesson that was opened from files, and opens those in the editor.
+pub fn edit_lesson(workspace: Workspace) {
+    let page = workspace.page;
+    let files = workspace.opened_lesson();
+    crate::player::act(page, PlayerAction::Leave);
+    files.into_iter().for_each(|(name, text)| page.editor.files.open(name, text));
+    page.workspace.note_edit();
     page.focus_editor(Caret { line: 1, col: 1 });
 }
 
@@ -183,15 +195,16 @@ async fn open(workspace: Workspace, files: Vec<NamedFile>) {
             Some(text.clone())
         };
         let script = library::with_translations(name, text, read_sibling);
-        workspace.open_script(
-            library::from_markdown(name, text).filter(|_| name.ends_with(".md")).unwrap_or(script),
-        );
+        let markdown = library::from_markdown(name, text).filter(|_| name.ends_with(".md"));
+        let siblings = narration_files.borrow();
+        let sources = siblings.iter().chain([name]).filter(|_| !text.starts_with(SCRIPT_HEADER));
+        let sources = sources.map(|name| (token(name), texts[name].clone())).collect();
+        workspace.open_script(markdown.unwrap_or(script), sources);
     }
     let narration_files = narration_files.into_inner();
     for (name, text) in texts.into_iter().filter(|(name, text)| !is_script(name, text)) {
         if !narration_files.contains(&name) {
-            // File names must be single tokens in scripts and in the terminal.
-            let token = name.replace(char::is_whitespace, "-").into();
+            let token = token(&name);
             // Helm would also render a numbered copy, so a chart replaces its files.
             match charts.iter().any(|dir| name.starts_with(dir)) {
                 true => page.editor.files.put(token, text),
@@ -204,6 +217,11 @@ async fn open(workspace: Workspace, files: Vec<NamedFile>) {
         page.toasts
             .offer(&workspace::files_rejected(&rejected).plain(page.lang.get_untracked()), None);
     }
+}
+
+/// Returns a file's name as the single token that scripts and the terminal need.
+fn token(name: &str) -> SmolStr {
+    name.replace(char::is_whitespace, "-").into()
 }
 
 /// Adds the progress in a file to the learner's own.

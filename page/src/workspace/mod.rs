@@ -25,6 +25,7 @@ mod recent;
 mod resume;
 
 use leptos::prelude::*;
+use smol_str::SmolStr;
 
 use super::page::{Centre, Dialog, Page};
 use super::storage::new_session;
@@ -88,6 +89,8 @@ pub struct Workspace {
     pub before_lesson: StoredValue<Option<(Session, Centre)>>,
     /// The ID of the stress test's run that was opened last, and the session that it replaced.
     before_run: StoredValue<Option<(String, Option<Session>)>>,
+    /// The ID of the session that a lesson's files were opened as, and those files.
+    lesson_files: StoredValue<(String, Vec<(SmolStr, String)>)>,
     /// An embed's name in the tab's storage.
     embed_name: StoredValue<String>,
     driver: StoredValue<Driver>,
@@ -105,6 +108,7 @@ pub fn start(page: Page, initial: Option<Session>) {
         on_opened: StoredValue::default(),
         before_lesson: StoredValue::default(),
         before_run: StoredValue::default(),
+        lesson_files: StoredValue::default(),
         embed_name: StoredValue::default(),
         driver: StoredValue::new(Driver::Nobody),
     };
@@ -124,6 +128,12 @@ pub fn start(page: Page, initial: Option<Session>) {
 impl Workspace {
     fn id(self) -> String {
         self.entry.with_untracked(|entry| entry.id.clone())
+    }
+
+    /// Returns the files from which the lesson on screen was opened; none for any other session.
+    pub fn opened_lesson(self) -> Vec<(SmolStr, String)> {
+        let (id, files) = self.lesson_files.get_value();
+        if id == self.id() && untrack(|| self.page.store.has_lesson()) { files } else { Vec::new() }
     }
 
     fn listen(self, event: &str, handler: fn(Self)) {
@@ -150,10 +160,14 @@ pub fn menu(workspace: Workspace) -> [Group; 2] {
     file.push(Item::new(chrome::PORTABLE[lang], move || {
         page.dialog.set(Some(Dialog::ExportImport))
     }));
-    let teaching = vec![
+    let mut teaching = vec![
         Item::new(course::MAKE_LESSON[lang], move || files::make_lesson(workspace)),
         Item::new(teaching::SCORM_MENU[lang], move || page.dialog.set(Some(Dialog::Scorm))),
         Item::new(teaching::GRADE_MENU[lang], move || open_grades(page, Vec::new())),
     ];
+    if !workspace.opened_lesson().is_empty() {
+        teaching
+            .insert(1, Item::new(course::EDIT_LESSON[lang], move || files::edit_lesson(workspace)));
+    }
     [Group::new(chrome::FILE_MENU[lang], file), Group::new(layout::TEACHING[lang], teaching)]
 }

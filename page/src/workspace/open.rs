@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use leptos::prelude::*;
 use leptos::task::spawn_local;
+use smol_str::SmolStr;
 
 use super::document::terminal_input;
 use super::{Workspace, alerts};
@@ -196,7 +197,8 @@ impl Workspace {
     }
 
     /// Replaces the cluster with the one that `script` describes. A link will do too.
-    pub fn open_script(self, script: String) {
+    /// It remembers the `files` that the script consists of, for editing.
+    pub(super) fn open_script(self, script: String, files: Vec<(SmolStr, String)>) {
         let link = Some(script.trim()).filter(|text| !text.contains(char::is_whitespace));
         let fragment = link.and_then(|link| Some(link.split_once('#')?.1.to_owned()));
         let script = fragment.unwrap_or(script);
@@ -204,6 +206,7 @@ impl Workspace {
         let on_opened = move || {
             self.push_history_entry();
             self.page.workspace.note_edit();
+            self.lesson_files.set_value((self.id(), files));
             self.offer_undo(&workspace::FILE_OPENED, &workspace::UNDO, previous);
         };
         self.open(new_session(script), Some(Box::new(on_opened)));
