@@ -51,7 +51,7 @@
   const root = document.documentElement;
   /** @type {Record<string, Poster>} */
   const figures = Reflect.get(globalThis, "figures");
-  /** @type {(map: string, view: string, isKorean: boolean) => Picture} */
+  /** @type {(map: string, view: string, isKorean: boolean) => { html: string, isRing: boolean, masters: number }} */
   const drawPoster = Reflect.get(globalThis, "drawPoster");
   const isFigure = figure !== null && Object.hasOwn(figures, figure);
 

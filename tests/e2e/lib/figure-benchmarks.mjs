@@ -5,7 +5,7 @@ import { Profile } from "./browser.mjs";
 import { dist } from "./server.mjs";
 
 /** @import { Page } from "playwright-core" */
-/** @import { Playground } from "./playground.mjs" */
+/** @typedef {Required<import("./playground.mjs").Playground> & { server: { url: string, requests: string[], close: () => void } }} Playground */
 
 const RUNS = 5;
 const SIX_FIGURES = ["components", "command-to-pod", "api-server", "scheduler", "etcd", "one-heartbeat"];
@@ -46,6 +46,7 @@ function stepOnce() {
  * @param {Playground} playground
  */
 export async function measureFigure(playground) {
+  /** @type {number[]} */
   const seconds = [];
   let bytes = 0;
   for (let run = 0; run < RUNS; run += 1) {
