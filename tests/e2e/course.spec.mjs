@@ -7,9 +7,22 @@ import { TEST_DATE, fixDate } from "./lib/clock.mjs";
 import { openFiles, savedFile } from "./lib/files.mjs";
 import { advance, foot, solved, stored, uiText } from "./lib/player.mjs";
 import { sizes } from "./lib/playground.mjs";
-import { button, press, printed, run, see } from "./lib/screen.mjs";
+import { button, paste, press, printed, run, see } from "./lib/screen.mjs";
 import { playground, test } from "./lib/test.mjs";
 import { ready } from "./lib/wait.mjs";
+
+test("a click on a lesson's command asks before it overwrites the learner's file", () =>
+  playground.visit({ size: sizes.laptop, hash: "example=first-shop" }, async (page) => {
+    await advance(page, uiText.en);
+    await ready(page);
+    await paste(page, "# mine\n");
+    const command = page.locator(".prose__command", { hasText: "> shop.yaml" });
+    while (!(await command.count())) await press(foot(page), "Hint");
+    await command.first().click();
+    await see(page, ".cm-content", "# mine");
+    await press(page, "Replace it");
+    await see(page, ".cm-content", "kind: Deployment");
+  }));
 
 test("Learn downloads only the lesson that is opened, which hints solve, and a reload keeps", () =>
   playground.visit({ size: sizes.laptop }, async (page) => {

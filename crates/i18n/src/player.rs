@@ -26,6 +26,9 @@ crate::texts! {
     was_turned_off(name: &str) =
         "You turned off `{name}`. If that was a mistake, press **Reset**.",
         "`{name}`의 전원을 껐습니다. 실수였다면 **초기화**를 누르세요.";
+    replaces_file(name: &str) = "This command replaces what you have in {name}.",
+        "이 명령은 {name}의 내용을 덮어씁니다.";
+    REPLACE = "Replace it", "덮어쓰기";
     SKIP_TO_TERMINAL = "Skip to the terminal", "터미널로 바로 가기";
     DOWNLOADING = "Downloading the lesson…", "레슨을 내려받는 중…";
     LOADING_ENGINE = "Loading the simulation…", "시뮬레이션을 불러오는 중…";

@@ -1,10 +1,13 @@
 //! A lesson's text: paragraphs, lists, tables and code. It is always text, never markup.
 
+use std::sync::Arc;
+
 use leptos::prelude::*;
 
 use super::terms::Terms;
 use crate::page::{LayoutPanel, Page};
-use orrery_i18n::course;
+use crate::toasts::ToastAction;
+use orrery_i18n::{course, player};
 use orrery_view::player::prose::{ADDED, CODE, Inline, REMOVED, cells, inlines, is_rule};
 use orrery_view::player::{Phase, is_command, is_reading};
 
@@ -118,15 +121,31 @@ fn command(page: Option<Page>, code: &str) -> AnyView {
     let run = move |event: web_sys::MouseEvent| {
         // Within a choice's label, the click must not also choose.
         event.prevent_default();
-        match shows_on_map(page, &command) {
-            true => page.layout.panel.set(LayoutPanel::Stage),
-            false => page.show_panel(LayoutPanel::Terminal),
-        }
-        page.run_command(crate::console::shells::lesson_intent(page, command.clone()));
+        let command = command.clone();
+        let Some(file) = overwritten_file(page, &command) else { return run_line(page, &command) };
+        let question = player::replaces_file(&file).brief(page.lang.get_untracked());
+        let replace: ToastAction = (&player::REPLACE, Arc::new(move || run_line(page, &command)));
+        page.toasts.offer(&question, Some(replace));
     };
     let tip = course::PLAYER_RUN[page.lang.get_untracked()];
     view! { <button type="button" class="prose__command" data-tip=tip on:click=run>{text}</button> }
         .into_any()
+}
+
+fn run_line(page: Page, command: &str) {
+    match shows_on_map(page, command) {
+        true => page.layout.panel.set(LayoutPanel::Stage),
+        false => page.show_panel(LayoutPanel::Terminal),
+    }
+    page.run_command(crate::console::shells::lesson_intent(page, command.to_owned()));
+}
+
+/// Returns the file into which a command redirects its output, if the editor has text in it.
+fn overwritten_file(page: Page, command: &str) -> Option<String> {
+    let mut targets = command.split(" > ").skip(1).filter_map(|it| it.split([' ', ';']).next());
+    let files = page.editor.files.all();
+    let has_text = |name: &&str| files.iter().any(|it| it.0 == *name && !it.1.trim().is_empty());
+    targets.find(has_text).map(str::to_owned)
 }
 
 /// Renders code so that it wraps at spaces. A flag that wraps at a hyphen reads as two words.
