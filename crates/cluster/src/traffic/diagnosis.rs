@@ -50,8 +50,28 @@ impl View<'_> {
     ) -> CallError {
         let Some(service) = service else { return CallError::NoServiceAt(flow.to) };
         let node = self.topology.name(host).clone();
-        self.diagnose_no_ready_pods(service)
-            .unwrap_or_else(|| CallError::Lagging(node, service.name().into()))
+        let name = Str::from(service.name());
+        match self.diagnose_no_ready_pods(service) {
+            Some(error) => error,
+            None if self.lacks_local_pod(flow, &node, service) => CallError::NoLocalPod(node, name),
+            None => CallError::Lagging(node, name),
+        }
+    }
+
+    /// Returns whether a flow may only go to pods on `node`, where the Service has no ready one.
+    fn lacks_local_pod(&self, flow: Flow, node: &str, object: &Object) -> bool {
+        let Some(Service { spec, .. }) = object.get::<Service>() else { return false };
+        let field = match spec.cluster_ip == flow.to.to_string() {
+            true => "internalTrafficPolicy",
+            false => "externalTrafficPolicy",
+        };
+        let selector = Selector::from_map(&spec.selector);
+        let pods = self.collection(Resource::PODS);
+        let pods = pods.into_iter().flat_map(|pods| pods.in_namespace(object.namespace()));
+        let mut selected = pods.filter(|pod| selector.matches(&pod.meta().labels));
+        let serves = |pod: &Pod| pod.is_ready() && pod.spec.node_name == node;
+        let is_local = spec.other(field).is_some_and(|it| it.text() == "Local");
+        is_local && !selected.any(|pod| pod.get::<Pod>().is_some_and(serves))
     }
 
     /// Diagnoses a Service that has no ready pods; `None` if it has one.

@@ -79,6 +79,8 @@ pub enum CallError {
     Unresolved(Str),
     /// Nothing answers at an address that cannot be shown, because it is part of a Secret.
     SecretAddress,
+    /// The Service's traffic policy is `Local`, and the node has no ready pod of it: node, Service.
+    NoLocalPod(Str, Str),
 }
 
 impl CallError {
@@ -131,6 +133,12 @@ impl fmt::Display for CallError {
             }
             Self::Lagging(node, name) => {
                 write!(f, "{node} has not synced the endpoints of Service {name} yet")
+            }
+            Self::NoLocalPod(node, name) => {
+                write!(
+                    f,
+                    "{node} has no ready pod of Service {name}, whose traffic policy is Local"
+                )
             }
             Self::NoPort(name, port, ports) => {
                 write!(f, "Service {name} has no port {port}; it has {}", ports.join(", "))

@@ -87,6 +87,7 @@ impl Call {
             | CallError::NotReady(name, _)
             | CallError::NoneReady(name, _)
             | CallError::Lagging(_, name)
+            | CallError::NoLocalPod(_, name)
             | CallError::Unannounced(name, _)
             | CallError::NoPort(name, ..) => self.service(name, self.namespace()),
             CallError::Elsewhere(name, ..)

@@ -132,6 +132,7 @@ impl Cause {
             | E::Nameless(_)
             | E::NoSuchMember(..)
             | E::NoDns
+            | E::NoLocalPod(..)
             | E::Lagging(..) => Self::NoEndpoints,
             E::Policy(_) | E::NoDnsFor(_) => Self::NetworkPolicy,
             E::Closed(..) | E::ClosedAt(..) | E::NotHttp(..) => Self::PortClosed,

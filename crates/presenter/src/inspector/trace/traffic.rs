@@ -157,6 +157,11 @@ fn korean(error: &CallError) -> SmolStr {
         CallError::NoneReady(name, pods) => {
             format_smolstr!("서비스 {name}의 파드 {pods}개 중 준비된 것이 없습니다")
         }
+        CallError::NoLocalPod(node, name) => {
+            format_smolstr!(
+                "서비스 {name}의 트래픽 정책이 Local인데 {node}에는 준비된 파드가 없습니다"
+            )
+        }
         CallError::Lagging(node, name) => {
             format_smolstr!("{node}에 서비스 {name}의 엔드포인트가 아직 전달되지 않았습니다")
         }
