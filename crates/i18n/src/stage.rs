@@ -25,6 +25,7 @@ crate::texts! {
     POWER_ON = "powered on", "전원 켜짐";
     POWER_OFF = "powered off", "전원 꺼짐";
     POWER_OFF_SHORT = "off", "꺼짐";
+    UNREGISTERED = "Not in the cluster", "클러스터에 없음";
     POWER_STARTING = "starting", "시작 중";
     CORDONED = "cordoned", "스케줄 불가";
     BALANCER = "load balancer", "로드 밸런서";

@@ -24,24 +24,28 @@ pub struct HostState {
     /// The Node's condition as the cluster sees it, if it is shown.
     pub condition: Option<NodeCondition>,
     pub is_cordoned: bool,
+    /// Whether it is a worker without a Node object.
+    pub is_unregistered: bool,
 }
 
 impl HostState {
     /// The state of a host that has left the cluster.
-    pub const GONE: Self = Self { power: Power::Off, condition: None, is_cordoned: false };
+    pub const GONE: Self =
+        Self { power: Power::Off, condition: None, is_cordoned: false, is_unregistered: false };
 
     pub fn of_worker(worker: &WorkerView) -> Self {
         Self {
             power: worker.power,
-            condition: Some(worker.condition),
+            condition: worker.has_node.then_some(worker.condition),
             is_cordoned: worker.cordoned,
+            is_unregistered: !worker.has_node,
         }
     }
 
     pub fn of_master(master: &MasterView) -> Self {
         let is_notable = master.has_node && master.condition != NodeCondition::Ready;
         let condition = is_notable.then_some(master.condition);
-        Self { power: master.power, condition, is_cordoned: false }
+        Self { power: master.power, condition, ..Self::GONE }
     }
 
     pub fn notes(self, name: &str, cuts: &[Cut], lang: Lang) -> Vec<Note> {
@@ -60,6 +64,9 @@ impl HostState {
                 add(texts::cut_from(other).text(lang), Tone::Impaired);
             }
             _ => add(texts::cut_links(own.len()).text(lang), Tone::Down),
+        }
+        if self.is_unregistered {
+            add(stage::UNREGISTERED[lang].to_owned(), Tone::Impaired);
         }
         if self.is_cordoned {
             add("SchedulingDisabled".to_owned(), Tone::Impaired);

@@ -156,6 +156,8 @@ pub struct WorkerView {
     pub name: SmolStr,
     pub power: Power,
     pub condition: NodeCondition,
+    /// Whether the machine has a Node object. It has none before it joins.
+    pub has_node: bool,
     /// Whether `spec.unschedulable` is set.
     pub cordoned: bool,
     /// The zone that its label names; empty if it has none.

@@ -58,6 +58,7 @@ fn worker(number: usize) -> WorkerView {
         name: format_smolstr!("node-{number}"),
         power: Power::On,
         condition: NodeCondition::Ready,
+        has_node: true,
         zone: SmolStr::default(),
         cordoned: false,
         taints: Vec::new(),

@@ -78,8 +78,9 @@ impl Host {
         let name = self.name.get_value();
         match self.page.store.workers.cell(&name) {
             Some(it) => {
-                stage::worker_name(&name, it.with(|it| it.status()), self.pods.with(Vec::len))
-                    .plain(lang)
+                let status = it.with(|it| it.has_node.then(|| it.status()));
+                let status = status.unwrap_or(stage::UNREGISTERED[lang]);
+                stage::worker_name(&name, status, self.pods.with(Vec::len)).plain(lang)
             }
             None => {
                 stage::master_name(&name, stage::power(self.state.get().power)[lang]).plain(lang)

@@ -64,6 +64,7 @@ pub(crate) fn worker_view(cluster: &Cluster, keys: &Keys, host: HostId) -> Worke
     WorkerView {
         power: power(cluster, host),
         condition: stored.map_or(NodeCondition::NotReady, condition),
+        has_node: stored.is_some(),
         cordoned: node.spec.unschedulable,
         zone: zone(keys, &name).unwrap_or_default(),
         taints: node.spec.taints.iter().map(orrery_diagnosis::taint).collect(),

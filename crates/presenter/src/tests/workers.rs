@@ -42,6 +42,17 @@ fn components_stop_and_all_start_again() {
 }
 
 #[test]
+fn a_machine_without_a_node_object_has_no_condition() {
+    let mut page = Page::new();
+    page.perform(Intent::Run("kubectl delete node node-2".into()));
+    page.play(2);
+    let state =
+        |name: &str| orrery_ui_model::map::HostState::of_worker(&page.picture.workers[name]);
+    assert_eq!(state("node-1").condition, Some(NodeCondition::Ready));
+    assert_eq!((state("node-2").condition, state("node-2").is_unregistered), (None, true));
+}
+
+#[test]
 fn the_buttons_of_a_component_show_its_work() {
     let mut page = Page::new();
     let subject = |part| Subject::from(Location::part("node-1", part));
