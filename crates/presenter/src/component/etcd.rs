@@ -30,17 +30,30 @@ pub(super) fn inside(session: &Session) -> (bool, Inside) {
             bytes: status.db_bytes,
             quota: status.quota_bytes,
             alarms: state.alarms.iter().map(|it| it.kind.name().into()).collect(),
-            writes: writes(session),
+            writes: writes(session, state.store.revision()),
             members: members.collect(),
         }
     });
     (database.is_some(), Inside::Etcd(database))
 }
 
-fn writes(session: &Session) -> Vec<KeyWrite> {
+/// Returns the latest writes that led to the revision `current`, newest first.
+fn writes(session: &Session, current: u64) -> Vec<KeyWrite> {
     let records = session.timeline();
     let latest = records.writes_before(session.cluster().next_record()).take(SEARCHED_MAX);
-    let all = latest.filter_map(|write| {
+    // Revisions only rise, so a higher one before a lower one was discarded by a restore.
+    let mut highest = current;
+    let mut lowest_kept = u64::MAX;
+    let kept = latest.filter(|write| {
+        if write.revision > highest {
+            highest = highest.min(lowest_kept.saturating_sub(1));
+            return false;
+        }
+        highest = write.revision;
+        lowest_kept = write.revision;
+        true
+    });
+    let all = kept.filter_map(|write| {
         let Record::Etcd(_, etcd::Record::Written { revision, key, change }) =
             &records.get(write.record)?.payload
         else {

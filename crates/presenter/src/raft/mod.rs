@@ -374,6 +374,9 @@ fn stopped_member(
         0 => member.address.is_some_and(|address| address.host.0 == u16::from(at)),
         id => member.id == id,
     };
+    // Without a leader, the member that has committed most knows who belongs.
+    let running = (0..cluster.topology().masters()).filter_map(|at| cluster.etcd(at));
+    let informed = leader.or_else(|| running.max_by_key(|member| member.node().commit_index()));
     let storage = cluster.etcd_disk(at).map(Disk::storage);
     let last = storage.map_or(0, |storage| storage.last_index());
     let commit = storage.map_or(0, |storage| storage.hard_state().commit);
@@ -384,7 +387,7 @@ fn stopped_member(
         paused: false,
         role: nodes::role(Role::Follower),
         is_learner: false,
-        belongs: leader.is_none_or(|leader| leader.state().membership.iter().any(is_this_member)),
+        belongs: informed.is_none_or(|it| it.state().membership.iter().any(is_this_member)),
         term: storage.map_or(0, |storage| storage.hard_state().term),
         vote: None,
         votes: Vec::new(),

@@ -188,6 +188,28 @@ fn etcd_lists_a_write_at_its_revision() {
 }
 
 #[test]
+fn etcd_lists_no_write_that_a_restore_discarded() {
+    let mut page = Page::after_script("cluster kubeadm\nnodes 1\n");
+    page.perform(Intent::ZoomComponent(Component::Etcd));
+    let lists_blog = |page: &Page| {
+        let Inside::Etcd(Some(database)) = inside(page) else { panic!() };
+        database.writes.iter().any(|it| it.key.contains("blog"))
+    };
+    let save = "ssh master etcdctl --cacert=/etc/kubernetes/pki/etcd/ca.crt \
+        --cert=/etc/kubernetes/pki/etcd/server.crt --key=/etc/kubernetes/pki/etcd/server.key \
+        snapshot save /opt/a.db";
+    page.run_for(save, 2);
+    page.run_for("kubectl create namespace blog", 2);
+    assert!(lists_blog(&page));
+    page.run_for("ssh master etcdutl snapshot restore /opt/a.db --data-dir=/var/lib/a", 2);
+    let switch = "sed -i 's#path: /var/lib/etcd.*#path: /var/lib/a#'";
+    page.run_for(&format!("ssh master \"{switch} /etc/kubernetes/manifests/etcd.yaml\""), 30);
+    assert!(!lists_blog(&page));
+    page.play(60);
+    assert!(!lists_blog(&page));
+}
+
+#[test]
 fn the_kubelet_stops_at_the_step_that_fails() {
     let mut page = inside_of(Component::Kubelet(Default::default()));
     let volume = r#"{"spec":{"containers":[{"name":"d","image":"nginx","volumeMounts":[{"name":"a","mountPath":"/a"}]}],"volumes":[{"name":"a","secret":{"secretName":"a"}}]}}"#;
