@@ -18,9 +18,9 @@ texts! {
 
     AUTHENTICATION = "Authentication", "인증";
     AUTHORIZATION = "Authorization", "인가";
-    MUTATING = "Mutating admission", "변형 어드미션";
+    MUTATING = "Mutating admission", "Mutating 어드미션";
     VALIDATION = "Validation", "유효성 검사";
-    VALIDATING = "Validating admission", "검증 어드미션";
+    VALIDATING = "Validating admission", "Validating 어드미션";
     ASKS_WHO = "Who are you?", "누구인가?";
     ASKS_RIGHT = "Allowed?", "권한이 있는가?";
     ASKS_CHANGES = "Any changes?", "바꿀 것은?";
@@ -42,21 +42,21 @@ texts! {
         "강조된 클라이언트가 이 종류의 오브젝트를 watch합니다.";
     NO_REQUEST = "Run a kubectl command to see its request pass the gates.",
         "kubectl 명령을 실행하면 요청이 관문을 지나는 과정이 나옵니다.";
-    stopped_at(gate: &str) = "{gate} refused your last request.",
-        "마지막 요청은 {gate} 단계에서 거부되었습니다.";
-    request_failed(code: u16) = "Your last request failed with status {code}.",
-        "마지막 요청은 상태 코드 {code}{으로} 실패했습니다.";
-    etcd_failed(code: u16) = "etcd did not confirm your last write, so it failed with status {code}.",
-        "etcd가 마지막 쓰기를 확인해 주지 않아 상태 코드 {code}{으로} 실패했습니다.";
+    stopped_at(gate: &str) = "{gate} refused this request.",
+        "이 요청은 {gate} 단계에서 거부되었습니다.";
+    request_failed(code: u16) = "This request failed with status {code}.",
+        "이 요청은 상태 코드 {code}{으로} 실패했습니다.";
+    etcd_failed(code: u16) = "etcd did not confirm this write, so it failed with status {code}.",
+        "etcd가 이 쓰기를 확인해 주지 않아 상태 코드 {code}{으로} 실패했습니다.";
     UNKNOWN = "Unknown", "알 수 없음";
     UNDECIDED = "Undecided", "미정";
-    UNANSWERED = "Your last request has no response yet.", "마지막 요청에 아직 응답이 없습니다.";
-    WAS_READ = "Your last request only read, so it needed two gates.",
-        "마지막 요청은 읽기라서 인증과 인가만 거쳤습니다.";
-    WAS_STORED = "Your last request was accepted, and etcd stored the change.",
-        "마지막 요청이 받아들여져 변경이 etcd에 저장되었습니다.";
-    WAS_UNCHANGED = "Your last request was accepted, and etcd stored nothing.",
-        "마지막 요청은 받아들여졌지만 etcd에 저장된 것은 없습니다.";
+    UNANSWERED = "This request has no response yet.", "이 요청에 아직 응답이 없습니다.";
+    WAS_READ = "This request only read, so it needed two gates.",
+        "이 요청은 읽기라서 인증과 인가만 거쳤습니다.";
+    WAS_STORED = "This request was accepted, and etcd stored the change.",
+        "이 요청이 받아들여져 변경이 etcd에 저장되었습니다.";
+    WAS_UNCHANGED = "This request was accepted, and etcd stored nothing.",
+        "이 요청은 받아들여졌지만 etcd에 저장된 것은 없습니다.";
 
     QUEUE = "1 Queue", "1 큐";
     queued(active: u32, backoff: u32, unschedulable: u32) =
