@@ -19,6 +19,8 @@ crate::texts! {
     RULES = "Node rules", "노드의 규칙";
     REQUESTS = "Requests", "요청";
     EMPTY = "No Services yet", "아직 서비스 없음";
+    UNREADABLE = "The API server does not list any Services now",
+        "지금은 API 서버에서 서비스 목록을 읽을 수 없습니다";
     EMPTY_HINT =
         "A Service gives a set of pods one DNS name and IP. This example creates a Service and a \
          client pod.",

@@ -20,8 +20,17 @@ const EXAMPLE: &str = "caller";
 pub fn Service() -> impl IntoView {
     let page = page();
     let service = network_memo(page, |view| view.service.clone());
+    // An API server that runs always has the Service `kubernetes`.
+    let is_unreadable =
+        network_memo(page, |view| view.services.is_empty() && !view.columns.is_empty());
     let content = move || match service.get() {
         Some(service) => (sheet(page, &service), dns(&service.id)).into_any(),
+        None if is_unreadable.get() => view! {
+            <div class="net__sheet net__sheet--none">
+                <h3>{t(&texts::UNREADABLE)}</h3>
+            </div>
+        }
+        .into_any(),
         None => view! {
             <div class="net__sheet net__sheet--none">
                 <h3>{t(&texts::EMPTY)}</h3>
