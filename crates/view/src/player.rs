@@ -226,7 +226,7 @@ pub fn is_reading(line: &str) -> bool {
 }
 
 /// The programs whose command lines can be run with a click.
-const PROGRAMS: [&str; 15] = [
+const PROGRAMS: [&str; 16] = [
     "kubectl",
     "helm",
     "etcdctl",
@@ -241,6 +241,7 @@ const PROGRAMS: [&str; 15] = [
     "cloud",
     "traffic",
     "sed",
+    "sh",
     "vi",
 ];
 
@@ -255,7 +256,7 @@ pub fn is_command(code: &str, is_block: bool) -> bool {
     };
     let is_name = match words[..] {
         [_] | ["traffic", "start"] | ["kubectl", "set" | "rollout" | "create", _] => true,
-        ["kubectl", _] => !is_block,
+        ["kubectl", _] | ["sh", "-c", ..] => !is_block,
         [.., "-f" | "-k" | "-o" | "-n" | "-c" | "-l" | "can-i" | "\\"] => true,
         _ => false,
     };
@@ -270,7 +271,9 @@ mod tests {
     fn only_whole_commands_can_be_run() {
         assert!(is_command("kubectl get pods", false) && is_command("ssh node-1", false));
         assert!(is_command("kubectl version", true) && is_command("traffic report", false));
+        assert!(is_command("sh requests.sh", false));
         for code in [
+            "sh -c 'kill 1'",
             "kubectl patch",
             "kubectl logs pod/POD",
             "kubectl set image",

@@ -155,9 +155,10 @@ fn OutputLine(line: Line) -> impl IntoView {
     let mut end = 0;
     let pieces = line.pieces.into_iter().map(move |Piece { text, link }| {
         end += text.len();
+        let marked = cited_text(page, whole.clone(), end - text.len()..end);
         match link {
-            None => cited_text(page, whole.clone(), end - text.len()..end),
-            Some(subject) => name_link(page, text.to_string(), subject),
+            None => marked,
+            Some(subject) => name_link(page, marked, subject),
         }
     });
     view! { <div class=class>{pieces.collect_view()}</div> }.into_any()
@@ -202,13 +203,15 @@ fn command_text(text: String) -> AnyView {
 /// Renders an object's name. A click inspects the object, and a double click selects the name.
 ///
 /// The element is no `<button>`, in which browsers start no text selection.
-fn name_link(page: Page, name: String, subject: Subject) -> AnyView {
+fn name_link(page: Page, name: AnyView, subject: Subject) -> AnyView {
     let inspect = Callback::new(move |()| page.select(subject.clone()));
     let on_click = move |event: web_sys::MouseEvent| {
         event.stop_propagation();
         if event.detail() > 1 {
             let selection = window().get_selection().ok().flatten();
-            _ = selection.map(|it| it.select_all_children(&event_target(&event)));
+            let target: web_sys::Element = event_target(&event);
+            let link = target.closest(".terminal__link").ok().flatten().unwrap_or(target);
+            _ = selection.map(|it| it.select_all_children(&link));
             return;
         }
         // Inspecting may hide the terminal, which must wait for a second click.
