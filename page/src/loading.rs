@@ -29,7 +29,9 @@ pub fn LoadingProgress() -> impl IntoView {
                 <Button on_click=move |_| page.send(Intent::Interrupt)>{t(&chrome::CANCEL)}</Button>
             </div>
         </Show>
-        <Show when=move || page.engine.is_needed.get() && page.engine.shows_recording.get() && page.embed>
+        <Show when=move || {
+            page.embed && page.engine.is_needed.get() && page.engine.shows_recording.get()
+        }>
             <p class="loading-engine" role="status">{t(&texts::LOADING_ENGINE)}</p>
         </Show>
         {move || page.learn.awaited.get().map(|name| lesson_download(page, name))}

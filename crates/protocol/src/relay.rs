@@ -223,7 +223,10 @@ impl Relay {
             self.queue.clear();
         }
         // So would clearing the selection, which returns to the lesson.
-        let is_selection = |it: &Intent| matches!(it, Intent::Select(Some(subject)) if *subject != Subject::Script);
+        let is_selection = |intent: &Intent| match intent {
+            Intent::Select(Some(subject)) => *subject != Subject::Script,
+            _ => false,
+        };
         let has_only_selected = !self.queue.is_empty() && self.queue.iter().all(is_selection);
         if intent == Intent::Select(None) && has_only_selected {
             return self.queue.clear();

@@ -204,7 +204,7 @@ mod tests {
     fn page(id: &str, markdown: &str) -> String {
         let lessons = vec![Lesson { name: "a", script: "", markdown: [markdown; 2] }];
         let groups = [Group { id, title: [markdown; 2], lessons }];
-        let site = Site { language: 1, posters: "" };
+        let site = Site { language: 1, pictures: BTreeMap::new() };
         let group = Group { id, title: ["Group"; 2], lessons: Vec::new() };
         let index = if id == INDEX { site.index(&groups) } else { String::new() };
         site.lesson(&group, &groups[0].lessons[0]) + &index
@@ -246,7 +246,7 @@ mod tests {
                         ## D\n### Ask\n- `web` One\n## E\n### Ask\n- `2` Two\n";
         let lesson = Lesson { name: "a", script, markdown: [markdown; 2] };
         let group = Group { id: "course-a", title: ["Group"; 2], lessons: Vec::new() };
-        let site = Site { language: 1, posters: "" };
+        let site = Site { language: 1, pictures: BTreeMap::new() };
         let html = site.lesson(&group, &lesson);
         for item in [
             "Gone",
