@@ -50,7 +50,14 @@ if (!requested.length || requested.includes("return-cluster")) {
 if (requested.includes("first-figure")) await open(new Playground({ compressed: true, connection }), measureFigure);
 if (requested.includes("first-posters")) await open(new Playground({ compressed: true }), measurePosters);
 if (requested.includes("offline-pod")) {
-  const runPod = (page) => applyAndSkip(page).then(() => page.evaluate(untilShown, runningPod));
+  // Playwright's own clicks wait for a steady page, which here no download would hide.
+  const runPod = async (page) => {
+    for (const id of ["#apply", "#story-skip"]) {
+      await page.evaluate(untilShown, { selector: `${id}:enabled`, text: "" });
+      await page.evaluate((selector) => document.querySelector(selector).click(), id);
+    }
+    await page.evaluate(untilShown, runningPod);
+  };
   await open(new Playground({ serviceWorker: true }), (playground) => measureOffline(playground, runPod));
 }
 if (!requested.length || inPage.length) {

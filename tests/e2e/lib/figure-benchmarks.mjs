@@ -92,6 +92,9 @@ export async function measureOffline({ browser, server }, runPod) {
   const seconds = [];
   for (let run = 0; run < RUNS; run += 1) {
     const page = await profile.context.newPage();
+    // A saved session would already have the pod.
+    const devtools = await profile.context.newCDPSession(page);
+    await devtools.send("Storage.clearDataForOrigin", { origin: new URL(server.url).origin, storageTypes: "local_storage,indexeddb" });
     const start = Date.now();
     await page.goto(server.url);
     await runPod(page);
