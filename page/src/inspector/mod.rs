@@ -96,8 +96,10 @@ pub fn Inspector() -> impl IntoView {
         Content::Subject => view! { <Details subject=subject/> }.into_any(),
         Content::Application => overview(),
         Content::Loading => view! {
-            {empty(&player::LOADING_ENGINE, &player::LOADING_ENGINE_HINT)}
-            <div class="application__close">{close_button(page)}</div>
+            <div class="inspector__waiting">
+                {empty(&player::LOADING_ENGINE, &player::LOADING_ENGINE_HINT)}
+                <div class="application__close">{close_button(page)}</div>
+            </div>
         }
         .into_any(),
         Content::Nothing => empty(&chrome::NOTHING_SELECTED, &chrome::NOTHING_SELECTED_HINT),
