@@ -65,9 +65,6 @@ impl HostState {
             }
             _ => add(texts::cut_links(own.len()).text(lang), Tone::Down),
         }
-        if self.is_unregistered {
-            add(stage::UNREGISTERED[lang].to_owned(), Tone::Impaired);
-        }
         if self.is_cordoned {
             add("SchedulingDisabled".to_owned(), Tone::Impaired);
         }

@@ -93,6 +93,10 @@ impl Host {
         let key = move || MapKey::Host(name.get_value());
         let subject = move || Subject::node(&name.get_value());
         let open_menu = move |event| open_context_menu(page, &event, &subject(), &name.get_value());
+        let condition = move || match state.get().is_unregistered {
+            true => Some(stage::UNREGISTERED[page.lang.get()]),
+            false => state.get().condition.map(NodeCondition::label),
+        };
         view! {
             <button
                 type="button"
@@ -105,7 +109,7 @@ impl Host {
                 on:contextmenu=open_menu
             >
                 <b class="map__hostname"><bdi>{name.get_value().to_string()}</bdi></b>
-                <span class="map__condition">{move || state.get().condition.map(NodeCondition::label)}</span>
+                <span class="map__condition">{condition}</span>
                 <b class="map__count">{move || stage::pods_count(pods.with(Vec::len)).text(page.lang.get())}</b>
             </button>
         }
