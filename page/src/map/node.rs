@@ -62,11 +62,12 @@ impl Host {
 
     pub(super) fn class(self, block: &str) -> String {
         let state = self.state.get();
+        let is_unwell = state.condition.is_some_and(|it| it != NodeCondition::Ready);
         let modifiers = [
             ("acting", self.is_active.get()),
             ("selected", self.is_selected.get()),
             ("off", state.power == Power::Off),
-            ("lost", state.condition.is_some_and(|it| it != NodeCondition::Ready)),
+            ("lost", is_unwell || state.is_unregistered),
             ("cordoned", state.is_cordoned),
         ];
         format!("{block} {}", dom::classes("map__host", &modifiers))
