@@ -54,7 +54,9 @@ function copyBuild() {
 }
 
 const isControlled = (page) => page.evaluate(() => navigator.serviceWorker.controller !== null);
-const controlled = (page) => eventually(async () => assert.ok(await isControlled(page)));
+/** The worker first stores more than a thousand files, while other tests share the cores. */
+const INSTALL_MS = 240_000;
+const controlled = (page) => eventually(async () => assert.ok(await isControlled(page)), INSTALL_MS);
 const read = (page, url) => page.evaluate(async (url) => (await fetch(url)).text(), url);
 const cacheNames = (page) => page.evaluate(() => caches.keys());
 

@@ -45,8 +45,8 @@ export function elapse(page, milliseconds) {
 }
 
 /** Repeats `check` until it no longer throws, and returns its result. */
-export async function eventually(check) {
-  const deadline = Date.now() + TIMEOUT_MS;
+export async function eventually(check, timeoutMs = TIMEOUT_MS) {
+  const deadline = Date.now() + timeoutMs;
   for (;;) {
     try {
       return await check();
