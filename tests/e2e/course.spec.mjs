@@ -70,7 +70,7 @@ test("an exam sets damaged progress aside, has twelve challenges without help, a
     const file = await savedFile(page, () => press(page, "Save as file"));
     assert.equal(file.text, await stored(page));
     await openFiles(page, { "progress.txt": "orrery-progress 1\r\nsolved roles\r\n" }, () => press(page, "Open…"));
-    await page.locator(".learn__other", { hasText: "1 of 34 solved" }).click();
+    await page.locator(".learn__other", { hasText: "1 of 33 solved" }).click();
     await page.locator(".learn__link--solved").waitFor();
 
     const shorterExam = `orrery-progress 1\nexam ${TEST_DATE + 3_600_000} image-pull no-names\n`;
