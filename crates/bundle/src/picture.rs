@@ -11,6 +11,18 @@ pub const EVERYTHING: &str = "everything";
 /// The word after `show` with which a lesson marks a text in the terminal.
 pub const OUTPUT: &str = "output";
 
+/// The word after `show` with which a lesson draws some fields of objects above the picture.
+pub const FIELDS: &str = "fields";
+
+/// The word after `show` with which a lesson opens a node's rules in a Service's close-up.
+pub const RULES: &str = "rules";
+
+/// The word after `show` with which a lesson opens one of the [`TABS`].
+pub const TAB: &str = "tab";
+
+/// The tabs of the Objects view, other than its tree.
+pub const TABS: [&str; 4] = ["tables", "usage", "logs", "cloud"];
+
 /// The parts that `only` and `highlight` name.
 pub const PARTS: [&str; 26] = [
     "control-plane",
@@ -58,7 +70,7 @@ pub fn is_unknown_component(zoom: &str) -> bool {
 /// Returns whether the text after `show` is about the picture, and names no view or object.
 pub fn is_setting(shown: &str) -> bool {
     match shown.split_once(' ') {
-        Some((name, _)) => name == OUTPUT || SETTINGS.contains(&name),
+        Some((name, _)) => [OUTPUT, FIELDS, RULES, TAB].contains(&name) || SETTINGS.contains(&name),
         None => shown == EVERYTHING,
     }
 }

@@ -84,7 +84,7 @@ use orrery_cluster::{BranchId, Command, Config, Context, Moment, StepSize};
 
 pub use addons::{addon_manifest, addon_names};
 pub use control::Control;
-pub use goal::{Goal, simulation_annotations};
+pub use goal::{Goal, ObjectFields, ShownFields, simulation_annotations};
 pub use lesson::{LessonStep, LessonText, add_translation, with_translations};
 pub use lesson_check::{
     LessonReport, check_lesson, failure as step_failure, strict_errors, unchecked_values,

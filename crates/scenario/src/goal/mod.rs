@@ -9,13 +9,16 @@
 //! goal traffic failed is 0                                   a figure of steady traffic
 //! ```
 //!
-//! `objects` handles Kubernetes objects, `members` etcd members and `traffic` requests.
+//! `objects` handles Kubernetes objects, `members` etcd members and `traffic` requests. `path`
+//! reads a field of an object, also for the `fields` that a step shows.
 //!
 //! Invariant: whether a goal is met depends only on the cluster state, never on the commands typed.
 
 mod annotations;
+mod fields;
 mod members;
 mod objects;
+pub(crate) mod path;
 mod traffic;
 
 use super::tokens::Tokens;
@@ -27,6 +30,7 @@ use orrery_cluster::{Cluster, Topology};
 use traffic::TrafficFilter;
 
 pub use annotations::simulation_annotations;
+pub use fields::{ObjectFields, ShownFields};
 pub(crate) use objects::resource;
 
 const OBJECT: &str = "an object, such as pod/default/web,";

@@ -2,6 +2,7 @@
 
 use std::cmp::Ordering;
 
+use super::path::{find, text};
 use crate::ScriptError;
 use crate::tokens::{Token, Tokens};
 use orrery_api::{Object, Quantity, Resource, Value};
@@ -12,7 +13,7 @@ use orrery_cluster::Cluster;
 pub(super) struct ObjectFilter {
     kind: Kind,
     /// What follows the kind: the namespace and the name, or the name of a cluster-scoped object.
-    /// An empty part matches any.
+    /// An empty part matches any, and a name that ends in `*` is a prefix.
     path: (String, String),
     /// A field path and its required value.
     pub field: Option<(String, String)>,
@@ -78,7 +79,7 @@ impl ObjectFilter {
     }
 
     /// Returns the objects of this kind, namespace and name, whatever their fields.
-    fn named<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Object> {
+    pub(super) fn named<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Object> {
         let resource = match &self.kind {
             Kind::BuiltIn(resource) => Some(*resource),
             Kind::Custom(name) => custom_resource(cluster, name),
@@ -90,7 +91,25 @@ impl ObjectFilter {
         };
         let objects = cluster.collection(resource).into_iter();
         let objects = objects.flat_map(|objects| objects.in_namespace(namespace));
-        objects.filter(|object| name.is_empty() || object.meta().name == **name).collect()
+        let is_named = |own: &str| match name.strip_suffix('*') {
+            Some(prefix) => own.starts_with(prefix),
+            None => name.is_empty() || own == name,
+        };
+        objects.filter(|object| is_named(&object.meta().name)).collect()
+    }
+
+    /// Returns the resource, unless it is a custom one.
+    pub(super) fn built_in(&self) -> Option<Resource> {
+        if let Kind::BuiltIn(resource) = self.kind { Some(resource) } else { None }
+    }
+
+    /// Returns the kind, the namespace and the name that the filter asks for.
+    pub(super) fn wanted(&self) -> (&str, &str, &str) {
+        match &self.kind {
+            Kind::BuiltIn(it) if !it.info().namespaced => (it.info().kind, "", &self.path.0),
+            Kind::BuiltIn(it) => (it.info().kind, &self.path.0, &self.path.1),
+            Kind::Custom(kind) => (kind, &self.path.0, &self.path.1),
+        }
     }
 
     /// Counts the matching objects; `None` if no API server is running.
@@ -102,9 +121,14 @@ impl ObjectFilter {
 
     fn field_matches(&self, object: &Object) -> bool {
         let Some((path, wanted)) = &self.field else { return true };
-        let found = text(find(&object.to_value(), path));
+        find(&object.to_value(), path).into_iter().any(|it| self.value_matches(it, path, wanted))
+    }
+
+    fn value_matches(&self, value: &Value, path: &str, wanted: &str) -> bool {
+        let found = text(value);
         if self.ordering.is_eq() {
-            return found == *wanted;
+            // Only a quoted string can have several lines.
+            return found == wanted || wanted.starts_with('"') && value.to_json() == wanted;
         }
         // A status omits its counts while they are zero.
         let found = if found.is_empty() && path.starts_with("status.") { "0" } else { &found };
@@ -114,7 +138,10 @@ impl ObjectFilter {
 
     /// Returns the field's value in the first object; `None` if there is no object.
     pub(super) fn value(&self, cluster: &Cluster) -> Option<String> {
-        Some(text(find(&self.named(cluster).first()?.to_value(), &self.field.as_ref()?.0)))
+        let object = self.named(cluster).first()?.to_value();
+        let values: Vec<String> =
+            find(&object, &self.field.as_ref()?.0).into_iter().map(text).collect();
+        Some(values.join(", "))
     }
 }
 
@@ -140,50 +167,4 @@ fn custom_resource(cluster: &Cluster, name: &str) -> Option<Resource> {
         let stored = versions.find(|it| is_named && it.at("storage").as_bool() == Some(true))?;
         Some(Resource::defined(&definition, stored.at("name").text()).stored())
     })
-}
-
-/// Returns the value at a path such as `status.conditions[type=Ready].status`. Brackets hold a list
-/// item's `KEY=VALUE` or index, or a map's key, any of which may contain dots.
-fn find<'v>(mut value: &'v Value, mut path: &str) -> &'v Value {
-    while !path.is_empty() {
-        let Some(inside) = path.strip_prefix('[') else {
-            let (name, rest) = path.split_at(path.find(['.', '[']).unwrap_or(path.len()));
-            (value, path) = (value.at(name), rest.strip_prefix('.').unwrap_or(rest));
-            continue;
-        };
-        let (selector, rest) = inside.split_once(']').unwrap_or((inside, ""));
-        let item = match (selector.split_once('='), selector.parse::<usize>()) {
-            (Some((key, wanted)), _) => value.items().iter().find(|it| text(it.at(key)) == wanted),
-            (None, Ok(index)) if value.as_map().is_none() => value.items().get(index),
-            (None, _) => Some(value.at(selector)),
-        };
-        (value, path) = (item.unwrap_or(Value::null()), rest.strip_prefix('.').unwrap_or(rest));
-    }
-    value
-}
-
-/// Formats a value for comparison: a string as it is, nothing as empty, anything else as JSON.
-fn text(value: &Value) -> String {
-    match value.as_str() {
-        Some(text) => text.to_owned(),
-        None if value == Value::null() => String::new(),
-        None => value.to_json(),
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn paths_select_list_items() {
-        let condition = Value::map([("type", Value::from("Ready")), ("status", "True".into())]);
-        let status = Value::map([("conditions", Value::from(vec![condition]))]);
-        let node = Value::map([("status", status)]);
-        let at = |path| text(find(&node, path));
-        assert_eq!(at("status.conditions[type=Ready].status"), "True");
-        assert_eq!(at("status.conditions[type=Other].status"), "");
-        assert_eq!(at("status.conditions[0].type"), "Ready");
-        assert_eq!(at("status.nothing.there"), "");
-    }
 }

@@ -1,5 +1,6 @@
 //! `orrery lesson check`: proves that a lesson's goals, tasks and questions work.
 
+mod attempts;
 mod strict;
 mod variations;
 
@@ -12,6 +13,7 @@ use super::{
 use orrery_bundle::LANGUAGES;
 use orrery_bundle::picture::{OUTPUT, find_words};
 
+use attempts::Solved;
 pub use strict::strict_errors;
 pub use variations::unchecked_values;
 
@@ -19,8 +21,6 @@ pub use variations::unchecked_values;
 const WRONG_MARGIN: Duration = Duration::from_secs(60);
 /// How long an attempt that must pass may take.
 const SOLUTION_MAX: Duration = Duration::from_secs(600);
-/// The words by which an attempt is known to delete something.
-const DELETING: [&str; 6] = ["delete", "del", "rm", "remove", "wipe", "terminate"];
 /// The errors by which a command is known not to have done what its author meant.
 const MISTYPED: [&str; 6] = [
     "command not found",
@@ -75,7 +75,10 @@ pub fn check_lesson(script: &Script) -> LessonReport {
                 Some(start) => {
                     let now = |runner: &ScriptRunner| runner.session().cluster().now();
                     let watch = now(&runner).since(now(&start)) + WRONG_MARGIN;
-                    check_task((&start, watch), lesson_step.line, &solution, &mut report);
+                    let line = lesson_step.line;
+                    let solved =
+                        Solved { line, start: &start, end: &runner, solution: &solution, watch };
+                    check_task(&solved, &mut report);
                 }
                 None => check_answer(lesson_step, runner.answer().unwrap_or_default(), &mut report),
             },
@@ -187,13 +190,9 @@ fn check_answer(step: &LessonStep, answer: &str, report: &mut LessonReport) {
     }
 }
 
-/// Checks a task from its start. An attempt that must fail is watched for `watch`.
-fn check_task(
-    (start, watch): (&ScriptRunner, Duration),
-    line: usize,
-    solution: &[Action],
-    report: &mut LessonReport,
-) {
+/// Checks a task from its start.
+fn check_task(solved: &Solved<'_>, report: &mut LessonReport) {
+    let Solved { line, start, watch, .. } = *solved;
     let Some(task) = start.task() else { return };
     let mut now = Evaluation::start(task, start.session(), true);
     while now.go_on(u64::MAX).is_none() {}
@@ -228,21 +227,8 @@ fn check_task(
             _ => {}
         }
     }
-    if task.is_action {
-        return;
-    }
-    if !task.attempts.iter().any(|it| it.solves && it.actions != solution) {
-        report.fail(line, "the task needs an `also` line with a second, different solution".into());
-    }
-    let deletes = |it: &Attempt| {
-        let commands = it.source.split(['$', ';', '|', '\n']).map(str::trim);
-        let mut words =
-            commands.filter(|it| !it.starts_with("echo ")).flat_map(str::split_whitespace);
-        words.any(|word| DELETING.contains(&word))
-    };
-    if !task.attempts.iter().any(|it| !it.solves && deletes(it)) {
-        report
-            .fail(line, "the task needs a `wrong` line that deletes what the task is about".into());
+    if !task.is_action {
+        solved.check_attempts_exist(task, report);
     }
 }
 

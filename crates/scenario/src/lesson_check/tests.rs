@@ -34,8 +34,17 @@ fn a_sound_task_passes() {
 
 #[test]
 fn a_task_needs_a_second_solution_and_a_deletion() {
-    let same = "also $ kubectl scale deployment web --replicas=2\nwrong $ echo delete\n";
-    check(&format!("{SETUP}{TASK}{same}"), &["5:1: the task needs an `also`", "a `wrong` line"]);
+    let same = "also $ kubectl scale deployment web --replicas=2\n";
+    check(&format!("{SETUP}{TASK}{same}"), &["5:1: the task needs an `also`"]);
+    let file = "task\n$ touch a\ngoal $ test -f a\nwrong $ echo delete\n";
+    check(&format!("{SETUP}{file}"), &["5:1: the task needs an `also`", "a `wrong` line"]);
+}
+
+#[test]
+fn the_check_makes_up_the_attempts_of_a_task_about_objects() {
+    check(&format!("{SETUP}{TASK}"), &[]);
+    let hollow = "task\n$ kubectl scale deployment web --replicas=0\ngoal no pod/default\n";
+    check(&format!("{SETUP}{hollow}"), &["5:1: the task needs a `wrong` line"]);
 }
 
 #[test]
@@ -74,7 +83,7 @@ fn a_goal_that_holds_only_briefly_does_not_count() {
     let text = "cluster kubelets\nnodes 1\nimage busybox\ntask\n\
         $ kubectl run a --image=busybox --restart=Never -- sleep 10\n\
         goal pod/default/a status.phase is Running\nhold 30s\n";
-    check(text, &["the solution does not solve the task: line 6", "`also`", "`wrong`"]);
+    check(text, &["the solution does not solve the task: line 6", "`also`"]);
 }
 
 #[test]

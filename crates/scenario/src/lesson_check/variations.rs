@@ -1,13 +1,10 @@
 //! Tries each task's solution with one of its values changed, to find what its checks miss.
 
 use super::{WRONG_MARGIN, outcome};
-use crate::task::chosen_values;
+use crate::task::{GOALS_MAX, chosen_values};
 use crate::{Action, Script, ScriptError, ScriptRunner, addons};
 use orrery_bundle::picture::find_words;
 use orrery_cluster::Command;
-
-/// Maximum number of values that are varied in one task.
-const VALUES_MAX: usize = 25;
 
 /// Returns a warning for each value of a solution that could be another, and still solve its task.
 pub fn unchecked_values(script: &Script) -> Vec<ScriptError> {
@@ -43,12 +40,18 @@ fn vary(start: &ScriptRunner, solved: &ScriptRunner, solution: &[Action]) -> Vec
     let after = solved.session().cluster();
     let limit = after.now().since(before.now()) + WRONG_MARGIN;
     let mut messages = Vec::new();
-    for value in chosen_values(before, after).into_iter().take(VALUES_MAX) {
+    let mut tried = 0;
+    for value in chosen_values(before, solved.session()) {
         let other = another(&value);
         let varied: Vec<Action> = solution.iter().map(|it| replaced(it, &value, &other)).collect();
         if varied == solution {
             continue;
         }
+        if tried == GOALS_MAX {
+            messages.push(format!("only the first {GOALS_MAX} values of the solution were tried"));
+            break;
+        }
+        tried += 1;
         let mut runner = start.clone();
         varied.into_iter().for_each(|action| _ = runner.play(&addons::step(action)));
         if outcome(runner, task, limit).is_ok() {

@@ -4,9 +4,10 @@ use super::task_directives::declares_kind;
 use super::{Lines, Reader, text};
 use crate::tokens::{Token, Tokens};
 use crate::translation::{Translation, markup_warning};
-use crate::{Action, Control, LessonStep, ScriptError, Task};
+use crate::{Action, Control, LessonStep, ScriptError, ShownFields, Task};
 use orrery_bundle::picture::{
-    COMPONENT_PREFIX, COMPONENTS, EVERYTHING, OUTPUT, PARTS, SETTINGS, is_unknown_component,
+    COMPONENT_PREFIX, COMPONENTS, EVERYTHING, FIELDS, OUTPUT, PARTS, RULES, SETTINGS, TAB, TABS,
+    is_unknown_component,
 };
 
 /// Returns a warning for each line of a lesson's text with Markdown that is shown as plain text,
@@ -70,7 +71,10 @@ impl Reader {
             }
             "show" => {
                 let token = tokens.require("a view or an object")?;
-                let setting = shown_setting(token, tokens)?;
+                // A saved session may lack the manifest that names a custom kind.
+                let is_saved = self.lesson_steps.last().is_some_and(|step| step.at.is_some());
+                let is_custom = |kind: &str| is_saved || declares_kind(&self.text, kind);
+                let setting = shown_setting(token, tokens, &is_custom)?;
                 if let Some(lesson_step) = self.lesson_steps.last_mut() {
                     match setting {
                         Some(setting) => lesson_step.show.push(setting),
@@ -112,7 +116,11 @@ impl Reader {
 }
 
 /// Parses a `show` that names a file or chooses the picture; `None` for a view or an object.
-fn shown_setting(name: Token<'_>, tokens: &mut Tokens<'_>) -> Result<Option<String>, ScriptError> {
+fn shown_setting(
+    name: Token<'_>,
+    tokens: &mut Tokens<'_>,
+    is_custom: &dyn Fn(&str) -> bool,
+) -> Result<Option<String>, ScriptError> {
     match name.text {
         EVERYTHING => return Ok(Some(EVERYTHING.to_owned())),
         "files" => return Ok(tokens.next().map(|file| format!("files {}", file.text))),
@@ -124,6 +132,18 @@ fn shown_setting(name: Token<'_>, tokens: &mut Tokens<'_>) -> Result<Option<Stri
                 return Err(target.unknown("unknown component", &names));
             }
             return Ok(Some(format!("zoom {}", target.text)));
+        }
+        FIELDS => {
+            ShownFields::parse(&mut tokens.clone(), is_custom)?;
+            return Ok(Some(format!("{FIELDS} {}", tokens.take_rest())));
+        }
+        RULES => return Ok(Some(format!("{RULES} {}", tokens.require("a node")?.text))),
+        TAB => {
+            let tab = tokens.require("a tab")?;
+            if !TABS.contains(&tab.text) {
+                return Err(tab.unknown("unknown tab", &TABS));
+            }
+            return Ok(Some(format!("{TAB} {}", tab.text)));
         }
         OUTPUT => {
             tokens.clone().require("the text to mark")?;

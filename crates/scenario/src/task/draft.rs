@@ -6,12 +6,15 @@
 
 use std::time::Duration;
 
-use super::outcomes::{self, Change, DraftGoal, GOALS_MAX};
+use super::outcomes::{self, DraftGoal};
+use super::values::Typed;
 use crate::document::{drafted, is_clear};
 use crate::{ScriptError, setup};
 use orrery_cluster::{Command, IssuedCommand, Session, Time};
 use orrery_terminal::RunState;
 
+/// Maximum number of goals in a draft.
+pub(crate) const GOALS_MAX: usize = 25;
 /// The time that the solution gets to take effect, since the teacher may not have waited.
 const SETTLE: Duration = Duration::from_secs(60);
 /// Maximum number of events for that, because a large cluster would freeze the page.
@@ -93,8 +96,9 @@ fn task(
     }
     let mut solved = session.scratch_copy();
     solved.play(session.cluster().now() + SETTLE, SETTLE_EVENTS);
-    let changes = outcomes::changes(start.cluster(), solved.cluster());
-    let goals = changes.iter().flat_map(|change| change.goals(&solved));
+    let typed = Typed::of(session);
+    let changes = outcomes::changes(start.cluster(), solved.cluster(), &typed);
+    let goals = changes.iter().flat_map(|change| change.goals(&solved, &typed));
     let mut goals: Vec<DraftGoal> = goals.take(GOALS_MAX + 1).collect();
     let warning = match (goals.len() > GOALS_MAX, language) {
         _ if goals.is_empty() => NO_GOALS[language].to_owned(),
@@ -106,7 +110,6 @@ fn task(
     let shown = edited.map(|name| format!("show files {name}\n")).unwrap_or_default();
     let mut script = format!("task\n{shown}{commands}");
     script.extend(goals.iter().map(|goal| format!("goal {}\n", goal.condition)));
-    script += &attempts(&changes, commands);
     let names: String = goals.iter().map(|goal| format!("- {}\n", goal.name[language])).collect();
     format!(
         "## {}\n\n{}{warning}\n\n{}### Goals\n\n{names}\n### Hint\n\n{}\n\n### Why\n\n{}\n",
@@ -116,33 +119,6 @@ fn task(
         HINT[language],
         WHY[language],
     )
-}
-
-/// Returns the attempts that test the goals: the same changes from manifests, and the `solution`
-/// followed by the deletion of what it made.
-fn attempts(changes: &[Change], solution: &str) -> String {
-    let commands = changes.iter().take(GOALS_MAX).map(|change| format!("$ {}", change.command()));
-    // A namespace must exist before its objects.
-    let (mut also, others): (Vec<_>, Vec<_>) =
-        commands.partition(|it| it.contains("\"kind\":\"Namespace\""));
-    also.extend(others);
-    let wrong = match changes.iter().find_map(Change::deletion) {
-        // An attempt cannot hold a file.
-        Some(deletion) if solution.contains("<<EOF") => {
-            [&also[..], &[format!("$ {deletion}")]].concat()
-        }
-        Some(deletion) => {
-            solution.lines().map(str::to_owned).chain([format!("$ {deletion}")]).collect()
-        }
-        // A solution that only deletes is held against the deletion of something else.
-        None => vec!["$ kubectl delete events --all".to_owned()],
-    };
-    attempt("also", &also) + &attempt("wrong", &wrong)
-}
-
-fn attempt(keyword: &str, actions: &[String]) -> String {
-    let keywords = [keyword].into_iter().chain(std::iter::repeat("then"));
-    keywords.zip(actions).map(|(keyword, action)| format!("{keyword} {action}\n")).collect()
 }
 
 fn block(script: &str) -> String {
@@ -255,6 +231,50 @@ mod tests {
         names
     }
 
+    fn with_attempts(draft: &str, attempts: &str) -> String {
+        draft.replace("```\n\n### Goals", &format!("{attempts}```\n\n### Goals"))
+    }
+
+    #[test]
+    fn rules_subjects_annotations_and_texts_are_goals_in_any_order() {
+        let role = "$ kubectl create role reader --verb=get,list --resource=pods\n";
+        let binding = "$ kubectl create rolebinding jane --role=reader --user=jane\n";
+        let map =
+            "$ kubectl create configmap c --from-file=a.txt; kubectl annotate cm c owner=kim\n";
+        let start = "cluster bare\nnodes 1\n$ printf 'a\\nb\\n' > a.txt\n$ clear\n";
+        let solution = [role, binding, map].join("then ");
+        let mut attempts = format!("also {}", solution.replace("get,list", "list,get"));
+        for (right, wrong) in [
+            ("get,list", "get"),
+            ("user=jane", "user=joe"),
+            ("owner=kim", "owner=lee"),
+            ("--from-file=a.txt", "--from-literal=a.txt=a"),
+        ] {
+            attempts += &format!("wrong {}", solution.replace(right, wrong));
+        }
+        let draft = draft_of(&[start, role, binding, map].concat());
+        let goals = checked_goals(&with_attempts(&draft, &attempts));
+        for goal in [
+            "The `rules.verbs` of Role `reader` includes `list`.",
+            "The `subjects.name` of RoleBinding `jane` includes `jane`.",
+            "The `annotations.owner` of ConfigMap `c` is `kim`.",
+            "The `a.txt` of ConfigMap `c` has the required value.",
+        ] {
+            assert!(goals.iter().any(|it| it == goal), "{goal}: {goals:#?}");
+        }
+    }
+
+    #[test]
+    fn a_node_port_is_a_goal_only_if_the_teacher_chose_it() {
+        for (flag, is_goal) in [(" --node-port=30080", true), ("", false)] {
+            let create = format!("$ kubectl create service nodeport web --tcp=80:8080{flag}\n");
+            let goals =
+                checked_goals(&draft_of(&format!("cluster bare\nnodes 1\n{create}wait 1s\n")));
+            assert_eq!(goals.iter().any(|it| it.contains("nodePort")), is_goal, "{goals:#?}");
+            assert!(goals.iter().any(|it| it.ends_with("is `8080`.")), "{goals:#?}");
+        }
+    }
+
     #[test]
     fn only_a_file_that_an_editor_wrote_is_part_of_the_solution() {
         for (command, is_edit) in [("nano a.txt", true), ("echo do not edit it", false)] {
@@ -343,11 +363,12 @@ mod tests {
             attempt("wrong", [&create.replace("httpd:2.4", "nginx"), limit, variables]),
             attempt("wrong", [create, &limit.replace("128", "256"), variables]),
         ];
-        let draft = draft.replacen("wrong $", &(attempts.concat() + "wrong $"), 1);
+        assert!(!draft.contains("also ") && !draft.contains("wrong "), "{draft}");
+        let draft = with_attempts(&draft, &attempts.concat());
         let expected = [
             "Deployment `web` has 3 ready pods.",
-            "The `env[name=A].value` of Deployment `web` is `1`.",
-            "The `env[name=B].value` of Deployment `web` is `2`.",
+            "The `env[A].value` of Deployment `web` is `1`.",
+            "The `env[B].value` of Deployment `web` is `2`.",
             "The `image` of Deployment `web` is `httpd:2.4`.",
             "The `limits.memory` of Deployment `web` is `128Mi`.",
         ];
@@ -372,8 +393,8 @@ mod tests {
             $ clear\n$ kubectl scale deployment web --replicas=4\n$ kubectl expose deployment web --port=80\n";
         let dead = "wrong $ kubectl scale deployment web --replicas=0; kubectl set image deployment/web nginx=nginx:nope\n\
             then $ kubectl scale deployment web --replicas=4; kubectl expose deployment web --port=80\n\
-            wrong $ kubectl scale deployment web --replicas=4; kubectl create service clusterip web --tcp=80:9\nwrong $";
-        let draft = draft_of(done).replace("wrong $", dead);
+            wrong $ kubectl scale deployment web --replicas=4; kubectl create service clusterip web --tcp=80:9\n";
+        let draft = with_attempts(&draft_of(done), dead);
         let expected = ["Deployment `web` has 4 ready pods.", "Service `web` answers on port 80."];
         assert_eq!(checked_goals(&draft), expected, "{draft}");
     }

@@ -22,18 +22,20 @@ mod evaluation;
 mod monitor;
 mod outcomes;
 mod probe;
+mod values;
 
 use std::time::Duration;
 
 use super::{Action, Goal, Script};
 use orrery_cluster::Cluster;
 
-pub(crate) use draft::placeholder_warning;
 pub use draft::task_draft;
+pub(crate) use draft::{GOALS_MAX, placeholder_warning};
 pub use evaluation::{CheckResult, Evaluation};
 pub use monitor::{FinalResult, Monitor};
-pub(crate) use outcomes::chosen_values;
+pub(crate) use outcomes::{Change, changes, chosen_values};
 pub(crate) use probe::Probe;
+pub(crate) use values::Typed;
 
 /// How long the checks of a task must hold together, unless it has a `hold` line.
 const HOLD: Duration = Duration::from_secs(5);

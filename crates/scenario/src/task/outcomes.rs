@@ -2,13 +2,12 @@
 //! hold only if they work as the teacher's did.
 
 use super::Probe;
+use super::values::{Field, Typed, chosen_parts, differences};
 use orrery_api::patch::create_merge;
-use orrery_api::{Object, Resource, Value};
+use orrery_api::{Fields, Object, Resource, Value};
 use orrery_cluster::portable::{clean, stripped};
 use orrery_cluster::{Cluster, Session};
 
-/// Maximum number of goals in a draft.
-pub(super) const GOALS_MAX: usize = 25;
 /// The kinds that only the cluster's own components write.
 const AUTOMATIC: [&str; 8] = [
     "Event",
@@ -22,12 +21,9 @@ const AUTOMATIC: [&str; 8] = [
 ];
 /// The annotation of a volume that a driver has made, whose name is random.
 const PROVISIONED_BY: &str = "pv.kubernetes.io/provisioned-by";
-/// The fields of an existing object whose changes become goals.
-const COMPARED: [&[&str]; 5] =
-    [&["spec"], &["data"], &["metadata", "labels"], &["rules"], &["subjects"]];
 
 /// An object that the solution created, changed or deleted.
-pub(super) struct Change {
+pub(crate) struct Change {
     resource: Resource,
     old: Option<Value>,
     new: Option<Value>,
@@ -39,37 +35,32 @@ pub(super) struct DraftGoal {
     pub name: [String; 2],
 }
 
-/// A one-line value that a change has set or removed.
-struct Field {
-    path: String,
-    value: String,
-    is_removed: bool,
-}
-
 /// Returns the changes from one cluster to another, among the objects that a user may have made.
-pub(super) fn changes(before: &Cluster, after: &Cluster) -> Vec<Change> {
+pub(crate) fn changes(before: &Cluster, after: &Cluster, typed: &Typed) -> Vec<Change> {
     let mut changes = Vec::new();
     for resource in Resource::all().filter(|it| !AUTOMATIC.contains(&it.info().kind)) {
-        let mut old = objects(before, resource);
-        for new in objects(after, resource) {
+        let mut old = objects(before, resource, typed);
+        for new in objects(after, resource, typed) {
             let same = old.iter().position(|old| key(old) == key(&new));
             let old = same.map(|at| old.remove(at));
-            let is_same =
-                |old: &Value| COMPARED.iter().all(|it| old.at_path(it) == new.at_path(it));
-            if !old.as_ref().is_some_and(is_same) {
+            if old.as_ref().is_none_or(|old| chosen_parts(old) != chosen_parts(&new)) {
                 changes.push(Change { resource, old, new: Some(new) });
             }
         }
         changes.extend(old.into_iter().map(|old| Change { resource, old: Some(old), new: None }));
     }
-    changes
+    // A namespace must exist before its objects.
+    let (namespaces, others): (Vec<Change>, Vec<Change>) =
+        changes.into_iter().partition(|it| it.kind() == "Namespace" && it.new.is_some());
+    namespaces.into_iter().chain(others).collect()
 }
 
-/// Returns each value that was given to an object between two moments, once.
-pub(crate) fn chosen_values(before: &Cluster, after: &Cluster) -> Vec<String> {
+/// Returns each value that was given to an object since `before`, once.
+pub(crate) fn chosen_values(before: &Cluster, solved: &Session) -> Vec<String> {
+    let typed = Typed::of(solved);
     let mut values = Vec::new();
-    for change in changes(before, after) {
-        for field in change.new.iter().flat_map(|new| change.fields(new)) {
+    for change in changes(before, solved.cluster(), &typed) {
+        for field in change.fields(&typed) {
             if !field.is_removed && !values.contains(&field.value) {
                 values.push(field.value);
             }
@@ -78,7 +69,8 @@ pub(crate) fn chosen_values(before: &Cluster, after: &Cluster) -> Vec<String> {
     values
 }
 
-fn objects(cluster: &Cluster, resource: Resource) -> Vec<Value> {
+/// Returns a user's objects, without the annotations that components and kubectl have added.
+fn objects(cluster: &Cluster, resource: Resource, typed: &Typed) -> Vec<Value> {
     let is_automatic = |value: &Value| {
         let (namespace, name) = key(value);
         !value.at("metadata").at("ownerReferences").items().is_empty()
@@ -88,7 +80,14 @@ fn objects(cluster: &Cluster, resource: Resource) -> Vec<Value> {
             || !namespace.is_empty() && ["default", "kube-root-ca.crt"].contains(&name)
     };
     let all = cluster.collection(resource).into_iter().flat_map(|all| all.iter());
-    all.map(Object::to_value).filter(|value| !is_automatic(value)).collect()
+    let with_typed_annotations = |mut object: Value| {
+        let all = object.at("metadata").at("annotations").as_map().cloned().unwrap_or_default();
+        let kept = all.iter().filter(|(key, _)| typed.has(key));
+        let kept: Fields = kept.map(|(key, value)| (key.clone(), value.clone())).collect();
+        *object.entry_path(&["metadata", "annotations"]) = kept.into();
+        object
+    };
+    all.map(Object::to_value).filter(|it| !is_automatic(it)).map(with_typed_annotations).collect()
 }
 
 /// Returns an object's namespace and name.
@@ -131,12 +130,12 @@ impl Change {
     }
 
     /// Returns a command that deletes the object, unless the solution does that.
-    pub(super) fn deletion(&self) -> Option<String> {
+    pub(crate) fn deletion(&self) -> Option<String> {
         self.new.as_ref().map(|_| format!("kubectl delete {}", self.arguments()))
     }
 
     /// Returns a command that makes the change from a manifest or a patch.
-    pub(super) fn command(&self) -> String {
+    pub(crate) fn command(&self) -> String {
         let Some(new) = &self.new else { return format!("kubectl delete {}", self.arguments()) };
         let json = |value: Value| value.to_json().replace('\'', "\\u0027");
         let manifest = json(clean(self.resource, new));
@@ -152,7 +151,7 @@ impl Change {
     }
 
     /// Returns the goals that hold after the change. `solved` is the session that has it.
-    pub(super) fn goals(&self, solved: &Session) -> Vec<DraftGoal> {
+    pub(super) fn goals(&self, solved: &Session, typed: &Typed) -> Vec<DraftGoal> {
         let path = self.path();
         let label = self.label();
         let Some(new) = &self.new else {
@@ -160,12 +159,19 @@ impl Change {
             return vec![DraftGoal { condition: format!("no {path}"), name }];
         };
         let mut goals = self.outcome(new, solved);
-        let mut fields = self.fields(new);
+        let mut fields = self.fields(typed);
         let has_fields = !fields.is_empty();
         // The node controller sets and removes these taints itself.
         fields.retain(|field| !field.value.starts_with("node.kubernetes.io/"));
         // The number of ready pods says more than the number that is asked for.
         fields.retain(|field| field.path != "spec.replicas" || goals.is_empty());
+        if self.kind() == "Service" && self.old.is_none() {
+            // Its first goal has its port, and if that is a connection, also where it leads.
+            let answers = goals.iter().any(|goal| goal.condition.starts_with('$'));
+            let is_tested =
+                |it: &Field| it.has_key(&["selector"]) || it.path == "spec.ports[0].targetPort";
+            fields.retain(|it| it.path != "spec.ports[0].port" && !(answers && is_tested(it)));
+        }
         // The deletion of the object would satisfy a goal that a value is gone.
         if goals.is_empty()
             && fields.iter().all(|it| it.is_removed)
@@ -174,7 +180,11 @@ impl Change {
             let name = [format!("{label} exists."), format!("{label}: 존재합니다.")];
             goals.push(DraftGoal { condition: path.clone(), name });
         }
-        goals.extend(fields.iter().map(|field| field.goal(&path, &label)));
+        for field in &fields {
+            let is_encoded = self.kind() == "Secret" && field.path.starts_with("data");
+            let name = field.sentence(&label, is_encoded);
+            goals.push(DraftGoal { condition: field.condition(&path), name });
+        }
         let generation =
             self.old.as_ref().and_then(|it| it.at("metadata").at("generation").as_int());
         if let Some(generation) = generation.filter(|_| !has_fields) {
@@ -188,31 +198,18 @@ impl Change {
     }
 
     /// Returns the values that the learner's object must share with the teacher's.
-    fn fields(&self, new: &Value) -> Vec<Field> {
-        let mut fields = Vec::new();
-        match &self.old {
-            Some(old) => COMPARED.iter().for_each(|it| {
-                changed_fields(&it.join("."), old.at_path(it), new.at_path(it), &mut fields);
-            }),
-            None if self.kind() == "Service" => {
-                let default = Value::from("ClusterIP");
-                changed_fields("spec.type", &default, new.at("spec").at("type"), &mut fields);
-            }
-            None => {
+    fn fields(&self, typed: &Typed) -> Vec<Field> {
+        match (&self.old, &self.new) {
+            (_, None) => Vec::new(),
+            (Some(old), Some(new)) => differences(old, new, typed),
+            (None, Some(new)) => {
                 // Without its defaults, an object has the values that the teacher chose.
                 let chosen = clean(self.resource, new);
-                for part in [&["spec"][..], &["data"], &["metadata", "labels"]] {
-                    changed_fields(
-                        &part.join("."),
-                        Value::null(),
-                        chosen.at_path(part),
-                        &mut fields,
-                    );
-                }
+                let mut fields = differences(Value::null(), &chosen, typed);
                 fields.retain(|field| !field.is_free_choice(key(new).1));
+                fields
             }
         }
-        fields
     }
 
     /// Returns the goals that show that the object works, if the teacher's does.
@@ -289,74 +286,5 @@ impl Change {
                 ],
             },
         })
-    }
-}
-
-impl Field {
-    /// Returns whether a new object named `name` works as well with another value here: its
-    /// containers' names, and the labels that kubectl derives from its name.
-    fn is_free_choice(&self, name: &str) -> bool {
-        let is_label = self.path.contains("metadata.labels") || self.path.contains(".selector.");
-        let owner = self.path.strip_suffix("].name").and_then(|it| it.rsplit_once('['));
-        let is_container = owner.is_some_and(|(list, _)| list.ends_with("ontainers"));
-        is_container || is_label && (self.value == name || self.path.contains(".selector."))
-    }
-
-    /// Returns the field's name in a sentence: its last part, and what tells it from its like.
-    fn name(&self) -> &str {
-        let path = self.path.as_str();
-        let start = ["limits.", "requests.", "env["].iter().find_map(|part| path.rfind(part));
-        let last = path.rfind('.').filter(|_| !path.ends_with(']')).map(|dot| dot + 1);
-        &path[start.or(last).unwrap_or(0)..]
-    }
-
-    /// Returns the goal for this field of the object that a goal calls `object`.
-    fn goal(&self, object: &str, label: &str) -> DraftGoal {
-        let Self { path, value, is_removed } = self;
-        let last = self.name();
-        let (prefix, en, ko) = match is_removed {
-            true => ("no ", "is no longer", format!("`{last}`에서 `{value}` 값이 제거되었습니다")),
-            false => ("", "is", format!("`{last}` 값이 `{value}`입니다")),
-        };
-        let name = [format!("The `{last}` of {label} {en} `{value}`."), format!("{label}의 {ko}.")];
-        DraftGoal { condition: format!("{prefix}{object} {path} is {value}"), name }
-    }
-}
-
-/// Appends each one-line value that differs, and one value of each part that is removed.
-fn changed_fields(path: &str, old: &Value, new: &Value, found: &mut Vec<Field>) {
-    if old == new || found.len() > GOALS_MAX {
-        return;
-    }
-    if new == Value::null() {
-        let mut removed = Vec::new();
-        changed_fields(path, new, old, &mut removed);
-        return found.extend(removed.pop().map(|field| Field { is_removed: true, ..field }));
-    }
-    let old_keys = old.as_map().into_iter().flat_map(|fields| fields.iter());
-    let gone = old_keys.filter(|(key, _)| new.at(key) == Value::null());
-    let gone = gone.map(|(key, _)| (key, Value::null()));
-    for (key, value) in new.as_map().into_iter().flat_map(|fields| fields.iter()).chain(gone) {
-        let step = if key.contains('.') { format!("[{key}]") } else { format!(".{key}") };
-        // The cluster chooses these, so the learner's would differ.
-        if !["timeAdded", "nodePort"].contains(&key.as_str()) && !key.ends_with("restartedAt") {
-            changed_fields(&format!("{path}{step}"), old.at(key), value, found);
-        }
-    }
-    for (at, item) in new.items().iter().enumerate() {
-        // A learner may list variables in another order.
-        let name = Some(item.at("name").text()).filter(|_| path.ends_with(".env"));
-        let is_same = |old: &&Value| Some(old.at("name").text()) == name;
-        let (step, old) = match name {
-            Some(name) => (format!("[name={name}]"), old.items().iter().find(is_same)),
-            None => (format!("[{at}]"), old.items().get(at)),
-        };
-        changed_fields(&format!("{path}{step}"), old.unwrap_or(Value::null()), item, found);
-    }
-    let scalar = new.as_int().map(|it| it.to_string()).or(new.as_bool().map(|it| it.to_string()));
-    let text = scalar.unwrap_or_else(|| new.text().to_owned());
-    let is_in_path = path.ends_with(&format!("[name={text}].name"));
-    if !is_in_path && !text.is_empty() && text.trim() == text && !text.contains(['\n', '`']) {
-        found.push(Field { path: path.to_owned(), value: text, is_removed: false });
     }
 }

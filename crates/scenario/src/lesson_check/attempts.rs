@@ -1,0 +1,83 @@
+//! Demands a second solution and a failed deletion of a task, and makes them up if it has none.
+
+use std::time::Duration;
+
+use super::{LessonReport, SOLUTION_MAX, outcome};
+use crate::task::{Attempt, Change, GOALS_MAX, Task, Typed, changes};
+use crate::{Action, ScriptRunner, addons};
+
+/// The words by which an attempt is known to delete something.
+const DELETING: [&str; 6] = ["delete", "del", "rm", "remove", "wipe", "terminate"];
+
+/// A task that has been played.
+pub(super) struct Solved<'a> {
+    /// The line of its `task`.
+    pub line: usize,
+    pub start: &'a ScriptRunner,
+    pub end: &'a ScriptRunner,
+    pub solution: &'a [Action],
+    /// How long an attempt that must fail is watched.
+    pub watch: Duration,
+}
+
+impl Solved<'_> {
+    /// Checks that the task accepts another solution, and refuses a deletion.
+    pub(super) fn check_attempts_exist(&self, task: &Task, report: &mut LessonReport) {
+        let (also, wrong): (Vec<&Attempt>, Vec<&Attempt>) =
+            task.attempts.iter().partition(|it| it.solves);
+        let has_other = also.iter().any(|it| it.actions != self.solution);
+        let has_second = has_other || also.is_empty() && self.accepts_manifests(task);
+        if !has_second {
+            let message = "the task needs an `also` line with a second, different solution";
+            report.fail(self.line, message.into());
+        }
+        if !wrong.into_iter().any(deletes) && !self.refuses_deletion(task) {
+            let message = "the task needs a `wrong` line that deletes what the task is about";
+            report.fail(self.line, message.into());
+        }
+    }
+
+    fn changes(&self) -> Vec<Change> {
+        if self.solution.is_empty() {
+            return Vec::new();
+        }
+        let end = self.end.session();
+        let mut changes = changes(self.start.session().cluster(), end.cluster(), &Typed::of(end));
+        changes.truncate(GOALS_MAX);
+        changes
+    }
+
+    /// Returns whether the solution's changes also solve the task as manifests and patches.
+    fn accepts_manifests(&self, task: &Task) -> bool {
+        let actions: Vec<Action> = self.changes().iter().map(|it| run(it.command())).collect();
+        !actions.is_empty() && self.is_solved_by(task, actions, SOLUTION_MAX)
+    }
+
+    /// Returns whether the task notices that an object of its solution was deleted afterwards. One
+    /// whose solution only deletes has nothing to lose.
+    fn refuses_deletion(&self, task: &Task) -> bool {
+        let changes = self.changes();
+        let deletions: Vec<String> = changes.iter().filter_map(Change::deletion).collect();
+        let is_refused = |deletion: &String| {
+            let actions = self.solution.iter().cloned().chain([run(deletion.clone())]);
+            !self.is_solved_by(task, actions.collect(), self.watch)
+        };
+        !changes.is_empty() && (deletions.is_empty() || deletions.iter().any(is_refused))
+    }
+
+    fn is_solved_by(&self, task: &Task, actions: Vec<Action>, limit: Duration) -> bool {
+        let mut runner = self.start.clone();
+        actions.into_iter().for_each(|action| _ = runner.play(&addons::step(action)));
+        outcome(runner, task, limit).is_ok()
+    }
+}
+
+fn run(line: String) -> Action {
+    Action::Run { line, expected: None, lines: String::new() }
+}
+
+fn deletes(attempt: &Attempt) -> bool {
+    let commands = attempt.source.split(['$', ';', '|', '\n']).map(str::trim);
+    let mut words = commands.filter(|it| !it.starts_with("echo ")).flat_map(str::split_whitespace);
+    words.any(|word| DELETING.contains(&word))
+}
