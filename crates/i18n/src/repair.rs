@@ -288,6 +288,8 @@ crate::texts! {
         "`{field}`{은} 고유해야 하는데 `{value}`{이} 중복됩니다.";
     forbidden(field: &str) = "The API server does not allow this `{field}` here.",
         "API 서버가 여기서는 이 `{field}` 설정을 허용하지 않습니다.";
+    CLUSTER_IP_TAKEN = "Another Service already has this cluster IP.",
+        "다른 서비스가 이미 이 클러스터 IP를 쓰고 있습니다.";
     invalid_value(field: &str, value: &str) = "`{value}` is not a valid value for `{field}`.",
         "`{value}`{은} `{field}`에 쓸 수 없는 값입니다.";
     invalid_field(field: &str) = "The API server refuses `{field}` as it is written.",

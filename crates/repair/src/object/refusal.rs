@@ -180,6 +180,9 @@ impl Refusal<'_> {
         if name == "nodePort" && !value.is_null() {
             return self.node_port();
         }
+        if says("IP is already allocated") {
+            return self.error(say::CLUSTER_IP_TAKEN.into());
+        }
         if let Ok(number) = value.text().parse::<i64>()
             && (says("at least one letter") || says("percent"))
         {
