@@ -109,6 +109,7 @@ fn sysctl(args: &Args<'_>, ctx: &MachineContext<'_>) -> ToolResult {
     } else {
         for operand in &args.operands {
             match operand.split_once('=') {
+                Some(("", _)) => run.fail(&format!("malformed setting \"{operand}\"")),
                 Some((key, value)) => run.access(key.trim(), Some(value.trim())),
                 None if args.has("w") => {
                     run.fail(&format!("\"{operand}\" must be of the form name=value"));
