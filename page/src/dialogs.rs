@@ -10,7 +10,7 @@ use crate::operations::SetImageDialog;
 use crate::page::{Dialog, page};
 use crate::share::ShareDialog;
 use crate::stress::StressDialog;
-use crate::teaching::{check_dialog, grades_dialog, hand_in_dialog, scorm_dialog};
+use crate::teaching::{check_dialog, goals_dialog, grades_dialog, hand_in_dialog, scorm_dialog};
 use crate::text::{label, t};
 use crate::url;
 use crate::widgets::{Button, Modal};
@@ -41,6 +41,7 @@ pub fn Dialogs() -> impl IntoView {
             Dialog::NewCluster => view! { <NewClusterDialog workspace=workspace()?/> }.into_any(),
             Dialog::ExportImport => view! { <ExportImportDialog/> }.into_any(),
             Dialog::Stress => view! { <StressDialog/> }.into_any(),
+            Dialog::Goals => untrack(|| goals_dialog(page))?,
             Dialog::CheckLesson => check_dialog(page)?,
             Dialog::HandIn => hand_in_dialog(workspace()?),
             Dialog::Recent => recent_dialog(workspace()?),

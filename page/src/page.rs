@@ -93,6 +93,8 @@ pub enum Dialog {
     Stress,
     /// Sharing as a link, an embed or an image.
     Share,
+    /// The goals of the draft in the editor.
+    Goals,
     /// The check of the lesson in the editor.
     CheckLesson,
     /// Handing the open lesson in.
@@ -431,8 +433,10 @@ impl Page {
                     self.workspace.follow_files(|| self.editor.files.open(file.name, file.text))
                 }
                 Some(Change::Edited(file)) => {
-                    self.workspace.follow_files(|| self.editor.files.put(file.name, file.text))
+                    crate::player::offer_replaced_file(self, &file);
+                    self.workspace.follow_files(|| self.editor.files.give(file.name, file.text))
                 }
+                Some(Change::Draft(draft)) => crate::teaching::open_draft(self, draft),
                 Some(Change::Notice(notice)) => {
                     if matches!(notice, Notice::Replayed(..)) {
                         self.workspace.note_edit();

@@ -40,7 +40,7 @@ pub fn is_held(page: Page) -> bool {
         || steps_raft(page)
         || page.store.has_walkthrough()
         || page.store.clock.with(|it| it.is_rewound())
-        || page.store.player.get().is_some_and(|it| it.step.phase != Phase::Working)
+        || page.store.interactive.get().is_some_and(|it| it.step.phase != Phase::Working)
 }
 
 /// Notes what an intent that was just sent means for the playback.
@@ -59,5 +59,5 @@ pub fn follow(page: Page, intent: &Intent) {
 
 /// Returns whether the Raft view sets the pace. A pause there does not hold in other views.
 fn steps_raft(page: Page) -> bool {
-    page.centre.get_untracked() == Centre::Raft && !page.store.has_player()
+    page.centre.get_untracked() == Centre::Raft && !page.store.is_interactive()
 }

@@ -22,7 +22,22 @@ test("a click on a lesson's command asks before it overwrites the learner's file
     await see(page, ".cm-content", "# mine");
     await press(page, "Replace it");
     await see(page, ".cm-content", "kind: Deployment");
+    await paste(page, "# mine again\n");
+    await press(foot(page), "Reset");
+    await press(page, "Open my version");
+    await see(page, ".cm-content", "# mine again");
   }));
+
+test("on a phone, a step shows fields, and its buttons can be tapped below the terminal", () => {
+  const task = "task Label it\nshow fields node metadata.labels.disk\n$ kubectl label node node-1 disk=ssd\ngoal node/node-1 metadata.labels.disk is ssd\n";
+  const hash = `lesson=${encodeURIComponent(`cluster bare\nnodes 1\n${task}`)}`;
+  return playground.visit({ size: sizes.phone, hash }, async (page) => {
+    await page.locator("#terminal-input").waitFor();
+    await button(foot(page), "Show me").click();
+    await see(page, ".sheet__value--changed", "ssd");
+    await assertAccessible(page);
+  });
+});
 
 test("Learn downloads only the lesson that is opened, which hints solve, and a reload keeps", () =>
   playground.visit({ size: sizes.laptop }, async (page) => {
@@ -44,7 +59,7 @@ test("Learn downloads only the lesson that is opened, which hints solve, and a r
     await press(page, "Try again");
     await advance(page, uiText.en);
     assert.deepEqual(new Set(downloads), new Set(["first-pod.case.txt", "first-pod.en.md.txt"]));
-    while (await button(foot(page), "Hint").count()) await press(foot(page), "Hint");
+    while (await button(foot(page), "Hint").isEnabled()) await press(foot(page), "Hint");
     await page.locator(".player__hint .prose__command").last().click();
     await solved(page).waitFor();
     assert.equal(await stored(page), "orrery-progress 1\nsolved first-pod\n");

@@ -36,6 +36,59 @@ function attempt(lesson, { name, command, met }, finish) {
   });
 }
 
+test("a teacher unticks a goal, edits the saved lesson, and grades a right and a nearly right attempt", async () => {
+  const create = "kubectl create deployment web --image=httpd:2.4 --replicas=2 --port=80";
+  const draft = await playground.visit({ size: sizes.laptop, paused: false }, async (page) => {
+    await ready(page);
+    await run(page, create, "deployment.apps/web created");
+    await chooseFromMenu(page, "Make a lesson from this");
+    await page.getByRole("checkbox", { name: "containerPort" }).press("Space");
+    await assertAccessible(page);
+    await press(page, "Write the lesson");
+    return saved(page, "Download");
+  });
+  assert.ok(draft.includes("image is httpd:2.4") && !draft.includes("containerPort"), draft);
+
+  const lesson = await playground.visit({ size: sizes.laptop }, async (page) => {
+    await ready(page);
+    await openFiles(page, { "lesson.md": draft });
+    await see(page, ".player__head", "Title");
+    await chooseFromMenu(page, "Edit this lesson");
+    await page.locator(".cm-line", { hasText: "# Title" }).click();
+    await page.keyboard.press("End");
+    await page.keyboard.insertText(" of my own");
+    await page.locator("#check-lesson").click();
+    await see(page, "#check-verdict", "The lesson passes");
+    await see(page, ".teaching__warning", "placeholder");
+    await see(page, ".teaching__warning", 'also solved with "81"');
+    await page.keyboard.press("Escape");
+    return saved(page, "Download");
+  });
+  assert.ok(lesson.startsWith("# Title of my own\n"), lesson);
+
+  const save = (/** @type {Page} */ page) => saved(page, "Save as file");
+  const right = await attempt(lesson, { name: "Ada", command: create.replace(" --port=80", ""), met: 2 }, save);
+  const nearly = await attempt(lesson, { name: "Bo", command: create.replace("httpd:2.4", "nginx"), met: 1 }, save);
+  await playground.visit({ size: sizes.laptop }, async (page) => {
+    await ready(page);
+    await openFiles(page, { "lesson.md": lesson, "a.orrery": right, "b.orrery": nearly });
+    await see(page, "#grades-status", "2 of 2 done");
+    const csv = (await saved(page, "Save as CSV")).split("\r\n");
+    assert.deepEqual(csv.slice(1, 3), ["Ada,100,100,,a.orrery", "Bo,50,50,,b.orrery"]);
+  });
+});
+
+test("a merged lesson's address opens the one that remains, and its hand-in is graded", async () => {
+  const handIn = await readFile(new URL("../recordings/hand-ins/namespaces.orrery", import.meta.url), "utf8");
+  await playground.visit({ size: sizes.laptop, hash: "example=namespaces" }, async (page) => {
+    await page.locator(".player__steps button").first().waitFor();
+    await see(page, ".player__head", "Where does a test shop go?");
+    await openFiles(page, { "a.orrery": handIn, "b.orrery": handIn });
+    await see(page, "#grades-status", "2 of 2 done");
+    await button(page, "Solved").first().waitFor();
+  });
+});
+
 test("a teacher writes, tries and embeds a lesson, and reads a right and a wrong hand-in in one table", async () => {
   const lesson = await playground.visit({ size: sizes.laptop, paused: false }, async (page) => {
     await ready(page);
@@ -46,6 +99,7 @@ test("a teacher writes, tries and embeds a lesson, and reads a right and a wrong
     await run(page, "kubectl scale deployment web --replicas=4; kubectl expose deployment web --port=80");
     await see(page, ".terminal__line", "service/web exposed");
     await chooseFromMenu(page, "Make a lesson from this");
+    await press(page, "Write the lesson");
     await see(page, ".cm-focused .cm-content", "# Title");
     await page.locator("#check-lesson").click();
     await see(page, "#check-verdict", "The lesson passes");
@@ -64,16 +118,6 @@ test("a teacher writes, tries and embeds a lesson, and reads a right and a wrong
     return text;
   });
   assert.ok(!lesson.includes("deployment.yaml"), lesson);
-
-  await playground.visit({ size: sizes.laptop }, async (page) => {
-    await ready(page);
-    await openFiles(page, { "lesson.md": lesson });
-    await see(page, ".player__head", "Title");
-    await chooseFromMenu(page, "Edit this lesson");
-    await see(page, ".cm-content", "# Title");
-    await page.locator("#check-lesson").click();
-    await see(page, ".teaching__warning", "placeholder");
-  });
 
   const right = { name: "김민준", command: SOLUTION, met: 2 };
   const file = await attempt(lesson, right, (page) => saved(page, "Save as file"));

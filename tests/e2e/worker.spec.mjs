@@ -33,6 +33,7 @@ test("a large cluster moves to a worker, and a reload loses nothing that the wor
     await see(page, ".portable__text", "nginx:1.28");
     await page.keyboard.press("Escape");
     await chooseFromMenu(page, /^Make a lesson/);
+    await page.getByRole("button", { name: "Write the lesson" }).click();
     await see(page, ".editor__field", "$ kubectl run web");
 
     await run(page, "kubectl run confirmed --image=nginx", "pod/confirmed created");

@@ -71,7 +71,7 @@ fn every_lesson_and_challenge_passes_its_check_and_no_position_of_a_choice_is_fa
 
 #[test]
 fn lessons_ask_a_question_and_set_a_task_and_every_challenge_names_one() {
-    assert_eq!(Path::ALL.map(|path| entries(path).len()), [16, 37, 12, 20, 43]);
+    assert_eq!(Path::ALL.map(|path| entries(path).len()), [16, 33, 11, 20, 43]);
     let paths = Path::ALL.into_iter().filter(|path| *path != Path::ExamPractice);
     let lessons: Vec<ExampleView> = paths.flat_map(entries).collect();
     for lesson in &lessons {
@@ -184,8 +184,17 @@ fn each_frozen_copy_has_the_tasks_and_checks_of_its_lesson() {
     let library = built_in();
     let names: Vec<&str> = file.lines().filter_map(|line| line.strip_prefix("=== ")).collect();
     assert!(names.len() > 50);
+    let merged: Vec<&str> =
+        library.entries().flat_map(|it| &it.merged).map(|it| it.as_str()).collect();
+    assert!(!merged.is_empty() && merged.iter().all(|name| names.contains(name)), "{merged:?}");
     for name in names {
         let frozen = orrery_protocol::teaching::frozen_copy(&file, name).unwrap();
+        if merged.contains(&name) {
+            // Nothing else has this lesson's title and goals.
+            assert!(!checks(frozen).is_empty() && frozen.contains("\n### Goals\n"), "{name}");
+            assert!(orrery_player::Grader::new(&Script::parse(frozen).0).is_ok(), "{name}");
+            continue;
+        }
         assert_eq!(checks(frozen), checks(&library.named(name).unwrap().text), "{name}");
     }
 }

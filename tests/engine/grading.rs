@@ -43,6 +43,13 @@ fn the_manuals_class_is_graded_into_its_table_and_a_csv() {
 }
 
 #[test]
+fn a_merged_lesson_grades_its_hand_ins() {
+    let (code, table) = grade(&samples(), &["namespaces", "namespaces.orrery"]);
+    let row = table.lines().nth(1).unwrap_or_default();
+    assert!(code == 0 && row.starts_with("Ada") && row.contains(" 100% "), "{table}");
+}
+
+#[test]
 fn a_lesson_of_the_course_is_named_and_another_lessons_hand_in_has_an_error() {
     let (code, table) = grade(&samples(), &["first-pod", "first-pod.orrery", "class/kim.orrery"]);
     let rows: Vec<&str> = table.lines().skip(1).take(2).collect();

@@ -20,6 +20,8 @@ pub struct Group<'a> {
 pub struct Lesson<'a> {
     /// The name in `#example=NAME`.
     pub name: &'a str,
+    /// The names of the lessons that were merged into this one.
+    pub merged: Vec<&'a str>,
     pub script: &'a str,
     pub markdown: [&'a str; 2],
 }
@@ -31,7 +33,7 @@ impl Group<'_> {
 }
 
 impl Lesson<'_> {
-    /// Returns whether the lesson has a question or a task, and so runs in the player.
+    /// Returns whether the lesson has a question or a task, and so is not narrated.
     pub fn has_exercises(&self) -> bool {
         let mut directives = self.script.lines().filter_map(|line| line.split(' ').next());
         directives.any(|name| matches!(name, "ask" | "task" | "action"))
@@ -52,7 +54,7 @@ pub fn summary_of<'a>(path: &str, text: &'a str) -> &'a str {
 pub fn groups(bundle: &str) -> Result<Vec<Group<'_>>> {
     let files: BTreeMap<&str, &str> = orrery_bundle::unpack(bundle).collect();
     let read = |path: &str| files.get(path).copied().ok_or(format!("examples/{path} is missing"));
-    let mut groups = Vec::new();
+    let mut groups: Vec<Group<'_>> = Vec::new();
     for line in read("index.txt")?.lines().filter(|line| !line.starts_with('#')) {
         let columns: Vec<&str> = line.split('|').map(str::trim).collect();
         if let [id, en, ko] = columns[..]
@@ -60,12 +62,23 @@ pub fn groups(bundle: &str) -> Result<Vec<Group<'_>>> {
         {
             let id = id.trim_matches(['[', ']']);
             groups.push(Group { id, title: [en, ko], lessons: Vec::new() });
+        } else if let Some(name) = line.strip_prefix("= ").and_then(|it| it.strip_suffix(".case")) {
+            let lesson = groups.last_mut().and_then(|group| group.lessons.last_mut());
+            lesson
+                .ok_or(format!("examples/index.txt: {name} follows no lesson"))?
+                .merged
+                .push(name);
         } else if let Some(stem) = columns[0].strip_suffix(".case") {
             let name = stem.rsplit('/').next().unwrap_or(stem);
             let markdown = [read(&format!("{stem}.en.md"))?, read(&format!("{stem}.ko.md"))?];
             let group = groups.last_mut();
             let group = group.ok_or(format!("examples/index.txt: {name} is in no group"))?;
-            group.lessons.push(Lesson { name, script: read(columns[0])?, markdown });
+            group.lessons.push(Lesson {
+                name,
+                merged: Vec::new(),
+                script: read(columns[0])?,
+                markdown,
+            });
         }
     }
     groups.retain(|group| !group.lessons.is_empty());

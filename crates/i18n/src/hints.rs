@@ -67,6 +67,11 @@ crate::texts! {
         "이 명령에는 {name} 플래그가 없습니다. {meant}의 오타인가요?";
     misspelled_verb(name: &str, meant: &str) = "kubectl has no command {name}. Did you mean {meant}?",
         "kubectl에는 {name} 명령이 없습니다. {meant}의 오타인가요?";
+    log_in_first(name: &str) =
+        "{name} runs on the cluster's machines, and this is your workstation. Put ssh and a \
+         machine's name before it.",
+        "{name}{은} 클러스터의 머신에서 실행하는 명령이고, 여기는 워크스테이션입니다. 앞에 ssh와 머신 \
+         이름을 붙이세요.";
     EXEC_NEEDS_DASHES = "kubectl exec needs -- between the pod and its command.",
         "kubectl exec에서는 파드 이름과 실행할 명령 사이에 --를 넣어야 합니다.";
     ADD_DASHES = "Run with --", "--를 넣어 실행";

@@ -20,15 +20,23 @@ crate::texts! {
     broke_after(seconds: u64) =
         "This check failed {seconds} s into the task. Press **Reset** to try again.",
         "과제 시작 {seconds}초 뒤에 이 검사가 실패했습니다. **초기화**를 눌러 다시 시도하세요.";
-    was_deleted(name: &str) =
-        "You deleted `{name}`. If that was a mistake, press **Reset**.",
-        "`{name}`{을} 삭제했습니다. 실수였다면 **초기화**를 누르세요.";
+    OTHER_COMMAND = "What you did has not reached this goal yet. Compare it with the text above, or \
+        press **Reset**.",
+        "지금까지 한 작업으로는 아직 이 목표에 도달하지 못했습니다. 위 설명과 비교해 보거나 **초기화**를 \
+         누르세요.";
+    was_deleted(kind: &str, name: &str) =
+        "You deleted the {kind} `{name}`. If that was a mistake, press **Reset**.",
+        "{kind} `{name}`{을} 삭제했습니다. 실수였다면 **초기화**를 누르세요.";
     was_turned_off(name: &str) =
         "You turned off `{name}`. If that was a mistake, press **Reset**.",
         "`{name}`의 전원을 껐습니다. 실수였다면 **초기화**를 누르세요.";
     replaces_file(name: &str) = "This command replaces what you have in {name}.",
         "이 명령은 {name}의 내용을 덮어씁니다.";
     REPLACE = "Replace it", "덮어쓰기";
+    replaced_file(name: &str) = "The lesson has replaced your {name}.",
+        "레슨이 {name} 파일의 내용을 바꿨습니다.";
+    OPEN_MINE = "Open my version", "내 버전 열기";
+    FIELDS = "The fields that this step is about", "이 단계에서 살펴볼 필드";
     SKIP_TO_TERMINAL = "Skip to the terminal", "터미널로 바로 가기";
     DOWNLOADING = "Downloading the lesson…", "레슨을 내려받는 중…";
     LOADING_ENGINE = "Loading the simulation…", "시뮬레이션을 불러오는 중…";

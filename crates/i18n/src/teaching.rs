@@ -5,6 +5,11 @@ use orrery_view::grading::{Grade, GradeError, TaskState};
 use crate::{Lang, Message, course};
 
 crate::texts! {
+    GOALS_TITLE = "What must the learner achieve?", "학습자가 달성해야 할 목표";
+    GOALS_NOTE = "These goals come from your solution. Untick those that the learner may choose.",
+        "풀이에서 뽑은 목표입니다. 학습자가 자유롭게 정해도 되는 항목은 체크를 해제하세요.";
+    GOALS_DONE = "Write the lesson", "레슨 작성하기";
+
     CHECK = "Check", "검사";
     check_title(file: &str) = "Check {file}", "{file} 검사";
     CHECKING = "Playing the lesson, its solutions and its wrong attempts…",
@@ -18,6 +23,7 @@ crate::texts! {
     answer_is(answer: &str) = "The cluster answers `{answer}`.", "클러스터의 답은 `{answer}`입니다.";
     line(line: u32) = "Line {line}", "{line}번째 줄";
 
+    former_lesson(name: &str) = "{name} (a former lesson)", "{name}(이전 레슨)";
     HAND_IN = "Hand in to your teacher", "강사에게 제출";
     YOUR_NAME = "Your name", "이름";
     HAND_IN_NOTE = "The link and the file hold your name and everything that you did in this \

@@ -32,6 +32,7 @@ impl Player {
     pub fn act(&mut self, session: &mut Session, action: PlayerAction) {
         let is_task = self.step().task.is_some();
         match (action, self.phase()) {
+            _ if self.is_narrated => {}
             (PlayerAction::SetExam(is_exam), _) => {
                 self.is_exam = is_exam;
                 self.forget_results();
@@ -89,7 +90,7 @@ impl Player {
     }
 
     /// Returns whether the learner has changed nothing that the solution does not change too.
-    fn follows_solution(&self, session: &Session) -> bool {
+    pub(super) fn follows_solution(&self, session: &Session) -> bool {
         self.changes(session).all(|command| {
             self.actions_of(self.current).any(|action| match (action, command) {
                 (Action::Run { line, .. }, Command::Type { line: typed }) => line == typed.trim(),
@@ -123,6 +124,7 @@ impl Player {
     pub(super) fn enter_step(&mut self, session: &mut Session) {
         self.current = self.records.len();
         let mut record = Record::new(Position::of(session));
+        record.fields = self.read_fields(session.cluster()).0;
         let step = self.step();
         if let Some(task) = &step.task {
             record.stopped_hosts = Some(super::losses::stopped_hosts(session.cluster()));

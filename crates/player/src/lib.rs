@@ -1,9 +1,10 @@
-//! The lesson player: plays a lesson with predictions or tasks one step at a time.
+//! The lesson player: plays a lesson one step at a time.
 //!
 //! - `actions`: what the learner's actions do; `playback`: plays a step and evaluates a task.
 //! - `monitoring`: what one moment decides for good; `files`: keeps the editor's files in step.
 //! - `progress`: saves and restores the player; `view`: what the page shows; `drill`: drills.
 //! - `hand_in`: reads a learner's saved attempts; `grading`: replays them against the lesson.
+//! - `narration`: lessons without a question or a task; `sheets`: the fields that a step shows.
 //! - `introduction`: stored challenges that have a step before their task.
 //!
 //! Invariant: a step plays from the end of the step before it, as the script wrote it. Whatever the
@@ -18,8 +19,10 @@ mod hand_in;
 mod introduction;
 mod losses;
 mod monitoring;
+mod narration;
 mod playback;
 mod progress;
+mod sheets;
 mod view;
 
 use std::ops::Range;
@@ -30,12 +33,13 @@ use smol_str::SmolStr;
 use monitoring::Decision;
 use orrery_cluster::{Branch, BranchId, Command, IssuedCommand, Moment, Session, Time};
 use orrery_scenario::{
-    Action, Check, CheckResult, Control, Evaluation, FinalResult, LessonStep, Monitor, Script,
+    Action, Check, CheckResult, Control, Evaluation, FinalResult, LessonStep, Monitor,
+    ObjectFields, Script,
 };
 use orrery_sim::HostId;
 use orrery_view::Bilingual;
 use orrery_view::editor::FileView;
-use orrery_view::player::{Outcome, Phase};
+use orrery_view::player::{Outcome, Phase, Sheets};
 use playback::Playback;
 
 pub use grading::{Grader, describe};
@@ -60,6 +64,8 @@ pub struct Player {
     results: Vec<Option<CheckResult>>,
     /// Whether the learner had changed anything when those results were read.
     has_tried: bool,
+    /// Whether that was, in an action, something other than its own commands.
+    has_strayed: bool,
     /// The sentence on what the learner had deleted or turned off by then.
     loss: Option<Bilingual>,
     /// The shown files at the start of the last evaluation.
@@ -75,6 +81,12 @@ pub struct Player {
     controls: Vec<Option<Control>>,
     /// The value of the present step's control, as last read.
     control_value: String,
+    /// The present step's fields, as last read.
+    sheets: Sheets,
+    /// The step, whether its fields were hidden, and the position at which they were read.
+    sheets_inputs: Option<(usize, bool, Position)>,
+    /// Whether the lesson has no question and no task, so that all its steps have been played.
+    is_narrated: bool,
     /// The simulated time that plays quickly, at the learner's request.
     fast_forward: Range<Time>,
     /// The description of a drill's fault, which follows its explanation.
@@ -141,6 +153,10 @@ struct Record {
     line_to_edit: Option<u32>,
     /// The machines that were off at its start. They are not saved.
     stopped_hosts: Option<Vec<HostId>>,
+    /// The fields that the step shows, as they were at its start. They are not saved.
+    fields: Vec<ObjectFields>,
+    /// Whether a narrated lesson has typed a command by then. Its output may come steps later.
+    follows_command: bool,
     /// Why the step failed to play.
     error: Option<String>,
 }
@@ -193,14 +209,16 @@ impl Record {
             baseline: Vec::new(),
             line_to_edit: None,
             stopped_hosts: None,
+            fields: Vec::new(),
+            follows_command: false,
             error: None,
         }
     }
 }
 
 impl Player {
-    /// Returns the number of a script's steps that set its lesson up, or `None` if the script needs
-    /// no player because it has no prediction and no task.
+    /// Returns the number of a script's steps that set its lesson up, or `None` if the lesson is
+    /// narrated, and so is played whole.
     pub fn setup_length(script: &Script) -> Option<usize> {
         let is_played = script.beats.iter().any(LessonStep::is_exercise)
             && script.beats.iter().all(|step| step.at.is_none());
@@ -214,6 +232,9 @@ impl Player {
             annotation_check: Check::no_added_annotations(&script),
             controls: script.beats.iter().map(|step| Control::of(&script, step)).collect(),
             control_value: String::new(),
+            sheets: Sheets::default(),
+            sheets_inputs: None,
+            is_narrated: false,
             script: Arc::new(script),
             records: Vec::new(),
             current: 0,
@@ -222,6 +243,7 @@ impl Player {
             evaluated: None,
             results: Vec::new(),
             has_tried: false,
+            has_strayed: false,
             loss: None,
             files: None,
             monitor: Monitor::default(),

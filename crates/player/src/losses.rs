@@ -20,7 +20,8 @@ pub(super) fn stopped_hosts(cluster: &Cluster) -> Vec<HostId> {
 impl Player {
     /// Returns the sentence that names such an object or machine, and *Reset*.
     pub(super) fn find_loss(&self, session: &Session) -> Option<Bilingual> {
-        let deleted = self.deleted_object(session).map(|name| texts::was_deleted(&name));
+        let deleted =
+            self.deleted_object(session).map(|(kind, name)| texts::was_deleted(kind, &name));
         let loss =
             deleted.or_else(|| Some(texts::was_turned_off(self.stopped_machine(session)?)))?;
         Some(in_each(|lang| loss.text(lang)))
@@ -35,19 +36,23 @@ impl Player {
     }
 
     /// Finds an object that the task began with, and that no controller replaces.
-    fn deleted_object(&self, session: &Session) -> Option<String> {
+    fn deleted_object(&self, session: &Session) -> Option<(&'static str, String)> {
         let start = self.record().start.moment.time;
         let runs = session.cluster().terminal().runs().newest_first();
         let own = runs.take_while(|run| run.start.is_none_or(|it| it.time >= start));
         let mut deleted = own.flat_map(|run| run.results.deleted());
+        let deletes = self.solution_has("delete") || self.solution_has("--force");
         let lost = deleted.find(|write| {
-            write.object.as_ref().map(|it| it.meta()).is_some_and(|meta| {
+            let is_lost = write.object.as_ref().map(|it| it.meta()).is_some_and(|meta| {
                 let is_given = meta.creation_timestamp.is_some_and(|it| it.time() <= start);
                 is_given && meta.controller().is_none()
-            })
+            });
+            let info = write.resource.info();
+            let names = [info.singular, info.plural, "-f", "-k"].into_iter();
+            let mut names = names.chain(info.short_names.iter().copied());
+            is_lost && !(deletes && names.any(|name| self.solution_has(name)))
         })?;
-        let is_expected = self.solution_has("delete") || self.solution_has("--force");
-        (!is_expected).then(|| lost.key.name().to_owned())
+        Some((lost.resource.info().kind, lost.key.name().to_owned()))
     }
 
     fn stopped_machine<'a>(&self, session: &'a Session) -> Option<&'a str> {

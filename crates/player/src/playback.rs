@@ -129,6 +129,9 @@ impl Player {
         let has_tried = self.changes(session).any(|it| !matches!(it, Command::Write { .. }));
         self.is_changed |= has_tried != self.has_tried || !self.known.is_empty();
         self.has_tried = has_tried;
+        let has_strayed = has_tried && self.is_action() && !self.follows_solution(session);
+        self.is_changed |= has_strayed != self.has_strayed;
+        self.has_strayed = has_strayed;
         let loss = self.find_loss(session);
         self.is_changed |= loss != self.loss;
         self.loss = loss;

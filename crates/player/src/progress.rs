@@ -109,6 +109,10 @@ pub fn learner_line(name: &str) -> String {
 impl Player {
     /// Writes the lesson and the progress in it into a workspace that is being saved.
     pub fn write(&self, session: &Session, workspace: &mut Workspace) {
+        if self.is_narrated {
+            workspace.titles.clone_from(&self.script.titles);
+            return workspace.beats.clone_from(&self.script.beats);
+        }
         let start = session.cluster().config().start;
         let flag = |on: bool| on.then(String::new);
         let Origin { id, is_challenge, source } = &self.origin;

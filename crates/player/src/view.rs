@@ -2,7 +2,7 @@
 
 use super::Player;
 use super::check_texts::{check_view, goal_names};
-use orrery_cluster::Command;
+use orrery_cluster::{Command, Style};
 use orrery_i18n::{in_each, player as texts};
 use orrery_scenario::{ANSWER, Action, Check, CheckResult, FOUND, LessonStep, Question, Reading};
 use orrery_view::flight::StepView;
@@ -33,7 +33,8 @@ impl Player {
         let headings = steps[..self.records.len()].iter();
         let tasks = steps.iter().enumerate().filter(|(_, step)| step.is_graded());
         let outcomes = tasks.map(|(at, _)| self.records.get(at)?.outcome);
-        let is_over = self.records.len() == steps.len() && self.phase() == Phase::Done;
+        let has_reached_end = !self.is_narrated && self.records.len() == steps.len();
+        let is_over = has_reached_end && self.phase() == Phase::Done;
         PlayerView {
             id: self.origin.id.clone(),
             title: self.script.titles.clone(),
@@ -43,6 +44,8 @@ impl Player {
             step: self.step_view(),
             hides_causes: self.hides_causes(),
             control: self.control_view(),
+            sheets: self.sheets.clone(),
+            is_narrated: self.is_narrated,
             is_graded: !self.is_drill() && steps.iter().any(LessonStep::is_graded),
             is_exam: self.is_exam,
             learner: self.learner.clone(),
@@ -83,9 +86,14 @@ impl Player {
         let is_first_failure = earlier.all(|it| it.holds);
         let loss = self.loss.clone().filter(|_| is_first_failure);
         let note = note.map(|it| in_each(|lang| it.text(lang))).or(loss);
+        // A later goal often fails only because an earlier one does.
+        let is_explained = self.has_tried && (is_first_failure || check.is_kept || view.is_broken);
         for (language, words) in self.step().words.iter().enumerate() {
-            let sentence = words.exercise.failures.get(&at).filter(|_| self.has_tried);
+            let sentence = words.exercise.failures.get(&at).filter(|_| is_explained);
             let sentence = sentence.and_then(|it| with_found(it, result, &view.value[language]));
+            let is_bare =
+                is_first_failure && self.has_strayed && sentence.is_none() && note.is_none();
+            let sentence = sentence.or(is_bare.then(|| texts::OTHER_COMMAND[language].to_owned()));
             let parts = sentence.into_iter().chain(note.as_ref().map(|it| it[language].clone()));
             view.reason[language] = parts.collect::<Vec<_>>().join(" ");
         }
@@ -110,6 +118,8 @@ impl Player {
         let shows = earlier.filter(|show| !show.starts_with("files")).chain(&step.show);
         let shows =
             shows.filter(|show| !is_setting(show)).filter_map(|show| show.split(' ').next());
+        let first_view = (self.script.config.style == Style::Etcd).then_some("raft");
+        let shows = first_view.into_iter().chain(shows.filter(|show| !show.contains('/')));
         let mut focus = Focus::default();
         self.script.beats[..=self.current].iter().for_each(|it| focus.enter_step(&it.show));
         let cites_output = !focus.output.is_empty();
@@ -120,7 +130,7 @@ impl Player {
         PlayerStep {
             phase,
             texts: [0, 1].map(|language| self.texts(language)),
-            shows: shows.filter(|show| !show.contains('/')).map(Into::into).collect(),
+            shows: shows.map(Into::into).collect(),
             has_commands: self.has_commands(),
             cites_output,
             focus,
@@ -139,6 +149,7 @@ impl Player {
         let first = self.current.saturating_sub((self.phase() == Phase::Predicting).into());
         self.actions_of(first)
             .any(|it| matches!(it, Action::Run { .. } | Action::Do(Command::Type { .. })))
+            || self.record().follows_command
             || self.step().show.iter().any(|it| it == "terminal")
     }
 

@@ -82,7 +82,7 @@ macro_rules! context {
             speed: $presenter.speed,
             frame: $presenter.frame,
             refresh: $presenter.refresh,
-            has_player: $presenter.derived.player.is_some(),
+            has_player: $presenter.derived.interactive().is_some(),
             poses_task: $presenter.derived.player.as_ref().is_some_and(|it| it.poses_task()),
             hides_causes: $presenter.hides_causes(),
         }

@@ -25,7 +25,6 @@ mod events;
 mod faults;
 mod flight;
 mod inspector;
-mod lesson;
 mod lookup;
 mod map;
 mod memory;

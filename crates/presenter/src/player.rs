@@ -63,7 +63,7 @@ impl PlayerHandler<'_> {
         }
     }
 
-    fn close(&mut self) {
+    pub(super) fn close(&mut self) {
         self.playhead.out.extend(self.player.take().map(|_| Change::Player(None)));
     }
 

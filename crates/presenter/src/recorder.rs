@@ -1,7 +1,5 @@
 //! Makes the recordings that the build stores: the first cluster, and the steps of a lesson.
 
-use std::sync::Arc;
-
 use orrery_cluster::Config;
 use orrery_i18n::Lang;
 use orrery_protocol::host::{Change, Host};
@@ -13,9 +11,8 @@ use orrery_ui_model::panel::Topic;
 use orrery_view::clock::SeekTo;
 use orrery_view::component::Component;
 use orrery_view::focus::Part;
-use orrery_view::inspector::InspectorView;
 use orrery_view::library::Library;
-use orrery_view::walkthrough::{LessonText, StepContent};
+use orrery_view::player::PlayerView;
 
 use crate::Presenter;
 
@@ -50,36 +47,19 @@ pub fn record(examples: &str, name: &str) -> Result<Recording, String> {
             _ => return Err("it opens with an error; `orrery lesson check` explains it".into()),
         }
     }
-    let texts = recorder.texts().ok_or("it is not a narrated lesson")?;
+    let lesson = recorder.lesson().filter(|it| it.is_narrated);
+    let total = lesson.ok_or("it is not a narrated lesson")?.total;
     let mut before = Views::default();
-    let mut view = "";
     let mut steps = Vec::new();
-    for (number, text) in texts.iter().enumerate() {
-        if !text.view.is_empty() {
-            view = &text.view;
-        }
-        let requests = requests(text, view);
+    for number in 0..total {
         recorder.perform(vec![Intent::Seek(SeekTo::Step(number))]);
+        let requests = recorder.requests().ok_or("the lesson has closed")?;
         recorder.perform(requests.clone());
         let changes = before.changes_to(&recorder.views);
         steps.push(RecordedStep { changes, requests, empty_panels: recorder.empty_panels() });
         before.clone_from(&recorder.views);
     }
     Ok(Recording { lesson: opened.map(|opened| (document, opened)), steps })
-}
-
-/// Returns what the page asks of the engine at a step that shows `view`.
-fn requests(text: &LessonText, view: &str) -> Vec<Intent> {
-    let mut objects = text.highlighted.iter().filter_map(|subject| subject.object());
-    let service = objects.find(|id| id.kind == "Service").cloned();
-    vec![
-        Intent::Bench(view == "raft"),
-        Intent::Network(view == "network"),
-        Intent::Service(service),
-        Intent::PodDetails(text.focus.asks_for_cards()),
-        Intent::PodEnv(text.focus.asks_for(Part::Env)),
-        Component::named(&text.focus.zoom).map_or(Intent::Zoom(None), Intent::ZoomComponent),
-    ]
 }
 
 struct Recorder {
@@ -103,17 +83,31 @@ impl Recorder {
         }
     }
 
-    /// Returns the narration of each step.
-    fn texts(&self) -> Option<Vec<LessonText>> {
-        let inspector: &Arc<InspectorView> = self.views.whole().iter().find_map(|it| match it {
-            Change::Inspector(view) => view.as_ref(),
+    fn lesson(&self) -> Option<&PlayerView> {
+        self.views.whole().iter().find_map(|change| match change {
+            Change::Player(lesson) => lesson.as_deref(),
             _ => None,
-        })?;
-        let texts = inspector.walkthrough.as_ref()?.steps.iter().map(|step| match &step.content {
-            StepContent::Lesson(text) => Some((**text).clone()),
-            _ => None,
+        })
+    }
+
+    /// Returns what the page asks of the engine at the present step.
+    fn requests(&self) -> Option<Vec<Intent>> {
+        let step = &self.lesson()?.step;
+        let highlighted = self.views.whole().iter().flat_map(|change| match change {
+            Change::Step(view) => view.changed.as_slice(),
+            _ => &[],
         });
-        texts.collect()
+        let service = highlighted.filter_map(|it| it.object()).find(|id| id.kind == "Service");
+        let view = step.view();
+        Some(vec![
+            Intent::Bench(view == "raft"),
+            Intent::Network(view == "network"),
+            Intent::Service(service.cloned()),
+            Intent::Rules(Some(step.focus.rules.clone()).filter(|node| !node.is_empty())),
+            Intent::PodDetails(step.focus.asks_for_cards()),
+            Intent::PodEnv(step.focus.asks_for(Part::Env)),
+            Component::named(&step.focus.zoom).map_or(Intent::Zoom(None), Intent::ZoomComponent),
+        ])
     }
 
     fn empty_panels(&mut self) -> Vec<Topic> {

@@ -78,9 +78,7 @@ impl Walkthrough<'_> {
 
     /// Changes the selection, and with it the steps.
     pub(super) fn select(&mut self, subject: Option<Subject>) {
-        // Clearing another selection during a lesson returns to the lesson.
-        let subject =
-            subject.or_else(|| self.inspector.is_away_from_lesson().then_some(Subject::Script));
+        let subject = subject.or(self.inspector.lesson.as_ref().map(|_| Subject::Script));
         // Commands, requests and lessons are stepped through as walkthroughs.
         let is_walkthrough =
             matches!(subject, Some(Subject::Command(_) | Subject::Request(_) | Subject::Script));
@@ -332,7 +330,6 @@ impl Walkthrough<'_> {
 /// Returns the diagram highlights for a step.
 pub(super) fn step_highlights(step: &Step) -> StepView {
     let changed = match &step.content {
-        StepContent::Lesson(narration) => narration.highlighted.clone(),
         StepContent::Story(story) => vec![story.object.clone().into()],
         _ => step.locations.iter().cloned().map(Subject::Place).collect(),
     };
@@ -341,10 +338,6 @@ pub(super) fn step_highlights(step: &Step) -> StepView {
 
 /// Returns the messages to draw during a step: only those that belong to it.
 pub(super) fn step_flights(session: &Session, step: &Step, others: Vec<Flight>) -> Vec<Flight> {
-    if let StepContent::Lesson(narration) = &step.content {
-        // Outside the Raft view, unrelated traffic would distract from a lesson.
-        return if narration.view == "raft" { others } else { Vec::new() };
-    }
     let is_at_step = session.cluster().moment().position == step.position;
     if !is_at_step {
         let is_on_route = |flight: &Flight| {

@@ -182,6 +182,8 @@ pub enum Change {
     Failure(Option<Arc<FailureView>>),
     /// The new text of a file in the editor.
     Edited(FileView),
+    /// The lesson that was made from the session, for the editor.
+    Draft(FileView),
     /// The files that have been applied, each with the text that it had then.
     Applied(Vec<FileView>),
     /// The App view, sent while it is visible.

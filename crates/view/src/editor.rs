@@ -101,6 +101,8 @@ pub struct ExampleView {
     pub exams: SmolStr,
     /// The terms that this lesson explains, in both languages; may be empty.
     pub terms: Bilingual<SmolStr>,
+    /// The names of the lessons that were merged into this one.
+    pub merged: Vec<SmolStr>,
     pub text: String,
 }
 

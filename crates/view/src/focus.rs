@@ -5,7 +5,7 @@ use smol_str::SmolStr;
 
 use crate::pod::{PodDisplayState, PodView};
 use crate::pod_detail::ProbeKind;
-use orrery_bundle::picture::{EVERYTHING, OUTPUT, is_unknown_component};
+use orrery_bundle::picture::{EVERYTHING, OUTPUT, RULES, TAB, is_unknown_component};
 pub use orrery_bundle::picture::{PARTS, SETTINGS, is_setting};
 
 /// A part of the picture. Nodes and pods, with their names, are always drawn.
@@ -117,6 +117,10 @@ pub struct Focus {
     pub zoom: SmolStr,
     /// The texts to mark in the terminal.
     pub output: Vec<SmolStr>,
+    /// The node whose rules a Service's close-up shows; may be empty.
+    pub rules: SmolStr,
+    /// The tab of the Objects view; empty for its tree.
+    pub tab: SmolStr,
 }
 
 impl Focus {
@@ -134,6 +138,8 @@ impl Focus {
             "nodes" => self.nodes = names.map(SmolStr::from).collect(),
             "zoom" if is_unknown_component(values) => return Err(values),
             "zoom" => self.zoom = values.into(),
+            RULES => self.rules = values.into(),
+            TAB => self.tab = values.into(),
             OUTPUT => self.output.push(values.into()),
             _ => {}
         }
@@ -141,11 +147,10 @@ impl Focus {
     }
 
     /// Goes on to a lesson step that has these `show` lines. The parts and the nodes stay until a
-    /// step changes them; the close-up and the highlights last for one step.
+    /// step changes them; all else lasts for one step.
     pub fn enter_step(&mut self, shown: &[String]) {
-        self.highlighted.clear();
-        self.output.clear();
-        self.zoom = SmolStr::default();
+        let nodes = std::mem::take(&mut self.nodes);
+        *self = Self { parts: self.parts.take(), nodes, ..Self::default() };
         for line in shown {
             if line == EVERYTHING {
                 *self = Self::default();

@@ -28,6 +28,7 @@ pub mod component;
 pub mod course;
 pub mod document;
 pub mod download;
+pub mod draft;
 pub mod editor;
 pub mod embed;
 pub mod exam;

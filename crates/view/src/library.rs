@@ -68,6 +68,7 @@ impl Library {
 
     /// Returns the file that links call `name`.
     pub fn named(&self, name: &str) -> Option<FileView> {
+        let name = current_name(&self.groups, name);
         self.entries().find(|entry| entry.id == name).map(file_of)
     }
 
@@ -97,6 +98,11 @@ impl Library {
     /// Adds one line of the index.
     fn add(&mut self, line: &str, files: &BTreeMap<&str, &str>) -> Result<(), String> {
         let read = |path: &str| files.get(path).copied().ok_or(format!("there is no file {path}"));
+        if let Some(name) = line.strip_prefix("= ").and_then(|it| it.strip_suffix(SCRIPT)) {
+            let entry = self.groups.last_mut().and_then(|group| group.examples.last_mut());
+            entry.ok_or("list a lesson first")?.merged.push(name.into());
+            return Ok(());
+        }
         let columns: Vec<&str> = line.split('|').map(str::trim).collect();
         let entry = match columns[..] {
             [id, en, ko] if id.starts_with('[') => {
@@ -135,6 +141,12 @@ impl Library {
     }
 }
 
+/// Returns the name of the lesson that `name` was merged into, or else `name`.
+pub fn current_name<'a>(groups: &'a [ExampleGroup], name: &'a str) -> &'a str {
+    let mut entries = groups.iter().flat_map(|group| &group.examples);
+    entries.find(|entry| entry.merged.iter().any(|it| it == name)).map_or(name, |it| &it.id)
+}
+
 /// Returns the name of the entry that the document `example=NAME` opens.
 pub fn example_name(document: &str) -> Option<String> {
     let name = document.trim_start_matches('#').strip_prefix("example=")?;
@@ -163,8 +175,18 @@ pub fn is_tutorial(name: &str, text: &str) -> bool {
 fn entry(path: &str, title: Bilingual<SmolStr>, text: String) -> ExampleView {
     let file = path.rsplit('/').next().unwrap_or(path);
     let id = file.rsplit_once('.').map_or(file, |(stem, _)| stem);
-    let (about, review, exams, terms) = Default::default();
-    ExampleView { id: id.into(), file: file.into(), title, about, review, exams, terms, text }
+    let (about, review, exams, terms, merged) = Default::default();
+    ExampleView {
+        id: id.into(),
+        file: file.into(),
+        title,
+        about,
+        review,
+        exams,
+        terms,
+        merged,
+        text,
+    }
 }
 
 fn file_of(entry: &ExampleView) -> FileView {
@@ -217,6 +239,18 @@ mod tests {
         assert_eq!(library.first().unwrap().name, "pod.yaml");
         assert_eq!(library.manifests(), library.groups[1..]);
         assert_eq!(library.named("b"), None);
+    }
+
+    #[test]
+    fn the_name_and_the_progress_of_a_merged_lesson_lead_to_the_one_that_remains() {
+        use crate::{player::Outcome, progress::Progress};
+        let library = parse("[a] | A | A\nlessons/a.case\n= old.case\n").unwrap();
+        assert_eq!(library.named("old"), library.named("a"));
+        assert_eq!(library.entries().count(), 1);
+        let stored = "orrery-progress 1\nshown a\nsolved old\n";
+        let progress = Progress::parse(stored).unwrap();
+        assert_eq!(progress.outcome_of(&library.groups[0].examples[0]), Some(Outcome::Solved));
+        assert_eq!(progress.to_text(), stored);
     }
 
     #[test]

@@ -1,4 +1,4 @@
-//! The lesson player: its view of a lesson with predictions or tasks, and the learner's actions.
+//! The lesson player: its view of a lesson, and the learner's actions.
 //!
 //! Invariant: the view holds nothing that the learner has not reached: no later step, no hint that
 //! was not requested, no answer before the prediction, and never the solution.
@@ -8,8 +8,6 @@ use smol_str::SmolStr;
 
 use crate::Bilingual;
 use crate::focus::Focus;
-use crate::inspector::WalkthroughView;
-use crate::walkthrough::StepContent;
 
 pub use orrery_bundle::prose;
 
@@ -36,6 +34,10 @@ pub struct PlayerView {
     pub hides_causes: bool,
     /// The step's slider, once the learner may move it.
     pub control: Option<ControlView>,
+    /// The fields that the step shows above the picture.
+    pub sheets: Sheets,
+    /// Whether the lesson has no question and no task, so that every step counts as reached.
+    pub is_narrated: bool,
     /// Whether the lesson has a task that counts, so that it can be handed in.
     pub is_graded: bool,
     /// Whether this is a task of an exam, whose checks do not run before it ends.
@@ -55,34 +57,33 @@ pub struct ControlView {
     pub value: String,
 }
 
-impl PlayerView {
-    /// Returns the view of a narrated lesson at step `current`. It has nothing to hide, so every
-    /// step counts as reached.
-    pub fn narrated(lesson: &WalkthroughView, current: usize) -> Option<Self> {
-        let steps = lesson.steps.iter().filter_map(|step| match &step.content {
-            StepContent::Lesson(text) => Some(text),
-            _ => None,
-        });
-        let owned = |texts: &Bilingual<SmolStr>| texts.each_ref().map(SmolStr::to_string);
-        let shown = steps.clone().nth(current)?;
-        let step = PlayerStep {
-            phase: Phase::Done,
-            texts: owned(&shown.text).map(|text| StepTexts { text, ..StepTexts::default() }),
-            shows: steps.clone().take(current + 1).map(|it| it.view.clone()).collect(),
-            has_commands: shown.has_commands,
-            cites_output: !shown.focus.output.is_empty(),
-            focus: shown.focus.clone(),
-            ..PlayerStep::default()
-        };
-        Some(Self {
-            title: owned(&lesson.title),
-            headings: steps.map(|it| owned(&it.heading)).collect(),
-            total: lesson.steps.len(),
-            current,
-            step,
-            ..Self::default()
-        })
-    }
+/// The objects whose fields a step shows.
+#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+pub struct Sheets {
+    pub all: Vec<Sheet>,
+    /// The number of further objects, which have no room.
+    pub left_out: usize,
+}
+
+/// An object with some of its fields.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct Sheet {
+    pub kind: String,
+    /// `NAME`, or `NAMESPACE/NAME` outside `default`.
+    pub name: String,
+    pub is_missing: bool,
+    /// Whether one of the fields holds the name of the next sheet's object.
+    pub names_next: bool,
+    pub fields: Vec<FieldView>,
+}
+
+/// A field of a [`Sheet`]. An empty value is not set.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct FieldView {
+    pub name: String,
+    pub value: String,
+    /// The value at the step's start, if that was another.
+    pub before: Option<String>,
 }
 
 /// The step that the player shows.
@@ -114,6 +115,14 @@ pub struct PlayerStep {
     pub outcome: Option<Outcome>,
     /// Why the step failed to play, which is an error in the lesson.
     pub error: Option<String>,
+}
+
+impl PlayerStep {
+    /// Returns the name of the view that the step shows.
+    pub fn view(&self) -> &str {
+        let is_view = |name: &&SmolStr| !matches!(name.as_str(), "terminal" | "files");
+        self.shows.iter().rfind(is_view).map_or("placement", SmolStr::as_str)
+    }
 }
 
 /// What the player waits for.
@@ -252,7 +261,7 @@ pub fn is_command(code: &str, is_block: bool) -> bool {
     let is_placeholder = |word: &&str| {
         ["NAME", "NODE", "POD", "FILE", "…", "<"]
             .iter()
-            .any(|it| word.split('/').any(|part| part.starts_with(it)))
+            .any(|it| word.split(['/', '=']).any(|part| part.starts_with(it)))
     };
     let is_name = match words[..] {
         [_] | ["traffic", "start"] | ["kubectl", "set" | "rollout" | "create", _] => true,
@@ -276,6 +285,7 @@ mod tests {
             "sh -c 'kill 1'",
             "kubectl patch",
             "kubectl logs pod/POD",
+            "kubectl get pods --namespace=NAME",
             "kubectl set image",
             "kubectl apply -k",
             "a b",

@@ -13,6 +13,7 @@ use std::collections::BTreeMap;
 
 use smol_str::SmolStr;
 
+use crate::editor::ExampleView;
 use crate::player::Outcome;
 
 /// The first line of the format.
@@ -82,6 +83,12 @@ impl Progress {
             text.push('\n');
         }
         text
+    }
+
+    /// Returns the best outcome of a lesson, and of those that were merged into it.
+    pub fn outcome_of(&self, lesson: &ExampleView) -> Option<Outcome> {
+        let names = lesson.merged.iter().chain([&lesson.id]);
+        names.filter_map(|name| self.outcomes.get(name).copied()).max()
     }
 
     /// Records an outcome, unless a better one is known.

@@ -12,9 +12,8 @@ use smol_str::SmolStr;
 
 use super::clock::{BranchId, SeekTo};
 use super::flight::FlightKind;
-use super::focus::Focus;
 use super::story::{ActivityEvent, Actor, StoryStep};
-use super::subject::{Location, MessageId, ObjectId, Subject};
+use super::subject::{Location, MessageId, ObjectId};
 use crate::Bilingual;
 
 /// One step of a walkthrough.
@@ -42,26 +41,9 @@ pub enum StepContent {
     /// One component's part in a command trace.
     Trace(TraceStep),
     /// Text written by a lesson's author.
-    Lesson(Box<LessonText>),
+    Lesson(Bilingual<SmolStr>),
     /// A step of a story's outline.
     Story(Box<StoryStep>),
-}
-
-/// The text of a lesson step, in English and Korean.
-#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
-pub struct LessonText {
-    pub heading: Bilingual<SmolStr>,
-    pub text: Bilingual<SmolStr>,
-    /// The view to switch to: `placement`, `network`, `raft` or `objects`; empty keeps the current
-    /// one.
-    pub view: SmolStr,
-    /// The subjects to highlight.
-    pub highlighted: Vec<Subject>,
-    /// Whether the step shows the terminal, or the lesson has typed in it by then.
-    pub has_commands: bool,
-    /// What the picture shows.
-    #[doc(hidden)]
-    pub focus: Focus,
 }
 
 /// One component's part in a command trace, which may merge several actions.

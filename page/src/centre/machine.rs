@@ -36,8 +36,9 @@ pub fn at(page: Page, place: Place) -> AnyView {
 fn MachinePanels() -> impl IntoView {
     let page = page();
     // A challenge has its own hints and its own end.
-    let drill =
-        panel_memo(page, move || page.store.player.with(Option::is_none).then_some(Topic::Drill));
+    let drill = panel_memo(page, move || {
+        page.store.interactive.with(Option::is_none).then_some(Topic::Drill)
+    });
     let machine = panel_memo(page, || Some(Topic::Machine));
     let has_drill = memo(move || drill.with(|panel| !panel.blocks.is_empty()));
     let is_logged_in = memo(move || page.store.shells.is_logged_in());

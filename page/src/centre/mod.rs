@@ -3,6 +3,7 @@
 mod branches;
 pub(crate) mod caption;
 pub(crate) mod machine;
+mod sheets;
 
 use leptos::prelude::*;
 
@@ -11,7 +12,7 @@ pub use branches::{menu as branch_menu, name_of as branch_name};
 use super::app::{AppPanel, AppTools};
 use super::close_up::{CloseUp, ComponentCloseUp};
 use super::compare::Compare;
-use super::derived::distinct;
+use super::derived::{distinct, memo};
 use super::loading::LoadingProgress;
 use super::map::ClusterMap;
 use super::network::Network;
@@ -41,8 +42,11 @@ pub fn CentrePanel() -> impl IntoView {
     let is_incomplete =
         move || is_sampled.get() && !placement() && !is_app() && page.centre.get() != Centre::Raft;
     let is_run = distinct(move || is_watching(page));
+    let sheets =
+        memo(move || page.store.lesson.get().map(|it| it.sheets.clone()).unwrap_or_default());
+    let has_sheets = distinct(move || sheets.with(|it| !it.all.is_empty()));
     view! {
-        <div class="centre" class:centre--noted=move || is_incomplete() || is_run.get()>
+        <div class="centre" class:centre--noted=move || is_incomplete() || is_run.get() || has_sheets.get()>
             <div class="centre__top">
                 <Show when=move || is_run.get()><RunBar/></Show>
                 <div class="centre__bar">
@@ -56,6 +60,7 @@ pub fn CentrePanel() -> impl IntoView {
                         </Button>
                     </Show>
                 </div>
+                {move || has_sheets.get().then(|| sheets::sheets(page, sheets))}
                 <Show when=is_incomplete>
                     <p class="centre__note">{t(&overview::PICTURE_IS_SAMPLED)}</p>
                 </Show>

@@ -24,6 +24,8 @@ pub struct OpenFile {
     pub id: u64,
     pub name: SmolStr,
     pub text: ArcRwSignal<String>,
+    /// The text with which it was opened, or that the engine last gave it.
+    given: String,
 }
 
 /// The open files, one of which is active.
@@ -53,7 +55,7 @@ impl Files {
         let id = self.last_id.get_value() + 1;
         self.last_id.set_value(id);
         let name = if names.contains(&name) { free_name(&name, &names) } else { name };
-        let file = OpenFile { id, name, text: ArcRwSignal::new(text) };
+        let file = OpenFile { id, name, given: text.clone(), text: ArcRwSignal::new(text) };
         self.list.update(|list| list.push(file));
         self.active.set(id);
     }
@@ -67,6 +69,20 @@ impl Files {
             }
             None => self.open(name, text),
         }
+    }
+
+    /// Like `put`, for a text that the user has not written.
+    pub fn give(self, name: SmolStr, text: String) {
+        self.list.update_untracked(|list| {
+            list.iter_mut().filter(|it| it.name == name).for_each(|it| it.given.clone_from(&text));
+        });
+        self.put(name, text);
+    }
+
+    /// Returns the text of a file if the user has edited it. It tracks nothing.
+    pub fn own_text(self, name: &str) -> Option<String> {
+        let file = untrack(|| self.named(name))?;
+        Some(file.text.get_untracked()).filter(|text| *text != file.given)
     }
 
     /// Closes a file. Closing the last one opens an empty file.

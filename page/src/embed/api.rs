@@ -211,7 +211,7 @@ fn emit_ticks(page: Page, port: MessagePort) {
 /// Emits a `lesson` event when the player's step or the lesson's outcome changes.
 fn emit_progress(page: Page, port: MessagePort) {
     let progress = distinct(move || {
-        let view = page.store.player.get().filter(|view| view.total > 0)?;
+        let view = page.store.interactive.get().filter(|view| view.total > 0)?;
         Some((view.id.clone(), view.current + 1, view.total, view.outcome))
     });
     Effect::new(move || {

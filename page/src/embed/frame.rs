@@ -108,7 +108,7 @@ fn texts(page: Page, panes: Panes) -> AnyView {
     let places = panes.places;
     // The editor is a download of its own, so an embed without it does not render it.
     let has_editor = memo(move || {
-        places.with(|it| it.has(Pane::Yaml)) || page.store.player.with(Option::is_some)
+        places.with(|it| it.has(Pane::Yaml)) || page.store.interactive.with(Option::is_some)
     });
     let is_pinned = memo(move || places.with(|it| it.pins_details()));
     let shows_details = layout::follow_selection(page);

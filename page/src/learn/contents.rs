@@ -56,16 +56,16 @@ fn diagram(page: Page) -> AnyView {
 
 /// Renders the groups that `is_wanted` selects by their ID, and marks the lesson `next`.
 fn groups(page: Page, next: Option<&str>, is_wanted: &dyn Fn(&str) -> bool) -> Vec<AnyView> {
-    let outcomes = page.learn.progress.with(|progress| progress.outcomes.clone());
+    let progress = page.learn.progress.get();
     let group = |group: &ExampleGroup| {
         let lessons = group.examples.iter().filter(|entry| entry.file.ends_with(SCRIPT));
         let lang = page.lang.get();
-        let state = |outcome: &Outcome| match outcome {
+        let state = |outcome: Outcome| match outcome {
             Outcome::Solved => ("learn__link--solved", course::OUTCOME_SOLVED[lang]),
             Outcome::Shown => ("learn__link--shown", course::OUTCOME_SHOWN[lang]),
         };
         let link = |it: &ExampleView| {
-            link(page, it, outcomes.get(&it.id).map(state), next == Some(&it.id))
+            link(page, it, progress.outcome_of(it).map(state), next == Some(&it.id))
         };
         let links: Vec<AnyView> = lessons.map(link).collect();
         let id = group.id.to_string();

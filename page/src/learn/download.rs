@@ -12,7 +12,7 @@ use crate::page::Page;
 use orrery_protocol::teaching::{FROZEN_FILE, frozen_copy};
 use orrery_ui_model::intent::Intent;
 use orrery_view::editor::ExampleView;
-use orrery_view::library::{LANGUAGES, SCRIPT, example_name, with_translations};
+use orrery_view::library::{LANGUAGES, SCRIPT, current_name, example_name, with_translations};
 
 /// Returns the files of the lesson `name` in these languages, beginning with its script.
 fn files_of(name: &str, languages: &[&str]) -> Vec<String> {
@@ -28,8 +28,13 @@ impl LearnState {
             self.examples.with_untracked(|all| all.iter().flat_map(|it| &it.examples).any(is_it))
         };
         let language = LANGUAGES[self.lang.get_untracked()];
-        let name = example_name(document).filter(is_lesson);
+        let name = example_name(document).map(|name| self.current_name(&name)).filter(is_lesson);
         name.map_or_else(Vec::new, |name| files_of(&name, &[language]))
+    }
+
+    /// Returns the name of the lesson that `name` was merged into, or else `name`.
+    pub fn current_name(self, name: &str) -> String {
+        self.examples.with_untracked(|groups| current_name(groups, name).to_owned())
     }
 
     /// Returns the script that these files make up; `None` until all have been downloaded.
@@ -42,8 +47,12 @@ impl LearnState {
         })?
     }
 
-    /// Returns the script of a lesson of the library, with both its texts.
+    /// Returns the script of a lesson of the library, with both its texts. That of a merged
+    /// lesson is its frozen copy.
     pub async fn library_script(self, name: &str) -> Option<String> {
+        if self.current_name(name) != name {
+            return self.frozen_script(name).await;
+        }
         // A stored exam may name a challenge that this library lacks.
         untrack(|| self.path_of(name))?;
         let files = files_of(name, &LANGUAGES);

@@ -124,7 +124,7 @@ impl LearnState {
 /// task of the running exam joins the attempt at that task.
 pub fn as_exam_attempt(page: Page, entry: Entry) -> Entry {
     let is_new = entry.lesson.is_empty();
-    let task = page.store.player.get().filter(|it| it.is_exam && it.learner.is_empty());
+    let task = page.store.interactive.get().filter(|it| it.is_exam && it.learner.is_empty());
     let attempt = task.filter(|_| is_new).and_then(|it| page.learn.exam.attempt(&it.id));
     attempt.unwrap_or(entry)
 }
@@ -143,7 +143,7 @@ pub(super) fn finish_exam(page: Page) {
 pub(super) fn follow_exam(page: Page) {
     let state = page.learn.exam;
     let wanted = memo(move || {
-        let lesson = page.store.player.get().filter(|it| it.total > 0)?;
+        let lesson = page.store.interactive.get().filter(|it| it.total > 0)?;
         let workspace = page.workspace.get().filter(|it| !it.is_in_transition())?;
         // A challenge that was begun outside the exam stays practice.
         let is_task = workspace.entry.with(|it| it.lesson == lesson.id && state.counts(it));

@@ -21,6 +21,7 @@ use orrery_i18n::{Lang, course, workspace};
 use orrery_view::course::Path;
 use orrery_view::document::STORED_PREFIX;
 use orrery_view::editor::ExampleView;
+use orrery_view::library::current_name;
 use orrery_view::player::{Outcome, PlayerStep, PlayerView, StepTexts};
 use orrery_view::progress::challenge_of_the_day;
 
@@ -40,7 +41,7 @@ impl LearnState {
 
     /// Returns the path that has the lesson or challenge `name`.
     pub fn path_of(self, name: &str) -> Option<Path> {
-        self.examples.with(|groups| Path::of_lesson(groups, name))
+        self.examples.with(|groups| Path::of_lesson(groups, current_name(groups, name)))
     }
 }
 
@@ -50,7 +51,7 @@ pub fn show_learn(page: Page, is_shown: bool) {
         // The view offers to continue the open lesson.
         page.workspace.get_untracked().and_then(|it| it.store());
         let open =
-            page.store.player.get_untracked().filter(|_| !page.learn.is_open.get_untracked());
+            page.store.interactive.get_untracked().filter(|_| !page.learn.is_open.get_untracked());
         let path = open.and_then(|lesson| untrack(|| page.learn.path_of(&lesson.id)));
         return page.learn.show_path(path.unwrap_or_else(|| page.learn.path.get_untracked()));
     }
@@ -73,7 +74,7 @@ pub fn preview_lesson(page: Page, document: &str) {
         hides_causes: true,
         ..PlayerView::default()
     };
-    page.store.player.set(Some(view.into()));
+    page.store.lesson.set(Some(view.into()));
 }
 
 /// Returns the entries, without their scripts, of the groups whose ID starts with `prefix`.
@@ -87,7 +88,7 @@ pub fn entries(page: Page, prefix: &str) -> Vec<ExampleView> {
 
 /// Opens a lesson of the library, unless it is the exam's task that is open.
 pub fn open_lesson(page: Page, name: &str) {
-    let open = page.store.player.get_untracked();
+    let open = page.store.interactive.get_untracked();
     if open.is_some_and(|it| it.is_exam && it.id == name) {
         return show_learn(page, false);
     }
@@ -129,8 +130,8 @@ pub fn path_texts(lang: Lang, path: Path) -> [&'static str; 2] {
 
 /// Returns the position of the lesson to go on with, and the ID of an unfinished attempt.
 fn next_on(page: Page, lessons: &[ExampleView]) -> Option<(usize, Option<String>)> {
-    let outcomes = page.learn.progress.with(|progress| progress.outcomes.clone());
-    let is_open = |entry: &ExampleView| !outcomes.contains_key(&entry.id);
+    let progress = page.learn.progress.get();
+    let is_open = |entry: &ExampleView| progress.outcome_of(entry).is_none();
     let resumed = page.sessions.entries.with(|sessions| {
         let mut attempts =
             sessions.iter().filter(|it| it.version.has_edits() && !it.is_exam && !it.is_copy);
@@ -139,7 +140,8 @@ fn next_on(page: Page, lessons: &[ExampleView]) -> Option<(usize, Option<String>
             Some((at, Some(attempt.id.clone())))
         })
     });
-    let unsolved = || lessons.iter().position(|it| outcomes.get(&it.id) != Some(&Outcome::Solved));
+    let unsolved =
+        || lessons.iter().position(|it| progress.outcome_of(it) != Some(Outcome::Solved));
     resumed.or_else(|| Some((lessons.iter().position(is_open).or_else(unsolved)?, None)))
 }
 
@@ -200,7 +202,7 @@ fn tally(page: Page, path: Path) -> String {
     let lang = page.lang.get();
     let all = entries(page, path.prefix());
     let progress = page.learn.progress.get();
-    match all.iter().filter(|it| progress.outcomes.get(&it.id) == Some(&Outcome::Solved)).count() {
+    match all.iter().filter(|it| progress.outcome_of(it) == Some(Outcome::Solved)).count() {
         _ if all.is_empty() => String::new(),
         0 if path == Path::ExamPractice => course::challenge_count(all.len()).text(lang),
         0 => course::lesson_count(all.len()).text(lang),

@@ -108,7 +108,7 @@ impl LearnState {
 pub fn follow_player(page: Page) {
     let state = memo(move || {
         // A hand-in is someone else's work, and an exam keeps its own attempts.
-        let view = page.store.player.get().filter(|it| it.learner.is_empty() && !it.is_exam);
+        let view = page.store.interactive.get().filter(|it| it.learner.is_empty() && !it.is_exam);
         let view = view.filter(|view| !view.id.is_empty() && view.total > 0)?;
         Some((view.id.clone(), view.outcome, view.current, view.step.phase))
     });

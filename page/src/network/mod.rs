@@ -39,6 +39,8 @@ pub fn Network() -> impl IntoView {
     choice::follow(page);
     provide_context(Trace::new(page));
     let expanded = RwSignal::new(None::<SmolStr>);
+    let of_step = memo(move || page.store.focus.with(|it| it.rules.clone()));
+    Effect::new(move || expanded.set(Some(of_step.get()).filter(|node| !node.is_empty())));
     Effect::new(move || {
         let node = expanded.get();
         untrack(|| page.send(Intent::Rules(node)));

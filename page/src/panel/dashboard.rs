@@ -24,11 +24,16 @@ const TABS: [DashboardTab; 5] = [
     ("cloud", &dashboards::CLOUD, Some(|_| Topic::Cloud)),
 ];
 
+fn index_of(name: &str) -> usize {
+    TABS.iter().position(|tab| tab.0 == name).unwrap_or(0)
+}
+
 #[component]
 pub fn Dashboard() -> impl IntoView {
     let page = page();
-    let requested = url::param("tab");
-    let tab = RwSignal::new(TABS.iter().position(|tab| tab.0 == requested).unwrap_or(0));
+    let tab = RwSignal::new(index_of(&url::param("tab")));
+    let of_step = memo(move || page.store.has_lesson().then(|| page.store.focus.get().tab));
+    Effect::new(move || of_step.get().into_iter().for_each(|name| tab.set(index_of(&name))));
     let filter = RwSignal::new(Filter::default());
     let topic = move || TABS[tab.get()].2.map(|topic| topic(filter.get()));
     let panel = panel_memo(page, topic);

@@ -48,7 +48,7 @@ pub fn footer(page: Page, state: PlayerState) -> Vec<AnyView> {
         ];
     }
     let mut buttons = Vec::from_iter((total > 1 && !in_exam).then(|| back(page, state, current)));
-    if !page.store.has_player() && current + 1 < total {
+    if !page.store.is_interactive() && current + 1 < total {
         buttons.push(play_button("player-play", "icon-button--framed walkthrough__play"));
     }
     match step.phase {
@@ -69,6 +69,13 @@ pub fn footer(page: Page, state: PlayerState) -> Vec<AnyView> {
         Phase::Working => {
             if step.hints_left > 0 && !in_exam {
                 buttons.push(action(course::PLAYER_HINT[lang], false, PlayerAction::Hint));
+            } else if !lang.pick(&step.texts).hints.is_empty() && !in_exam {
+                // Otherwise Reset would move under the pointer.
+                let text = course::PLAYER_HINT[lang];
+                buttons.push(
+                    view! { <button type="button" class="button" disabled>{text}</button> }
+                        .into_any(),
+                );
             }
             buttons.push(action(course::PLAYER_RESET[lang], false, PlayerAction::Reset));
             buttons.push(match in_exam {

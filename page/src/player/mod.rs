@@ -17,11 +17,10 @@ use crate::text::t;
 use orrery_i18n::course;
 use orrery_ui_model::intent::Intent;
 use orrery_view::Bilingual;
-use orrery_view::clock::SeekTo;
 use orrery_view::player::{CheckView, Phase, PlayerAction, PlayerStep, PlayerView};
-use orrery_view::subject::Subject;
 
 pub use footer::button;
+pub use panels::offer_replaced_file;
 pub use prose::{label, quoted_prose};
 
 /// The parts of the player's view, each of which changes on its own.
@@ -53,14 +52,7 @@ pub fn act(page: Page, action: PlayerAction) {
         // The lesson's cluster is the user's own from here on.
         workspace.before_lesson.set_value(None);
     }
-    let narrated = page.store.lesson.get_untracked().filter(|_| !page.store.has_player());
-    let Some(lesson) = narrated else { return page.send(Intent::Player(action)) };
-    page.send(Intent::Select(Some(Subject::Script)));
-    page.send(match action {
-        PlayerAction::GoTo(step) => Intent::Seek(SeekTo::Step(step)),
-        PlayerAction::Leave => Intent::Select(None),
-        _ => Intent::Seek(SeekTo::Step(lesson.current + 1)),
-    });
+    page.send(Intent::Player(action));
 }
 
 /// Goes to another step, which takes a large cluster seconds.
@@ -94,7 +86,7 @@ pub fn Player() -> impl IntoView {
     let title = part(page, |view| view.title.clone());
     let headings = part(page, |view| view.headings.clone());
     follow_step(page, state, title);
-    reveal_broken_check(state);
+    reveal_reason(state);
     panels::reveal_cited_output(page);
     let earlier = move || {
         let lang = page.lang.get();
@@ -120,7 +112,7 @@ pub fn Player() -> impl IntoView {
         let heading = headings.with(|all| all.get(state.position.get().0).cloned());
         heading.map(|heading| label(heading[page.lang.get()].as_str()))
     };
-    let is_narrated = move || page.store.player.with(Option::is_none);
+    let is_narrated = move || page.store.interactive.with(Option::is_none);
     let is_asking =
         move || state.step.with(|it| Some(it.as_ref()?.phase)) == Some(Phase::Predicting);
     view! {
@@ -181,7 +173,7 @@ fn follow_step(page: Page, state: PlayerState, title: Memo<Bilingual>) {
         let is_typing =
             before.is_some_and(|before| before.1 == Phase::Working) && step.phase == Phase::Done;
         // A narrated lesson also moves by itself and by the map's keys, so it is read out.
-        let keeps_focus = is_typing && !had_editor || !page.store.has_player();
+        let keeps_focus = is_typing && !had_editor || !page.store.is_interactive();
         if let Some(target) = target {
             request_animation_frame(move || reveal(target, !keeps_focus));
         }
@@ -189,15 +181,28 @@ fn follow_step(page: Page, state: PlayerState, title: Memo<Bilingual>) {
     });
 }
 
-/// Scrolls to a check that can no longer pass, because its advice to reset may be out of sight.
-fn reveal_broken_check(state: PlayerState) {
-    let has_broken =
-        memo(move || state.checks.with(|all| all.iter().flatten().any(|it| it.is_broken)));
-    Effect::new(move || {
-        if has_broken.get() {
-            request_animation_frame(|| reveal(".player__check--broken", false));
-        }
+/// Scrolls to the first reason why a check fails, because that may be out of sight.
+fn reveal_reason(state: PlayerState) {
+    let explained = memo(move || {
+        let has_reason =
+            |it: &Option<CheckView>| it.as_ref().is_some_and(|it| !it.reason[0].is_empty());
+        let is_broken = state.checks.with(|all| all.iter().flatten().any(|it| it.is_broken));
+        Some((state.checks.with(|all| all.iter().position(has_reason))?, is_broken))
     });
+    Effect::new(move || match explained.get() {
+        Some((_, true)) => request_animation_frame(|| reveal(".player__check--broken", false)),
+        Some(_) => request_animation_frame(|| reveal_end(".player__reason")),
+        None => {}
+    });
+}
+
+/// Scrolls down no further than it takes to show the end of the element that `selector` matches.
+fn reveal_end(selector: &str) {
+    let Ok(Some(element)) = document().query_selector(selector) else { return };
+    let Ok(Some(body)) = element.closest(BODY) else { return };
+    let bottom = |element: &web_sys::Element| element.get_bounding_client_rect().bottom();
+    let hidden = bottom(&element) + 8.0 - bottom(&body);
+    body.set_scroll_top(body.scroll_top() + hidden.max(0.0) as i32);
 }
 
 /// Scrolls to the element that `selector` matches.

@@ -3,6 +3,8 @@
 //! Invariant: the terminal's height is decided when a step begins, so that the picture keeps its
 //! size while the learner acts.
 
+use std::sync::Arc;
+
 use leptos::prelude::*;
 use wasm_bindgen::JsCast;
 use web_sys::Element;
@@ -11,16 +13,17 @@ use crate::derived::memo;
 use crate::dom;
 use crate::embed::spares_terminal;
 use crate::page::{Centre, LayoutPanel, Page};
+use orrery_i18n::player as texts;
 use orrery_ui_model::console::LineKind;
+use orrery_view::editor::FileView;
 use orrery_view::layout::terminal_height;
 use orrery_view::player::is_reading;
 use orrery_view::player::{Phase, PlayerStep};
 
 /// Arranges the page for a step that begins.
 pub fn begin(page: Page, step: &PlayerStep) {
-    let view =
-        |name: &str| Centre::ALL.into_iter().find(|it| it.slug().unwrap_or("placement") == name);
-    let centre = step.shows.iter().rev().find_map(|name| view(name)).unwrap_or_default();
+    let centre = Centre::ALL.into_iter().find(|it| it.slug() == Some(step.view()));
+    let centre = centre.unwrap_or_default();
     page.centre.set(crate::traffic::view_for(page, centre));
     // The large map needs its room more than a step that only plays needs its output.
     let has_room = !page.store.is_large.get_untracked()
@@ -70,13 +73,26 @@ fn show_workplace(page: Page, step: &PlayerStep) {
     let line = step.line_to_edit;
     request_animation_frame(move || _ = page.editor.scroll_to.try_set(line));
     // An embed's author has chosen the panes of a narrated lesson.
-    if !page.embed || page.store.has_player() {
+    if !page.embed || page.store.is_interactive() {
         page.layout.panel.set(match has_file {
             true if is_working || !step.has_commands => LayoutPanel::Editor,
             false if is_working && !step.is_action => LayoutPanel::Terminal,
             _ => LayoutPanel::Stage,
         });
     }
+}
+
+/// Offers the learner's own text of a file that the lesson is about to replace.
+pub fn offer_replaced_file(page: Page, file: &FileView) {
+    let own = page.editor.files.own_text(&file.name).filter(|_| page.store.is_interactive());
+    let Some(own) = own.filter(|own| own.trim() != file.text.trim()) else { return };
+    let name = file.name.clone();
+    let open = move || {
+        page.editor.files.open(name.clone(), own.clone());
+        page.show_panel(LayoutPanel::Editor);
+    };
+    let text = texts::replaced_file(&file.name).brief(page.lang.get_untracked());
+    page.toasts.offer(&text, Some((&texts::OPEN_MINE, Arc::new(open))));
 }
 
 /// Scrolls the terminal to the output that a step cites, once the step has played.

@@ -113,7 +113,7 @@ fn parts(text: &str, render: &dyn Fn(Inline<'_>) -> AnyView) -> AnyView {
 
 /// Renders a button that runs a command. A narrated lesson has already run its commands.
 fn command(page: Option<Page>, code: &str) -> AnyView {
-    let Some(page) = page.filter(|page| page.store.has_player()) else {
+    let Some(page) = page.filter(|page| page.store.is_interactive()) else {
         return plain(Inline::Code(code));
     };
     let text = whole_words(code);
@@ -159,7 +159,7 @@ fn whole_words(command: &str) -> AnyView {
 
 /// Returns whether a command causes an action's effect, and only the map or the terminal fits.
 fn shows_on_map(page: Page, command: &str) -> bool {
-    let lesson = page.store.player.get_untracked();
+    let lesson = page.store.interactive.get_untracked();
     lesson.is_some_and(|it| it.step.is_action && it.step.phase == Phase::Working)
         && page.layout.shows_one_panel()
         && !is_reading(command)

@@ -168,7 +168,7 @@ struct Switch {
 const SWITCHES: [Switch; 4] = [
     Switch {
         label: &labels::REAL_TIME,
-        applies: |page| !page.store.has_player(),
+        applies: |page| !page.store.is_interactive(),
         read: |page| page.raft.is_real_time.get(),
         write: |page, is_on| page.raft.is_real_time.set(is_on),
     },

@@ -20,6 +20,7 @@ use orrery_ui_model::share::DisplayOptions;
 use orrery_view::clock::{ClockView, SeekTo};
 use orrery_view::document::OpenAt;
 use orrery_view::format::instant;
+use orrery_view::player::PlayerAction;
 use orrery_view::subject::{ObjectId, Subject};
 
 /// The frames that a view takes to measure itself and draw.
@@ -36,7 +37,7 @@ pub fn new(workspace: Workspace) -> JsValue {
         let before = lanes.markers.iter().rev().find(|it| it.at + Duration::from_secs(1) < now);
         before.map_or(now.saturating_sub(Duration::from_secs(10)), |marker| marker.at)
     });
-    let narrated = page.store.lesson.get_untracked().filter(|_| !page.store.has_player());
+    let narrated = page.store.lesson.get_untracked().filter(|it| it.is_narrated);
     let end = move |_| clock.with_untracked(|clock| clock.time_end.as_secs_f64()).into();
     let seek = move |seconds| {
         let time = Duration::try_from_secs_f64(seconds).unwrap_or_default();
@@ -44,8 +45,7 @@ pub fn new(workspace: Workspace) -> JsValue {
         promise(Box::pin(drawn(page)))
     };
     let show_step = move |step: f64| {
-        page.send(Intent::Select(Some(Subject::Script)));
-        page.send(Intent::Seek(SeekTo::Step(step as usize)));
+        page.send(Intent::Player(PlayerAction::GoTo(step as usize)));
         promise(Box::pin(drawn(page)))
     };
     dom::object(&[

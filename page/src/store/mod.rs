@@ -29,7 +29,7 @@ use orrery_view::download::DownloadRequest;
 use orrery_view::editor::{ExampleGroup, ExampleView, FileView};
 use orrery_view::flight::{Flight, StepView};
 use orrery_view::focus::Focus;
-use orrery_view::inspector::{InspectorView, Section, WalkthroughView};
+use orrery_view::inspector::{InspectorView, Section};
 use orrery_view::network::NetworkView;
 use orrery_view::node::{BalancerView, MasterView, WorkerView};
 use orrery_view::object::ObjectView;
@@ -46,7 +46,6 @@ use orrery_view::story::{ActivityEvent, StoryView};
 use orrery_view::stream::StreamWindow;
 use orrery_view::subject::{ObjectId, Subject};
 use orrery_view::timebar::LanesView;
-use orrery_view::walkthrough::current_step;
 
 pub use keyed::Keyed;
 pub use pod_details::PodDetails;
@@ -174,12 +173,10 @@ pub struct ViewStore {
     pub examples: RwSignal<Vec<ExampleGroup>>,
     /// Whether the user has asked for system pods in the Placement view.
     pub wants_system_pods: RwSignal<bool>,
-    /// The lesson with predictions or tasks that the engine plays.
-    pub player: RwSignal<Option<Arc<PlayerView>>>,
-    /// The narrated lesson. It stays while something else is selected.
-    pub narration: RwSignal<Option<WalkthroughView>>,
-    /// What the player shows: either of the two.
-    pub lesson: Signal<Option<Arc<PlayerView>>>,
+    /// The open lesson.
+    pub lesson: RwSignal<Option<Arc<PlayerView>>>,
+    /// The open lesson, if it has predictions or tasks.
+    pub interactive: Signal<Option<Arc<PlayerView>>>,
     /// The large map, if the cluster is large.
     pub overview: RwSignal<Option<Arc<Overview>>>,
     /// Whether there is an overview. Split out, since that changes several times a second.
@@ -237,8 +234,8 @@ impl ViewStore {
     }
 
     /// Returns whether the engine plays a lesson with predictions or tasks. It tracks nothing.
-    pub fn has_player(&self) -> bool {
-        self.player.with_untracked(Option::is_some)
+    pub fn is_interactive(&self) -> bool {
+        self.interactive.with_untracked(Option::is_some)
     }
 
     /// Returns whether the trace of a command or a request is open.
@@ -252,26 +249,13 @@ impl ViewStore {
 
     pub fn new() -> Self {
         let store = Self::default();
-        let Self { clock, player, narration, shells, .. } = store;
-        let step = Memo::new(move |before: Option<&Option<usize>>| {
-            narration.with(|lesson| {
-                let steps = &lesson.as_ref()?.steps;
-                let clock = clock.get();
-                // A seek passes through earlier steps on its way.
-                let kept = before
-                    .copied()
-                    .flatten()
-                    .filter(|at| clock.seeking_percent.is_some() && *at < steps.len());
-                kept.or_else(|| current_step(steps, clock.cursor())).or(Some(0))
-            })
-        });
-        let narrated = move || narration.with(|it| PlayerView::narrated(it.as_ref()?, step.get()?));
+        let Self { lesson, shells, .. } = store;
         Self {
             masters: Keyed::sorted(|a, b| natural(a, b)),
             workers: Keyed::sorted(|a, b| natural(a, b)),
             lines: memo(move || shells.latest().lines.get()).into(),
             busy: memo(move || shells.latest().busy.get()).into(),
-            lesson: memo(move || player.get().or_else(|| narrated().map(Arc::new))).into(),
+            interactive: memo(move || lesson.get().filter(|it| !it.is_narrated)).into(),
             ..store
         }
     }
@@ -339,7 +323,7 @@ impl ViewStore {
             Change::Download(request) => self.download.set(request),
             Change::Tutorial(change) => self.tutorial.apply(change),
             Change::Examples(examples) => self.examples.set(examples),
-            Change::Player(player) => self.player.set(player),
+            Change::Player(lesson) => set_if_changed(self.lesson, lesson),
             Change::Overview(overview) => {
                 set_if_changed(self.is_large, overview.is_some());
                 self.overview.set(overview);
@@ -347,7 +331,11 @@ impl ViewStore {
             }
             Change::Loading(percent) => self.loading.set(percent),
             Change::Seed(seed) => self.seed.set(seed),
-            Change::Open(_) | Change::Edited(_) | Change::Opened(_) | Change::Notice(_) => {
+            Change::Open(_)
+            | Change::Edited(_)
+            | Change::Draft(_)
+            | Change::Opened(_)
+            | Change::Notice(_) => {
                 return Some(change);
             }
         }
@@ -357,13 +345,6 @@ impl ViewStore {
     fn apply_inspector(self, inspector: Option<Arc<InspectorView>>) {
         let summary = inspector.as_ref().map(|view| view.summary.clone());
         set_if_changed(self.summary, summary.unwrap_or_default());
-        // Clearing any other selection returns to the lesson, so none means that it is closed.
-        if inspector.as_ref().is_none_or(|view| view.subject == Subject::Script) {
-            set_if_changed(
-                self.narration,
-                inspector.as_ref().and_then(|it| it.walkthrough.clone()),
-            );
-        }
         set_if_changed(self.inspector, inspector);
         self.update_by_steps();
     }

@@ -72,7 +72,7 @@ pub fn open_grades(page: Page, mut files: Vec<(SmolStr, String)>) {
 
 /// Returns the teacher's lessons that the page has open: in the editor, and in the player.
 fn lessons_at_hand(page: Page) -> Vec<OwnLesson> {
-    let player = page.store.player.get_untracked();
+    let player = page.store.interactive.get_untracked();
     let is_hand_in = player.as_ref().is_some_and(|it| !it.learner.is_empty());
     let workspace = page.workspace.get_untracked();
     let Some(workspace) = workspace.filter(|_| !is_hand_in) else { return Vec::new() };

@@ -1,11 +1,12 @@
 //! The tools for a class: checking a lesson, handing in, grading, and packing for SCORM.
 //!
 //! - `background`: the engine that checks and grades, beside the one that the page shows.
-//! - `check`, `hand_in`, `scorm`: one dialog each.
+//! - `goals`, `check`, `hand_in`, `scorm`: one dialog each.
 //! - `grades`: the hand-ins and their replays; `table`: their dialog.
 
 pub mod background;
 mod check;
+mod goals;
 mod grades;
 mod hand_in;
 mod scorm;
@@ -19,6 +20,7 @@ use orrery_view::grading::is_session;
 use orrery_view::library::{script_of, with_translations};
 
 pub use check::check_dialog;
+pub use goals::{goals_dialog, open_draft};
 pub use grades::{Grades, open_grades};
 pub use hand_in::hand_in_dialog;
 pub use scorm::scorm_dialog;

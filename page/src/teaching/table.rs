@@ -115,7 +115,11 @@ fn lessons(page: Page, lang: Lang) -> AnyView {
         let options = it.examples.iter().map(|entry| {
             option(format!("{LIBRARY}{}", entry.id), entry.title[lang].replace('`', ""))
         });
-        group(it.title[lang].to_string(), options.collect())
+        // A merged lesson's hand-ins are graded against its frozen copy.
+        let merged = it.examples.iter().flat_map(|entry| &entry.merged);
+        let merged = merged
+            .map(|name| option(format!("{LIBRARY}{name}"), texts::former_lesson(name).text(lang)));
+        group(it.title[lang].to_string(), options.chain(merged).collect())
     };
     page.store.examples.with(|all| {
         groups.extend(all.iter().filter(|it| Path::of_group(it.id).is_some()).map(of_library));

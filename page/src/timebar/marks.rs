@@ -27,7 +27,7 @@ pub fn Marks(scale: Memo<Scale>) -> impl IntoView {
             all.retain(|mark| !matches!(mark.kind, MarkerKind::Leader | MarkerKind::Trouble));
         }
         // The labels would name the commands that set a lesson or a challenge up.
-        if page.store.player.with(Option::is_some) {
+        if page.store.interactive.with(Option::is_some) {
             all.iter_mut().for_each(|mark| mark.label = None);
         }
         all

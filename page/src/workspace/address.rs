@@ -16,9 +16,9 @@ use crate::url;
 use orrery_i18n::workspace;
 use orrery_sessions::{Entry, Session, Verdict};
 use orrery_ui_model::intent::Intent;
-use orrery_view::clock::SeekTo;
 use orrery_view::document::{STORED_PREFIX, TAB_PREFIX};
 use orrery_view::library::example_name;
+use orrery_view::player::PlayerAction;
 
 /// Maximum length of a document in the URL; many programs truncate longer URLs.
 const HASH_MAX: usize = 8000;
@@ -139,11 +139,10 @@ impl Workspace {
         self.open_in_place(session, has_step.then_some(go_to_step));
     }
 
-    /// Goes to the step of a narrated lesson that has this number, from 1.
+    /// Goes to the step that has this number, from 1, if the lesson has reached it.
     pub(super) fn go_to_step(self, number: &str) {
-        let is_narrated = self.page.store.narration.with_untracked(Option::is_some);
-        if let (Ok(number @ 1..), true) = (number.parse::<usize>(), is_narrated) {
-            untrack(|| self.page.send(Intent::Seek(SeekTo::Step(number - 1))));
+        if let Ok(number @ 1..) = number.parse::<usize>() {
+            untrack(|| self.page.send(Intent::Player(PlayerAction::GoTo(number - 1))));
         }
     }
 

@@ -202,7 +202,7 @@ impl Workspace {
     /// Returns the entry under which the session is saved now.
     fn next_entry(self) -> Entry {
         let page = self.page;
-        let player = page.store.player.get_untracked();
+        let player = page.store.interactive.get_untracked();
         // A hand-in is someone else's attempt.
         let own = player.as_ref().filter(|it| it.learner.is_empty());
         let lesson = own.map(|it| it.id.to_string()).unwrap_or_default();
@@ -217,7 +217,7 @@ impl Workspace {
             entry.note_edit(self.autosave.with_value(|autosave| autosave.writer));
             self.remember_files();
         }
-        let shown = player.or_else(|| page.store.lesson.get_untracked());
+        let shown = page.store.lesson.get_untracked();
         let title = shown.map(|it| it.title[page.lang.get_untracked()].clone());
         let title = title.or_else(|| {
             page.store.tutorial.source.with_untracked(|it| Some(it.as_ref()?.title.clone()))

@@ -58,7 +58,8 @@ impl Workspace {
             }
             let is_empty = page.editor.active_file().is_none_or(|(_, text)| text.is_empty());
             // The first example would overwrite a tutorial's file of the same name.
-            let is_led = page.store.has_player() || untrack(|| page.store.tutorial.is_reading());
+            let is_led =
+                page.store.is_interactive() || untrack(|| page.store.tutorial.is_reading());
             if opened.files.is_empty() && is_empty && !is_led {
                 opened.files.extend(page.editor.first_file.get_value());
             }

@@ -101,7 +101,7 @@ impl Workspace {
             TAB.put(&self.embed_name.get_value(), &format!("{RECORDED} {step}"));
         }
         let Some(saved) = self.saveable_document() else { return };
-        let outcome = self.page.store.player.with_untracked(|view| view.as_ref()?.outcome);
+        let outcome = self.page.store.interactive.with_untracked(|view| view.as_ref()?.outcome);
         let state = if outcome == Some(Outcome::Solved) { "solved" } else { "begun" };
         TAB.put(&self.embed_name.get_value(), &format!("{state} {}", saved.hash));
     }

@@ -15,6 +15,7 @@ use orrery_ui_model::grades;
 use orrery_view::grading::{
     GradeRow, GradedLesson, Submission, clean_name, has_link, legacy_encodings,
 };
+use orrery_view::library::current_name;
 use orrery_view::order::natural;
 use unicode_width::UnicodeWidthStr;
 
@@ -86,6 +87,10 @@ fn library_name(lesson: &Path) -> Option<&str> {
 
 fn read_lesson(path: &Path) -> Result<Script, String> {
     let name = library_name(path);
+    let is_merged = |name: &&str| current_name(&built_in().groups, name) != *name;
+    if let Some(script) = name.filter(is_merged).and_then(|name| frozen_copy(FROZEN, name)) {
+        return ScriptFile::generated(path, script.to_owned()).parse();
+    }
     match name.and_then(|name| built_in().named(name)).filter(|it| it.name.ends_with(SCRIPT)) {
         Some(lesson) => ScriptFile::generated(path, lesson.text).parse(),
         None => ScriptFile::read(path)?.parse(),

@@ -79,7 +79,6 @@ fn the_first_steps_that_promise_no_lost_request_lose_none() {
 
 #[test]
 fn the_production_lessons_survive_what_they_say() {
-    check("shutdown", &[Disruption::RollingUpdate], |_| ());
     check("keep-alive", &[Disruption::RollingUpdate], |_| ());
     check("drain", &[Disruption::Drain], |_| ());
     check("lost-zone", &[Disruption::ZoneLoss], |_| ());

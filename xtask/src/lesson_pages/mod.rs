@@ -37,7 +37,10 @@ pub fn add(bundle: &str, dir: &Path) -> Result<()> {
                          digits, - and _, and is not `{INDEX}`"
                     ));
                 }
-                write(&dir.join(format!("{name}.{code}.html")), site.lesson(group, lesson))?;
+                let page = site.lesson(group, lesson);
+                for name in lesson.merged.iter().chain([&name]) {
+                    write(&dir.join(format!("{name}.{code}.html")), &page)?;
+                }
             }
         }
         let index = site.index(&groups);
@@ -83,6 +86,7 @@ mod tests {
                 assert_eq!(steps, markdown.matches("\n## ").count(), "{name}");
                 assert!(page(INDEX, code).contains(&format!("\"{name}.{code}.html\"")), "{name}");
                 assert!(!html.contains("{answer}"), "{name}");
+                assert!(lesson.merged.iter().all(|old| page(old, code) == html), "{name}");
                 let has_picture = html.contains("poster__picture") || name.starts_with("large-");
                 assert!(has_picture || !tools::has_node(), "embed/posters.js lacks {name}");
             }

@@ -14,7 +14,7 @@ use orrery_i18n::{Bilingual, Lang, Message, hints as texts};
 use orrery_terminal::{Detour, DetourKind, Hint, Line, Run, ShellView, Stream};
 
 pub use self::nodes::machine_like;
-pub use self::slips::meant_command;
+pub use self::slips::{meant_command, of_node_tool};
 use crate::{Context, claim, is_drill_unsolved, needs};
 
 /// Maximum number of lines read, from the end of the screen.

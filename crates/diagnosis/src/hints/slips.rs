@@ -68,6 +68,13 @@ pub(super) fn hints(ctx: Context<'_>, run: &Run) -> Vec<RunHint> {
     hints
 }
 
+/// Returns the hint for a machine's program that was typed on the workstation.
+pub fn of_node_tool(run: &Run) -> Option<RunHint> {
+    let mut missing = run.results.missing_programs().iter();
+    let tool = missing.find(|it| !it.is_on_node && HOST_TOOLS.contains(&it.name.as_str()))?;
+    Some(RunHint::plain(HintKind::Slip, &texts::log_in_first(&tool.name)))
+}
+
 /// Returns the words that a line gives to its first kubectl, up to `--` or the next command.
 fn arguments(line: &str) -> Vec<&str> {
     let words = line.split_whitespace().skip_while(|it| !matches!(*it, "kubectl" | "k")).skip(1);

@@ -69,7 +69,7 @@ crate::texts! {
 pub fn step(content: &StepContent, lang: Lang) -> Sentence {
     match content {
         StepContent::Event(event) => story::event(event, lang),
-        StepContent::Lesson(lesson) => verbatim(&lesson.heading[lang]),
+        StepContent::Lesson(heading) => verbatim(&heading[lang]),
         StepContent::Story(story) => parse_code_spans(&story.text[lang]),
         StepContent::Trace(trace) => heading(trace, lang),
     }
@@ -83,7 +83,7 @@ pub fn step_short(content: &StepContent, lang: Lang) -> String {
         }
         StepContent::Story(story) => story.label[lang].to_string(),
         StepContent::Event(event) => plain(&story::event(event, lang)),
-        StepContent::Lesson(lesson) => lesson.heading[lang].to_string(),
+        StepContent::Lesson(heading) => heading[lang].to_string(),
         StepContent::Trace(TraceStep::Reconciled(Actor::Controller(name), _)) => {
             names::controller(name, lang).to_string()
         }
@@ -95,8 +95,7 @@ pub fn step_short(content: &StepContent, lang: Lang) -> String {
 /// Returns a step's explanation for learners, or Kubernetes' own message for a failure.
 pub fn step_note(content: &StepContent, lang: Lang) -> Sentence {
     match content {
-        StepContent::Event(_) | StepContent::Story(_) => Sentence::new(),
-        StepContent::Lesson(lesson) => parse_code_spans(&lesson.text[lang]),
+        StepContent::Event(_) | StepContent::Story(_) | StepContent::Lesson(_) => Sentence::new(),
         StepContent::Trace(trace) => verbatim(&note(trace, lang)),
     }
 }

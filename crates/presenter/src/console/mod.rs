@@ -11,7 +11,7 @@ use std::collections::VecDeque;
 use smol_str::SmolStr;
 
 use orrery_cluster::{Cluster, Command, Session};
-use orrery_diagnosis::hints::{HintKind, RunHint, unprinted};
+use orrery_diagnosis::hints::{HintKind, Role, RunHint, of_node_tool, unprinted};
 use orrery_i18n::{Lang, in_each};
 use orrery_protocol::host::Change;
 use orrery_terminal::{
@@ -51,7 +51,7 @@ const _: () = assert!(SHELL_COUNT == terminal::SHELLS_MAX);
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Hints {
     None,
-    /// Only those for slips in typing. Any other could give a lesson's answer away.
+    /// Only those that correct the command. Any other could give a lesson's answer away.
     Slips,
     /// Only those that the list of problems does not cover.
     Unlisted,
@@ -285,8 +285,10 @@ impl ShellScreen {
             self.examined = Some(command);
             let Some(run) = shell.last_run() else { return };
             let mut hints = unprinted(session.cluster(), run);
+            hints.extend(of_node_tool(run));
             hints.retain(|hint| match hint.kind {
                 HintKind::Slip => true,
+                _ if hint.button.as_ref().is_some_and(|it| it.role == Role::Corrects) => true,
                 HintKind::Assumption | HintKind::Elsewhere => wanted != Hints::Slips,
                 // The list is about to show what an applied file needs.
                 HintKind::Need => wanted == Hints::All && applied_file(&run.line).is_none(),

@@ -17,10 +17,9 @@ use orrery_sim::{Duration, VecSet};
 use orrery_ui_model::intent::Intent;
 use orrery_view::document::{Imported, OpenError, OpenResult, ScriptDiagnostic};
 use orrery_view::editor::{Caret, FileView};
-use orrery_view::library::{Library, SCRIPT, example_name};
+use orrery_view::library::{Library, SCRIPT, current_name, example_name};
 
 use crate::document;
-use crate::lesson::Lesson;
 use crate::map::picture::is_large;
 use crate::timebar::History;
 use orrery_player::{Origin, Player};
@@ -74,8 +73,6 @@ pub(crate) struct Purpose {
 pub(crate) struct Document {
     pub session: Session,
     pub history: History,
-    pub name: SmolStr,
-    pub lesson: Option<Lesson>,
     pub player: Option<Player>,
     pub is_saved_session: bool,
     pub workspace: scenario::Workspace,
@@ -116,7 +113,7 @@ impl DocumentLoader {
             let lesson = unescape(lesson);
             scenario::from_markdown("lesson.md", &lesson).unwrap_or(lesson)
         } else if let Some(name) = example_name(hash) {
-            id = name.into();
+            id = current_name(&library.groups, &name).into();
             let unknown = || OpenError::UnknownExample(unescape(&hash["example=".len()..]).into());
             let example = library.named(&id).ok_or_else(unknown)?;
             match text.trim_start().split_once('\n').filter(|(_, below)| !below.trim().is_empty()) {
@@ -265,10 +262,10 @@ impl DocumentLoader {
             _ if runner.redraws_drill() => Some(OpenError::DrillMayDiffer(version)),
             differs => differs.then_some(OpenError::ReplayDiffers(version)),
         };
-        let lesson = Lesson::of(&script, &runner);
+        let narrated = Player::narrated(self.name.clone(), &script, &runner);
         let session = runner.into_session();
         let is_challenge = library.is_challenge(&self.name);
-        let origin = Origin { id: self.name.clone(), is_challenge, source: self.text };
+        let origin = Origin { id: self.name, is_challenge, source: self.text };
         let player = self.lesson.map(|lesson| Player::new(origin, *lesson));
         let shown_file = player.as_ref().and_then(|it| it.shown_files().pop());
         let player = player.or_else(|| Player::restore(&script.desk, &session));
@@ -289,9 +286,7 @@ impl DocumentLoader {
         Some(Document {
             session,
             history: self.history,
-            name: self.name,
-            lesson,
-            player,
+            player: player.or(narrated),
             is_saved_session: script
                 .steps
                 .iter()

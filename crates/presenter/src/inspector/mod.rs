@@ -19,7 +19,7 @@ use std::sync::Arc;
 
 use smol_str::{SmolStr, ToSmolStr};
 
-use orrery_cluster::{BranchId, Cluster, Command, Session};
+use orrery_cluster::{Branch, BranchId, Cluster, Command, Session};
 use orrery_sim::RecordId;
 use orrery_view::Bilingual;
 use orrery_view::inspector::{
@@ -29,7 +29,6 @@ use orrery_view::subject::{Location, MessageId, ObjectId, Subject};
 use orrery_view::walkthrough::{Step, StepContent, TraceStep};
 
 use super::flight;
-use super::lesson::Lesson;
 use super::map::picture::PictureTracker;
 use super::names::instant;
 use super::network::calls::Calls;
@@ -51,8 +50,8 @@ pub(crate) struct Inspector {
     trace: Option<CommandTrace>,
     /// The network calls, read lazily.
     calls: Calls,
-    /// The session's lesson, if it has one.
-    pub lesson: Option<Lesson>,
+    /// The steps of the open narrated lesson. They are selected whenever nothing else is.
+    pub lesson: Option<WalkthroughView>,
     /// The cached walkthrough and the key that it was built for.
     walkthrough: Option<(ViewKey, Arc<WalkthroughView>)>,
     /// The last cause chain computed, with its subject and branch.
@@ -108,14 +107,17 @@ impl Inspector {
         self.subject.as_ref()
     }
 
-    /// Returns whether a lesson is open.
-    pub(crate) fn is_in_lesson(&self) -> bool {
-        self.lesson.is_some() && self.subject.is_some()
-    }
-
-    /// Returns whether something other than the open lesson is selected.
-    pub(crate) fn is_away_from_lesson(&self) -> bool {
-        self.is_in_lesson() && self.subject != Some(Subject::Script)
+    /// Returns the narrated lesson's steps, of which only those on other branches name theirs.
+    pub(crate) fn lesson_steps(&self, session: &Session) -> Option<WalkthroughView> {
+        let mut lesson = self.lesson.clone()?;
+        for step in &mut lesson.steps {
+            let position = step.position;
+            step.branch.take_if(|branch| {
+                Branch::ancestry(session.branches(), session.active())
+                    .any(|(on, until)| on == branch.0 as usize && position <= until.position)
+            });
+        }
+        Some(lesson)
     }
 
     /// Returns the view if it has changed since the last call; `Some(None)` if nothing is selected.
@@ -242,7 +244,7 @@ impl Inspector {
                 ViewKey::Request(number, ..) => {
                     self.calls.get(RecordId(*number))?.walkthrough(session.cluster())
                 }
-                _ => self.lesson.as_ref()?.view(session),
+                _ => self.lesson_steps(session)?,
             };
             for step in walkthrough.steps.iter_mut().filter(|_| self.is_in_challenge) {
                 if let StepContent::Trace(TraceStep::NoResponse(reason)) = &mut step.content {

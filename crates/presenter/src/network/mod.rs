@@ -21,7 +21,7 @@ use orrery_view::network::{Column, NetworkView, NoEndpoints, RequestOutcome, Rul
 use orrery_view::node::NodeCondition;
 use orrery_view::picture::Picture;
 use orrery_view::pod::PodView;
-use orrery_view::subject::ObjectId;
+use orrery_view::subject::{ObjectId, Subject};
 
 use super::context::Context;
 use super::inspector::{HIDDEN_REASON, Inspector};
@@ -65,7 +65,7 @@ impl NetworkState {
             self.idle_clients = services::idle_clients(cluster, picture, &self.backends);
         }
         let selected = inspector.request();
-        let is_narrated = inspector.is_in_lesson() && !inspector.is_away_from_lesson();
+        let is_narrated = inspector.selected() == Some(&Subject::Script);
         let calls = inspector.calls(session);
         let selected = selected.and_then(|id| Some((id, calls.get(id)?)));
         let selected = selected.or_else(|| last_call(session, calls).filter(|_| is_narrated));

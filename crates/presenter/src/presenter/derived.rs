@@ -2,8 +2,6 @@
 
 use std::sync::OnceLock;
 
-use smol_str::SmolStr;
-
 use orrery_player::Player;
 use orrery_protocol::host::Change;
 use orrery_ui_model::intent::Intent;
@@ -40,9 +38,7 @@ pub(crate) struct Derived {
     pub walkthrough: WalkthroughState,
     pub story: Option<Story>,
     pub first_apply: FirstApply,
-    /// The name of the library's entry that the session was opened from; may be empty.
-    pub example: SmolStr,
-    /// The lesson with predictions or tasks that is being taken.
+    /// The open lesson.
     pub player: Option<Box<Player>>,
     pub tutorial: Option<Box<Tutorial>>,
     pub compare: Comparer,
@@ -55,6 +51,11 @@ pub(crate) struct Derived {
 }
 
 impl Derived {
+    /// Returns the player if its lesson has predictions or tasks.
+    pub(crate) fn interactive(&self) -> Option<&Player> {
+        self.player.as_deref().filter(|player| !player.is_narrated())
+    }
+
     /// Returns the changes that remove this state's views from the page.
     pub(crate) fn removals(mut self) -> impl Iterator<Item = Change> {
         let removals = [

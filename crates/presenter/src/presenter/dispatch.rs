@@ -6,7 +6,7 @@ use orrery_protocol::host::Change;
 use orrery_scenario::{self as scenario, Script};
 use orrery_ui_model::intent::Intent;
 use orrery_view::app::CallChoice;
-use orrery_view::clock::{BranchId, StepSize};
+use orrery_view::clock::{BranchId, SeekTo, StepSize};
 use orrery_view::component::Component;
 use orrery_view::document::NewCluster;
 use orrery_view::editor::FileView;
@@ -33,6 +33,11 @@ impl Presenter {
         // A double click must not end a replay halfway, and replay only that half.
         if matches!(intent, Intent::SetCall(..)) && self.derived.replays.running.is_some() {
             return;
+        }
+        if let Intent::Player(action) = &intent
+            && self.derived.inspector.lesson.is_some()
+        {
+            return self.act_in_narration(action);
         }
         if intent.concerns_cluster() {
             self.refresh = Refresh::All;
@@ -149,7 +154,7 @@ impl Presenter {
             Intent::PlayBySteps(is_wanted) => self.raft.plays_by_steps = is_wanted,
             Intent::MakeLesson(lang) => {
                 let text = scenario::task_draft(&self.session, lang == Lang::Ko);
-                self.out.push(Change::Open(FileView { name: "lesson.md".into(), text }));
+                self.out.push(Change::Draft(FileView { name: "lesson.md".into(), text }));
             }
             Intent::Overview(query) => self.large_map.set_query(context!(self), query),
             Intent::PodDetails(is_wanted) => self.pod_details.is_wanted = is_wanted,
@@ -228,14 +233,32 @@ impl Presenter {
         }
     }
 
+    /// Performs an action in a narrated lesson, whose steps are those of the time bar.
+    fn act_in_narration(&mut self, action: &PlayerAction) {
+        let target = self.derived.player.as_ref().and_then(|player| player.target_of(action));
+        match (action, target, &self.documents.loader) {
+            (PlayerAction::Leave, ..) => {
+                self.derived.inspector.lesson = None;
+                self.player().close();
+                self.receive(Intent::Select(None));
+            }
+            (_, Some(step), _) => {
+                self.receive(Intent::Select(Some(Subject::Script)));
+                self.receive(Intent::Seek(SeekTo::Step(step)));
+            }
+            (PlayerAction::SetExam(_), _, Some(_)) => self.act_in_player(action.clone()),
+            _ => {}
+        }
+    }
+
     fn translate_lesson(&mut self, script: &str) {
         let (both, _) = Script::parse(script);
-        self.derived.player.iter_mut().for_each(|player| player.add_translation(&both));
+        let Some(player) = &mut self.derived.player else { return };
+        player.add_translation(&both);
         let inspector = &mut self.derived.inspector;
-        if inspector.lesson.as_mut().is_some_and(|lesson| lesson.add_translation(&both)) {
-            // Selecting anew rebuilds the lesson's view.
-            inspector.select(inspector.selected().cloned());
-        }
+        inspector.lesson = player.outline(&self.session);
+        // Selecting anew rebuilds the time bar's steps.
+        inspector.select(inspector.selected().cloned());
     }
 
     /// Replays the branch with a choice, which `drafts` get too. Where a replay cannot work, as in

@@ -164,7 +164,7 @@ impl Presenter {
 
     /// Executes the terminal's input, and gives it time to run even while paused.
     pub(super) fn send_to_shell(&mut self, command: Command) {
-        let is_in_lesson = self.derived.inspector.is_in_lesson();
+        let is_in_lesson = self.derived.inspector.lesson.is_some();
         // The Raft view is where a write is stepped through, so it stays paused at the proposal.
         let is_stepped = self.raft.is_open
             && !self.has_lesson()

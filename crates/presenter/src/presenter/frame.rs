@@ -5,6 +5,7 @@ use orrery_sim::Duration;
 use orrery_view::clock::{BranchId, ClockView, StepSize};
 use orrery_view::flight::StepView;
 use orrery_view::picture::PictureChange;
+use orrery_view::walkthrough::{StepContent, current_step};
 
 use super::Presenter;
 use crate::console::Hints;
@@ -94,7 +95,7 @@ impl Presenter {
         let applies = self.raft.is_open
             && self.raft.plays_by_steps
             && self.step_size != StepSize::Walkthrough
-            && self.derived.player.is_none()
+            && self.derived.interactive().is_none()
             && self.derived.tutorial.is_none();
         self.derived.raft_playback.take_over(applies, &mut self.work);
     }
@@ -124,9 +125,21 @@ impl Presenter {
         is_working != Some(false)
     }
 
+    /// Tells the player of the moment that is shown. A seek passes other steps on its way.
+    fn update_player(&mut self) {
+        let is_due = self.refresh != Refresh::None && !self.session.is_seeking();
+        let Some(player) = self.derived.player.as_mut().filter(|_| is_due) else { return };
+        if let Some(lesson) = self.derived.inspector.lesson_steps(&self.session) {
+            let cursor = self.derived.walkthrough.cursor(&self.session);
+            player.follow_reader(current_step(&lesson.steps, cursor).unwrap_or(0));
+        }
+        player.follow_fields(&self.session);
+    }
+
     /// Returns the view changes since the last frame.
     pub(super) fn end_frame(&mut self) -> Vec<Change> {
         self.frame += 1;
+        self.update_player();
         let player = self.derived.player.as_mut().and_then(|player| player.take_view());
         if let Some(view) = &player {
             self.pod_details.follow_step(context!(self), &view.step.focus.zoom);
@@ -138,7 +151,7 @@ impl Presenter {
             self.out.push(Change::Clock(self.clock()));
         }
         if dirty || self.console.is_behind() {
-            let hints = match &self.derived.player {
+            let hints = match self.derived.interactive() {
                 Some(player) if player.is_exam() => Hints::None,
                 Some(_) => Hints::Slips,
                 None if self.panels.lists_needs => Hints::Unlisted,
@@ -175,6 +188,8 @@ impl Presenter {
 
     fn emit_changes(&mut self) {
         let step = self.walkthrough().current_step();
+        let is_narrated =
+            step.as_ref().is_some_and(|it| matches!(it.content, StepContent::Lesson(_)));
         let playing = self.work == Work::Play;
         self.emit_picture();
         let cx = context!(self);
@@ -195,8 +210,10 @@ impl Presenter {
                 flight::while_paused(cluster)
             };
             let flights = match &step {
-                Some(step) => step_flights(&self.session, step, flights),
-                None => flights,
+                // Outside the Raft view, unrelated traffic would distract from a lesson.
+                _ if is_narrated && !self.raft.is_open => Vec::new(),
+                Some(step) if !is_narrated => step_flights(&self.session, step, flights),
+                _ => flights,
             };
             self.out.push(Change::Flights(flights));
         }
@@ -204,8 +221,13 @@ impl Presenter {
         if self.is_due(UpdateSlot::Step) && !(self.raft.is_open && self.work.is_step()) {
             // The Raft view describes single events even between the steps of a lesson.
             let by_events = self.raft.is_open && self.step_size != StepSize::Walkthrough;
-            let update = step.as_ref().filter(|_| !by_events).map(step_highlights);
-            self.out.push(Change::Step(update.unwrap_or_else(|| self.step_view())));
+            let update = match (&step, &self.derived.player) {
+                _ if by_events => self.step_view(),
+                (_, Some(player)) if is_narrated => player.highlights(parse_subject),
+                (Some(step), _) => step_highlights(step),
+                (None, _) => self.step_view(),
+            };
+            self.out.push(Change::Step(update));
         }
         if self.is_due(UpdateSlot::Clock) {
             self.out.push(Change::Clock(self.clock()));
@@ -236,7 +258,7 @@ impl Presenter {
             let view = self.network.update(cx, &mut self.derived.inspector);
             self.out.push(Change::Network(view.into()));
         }
-        let stream = drawn_stream(cluster, self.derived.player.as_deref());
+        let stream = drawn_stream(cluster, self.derived.interactive());
         let has_old_rates = self.traffic.emit(cx, stream, &mut self.out);
         if !is_replaying {
             self.app.emit(cx, stream, has_old_rates, &mut self.out);
@@ -287,7 +309,7 @@ impl Presenter {
     /// Returns the caption and the highlights outside a walkthrough.
     fn step_view(&self) -> StepView {
         let stepping = &self.derived.stepping;
-        match &self.derived.player {
+        match self.derived.interactive() {
             Some(player)
                 if stepping.from.is_none() && self.work == Work::Idle && !self.raft.is_open =>
             {

@@ -159,7 +159,7 @@ impl Presenter {
     }
 
     fn has_lesson(&self) -> bool {
-        self.derived.inspector.is_in_lesson() || self.derived.player.is_some()
+        self.derived.player.is_some()
     }
 
     /// Returns whether a challenge is open, whose cause the page must not name.
@@ -171,15 +171,13 @@ impl Presenter {
     pub(crate) fn snapshot(&self) -> Snapshot {
         let Self { session, derived, .. } = self;
         let mut lesson = scenario::Workspace::default();
-        derived.inspector.lesson.iter().for_each(|it| it.write(&mut lesson));
         derived.player.iter().for_each(|player| player.write(session, &mut lesson));
         lesson.progress.extend(derived.tutorial.iter().flat_map(|it| it.save(session)));
         let header =
             derived.header.get_or_init(|| scenario::write_header(session.cluster().config()));
         let origin = derived.player.as_ref().and_then(|player| player.origin());
-        let narrated = derived.inspector.is_in_lesson().then_some(&derived.example);
         Snapshot {
-            lesson_name: origin.map(|it| &it.id).or(narrated).cloned().unwrap_or_default(),
+            lesson_name: origin.map(|it| it.id.clone()).unwrap_or_default(),
             lesson_source: origin.map(|it| it.source.clone()).unwrap_or_default(),
             lesson: scenario::write_lesson(session, &lesson),
             stashed: self.sandbox.save(),
@@ -220,7 +218,7 @@ impl Host for Presenter {
         if self.hides_causes() && topic.names_faults() {
             return Panel::default();
         }
-        let is_in_lesson = self.derived.player.is_some();
+        let is_in_lesson = self.derived.interactive().is_some();
         // A lesson leads by itself, and its tasks must not be given away.
         if is_in_lesson && *topic == Topic::Application {
             return Panel::default();

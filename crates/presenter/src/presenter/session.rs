@@ -2,9 +2,11 @@
 //! that of an engine in a worker.
 
 use orrery_cluster::Session;
+use orrery_player::Player;
 use orrery_protocol::host::{Change, Notice};
 use orrery_protocol::worker::Handover;
 use orrery_ui_model::intent::Intent;
+use orrery_view::clock::SeekTo;
 use orrery_view::document::{NewCluster, OpenError};
 use orrery_view::picture::{self, Picture};
 use orrery_view::player::PlayerAction;
@@ -16,7 +18,6 @@ use super::Presenter;
 use crate::context::Refresh;
 use crate::document::open::Document;
 use crate::document::{new_cluster, parse_subject};
-use crate::lesson::Lesson;
 use crate::playhead::playhead;
 use crate::raft::sandbox::{self, StashedCluster, is_sandbox};
 use crate::tutorial::Tutorial;
@@ -88,24 +89,9 @@ impl Presenter {
         } else {
             self.switch_session(session);
             self.derived.history = history;
-            self.derived.example = document.name;
             self.derived.tutorial = Tutorial::restore(&workspace.progress, &self.session);
             self.out.extend(self.derived.tutorial.as_ref().and_then(|it| it.opening()));
-            // A handwritten lesson starts at its first step, and a saved session where it was.
-            let start =
-                document.lesson.as_ref().and_then(Lesson::start).filter(|_| !is_saved_session);
-            self.derived.inspector.lesson = document.lesson;
-            if let Some(start) = start {
-                self.select(Some(Subject::Script));
-                self.walkthrough().seek(start);
-            } else {
-                self.select(parse_subject(&workspace.selected));
-            }
-            match document.player {
-                Some(player) => self.player().start(player),
-                None if is_saved_session || self.derived.inspector.lesson.is_some() => {}
-                None => self.player().follow_drill(),
-            }
+            self.open_lesson(document.player, parse_subject(&workspace.selected), is_saved_session);
             if let Some(is_exam) = purpose.is_exam {
                 self.player().act(PlayerAction::SetExam(is_exam));
             }
@@ -126,6 +112,32 @@ impl Presenter {
         if let Some(imported) = purpose.imported {
             self.out.push(Change::Notice(Notice::Imported(imported)));
             self.work = Work::Play;
+        }
+    }
+
+    /// Starts a handwritten lesson at its first step, and a saved session where it was.
+    fn open_lesson(&mut self, player: Option<Player>, selected: Option<Subject>, is_saved: bool) {
+        match player {
+            // A session that selects nothing was saved after its narrated lesson was closed.
+            Some(player) if player.is_narrated() && is_saved && selected.is_none() => {}
+            Some(player) if player.is_narrated() => {
+                self.derived.inspector.lesson = player.outline(&self.session);
+                self.derived.player = Some(Box::new(player));
+                self.select(selected.filter(|_| is_saved));
+                if !is_saved {
+                    self.walkthrough().seek(SeekTo::Step(0));
+                }
+            }
+            Some(player) => {
+                self.select(selected);
+                self.player().start(player);
+            }
+            None => {
+                self.select(selected);
+                if !is_saved {
+                    self.player().follow_drill();
+                }
+            }
         }
     }
 

@@ -7,7 +7,6 @@ use orrery_api::Value;
 use orrery_ui_model::share::placeholder;
 use orrery_view::editor::ExampleView;
 use orrery_view::library::{RAFT, SCRIPT};
-use orrery_view::walkthrough::StepContent;
 
 use super::*;
 
@@ -33,32 +32,30 @@ fn lesson(page: &mut Page, entry: &ExampleView) -> String {
         return format!("{about}      steps: {},\n", script.beats.len());
     }
     page.open(entry.text.clone());
-    if page.player.is_some() {
+    let first = page.player.clone().unwrap();
+    let steps = first.total;
+    if !first.is_narrated {
         // A later step of the course would give a prediction away.
         page.perform(Intent::Player(PlayerAction::Next));
         let player = page.player.as_ref().unwrap();
         let map = placeholder(&page.picture);
-        let steps = player.total;
         let view = player.step.shows.first().map_or("", |it| it);
         return format!(
             "{about}      steps: {steps},\n      view: \"{view}\",\n      map: \"{map}\",\n"
         );
     }
-    let steps = page.details().steps().to_vec();
-    let StepContent::Lesson(first) = &steps[0].content else { panic!("{}", entry.id) };
-    let is_telling = |picture: &Picture| match first.view.as_str() {
+    let view = first.step.view();
+    let is_telling = |picture: &Picture| match view {
         "raft" => picture.masters.values().any(|master| master.leads()),
         _ => picture.pods.values().any(|pod| !pod.is_system()),
     };
-    for step in 0..steps.len() {
+    for step in 0..steps {
         page.seek(SeekTo::Step(step));
         if is_telling(&page.picture) {
             break;
         }
     }
     let map = placeholder(&page.picture);
-    let steps = steps.len();
-    let view = &first.view;
     format!("{about}      steps: {steps},\n      view: \"{view}\",\n      map: \"{map}\",\n")
 }
 
@@ -86,7 +83,9 @@ fn assert_current(name: &str, entries: Vec<(&ExampleView, String)>) {
         format!("// Generated: {COMMAND}\n\nObject.assign(globalThis, {{\n  {name}: {{\n");
     for (entry, more) in entries {
         let title = texts("title", &entry.title);
-        writeln!(current, "    \"{}\": {{\n{title}{more}    }},", entry.id).unwrap();
+        for name in [&entry.id].into_iter().chain(&entry.merged) {
+            writeln!(current, "    \"{name}\": {{\n{title}{more}    }},").unwrap();
+        }
     }
     current += "  },\n});\n";
     let path = orrery_testkit::checkout().join(format!("embed/{name}.js"));

@@ -35,8 +35,7 @@ fn shown<H>(page: &Page<H>) -> Views {
 
 /// Goes to a step, and asks for its views as the page does.
 fn go_to<H: Host>(page: &mut Page<H>, recording: &Recording, step: usize) {
-    page.perform(Intent::Select(Some(Subject::Script)));
-    page.perform(Intent::Seek(SeekTo::Step(step)));
+    page.perform(Intent::Player(orrery_view::player::PlayerAction::GoTo(step)));
     recording.steps[step].requests.iter().for_each(|it| page.perform(it.clone()));
 }
 

@@ -96,5 +96,7 @@ fn deselecting_returns_to_the_lesson() {
     page.send(Intent::Select(None));
     assert_eq!(subject(&page), Some(Subject::Script));
     page.send(Intent::Select(None));
-    assert_eq!(subject(&page), None);
+    assert_eq!(subject(&page), Some(Subject::Script));
+    page.send(Intent::Player(orrery_view::player::PlayerAction::Leave));
+    assert_eq!((subject(&page), page.player.is_none()), (None, true));
 }

@@ -10,6 +10,7 @@ use crate::host::{Change, Host, Slice};
 use orrery_ui_model::intent::Intent;
 use orrery_ui_model::panel::Topic;
 use orrery_view::clock::{ClockView, SeekTo, Speed, StepSize};
+use orrery_view::player::PlayerAction;
 use orrery_view::subject::Subject;
 
 pub(crate) struct Playback {
@@ -110,7 +111,10 @@ impl Playback {
             Intent::Play if self.has_more_steps() => {
                 self.autoplay_remaining.get_or_insert_default();
             }
-            Intent::Seek(SeekTo::Step(step)) => self.jump_to(step),
+            Intent::Seek(SeekTo::Step(step)) | Intent::Player(PlayerAction::GoTo(step)) => {
+                self.jump_to(step);
+            }
+            Intent::Player(PlayerAction::Next) => self.jump_to(self.step + 1),
             Intent::Step { grain: StepSize::Walkthrough, back } | Intent::Beat { back } => {
                 self.jump_to(if back { self.step.saturating_sub(1) } else { self.step + 1 });
             }
@@ -221,6 +225,7 @@ pub(crate) const fn chooses_step(intent: &Intent) -> bool {
             | Intent::Seek(SeekTo::Step(_))
             | Intent::Step { grain: StepSize::Walkthrough, .. }
             | Intent::Beat { .. }
+            | Intent::Player(PlayerAction::Next | PlayerAction::GoTo(_))
     )
 }
 

@@ -170,6 +170,7 @@ fn blank(change: &Change) -> Option<Change> {
         | Change::Open(_)
         | Change::Opened(_)
         | Change::Edited(_)
+        | Change::Draft(_)
         | Change::Notice(_)
         | Change::Loading(_)
         | Change::Tutorial(_) => return None,

@@ -173,11 +173,45 @@ fn a_skipped_step_shows_its_pod_that_has_come_and_gone() {
 }
 
 #[test]
+fn an_action_explains_another_command_and_a_deletion_that_is_not_its_own() {
+    let script = "cluster bare\nnodes 1\n$ kubectl create deployment web --image=nginx\nwait 5s\n\
+        action A\n$ kubectl delete pods --all; kubectl create ns a\ngoal namespace/a\ngoal namespace/b\n";
+    for (line, expected) in [
+        ("kubectl get pods", ""),
+        ("kubectl create ns c", "What you did has not reached"),
+        ("kubectl delete deploy web", "You deleted the Deployment `web`."),
+    ] {
+        let mut page = Page::opened(script);
+        page.enter(line);
+        page.play(5);
+        page.work();
+        let reasons = [reason(&page, 0), reason(&page, 1)];
+        assert!(reasons[0].starts_with(expected) && reasons[1].is_empty(), "{line}: {reasons:?}");
+        assert_eq!(reasons[0].is_empty(), expected.is_empty(), "{line}");
+    }
+}
+
+#[test]
+fn a_lesson_corrects_a_near_name_and_a_command_for_a_machine() {
+    let mut page = Page::opened(
+        "cluster teaching\n$ kubectl create deployment cache --image=nginx\naction A\n\
+         $ kubectl create ns a\ngoal namespace/a\n",
+    );
+    for (line, hint) in [
+        ("kubectl scale deployment cahce --replicas=0", "but there is cache"),
+        ("swapoff -a", "Put ssh and a machine's name before it."),
+    ] {
+        page.enter(line);
+        assert!(page.output.iter().any(|it| it.contains(hint)), "{:?}", page.output);
+    }
+}
+
+#[test]
 fn a_failed_check_names_reset_after_a_loss_and_slips_get_their_hints() {
     for (line, expected) in [
         (
             "kubectl delete service web",
-            "You deleted `web`. If that was a mistake, press **Reset**.",
+            "You deleted the Service `web`. If that was a mistake, press **Reset**.",
         ),
         ("ssh node-1 poweroff", "You turned off `node-1`. If that was a mistake, press **Reset**."),
         ("kubectl create cm own; kubectl delete cm own", "Only `2` pods are ready."),

@@ -289,13 +289,7 @@ fn a_lesson_in_one_language_is_saved_with_its_title_and_gains_the_other() {
             let text = |file: &str| read(file).ok().filter(|_| file.ends_with(suffix));
             orrery_view::library::with_translations(&path, &read(&path).unwrap(), text)
         };
-        let title = |page: &Page| match &page.player {
-            Some(player) => player.title.clone(),
-            None => {
-                let lesson = page.host.derived.inspector.lesson.as_ref().unwrap();
-                lesson.view(&page.host.session).title.map(Into::into)
-            }
-        };
+        let title = |page: &Page| page.player.as_ref().unwrap().title.clone();
         let titles = library().entries().find(|it| it.id == name).unwrap().title.clone();
         let mut page = Page::opened(format!("example={name}\n{}", script(".ko.md")));
         page.send(Intent::Type("ls".into()));
