@@ -62,6 +62,8 @@ fn tile(page: Page, card: Memo<CardView>, first: Tile) -> AnyView {
 pub(super) fn revisions(page: Page, card: &CardView) -> Option<AnyView> {
     let workload = card.object.as_ref()?;
     let lang = page.lang.get();
+    // A pod can reach the page later than its revision does.
+    page.store.pods.with_keys(|_| ());
     let mut counts: Vec<(Revision, usize)> = Vec::new();
     for (id, revision) in &page.store.rollouts.get().pods {
         let cell = page.store.pods.cell(id);
