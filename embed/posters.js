@@ -41,6 +41,19 @@ Object.assign(globalThis, {
       view: "placement",
       map: "1.1.0.0.0",
     },
+    "manifests": {
+      title: [
+        "What is in a manifest?",
+        "매니페스트에는 무엇이 들어 있을까요?",
+      ],
+      about: [
+        "Write the shop down in a file, hand it to the cluster, and find out why a few spaces matter.",
+        "쇼핑몰을 파일로 적어 클러스터에 적용해 보고, 공백 몇 칸이 왜 중요한지 알아봅니다.",
+      ],
+      steps: 7,
+      view: "placement",
+      map: "1.1.0.0.0",
+    },
     "first-deployment": {
       title: [
         "What if you delete a pod?",
@@ -158,7 +171,33 @@ Object.assign(globalThis, {
       view: "app",
       map: "1.1.0.1.2",
     },
+    "rollout": {
+      title: [
+        "What if the release is broken?",
+        "새 버전에 문제가 있으면 어떻게 할까요?",
+      ],
+      about: [
+        "A rollout can succeed and still take the shop down. Go back to what worked, and stop the next bad version early.",
+        "롤아웃이 성공해도 쇼핑몰은 멈출 수 있습니다. 정상 버전으로 되돌리고, 다음번에는 잘못된 버전을 일찍 막아 봅니다.",
+      ],
+      steps: 6,
+      view: "app",
+      map: "1.1.0.1.2",
+    },
     "pod-stop": {
+      title: [
+        "How does a pod stop?",
+        "파드는 어떻게 종료될까요?",
+      ],
+      about: [
+        "Even a planned stop can lose requests. See why, and let a pod leave without anybody noticing.",
+        "계획된 종료에서도 요청이 실패할 수 있습니다. 그 이유를 알아보고, 손님이 눈치채지 못하게 파드를 종료해 봅니다.",
+      ],
+      steps: 7,
+      view: "app",
+      map: "1.1.0.1.1",
+    },
+    "shutdown": {
       title: [
         "How does a pod stop?",
         "파드는 어떻게 종료될까요?",
@@ -185,6 +224,19 @@ Object.assign(globalThis, {
       map: "1.1.0.0.1",
     },
     "first-namespace": {
+      title: [
+        "Where does a test shop go?",
+        "테스트용 쇼핑몰은 어디에 둘까요?",
+      ],
+      about: [
+        "Run a second shop from the same file, try a new version there, and clear it away with one command.",
+        "같은 파일로 쇼핑몰을 하나 더 띄워 새 버전을 시험하고, 명령 하나로 정리합니다.",
+      ],
+      steps: 5,
+      view: "terminal",
+      map: "1.1.0.1.1",
+    },
+    "namespaces": {
       title: [
         "Where does a test shop go?",
         "테스트용 쇼핑몰은 어디에 둘까요?",
@@ -518,22 +570,22 @@ Object.assign(globalThis, {
         "Remove kube-proxy from under a working Service, see what changes, and put it back.",
         "잘 동작하는 서비스에서 kube-proxy를 없애 무엇이 달라지는지 확인하고, 다시 복구합니다.",
       ],
-      steps: 8,
+      steps: 9,
       view: "network",
       map: "1.1.0.2.1",
     },
-    "manifests": {
+    "cluster-ip": {
       title: [
-        "What does Kubernetes make of your YAML?",
-        "쿠버네티스는 YAML을 어떻게 읽을까요?",
+        "What does kube-proxy do for a request?",
+        "kube-proxy는 요청에 어떻게 관여할까요?",
       ],
       about: [
-        "Create objects from files, see what a typo does, and repair three broken manifests.",
-        "파일로 오브젝트를 만들고, 오타가 있으면 어떻게 되는지 확인한 뒤, 잘못된 매니페스트 세 개를 고쳐 봅니다.",
+        "Remove kube-proxy from under a working Service, see what changes, and put it back.",
+        "잘 동작하는 서비스에서 kube-proxy를 없애 무엇이 달라지는지 확인하고, 다시 복구합니다.",
       ],
-      steps: 7,
-      view: "placement",
-      map: "1.1.0.0.0",
+      steps: 9,
+      view: "network",
+      map: "1.1.0.2.1",
     },
     "sidecar": {
       title: [
@@ -561,19 +613,6 @@ Object.assign(globalThis, {
       view: "placement",
       map: "1.1.0.1.2",
     },
-    "rollout": {
-      title: [
-        "What happens when an update goes wrong?",
-        "업데이트가 잘못되면 어떻게 될까요?",
-      ],
-      about: [
-        "Roll out a good version, then a broken one, and get the Deployment healthy again.",
-        "정상 버전과 잘못된 버전을 차례로 배포해 보고, 디플로이먼트를 정상으로 되돌립니다.",
-      ],
-      steps: 6,
-      view: "objects",
-      map: "1.1.0.0.0",
-    },
     "helm": {
       title: [
         "What does Helm remember about a release?",
@@ -586,19 +625,6 @@ Object.assign(globalThis, {
       steps: 6,
       view: "placement",
       map: "1.1.0.0.0",
-    },
-    "cluster-ip": {
-      title: [
-        "Which pod answers when you call a Service?",
-        "서비스를 호출하면 어느 파드가 응답할까요?",
-      ],
-      about: [
-        "Put one address in front of three pods, see how requests reach them, and change that.",
-        "파드 세 개 앞에 주소 하나를 두고, 요청이 어떻게 전달되는지 확인한 뒤 그 방식을 바꿔 봅니다.",
-      ],
-      steps: 6,
-      view: "network",
-      map: "1.1.0.2.2",
     },
     "node-port": {
       title: [
@@ -623,19 +649,6 @@ Object.assign(globalThis, {
         "직접 구축한 클러스터에서 로드 밸런서를 요청하고, 클러스터 밖에서 접속해 봅니다.",
       ],
       steps: 6,
-      view: "placement",
-      map: "1.1.0.0.0",
-    },
-    "namespaces": {
-      title: [
-        "What does a namespace separate?",
-        "네임스페이스는 무엇을 분리할까요?",
-      ],
-      about: [
-        "Find the cluster's own pods, test the border between two namespaces, and make one your default.",
-        "클러스터 자체의 파드를 찾아보고, 두 네임스페이스의 경계를 테스트한 뒤, 기본 네임스페이스를 바꿔 봅니다.",
-      ],
-      steps: 7,
       view: "placement",
       map: "1.1.0.0.0",
     },
@@ -690,19 +703,6 @@ Object.assign(globalThis, {
       steps: 8,
       view: "placement",
       map: "1.1.0.2",
-    },
-    "shutdown": {
-      title: [
-        "How long does a pod need to stop?",
-        "파드가 종료되려면 시간이 얼마나 필요할까요?",
-      ],
-      about: [
-        "A preStop sleep is not enough for long requests and slow routing. Size the sleep and the grace period together.",
-        "요청이 길고 라우팅이 느리면 preStop만으로는 부족합니다. preStop 대기 시간과 유예 기간을 함께 정해 봅니다.",
-      ],
-      steps: 7,
-      view: "app",
-      map: "1.1.0.1.1",
     },
     "keep-alive": {
       title: [

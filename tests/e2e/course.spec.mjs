@@ -11,7 +11,7 @@ import { button, paste, press, printed, run, see } from "./lib/screen.mjs";
 import { playground, test } from "./lib/test.mjs";
 import { ready } from "./lib/wait.mjs";
 
-test("a click on a lesson's command asks before it overwrites the learner's file", () =>
+test("a click asks before it overwrites the learner's file, and a replaced text is offered", () =>
   playground.visit({ size: sizes.laptop, hash: "example=first-shop" }, async (page) => {
     await advance(page, uiText.en);
     await ready(page);
@@ -24,8 +24,13 @@ test("a click on a lesson's command asks before it overwrites the learner's file
     await see(page, ".cm-content", "kind: Deployment");
     await paste(page, "# mine again\n");
     await press(foot(page), "Reset");
-    await press(page, "Open my version");
     await see(page, ".cm-content", "# mine again");
+    await press(page, "Go on");
+    await page.locator(".cm-content", { hasText: "# mine again" }).waitFor({ state: "detached" });
+    await paste(page, "# mine once more\n");
+    await run(page, "echo 'kind: Pod' > shop.yaml");
+    await press(page, "Open my version");
+    await see(page, ".cm-content", "# mine once more");
   }));
 
 test("on a phone, a step shows fields, and its buttons can be tapped below the terminal", () => {

@@ -29,6 +29,7 @@ crate::texts! {
     NO_REQUESTS = "No requests yet.", "아직 보낸 요청이 없습니다.";
     ALL_ALLOWED = "all allowed", "모두 허용";
     ALL_OTHERS = "all others", "그 외 모두";
+    POLICIES_LABEL = "· Policies:", "· 정책:";
     ALL_DENIED = "all denied", "모두 차단";
     RULE_MATCHED = "matched", "일치";
     MATCHED_RULES = "Matched rules", "일치한 규칙 원문";

@@ -33,6 +33,9 @@ crate::texts! {
     replaces_file(name: &str) = "This command replaces what you have in {name}.",
         "이 명령은 {name}의 내용을 덮어씁니다.";
     REPLACE = "Replace it", "덮어쓰기";
+    may_replace_file(name: &str) = "This can replace your changes to {name}.",
+        "계속하면 {name}에서 고친 내용을 덮어쓸 수 있습니다.";
+    GO_ON = "Go on", "계속";
     replaced_file(name: &str) = "The lesson has replaced your {name}.",
         "레슨이 {name} 파일의 내용을 바꿨습니다.";
     OPEN_MINE = "Open my version", "내 버전 열기";

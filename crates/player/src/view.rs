@@ -138,6 +138,7 @@ impl Player {
             checks: checks.collect(),
             hints_left: step.words[0].exercise.hints.len().saturating_sub(record.hints.len()),
             is_action: self.is_action(),
+            files: self.shown_files(),
             line_to_edit: record.line_to_edit,
             outcome: record.outcome,
             error: record.error.clone(),

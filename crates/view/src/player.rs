@@ -107,6 +107,8 @@ pub struct PlayerStep {
     /// Whether the task is a small action, which is not graded.
     #[serde(default)]
     pub is_action: bool,
+    /// The files that the lesson has shown so far, which a reset or the solution may replace.
+    pub files: Vec<String>,
     /// The line at which the task's file opens.
     pub line_to_edit: Option<u32>,
     /// The number of hints that the learner has not seen.

@@ -4,6 +4,7 @@ use leptos::prelude::*;
 
 use crate::page::Page;
 use crate::text::t;
+use orrery_i18n::story::kind_name;
 use orrery_i18n::{Lang, player as texts};
 use orrery_view::player::{FieldView, Sheet, Sheets};
 
@@ -20,10 +21,16 @@ pub fn sheets(page: Page, sheets: Memo<Sheets>) -> AnyView {
 
 fn sheet(sheet: Sheet, lang: Lang) -> AnyView {
     let Sheet { kind, name, is_missing, names_next, fields } = sheet;
+    // A title that is too long loses its end, so the namespace comes last.
+    let (namespace, name) = name.split_once('/').unwrap_or(("", &name));
+    let namespace = (!namespace.is_empty()).then(|| format!("({namespace})"));
+    let name = name.to_owned();
     let modifiers = [("missing", is_missing), ("pointing", names_next)];
     view! {
         <li class=crate::dom::classes("sheet", &modifiers)>
-            <p class="sheet__title">{kind}" "<b>{name}</b></p>
+            <p class="sheet__title">
+                {kind_name(&kind, lang).to_owned()}" "<b>{name}</b>" "{namespace}
+            </p>
             {is_missing.then(|| view! { <p class="sheet__field">{texts::NOT_FOUND[lang]}</p> })}
             {fields.into_iter().map(|it| field(it, lang)).collect_view()}
         </li>
@@ -35,7 +42,7 @@ fn field(FieldView { name, value, before }: FieldView, lang: Lang) -> AnyView {
     let is_changed = before.is_some();
     let shown =
         |value: String| if value.is_empty() { texts::NOT_SET[lang].to_owned() } else { value };
-    let before = before.filter(|it| !it.is_empty()).map(|it| view! { <del>{it}</del>" " });
+    let before = before.filter(|it| !it.is_empty()).map(|it| view! { <del>{it}</del>" → " });
     let modifiers = [("changed", is_changed), ("unset", value.is_empty())];
     view! {
         <p class="sheet__field">

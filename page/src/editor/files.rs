@@ -24,7 +24,7 @@ pub struct OpenFile {
     pub id: u64,
     pub name: SmolStr,
     pub text: ArcRwSignal<String>,
-    /// The text with which it was opened, or that the engine last gave it.
+    /// The last text that the user would not miss, such as the one with which it was opened.
     given: String,
 }
 
@@ -71,12 +71,11 @@ impl Files {
         }
     }
 
-    /// Like `put`, for a text that the user has not written.
-    pub fn give(self, name: SmolStr, text: String) {
+    /// Notes that a file may lose this text, because it is not the user's own or is given up.
+    pub fn give_up(self, name: &str, text: &str) {
         self.list.update_untracked(|list| {
-            list.iter_mut().filter(|it| it.name == name).for_each(|it| it.given.clone_from(&text));
+            list.iter_mut().filter(|it| it.name == name).for_each(|it| it.given = text.to_owned());
         });
-        self.put(name, text);
     }
 
     /// Returns the text of a file if the user has edited it. It tracks nothing.

@@ -110,6 +110,7 @@ fn policies(page: Page, policies: &[IngressPolicy]) -> AnyView {
         <dt>{texts::ALLOWED[lang]}</dt>
         <dd class="net__guards">
             {verdicts.into_iter().map(verdict).collect_view()}
+            <span>{texts::POLICIES_LABEL[lang]}</span>
             {links.collect_view()}
         </dd>
     }

@@ -32,8 +32,14 @@ fn index_of(name: &str) -> usize {
 pub fn Dashboard() -> impl IntoView {
     let page = page();
     let tab = RwSignal::new(index_of(&url::param("tab")));
-    let of_step = memo(move || page.store.has_lesson().then(|| page.store.focus.get().tab));
-    Effect::new(move || of_step.get().into_iter().for_each(|name| tab.set(index_of(&name))));
+    let of_step = memo(move || page.store.focus.with(|it| it.tab.clone()));
+    Effect::new(move |before: Option<()>| {
+        let name = of_step.get();
+        // At first, the address chooses unless a lesson's step does.
+        if before.is_some() || !name.is_empty() {
+            tab.set(index_of(&name));
+        }
+    });
     let filter = RwSignal::new(Filter::default());
     let topic = move || TABS[tab.get()].2.map(|topic| topic(filter.get()));
     let panel = panel_memo(page, topic);

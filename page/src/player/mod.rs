@@ -8,13 +8,15 @@ mod prose;
 mod step;
 mod terms;
 
+use std::sync::Arc;
+
 use leptos::prelude::*;
 
 use crate::derived::memo;
 use crate::dom;
 use crate::page::{Page, page};
 use crate::text::t;
-use orrery_i18n::course;
+use orrery_i18n::{course, player as texts};
 use orrery_ui_model::intent::Intent;
 use orrery_view::Bilingual;
 use orrery_view::player::{CheckView, Phase, PlayerAction, PlayerStep, PlayerView};
@@ -55,8 +57,28 @@ pub fn act(page: Page, action: PlayerAction) {
     page.send(Intent::Player(action));
 }
 
-/// Goes to another step, which takes a large cluster seconds.
+/// Performs an action, but asks first if that would discard what the learner has edited.
 fn navigate(page: Page, state: PlayerState, action: PlayerAction) {
+    let discards = matches!(action, PlayerAction::Reset | PlayerAction::ShowSolution);
+    let files = state.step.get_untracked().filter(|_| discards).map(|it| it.files);
+    let edited = |name: String| Some((page.editor.files.own_text(&name)?, name));
+    let Some((text, name)) = files.into_iter().flatten().find_map(edited) else {
+        return perform(page, state, action);
+    };
+    let question = texts::may_replace_file(&name).brief(page.lang.get_untracked());
+    let position = state.position.get_untracked();
+    let go_on = move || {
+        // The learner may have left the step meanwhile.
+        if state.position.try_get_untracked() == Some(position) {
+            page.editor.files.give_up(&name, &text);
+            perform(page, state, action.clone());
+        }
+    };
+    page.toasts.offer(&question, Some((&texts::GO_ON, Arc::new(go_on))));
+}
+
+/// Performs an action, which can take a large cluster seconds.
+fn perform(page: Page, state: PlayerState, action: PlayerAction) {
     act(page, action);
     state.is_moving.set(true);
     page.after_worker(Box::new(move || _ = state.is_moving.try_set(false)));
@@ -200,7 +222,7 @@ fn reveal_reason(state: PlayerState) {
 fn reveal_end(selector: &str) {
     let Ok(Some(element)) = document().query_selector(selector) else { return };
     let Ok(Some(body)) = element.closest(BODY) else { return };
-    let bottom = |element: &web_sys::Element| element.get_bounding_client_rect().bottom();
+    let bottom = |element: &web_sys::Element| dom::rect(element).bottom();
     let hidden = bottom(&element) + 8.0 - bottom(&body);
     body.set_scroll_top(body.scroll_top() + hidden.max(0.0) as i32);
 }

@@ -139,9 +139,10 @@ impl Workspace {
         self.open_in_place(session, has_step.then_some(go_to_step));
     }
 
-    /// Goes to the step that has this number, from 1, if the lesson has reached it.
+    /// Goes to the step of a narrated lesson that has this number, from 1.
     pub(super) fn go_to_step(self, number: &str) {
-        if let Ok(number @ 1..) = number.parse::<usize>() {
+        let is_narrated = !self.page.store.is_interactive();
+        if let (Ok(number @ 1..), true) = (number.parse::<usize>(), is_narrated) {
             untrack(|| self.page.send(Intent::Player(PlayerAction::GoTo(number - 1))));
         }
     }

@@ -6,7 +6,6 @@ use orrery_player::Player;
 use orrery_protocol::host::{Change, Notice};
 use orrery_protocol::worker::Handover;
 use orrery_ui_model::intent::Intent;
-use orrery_view::clock::SeekTo;
 use orrery_view::document::{NewCluster, OpenError};
 use orrery_view::picture::{self, Picture};
 use orrery_view::player::PlayerAction;
@@ -121,11 +120,13 @@ impl Presenter {
             // A session that selects nothing was saved after its narrated lesson was closed.
             Some(player) if player.is_narrated() && is_saved && selected.is_none() => {}
             Some(player) if player.is_narrated() => {
-                self.derived.inspector.lesson = player.outline(&self.session);
+                let outline = player.outline(&self.session);
+                let start = outline.as_ref().and_then(|it| Some(it.steps.first()?.seek_target()));
+                self.derived.inspector.lesson = outline;
                 self.derived.player = Some(Box::new(player));
                 self.select(selected.filter(|_| is_saved));
-                if !is_saved {
-                    self.walkthrough().seek(SeekTo::Step(0));
+                if let Some(start) = start.filter(|_| !is_saved) {
+                    self.walkthrough().seek(start);
                 }
             }
             Some(player) => {

@@ -336,7 +336,7 @@ fn user_cluster_is_paused_during_the_sandbox() {
     page.perform(Intent::Bench(true));
     page.perform(Intent::Bench(false));
     assert_eq!(page.clock.time, lesson.time, "a lesson survives a view change");
-    page.perform(Intent::Select(None));
+    page.perform(Intent::Player(orrery_view::player::PlayerAction::Leave));
     assert_eq!(page.inspector.as_ref().map(|view| view.subject.clone()), None::<Subject>);
     page.perform(Intent::Bench(true));
     page.perform(Intent::Bench(false));

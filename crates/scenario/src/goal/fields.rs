@@ -71,7 +71,7 @@ impl ShownFields {
         }
         let objects = self.objects.named(cluster);
         if objects.is_empty() && limit > 0 {
-            let (kind, namespace, name) = self.objects.wanted();
+            let (kind, namespace, name) = self.objects.wanted(cluster);
             let name = short_name(namespace, name);
             return (vec![ObjectFields { kind: kind.to_owned(), name, values: None }], 0);
         }

@@ -80,11 +80,7 @@ impl ObjectFilter {
 
     /// Returns the objects of this kind, namespace and name, whatever their fields.
     pub(super) fn named<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Object> {
-        let resource = match &self.kind {
-            Kind::BuiltIn(resource) => Some(*resource),
-            Kind::Custom(name) => custom_resource(cluster, name),
-        };
-        let Some(resource) = resource else { return Vec::new() };
+        let Some(resource) = self.resource(cluster) else { return Vec::new() };
         let (namespace, name) = match resource.info().namespaced {
             true => (self.path.0.as_str(), &self.path.1),
             false => ("", &self.path.0),
@@ -104,11 +100,21 @@ impl ObjectFilter {
     }
 
     /// Returns the kind, the namespace and the name that the filter asks for.
-    pub(super) fn wanted(&self) -> (&str, &str, &str) {
+    pub(super) fn wanted(&self, cluster: &Cluster) -> (&str, &str, &str) {
+        let (first, second) = &self.path;
+        match (self.resource(cluster).map(Resource::info), &self.kind) {
+            (Some(info), _) if info.namespaced => (info.kind, first, second),
+            (Some(info), _) => (info.kind, "", first),
+            (None, Kind::Custom(kind)) => (kind, first, second),
+            (None, Kind::BuiltIn(_)) => ("", first, second),
+        }
+    }
+
+    /// Returns the resource; `None` for a custom kind that the cluster does not define.
+    fn resource(&self, cluster: &Cluster) -> Option<Resource> {
         match &self.kind {
-            Kind::BuiltIn(it) if !it.info().namespaced => (it.info().kind, "", &self.path.0),
-            Kind::BuiltIn(it) => (it.info().kind, &self.path.0, &self.path.1),
-            Kind::Custom(kind) => (kind, &self.path.0, &self.path.1),
+            Kind::BuiltIn(resource) => Some(*resource),
+            Kind::Custom(name) => custom_resource(cluster, name),
         }
     }
 

@@ -293,7 +293,9 @@ fn a_lesson_in_one_language_is_saved_with_its_title_and_gains_the_other() {
         let titles = library().entries().find(|it| it.id == name).unwrap().title.clone();
         let mut page = Page::opened(format!("example={name}\n{}", script(".ko.md")));
         page.send(Intent::Type("ls".into()));
-        page.open(page.save(OpenAt::Current).script);
+        let selected = page.inspector.as_ref().map(|it| it.subject.clone());
+        let workspace = Workspace { selected, ..Workspace::default() };
+        page.open(page.host.save(&workspace, OpenAt::Current).script);
         assert_eq!(title(&page), [titles[1].as_str(); 2]);
         page.send(Intent::Translate(script(".md").replace("파드", "포드")));
         assert_eq!(title(&page), [titles[1].as_str(); 2], "another text is no translation");
