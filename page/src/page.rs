@@ -434,7 +434,7 @@ impl Page {
                 }
                 Some(Change::Edited(file)) => {
                     crate::player::offer_replaced_file(self, &file);
-                    self.editor.files.give_up(&file.name, &file.text);
+                    self.editor.files.set_given(&file.name, &file.text);
                     self.workspace.follow_files(|| self.editor.files.put(file.name, file.text))
                 }
                 Some(Change::Draft(draft)) => crate::teaching::open_draft(self, draft),

@@ -206,6 +206,7 @@ impl Player {
     fn forget_results(&mut self) {
         (self.evaluation, self.evaluated, self.is_changed) = (None, None, true);
         self.monitored = None;
+        self.states_read = None;
         self.files = None;
         self.fast_forward = Range::default();
         self.results = vec![None; self.step().task.as_ref().map_or(0, |task| task.checks.len())];

@@ -60,6 +60,8 @@ pub struct Player {
     evaluation: Option<Box<Evaluation>>,
     /// The position of the last evaluation.
     evaluated: Option<Position>,
+    /// The time at which the results of the goals about objects were read.
+    states_read: Option<Time>,
     /// The last result of each of the present task's checks.
     results: Vec<Option<CheckResult>>,
     /// Whether the learner had changed anything when those results were read.
@@ -241,6 +243,7 @@ impl Player {
             playback: None,
             evaluation: None,
             evaluated: None,
+            states_read: None,
             results: Vec::new(),
             has_tried: false,
             has_strayed: false,

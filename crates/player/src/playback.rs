@@ -4,7 +4,7 @@ use std::ops::Range;
 
 use super::{Decision, Effect, Player, Position, beats};
 use orrery_cluster::{Cluster, Command, Session, Time};
-use orrery_scenario::{Evaluation, ScriptRunner, step_failure};
+use orrery_scenario::{CheckResult, Condition, Evaluation, ScriptRunner, step_failure};
 use orrery_sim::Duration;
 use orrery_view::clock::Speed;
 use orrery_view::player::{Outcome, Phase};
@@ -120,12 +120,20 @@ impl Player {
             let evaluation = Evaluation::start(&task, session, true).knowing(&self.known);
             self.evaluation = Some(Box::new(evaluation));
             self.evaluated = Some(here);
+            self.states_read.get_or_insert(here.moment.time);
             return true;
         };
-        let Some(is_solved) = evaluation.go_on(SLICE.0 * 2) else { return true };
+        let Some(is_solved) = evaluation.go_on(SLICE.0 * 2) else {
+            self.update_states(session);
+            return true;
+        };
         self.is_changed |= self.results != evaluation.results();
         self.results = evaluation.results().to_vec();
         self.evaluation = None;
+        self.states_read = self.evaluated.map(|it| it.moment.time);
+        if !is_solved {
+            self.update_states(session);
+        }
         let has_tried = self.changes(session).any(|it| !matches!(it, Command::Write { .. }));
         self.is_changed |= has_tried != self.has_tried || !self.known.is_empty();
         self.has_tried = has_tried;
@@ -146,6 +154,29 @@ impl Player {
         }
         // The cluster may have changed meanwhile.
         !is_playing
+    }
+
+    /// Reads the goals about objects again if they are old. A slow command of the evaluation would
+    /// otherwise keep them behind the picture.
+    fn update_states(&mut self, session: &Session) {
+        let cluster = session.cluster();
+        if self.states_read.is_none_or(|read| cluster.now() < read + CHECK_INTERVAL) {
+            return;
+        }
+        self.states_read = Some(cluster.now());
+        let checks = self.script.beats[self.current].task.iter().flat_map(|task| &task.checks);
+        for (at, (check, result)) in checks.zip(&mut self.results).enumerate() {
+            let is_open = !check.is_kept && self.known.iter().all(|it| it.check != at);
+            if let (Condition::State(goal), Some(result), true) =
+                (&check.condition, result, is_open)
+                && !result.is_brief
+            {
+                let holds = goal.is_met(cluster);
+                let fresh = CheckResult { holds, reading: goal.reading(cluster), is_brief: false };
+                self.is_changed |= fresh != *result;
+                *result = fresh;
+            }
+        }
     }
 }
 

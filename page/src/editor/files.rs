@@ -71,11 +71,16 @@ impl Files {
         }
     }
 
-    /// Notes that a file may lose this text, because it is not the user's own or is given up.
-    pub fn give_up(self, name: &str, text: &str) {
+    /// Notes that this text of a file is not the user's own work.
+    pub fn set_given(self, name: &str, text: &str) {
         self.list.update_untracked(|list| {
             list.iter_mut().filter(|it| it.name == name).for_each(|it| it.given = text.to_owned());
         });
+    }
+
+    /// Notes that the user has agreed to lose a file's present text.
+    pub fn discard_edits(self, name: &str) {
+        self.own_text(name).into_iter().for_each(|text| self.set_given(name, &text));
     }
 
     /// Returns the text of a file if the user has edited it. It tracks nothing.

@@ -61,8 +61,8 @@ pub fn act(page: Page, action: PlayerAction) {
 fn navigate(page: Page, state: PlayerState, action: PlayerAction) {
     let discards = matches!(action, PlayerAction::Reset | PlayerAction::ShowSolution);
     let files = state.step.get_untracked().filter(|_| discards).map(|it| it.files);
-    let edited = |name: String| Some((page.editor.files.own_text(&name)?, name));
-    let Some((text, name)) = files.into_iter().flatten().find_map(edited) else {
+    let is_edited = |name: &String| page.editor.files.own_text(name).is_some();
+    let Some(name) = files.into_iter().flatten().find(is_edited) else {
         return perform(page, state, action);
     };
     let question = texts::may_replace_file(&name).brief(page.lang.get_untracked());
@@ -70,7 +70,7 @@ fn navigate(page: Page, state: PlayerState, action: PlayerAction) {
     let go_on = move || {
         // The learner may have left the step meanwhile.
         if state.position.try_get_untracked() == Some(position) {
-            page.editor.files.give_up(&name, &text);
+            page.editor.files.discard_edits(&name);
             perform(page, state, action.clone());
         }
     };

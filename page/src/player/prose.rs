@@ -6,7 +6,6 @@ use leptos::prelude::*;
 
 use super::terms::Terms;
 use crate::page::{LayoutPanel, Page};
-use crate::toasts::ToastAction;
 use orrery_i18n::{course, player};
 use orrery_view::player::prose::{ADDED, CODE, Inline, REMOVED, cells, inlines, is_rule};
 use orrery_view::player::{Phase, is_command, is_reading};
@@ -124,8 +123,11 @@ fn command(page: Option<Page>, code: &str) -> AnyView {
         let command = command.clone();
         let Some(file) = overwritten_file(page, &command) else { return run_line(page, &command) };
         let question = player::replaces_file(&file).brief(page.lang.get_untracked());
-        let replace: ToastAction = (&player::REPLACE, Arc::new(move || run_line(page, &command)));
-        page.toasts.offer(&question, Some(replace));
+        let replace = move || {
+            page.editor.files.discard_edits(&file);
+            run_line(page, &command);
+        };
+        page.toasts.offer(&question, Some((&player::REPLACE, Arc::new(replace))));
     };
     let tip = course::PLAYER_RUN[page.lang.get_untracked()];
     view! { <button type="button" class="prose__command" data-tip=tip on:click=run>{text}</button> }

@@ -27,7 +27,7 @@ crate::texts! {
         "`{callee}`에 요청을 받을 엔드포인트가 없어 `{caller}`의 호출이 실패했습니다.";
     callee_blocked(caller: &str, callee: &str) =
         "A NetworkPolicy kept `{caller}` from reaching `{callee}`.",
-        "네트워크 폴리시가 `{caller}`에서 `{callee}`{으로} 가는 호출을 차단했습니다.";
+        "네트워크 정책이 `{caller}`에서 `{callee}`{으로} 가는 호출을 차단했습니다.";
     call_failed(caller: &str, callee: &str) =
         "The call from `{caller}` to `{callee}` failed.",
         "`{caller}`에서 `{callee}`{으로} 가는 호출이 실패했습니다.";
@@ -142,7 +142,7 @@ crate::texts! {
     FIX_ENDPOINTS = "At least one pod that the Service selects must be ready at all times. If the app works as several copies, run several replicas, with a PodDisruptionBudget for drains.",
         "서비스가 선택하는 파드 중 하나 이상이 항상 준비되어 있어야 합니다. 앱을 여러 개 실행해도 된다면 레플리카를 여러 개 두고, 드레인에 대비해 PodDisruptionBudget을 만드세요.";
     FIX_POLICY = "Allow the sender's address and the port in a NetworkPolicy.",
-        "네트워크 폴리시에서 보내는 쪽 주소와 포트를 허용하세요.";
+        "네트워크 정책에서 보내는 쪽 주소와 포트를 허용하세요.";
     FIX_TARGET_PORT = "Set the Service's `targetPort` to the port that the application listens on.",
         "서비스의 `targetPort`를 애플리케이션이 여는 포트로 맞추세요.";
     FIX_SERVICE = "Restore the Service. If it has a new address or port, start the traffic again.",

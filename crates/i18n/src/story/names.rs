@@ -37,7 +37,7 @@ pub(super) fn korean_kind(name: &str) -> &str {
         "endpoints" => "엔드포인트",
         "endpointslice" => "엔드포인트슬라이스",
         "ingress" => "인그레스",
-        "networkpolicy" => "네트워크 폴리시",
+        "networkpolicy" => "네트워크 정책",
         "configmap" => "컨피그맵",
         "secret" => "시크릿",
         "resourcequota" => "리소스쿼터",

@@ -286,7 +286,7 @@ fn note(trace: &TraceStep, lang: Lang) -> String {
         ],
         TraceStep::Delivered(..) => [
             "No NetworkPolicy blocked it on egress or ingress.",
-            "양쪽 어디에서도 네트워크 폴리시에 막히지 않았습니다.",
+            "양쪽 어디에서도 네트워크 정책에 막히지 않았습니다.",
         ],
         TraceStep::RouteChosen(_) => [
             "The controller takes its rules from Ingresses or routes and proxies directly to a \

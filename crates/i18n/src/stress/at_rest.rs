@@ -18,16 +18,16 @@ crate::texts! {
         "서비스 `{service}`{이} {other}의 파드까지 선택하며, 그 파드는 요청을 거부합니다: {reason}.";
     policy_port(policy: &str, port: &str, target: u16) =
         "NetworkPolicy `{policy}` allows the port of the Service `{port}`, but a policy applies to the pod's port, which is {target}.",
-        "네트워크 폴리시 `{policy}`{은} 서비스 포트(`{port}`)를 허용하지만, 폴리시는 파드의 {target}번 포트에 적용됩니다.";
+        "네트워크 정책 `{policy}`{은} 서비스 포트(`{port}`)를 허용하지만, 정책은 파드의 {target}번 포트에 적용됩니다.";
     policy_closed(policy: &str, port: &str, target: u16) =
         "NetworkPolicy `{policy}` isolates the pods behind `{port}`, and no rule of the input allows their port {target}.",
-        "네트워크 폴리시 `{policy}`{이} `{port}`의 파드를 격리하며, 파드의 {target}번 포트를 허용하는 규칙이 입력에 없습니다.";
+        "네트워크 정책 `{policy}`{이} `{port}`의 파드를 격리하며, 파드의 {target}번 포트를 허용하는 규칙이 입력에 없습니다.";
     policy_no_controller(policy: &str, port: &str, route: &str) =
         "{route} leads to `{port}`, but NetworkPolicy `{policy}` admits no controller from another namespace.",
-        "{route}의 백엔드는 `{port}`인데, 네트워크 폴리시 `{policy}`{은} 다른 네임스페이스에 있는 컨트롤러의 접근을 허용하지 않습니다.";
+        "{route}의 백엔드는 `{port}`인데, 네트워크 정책 `{policy}`{은} 다른 네임스페이스에 있는 컨트롤러의 접근을 허용하지 않습니다.";
     policy_no_users(policy: &str, port: &str) =
         "`{port}` is exposed outside the cluster, but NetworkPolicy `{policy}` admits only pods.",
-        "`{port}` 포트는 클러스터 외부에 노출되어 있지만, 네트워크 폴리시 `{policy}`{은} 파드의 접근만 허용합니다.";
+        "`{port}` 포트는 클러스터 외부에 노출되어 있지만, 네트워크 정책 `{policy}`{은} 파드의 접근만 허용합니다.";
     call_fails(workload: &str, address: &str, source: &str, reason: &str) =
         "`{workload}` cannot connect to `{address}` ({source}): {reason}.",
         "`{workload}`에서 `{address}`({source})에 연결할 수 없습니다: {reason}.";
@@ -91,7 +91,7 @@ crate::texts! {
         "`{port}` 포트는 판정하지 못했습니다. 시뮬레이션에서는 요청이 실패했습니다: {reason}.";
     clients_assumed(port: &str) =
         "NetworkPolicies admit only some clients to `{port}`. The test assumes that the real ones are among them.",
-        "네트워크 폴리시가 일부 클라이언트에만 `{port}` 접근을 허용합니다. 실제 클라이언트가 여기에 포함된다고 가정했습니다.";
+        "네트워크 정책이 일부 클라이언트에만 `{port}` 접근을 허용합니다. 실제 클라이언트가 여기에 포함된다고 가정했습니다.";
     call_outside(workload: &str, address: &str) =
         "`{workload}` calls `{address}`, which is outside the input and is assumed to answer.",
         "`{workload}`에서 호출하는 `{address}` 주소는 입력에 없으므로 정상 응답한다고 가정했습니다.";

@@ -96,7 +96,7 @@ crate::texts! {
         "클라이언트 하나가 여러 클라이언트를 대신하므로 `{service}`의 세션 어피니티를 껐습니다.";
     open_policy(workload: &str) =
         "A NetworkPolicy that lets the test's requests reach `{workload}`.",
-        "테스트 요청이 `{workload}`에 닿도록 네트워크 폴리시를 추가했습니다.";
+        "테스트 요청이 `{workload}`에 닿도록 네트워크 정책을 추가했습니다.";
     known_image(image: &str) =
         "`{image}` starts and stops as its real image does, not as the ranges say.",
         "`{image}`{은} 가정한 범위가 아니라 실제 이미지와 같은 방식으로 기동하고 종료합니다.";

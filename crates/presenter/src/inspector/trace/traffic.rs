@@ -226,5 +226,5 @@ fn policy(refusal: &Refusal) -> SmolStr {
         true => "트래픽은 모두 차단됩니다",
         false => "허용 규칙과 일치하지 않습니다",
     };
-    format_smolstr!("네트워크 폴리시 {names} 연결을 차단했습니다. {pod}의 {way} {reason}")
+    format_smolstr!("네트워크 정책 {names} 연결을 차단했습니다. {pod}의 {way} {reason}")
 }

@@ -207,6 +207,21 @@ fn a_lesson_corrects_a_near_name_and_a_command_for_a_machine() {
 }
 
 #[test]
+fn a_slow_check_does_not_keep_another_behind_the_cluster() {
+    let mut page = Page::opened(
+        "cluster teaching\ntask A\n$ kubectl create ns a\ngoal namespace/a\ngoal $ sleep 110; false\n",
+    );
+    page.send(Intent::Type("sleep 6; kubectl create ns a".into()));
+    page.send(Intent::Play);
+    let end = page.clock.time + Duration::from_secs(9);
+    while page.clock.time < end {
+        page.host.run(Duration::from_millis(100));
+        page.drain();
+    }
+    assert!(page.step().checks[0].as_ref().is_some_and(|it| it.holds), "{:?}", page.step());
+}
+
+#[test]
 fn a_failed_check_names_reset_after_a_loss_and_slips_get_their_hints() {
     for (line, expected) in [
         (
