@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use super::{LessonReport, SOLUTION_MAX, outcome};
-use crate::task::{Attempt, Change, GOALS_MAX, Task, Typed, changes};
+use crate::task::{Attempt, CHECKS_MAX, Change, Task, Typed, changes};
 use crate::{Action, ScriptRunner, addons};
 
 /// The words by which an attempt is known to delete something.
@@ -43,7 +43,7 @@ impl Solved<'_> {
         }
         let end = self.end.session();
         let mut changes = changes(self.start.session().cluster(), end.cluster(), &Typed::of(end));
-        changes.truncate(GOALS_MAX);
+        changes.truncate(CHECKS_MAX);
         changes
     }
 

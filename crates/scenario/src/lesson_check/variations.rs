@@ -1,7 +1,7 @@
 //! Tries each task's solution with one of its values changed, to find what its checks miss.
 
 use super::{WRONG_MARGIN, outcome};
-use crate::task::{GOALS_MAX, chosen_values};
+use crate::task::{CHECKS_MAX, chosen_values};
 use crate::{Action, Script, ScriptError, ScriptRunner, addons};
 use orrery_bundle::picture::find_words;
 use orrery_cluster::Command;
@@ -47,8 +47,8 @@ fn vary(start: &ScriptRunner, solved: &ScriptRunner, solution: &[Action]) -> Vec
         if varied == solution {
             continue;
         }
-        if tried == GOALS_MAX {
-            messages.push(format!("only the first {GOALS_MAX} values of the solution were tried"));
+        if tried == CHECKS_MAX {
+            messages.push(format!("only the first {CHECKS_MAX} values of the solution were tried"));
             break;
         }
         tried += 1;

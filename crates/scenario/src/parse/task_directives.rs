@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use super::Reader;
+use crate::task::CHECKS_MAX;
 use crate::task::{Attempt, Check, Condition, Task};
 use crate::tokens::{Token, Tokens};
 use crate::{Action, Goal, Question, ScriptError, Step, directive, library};
@@ -10,8 +11,6 @@ use orrery_cluster::Topology;
 
 /// The longest `hold`. Every evaluation of a solved task simulates that much.
 const HOLD_MAX: Duration = Duration::from_secs(600);
-/// Maximum number of checks in a task.
-const CHECKS_MAX: usize = 20;
 
 impl Reader {
     /// Parses `goal`, `until`, `ask`, `keep`, `always`, `hold`, `also`, `wrong` and `then`.

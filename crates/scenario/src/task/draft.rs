@@ -6,6 +6,7 @@
 
 use std::time::Duration;
 
+use super::CHECKS_MAX;
 use super::outcomes::{self, DraftGoal};
 use super::values::Typed;
 use crate::document::{drafted, is_clear};
@@ -13,8 +14,6 @@ use crate::{ScriptError, setup};
 use orrery_cluster::{Command, IssuedCommand, Session, Time};
 use orrery_terminal::RunState;
 
-/// Maximum number of goals in a draft.
-pub(crate) const GOALS_MAX: usize = 25;
 /// The time that the solution gets to take effect, since the teacher may not have waited.
 const SETTLE: Duration = Duration::from_secs(60);
 /// Maximum number of events for that, because a large cluster would freeze the page.
@@ -99,14 +98,14 @@ fn task(
     let typed = Typed::of(session);
     let changes = outcomes::changes(start.cluster(), solved.cluster(), &typed);
     let goals = changes.iter().flat_map(|change| change.goals(&solved, &typed));
-    let mut goals: Vec<DraftGoal> = goals.take(GOALS_MAX + 1).collect();
-    let warning = match (goals.len() > GOALS_MAX, language) {
+    let mut goals: Vec<DraftGoal> = goals.take(CHECKS_MAX + 1).collect();
+    let warning = match (goals.len() > CHECKS_MAX, language) {
         _ if goals.is_empty() => NO_GOALS[language].to_owned(),
         (false, _) => String::new(),
-        (true, 0) => format!(" Only the first {GOALS_MAX} changes became goals."),
-        (true, _) => format!(" 변경 사항 중 처음 {GOALS_MAX}개만 목표로 추가했습니다."),
+        (true, 0) => format!(" Only the first {CHECKS_MAX} changes became goals."),
+        (true, _) => format!(" 변경 사항 중 처음 {CHECKS_MAX}개만 목표로 추가했습니다."),
     };
-    goals.truncate(GOALS_MAX);
+    goals.truncate(CHECKS_MAX);
     let shown = edited.map(|name| format!("show files {name}\n")).unwrap_or_default();
     let mut script = format!("task\n{shown}{commands}");
     script.extend(goals.iter().map(|goal| format!("goal {}\n", goal.condition)));
@@ -290,12 +289,13 @@ mod tests {
 
     #[test]
     fn a_draft_says_when_it_omits_goals() {
-        for (count, is_cut) in [(GOALS_MAX, false), (GOALS_MAX + 1, true)] {
+        for (count, is_cut) in [(CHECKS_MAX, false), (CHECKS_MAX + 1, true)] {
             let creates = (0..count).map(|at| format!("$ kubectl create namespace n{at}\n"));
             let creates: String = creates.collect();
             let draft = draft_of(&format!("cluster bare\nnodes 1\n{creates}wait 5s\n"));
-            assert_eq!(draft.lines().filter(|line| line.starts_with("goal")).count(), GOALS_MAX);
-            assert_eq!(draft.contains("Only the first 25 changes"), is_cut, "{draft}");
+            assert_eq!(draft.lines().filter(|line| line.starts_with("goal")).count(), CHECKS_MAX);
+            assert_eq!(draft.contains("Only the first 50 changes"), is_cut, "{draft}");
+            assert_eq!(Script::parse(&from_markdown("a.md", &draft).unwrap()).1, []);
         }
     }
 

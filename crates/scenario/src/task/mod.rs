@@ -29,14 +29,16 @@ use std::time::Duration;
 use super::{Action, Goal, Script};
 use orrery_cluster::Cluster;
 
+pub(crate) use draft::placeholder_warning;
 pub use draft::task_draft;
-pub(crate) use draft::{GOALS_MAX, placeholder_warning};
 pub use evaluation::{CheckResult, Evaluation};
 pub use monitor::{FinalResult, Monitor};
 pub(crate) use outcomes::{Change, changes, chosen_values};
 pub(crate) use probe::Probe;
 pub(crate) use values::Typed;
 
+/// Maximum number of checks in a task. A StatefulSet with its Service has dozens of values.
+pub(crate) const CHECKS_MAX: usize = 50;
 /// How long the checks of a task must hold together, unless it has a `hold` line.
 const HOLD: Duration = Duration::from_secs(5);
 
