@@ -1634,7 +1634,7 @@ Object.assign(globalThis, {
       ],
       about: [
         "Write a NetworkPolicy that admits one client from another namespace, on one port, and nothing more.",
-        "다른 네임스페이스의 클라이언트 하나에만, 포트 하나만 열어 주는 네트워크 폴리시를 작성합니다.",
+        "다른 네임스페이스의 클라이언트 하나에만, 포트 하나만 열어 주는 네트워크 정책을 작성합니다.",
       ],
       steps: 1,
       view: "placement",

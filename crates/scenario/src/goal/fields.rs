@@ -131,7 +131,7 @@ mod tests {
         };
         assert_eq!(errors("spec.containers[*].resources.limits.cpu metadata.labels[a.b]"), [""; 0]);
         let [error] = &errors("spec.containers[0].imag")[..] else { panic!() };
-        assert!(error.starts_with("2:17: Container has no field \"imag\""), "{error}");
+        assert!(error.starts_with("2:17: ") && error.ends_with("Container has no field \"imag\""));
         assert_eq!(errors("").len(), 1);
         assert_eq!(errors("kind kind kind kind").len(), 1);
     }

@@ -31,7 +31,7 @@ use traffic::TrafficFilter;
 
 pub use annotations::simulation_annotations;
 pub use fields::{ObjectFields, ShownFields};
-pub(crate) use objects::resource;
+pub(crate) use objects::{custom_resources, resource};
 
 const OBJECT: &str = "an object, such as pod/default/web,";
 

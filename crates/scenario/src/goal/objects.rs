@@ -161,16 +161,22 @@ pub(crate) fn resource(token: Token<'_>, kind: &str) -> Result<Resource, ScriptE
     })
 }
 
-/// Returns the stored version of the custom resource that is called `KIND` or `KIND.GROUP`.
+/// Returns the stored version of each custom resource.
+pub(crate) fn custom_resources(cluster: &Cluster) -> impl Iterator<Item = Resource> {
+    let definitions = cluster.collection(Resource::CUSTOMRESOURCEDEFINITIONS).into_iter();
+    definitions.flat_map(|all| all.iter()).filter_map(|definition| {
+        let definition = definition.to_value();
+        let mut versions = definition.at("spec").at("versions").items().iter();
+        let stored = versions.find(|it| it.at("storage").as_bool() == Some(true))?;
+        Some(Resource::defined(&definition, stored.at("name").text()).stored())
+    })
+}
+
+/// Returns the custom resource that is called `KIND` or `KIND.GROUP`.
 fn custom_resource(cluster: &Cluster, name: &str) -> Option<Resource> {
     let (kind, group) = name.split_once('.').unwrap_or((name, ""));
-    cluster.collection(Resource::CUSTOMRESOURCEDEFINITIONS)?.iter().find_map(|definition| {
-        let definition = definition.to_value();
-        let spec = definition.at("spec");
-        let is_named = spec.at("names").at("kind").text().eq_ignore_ascii_case(kind)
-            && (group.is_empty() || spec.at("group").text() == group);
-        let mut versions = spec.at("versions").items().iter();
-        let stored = versions.find(|it| is_named && it.at("storage").as_bool() == Some(true))?;
-        Some(Resource::defined(&definition, stored.at("name").text()).stored())
+    custom_resources(cluster).find(|resource| {
+        let info = resource.info();
+        info.kind.eq_ignore_ascii_case(kind) && (group.is_empty() || info.group == group)
     })
 }

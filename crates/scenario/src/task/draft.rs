@@ -264,6 +264,19 @@ mod tests {
     }
 
     #[test]
+    fn the_values_of_a_custom_resource_are_goals() {
+        let done = "cluster bare\nnodes 1\nfile crd.yaml <<EOF\napiVersion: apiextensions.k8s.io/v1\n\
+            kind: CustomResourceDefinition\nmetadata: {name: cats.example.org}\nspec:\n  \
+            group: example.org\n  scope: Namespaced\n  names: {kind: Cat, plural: cats}\n  \
+            versions: [{name: v1, served: true, storage: true, schema: {openAPIV3Schema: \
+            {type: object, x-kubernetes-preserve-unknown-fields: true}}}]\nEOF\n\
+            $ kubectl apply -f crd.yaml\nwait 2s\n$ clear\nfile cat.yaml <<EOF\n\
+            apiVersion: example.org/v1\nkind: Cat\nmetadata: {name: tom}\nspec: {lives: 9}\nEOF\n\
+            $ kubectl apply -f cat.yaml\nwait 1s\n";
+        assert_eq!(checked_goals(&draft_of(done)), ["The `lives` of Cat `tom` is `9`."]);
+    }
+
+    #[test]
     fn a_node_port_is_a_goal_only_if_the_teacher_chose_it() {
         for (flag, is_goal) in [(" --node-port=30080", true), ("", false)] {
             let create = format!("$ kubectl create service nodeport web --tcp=80:8080{flag}\n");

@@ -3,6 +3,7 @@
 
 use super::Probe;
 use super::values::{Field, Typed, chosen_parts, differences};
+use crate::goal::custom_resources;
 use orrery_api::patch::create_merge;
 use orrery_api::{Fields, Object, Resource, Value};
 use orrery_cluster::portable::{clean, stripped};
@@ -38,7 +39,8 @@ pub(super) struct DraftGoal {
 /// Returns the changes from one cluster to another, among the objects that a user may have made.
 pub(crate) fn changes(before: &Cluster, after: &Cluster, typed: &Typed) -> Vec<Change> {
     let mut changes = Vec::new();
-    for resource in Resource::all().filter(|it| !AUTOMATIC.contains(&it.info().kind)) {
+    let built_in = Resource::all().filter(|it| !AUTOMATIC.contains(&it.info().kind));
+    for resource in built_in.chain(custom_resources(after)) {
         let mut old = objects(before, resource, typed);
         for new in objects(after, resource, typed) {
             let same = old.iter().position(|old| key(old) == key(&new));
@@ -104,10 +106,17 @@ impl Change {
         self.resource.info().kind
     }
 
+    /// Returns the kind for a goal or for kubectl. A custom one needs its group.
+    fn typed_kind(&self) -> String {
+        let info = self.resource.info();
+        let kind = info.kind.to_lowercase();
+        if self.resource.is_custom() { format!("{kind}.{}", info.group) } else { kind }
+    }
+
     /// Returns the object's name in a goal.
     fn path(&self) -> String {
         let (namespace, name) = key(self.object());
-        let kind = self.kind().to_lowercase();
+        let kind = self.typed_kind();
         let parts = [&kind, namespace, name].into_iter().filter(|part| !part.is_empty());
         parts.collect::<Vec<&str>>().join("/")
     }
@@ -122,7 +131,7 @@ impl Change {
 
     /// Returns kubectl's arguments for the object.
     fn arguments(&self) -> String {
-        let kind = self.kind().to_lowercase();
+        let kind = self.typed_kind();
         match key(self.object()) {
             ("" | "default", name) => format!("{kind} {name}"),
             (namespace, name) => format!("{kind} {name} -n {namespace}"),
