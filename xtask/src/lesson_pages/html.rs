@@ -202,7 +202,8 @@ mod tests {
                           ### Recap\n\n- Moral\n";
 
     fn page(id: &str, markdown: &str) -> String {
-        let lessons = vec![Lesson { name: "a", script: "", markdown: [markdown; 2] }];
+        let lessons =
+            vec![Lesson { name: "a", merged: Vec::new(), script: "", markdown: [markdown; 2] }];
         let groups = [Group { id, title: [markdown; 2], lessons }];
         let site = Site { language: 1, pictures: BTreeMap::new() };
         let group = Group { id, title: ["Group"; 2], lessons: Vec::new() };
@@ -244,7 +245,7 @@ mod tests {
         let markdown = "# T\n## A\n## B\n### Ask\n- `removed` Gone\n- `other` Moved\n- `kept`\n\
                         ## C\n### Ask\n- `yes` There\n- `no` Lost\n\
                         ## D\n### Ask\n- `web` One\n## E\n### Ask\n- `2` Two\n";
-        let lesson = Lesson { name: "a", script, markdown: [markdown; 2] };
+        let lesson = Lesson { name: "a", merged: Vec::new(), script, markdown: [markdown; 2] };
         let group = Group { id: "course-a", title: ["Group"; 2], lessons: Vec::new() };
         let site = Site { language: 1, pictures: BTreeMap::new() };
         let html = site.lesson(&group, &lesson);
