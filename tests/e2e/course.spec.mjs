@@ -33,6 +33,23 @@ test("a click asks before it overwrites the learner's file, and a replaced text 
     await see(page, ".cm-content", "# mine once more");
   }));
 
+test("Next asks before the solution's file replaces the learner's", () => {
+  const file = (/** @type {string} */ text) => `file a.txt <<EOF\n${text}\nEOF\n`;
+  const task = `task Write\nshow files a.txt\n${file("solution")}$ kubectl create ns a\ngoal namespace/a\n`;
+  const hash = `lesson=${encodeURIComponent(`cluster bare\n${file("start")}${task}beat Later\nshow files a.txt\nwait 1s\n`)}`;
+  return playground.visit({ size: sizes.laptop, hash }, async (page) => {
+    await see(page, ".cm-content", "start");
+    await paste(page, "mine\n");
+    await run(page, "kubectl create ns a");
+    await solved(page).waitFor();
+    await press(foot(page), "Next");
+    await button(page, "Go on").waitFor();
+    await see(page, "#player-heading", "Write");
+    await press(page, "Go on");
+    await see(page, ".cm-content", "solution");
+  });
+});
+
 test("on a phone, a step shows fields, and its buttons can be tapped below the terminal", () => {
   const task = "task Label it\nshow fields node metadata.labels.disk\n$ kubectl label node node-1 disk=ssd\ngoal node/node-1 metadata.labels.disk is ssd\n";
   const hash = `lesson=${encodeURIComponent(`cluster bare\nnodes 1\n${task}`)}`;

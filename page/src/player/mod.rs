@@ -40,6 +40,8 @@ pub struct PlayerState {
     guess: RwSignal<String>,
     /// Whether the engine is still on its way to another step.
     is_moving: RwSignal<bool>,
+    /// The position at which Next was last pressed after a task, and so may have asked.
+    asked_at: StoredValue<Option<(usize, usize)>>,
 }
 
 /// The element that scrolls.
@@ -59,14 +61,21 @@ pub fn act(page: Page, action: PlayerAction) {
 
 /// Performs an action, but asks first if that would discard what the learner has edited.
 fn navigate(page: Page, state: PlayerState, action: PlayerAction) {
-    let discards = matches!(action, PlayerAction::Reset | PlayerAction::ShowSolution);
-    let files = state.step.get_untracked().filter(|_| discards).map(|it| it.files);
+    let step = state.step.get_untracked();
+    let position = state.position.get_untracked();
+    // The step after a task continues from the solution's files. A second press is a yes.
+    let leaves_task = action == PlayerAction::Next
+        && step.as_ref().is_some_and(|it| it.phase == Phase::Done && it.outcome.is_some())
+        && state.asked_at.get_value() != Some(position);
+    state.asked_at.set_value(leaves_task.then_some(position));
+    let discards =
+        leaves_task || matches!(action, PlayerAction::Reset | PlayerAction::ShowSolution);
+    let files = step.filter(|_| discards).map(|it| it.files);
     let is_edited = |name: &String| page.editor.files.own_text(name).is_some();
     let Some(name) = files.into_iter().flatten().find(is_edited) else {
         return perform(page, state, action);
     };
     let question = texts::may_replace_file(&name).brief(page.lang.get_untracked());
-    let position = state.position.get_untracked();
     let go_on = move || {
         // The learner may have left the step meanwhile.
         if state.position.try_get_untracked() == Some(position) {
@@ -104,6 +113,7 @@ pub fn Player() -> impl IntoView {
         can_hand_in: part(page, |view| view.is_graded && !view.is_exam && view.learner.is_empty()),
         guess: RwSignal::new(String::new()),
         is_moving: RwSignal::new(false),
+        asked_at: StoredValue::new(None),
     };
     let title = part(page, |view| view.title.clone());
     let headings = part(page, |view| view.headings.clone());
