@@ -3,7 +3,7 @@
 //! nothing.
 //!
 //! A deprecated method cannot be defined outside its type's crate, so each crate keeps those in its
-//! module `released`. `docs/reference/upgrading.md` lists both kinds.
+//! module `released`. `docs/reference/generated/renamed.md` lists both kinds.
 
 pub(crate) mod api;
 pub mod apiserver;

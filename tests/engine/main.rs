@@ -23,6 +23,7 @@ mod links;
 mod manifest;
 mod manual;
 mod manual_limits;
+mod manual_renamed;
 mod network_conformance;
 mod network_simulation;
 mod notice;

@@ -101,7 +101,7 @@ fn simulated() -> String {
     ];
     let mut page = "# What is simulated\n\n\
         <!-- Generated from the code: ORRERY_REWRITE=1 cargo test --test engine manual:: -->\n\n\
-        Orrery follows Kubernetes v1.36. [Limits](limits.md) lists what it leaves out, and \
+        Orrery follows Kubernetes v1.36. [Limits](../limits.md) lists what it leaves out, and \
         [Flags, keys and annotations](options.md) the options of each program.\n"
         .to_owned();
     for (title, introduction, body) in sections {
@@ -112,15 +112,17 @@ fn simulated() -> String {
 
 #[test]
 fn the_list_of_simulated_features_is_current() {
-    let path = checkout().join("docs/reference/simulated.md");
+    assert_generated("simulated.md", &simulated());
+}
+
+/// Checks that a generated page has this text, or writes it if `ORRERY_REWRITE` is set.
+pub(crate) fn assert_generated(name: &str, text: &str) {
+    let path = checkout().join("docs/reference/generated").join(name);
     if orrery_testkit::is_rewriting() {
-        fs::write(&path, simulated()).unwrap();
+        fs::write(&path, text).unwrap();
     }
-    let stale = orrery::api::diff::unified(&fs::read_to_string(path).unwrap(), &simulated());
-    assert!(
-        stale.is_empty(),
-        "run with ORRERY_REWRITE=1 to update docs/reference/simulated.md:\n{stale}"
-    );
+    let stale = orrery::api::diff::unified(&fs::read_to_string(path).unwrap(), text);
+    assert!(stale.is_empty(), "run with ORRERY_REWRITE=1 to update {name}:\n{stale}");
 }
 
 /// Returns the path and text of every Markdown file at the top level and below `docs`.

@@ -1,4 +1,4 @@
-//! Generates the size limits in `docs/reference/limits.md` from the constants in the source.
+//! Generates `docs/reference/generated/size-limits.md` from the constants in the source.
 //!
 //! It reads the source text, so that the constants can stay private.
 
@@ -7,9 +7,17 @@ use std::fs;
 
 use orrery_testkit::checkout;
 
-const BEGIN: &str =
-    "<!-- Generated from the code: ORRERY_REWRITE=1 cargo test --test engine manual_limits:: -->\n";
-const END: &str = "<!-- End of the generated part -->\n";
+const INTRODUCTION: &str = "# Size limits
+
+<!-- Generated from the code: ORRERY_REWRITE=1 cargo test --test engine manual_limits:: -->
+
+Times are simulated unless a row says otherwise. Limits that Kubernetes and etcd set themselves,
+such as 1 MiB for a ConfigMap, apply too. [Limits](../limits.md) lists what is not simulated.
+
+The shell, its tools and kubectl's output templates share one budget of depth, steps and bytes. A
+command that exceeds it fails with `simulation limit exceeded`. A regular expression costs steps for
+the bytes that it may read, also in Helm and CEL, so a long text can exceed the budget.
+";
 
 /// The sections and their rows. A row has two lines: `FILE CONSTANT UNIT`, and
 /// `DESCRIPTION | WHAT HAPPENS BEYOND IT`. [`format_value`] lists the units.
@@ -230,7 +238,7 @@ crates/apiserver/src/audit/mod.rs LINES_MAX requests
 
 const STRESS: &str = "\
 crates/load/src/input/mod.rs OBJECTS_MAX count
-    Applied objects of a [unit](../check/repositories.md#units) | The unit is not tested
+    Applied objects of a [unit](../../check/repositories.md#units) | The unit is not tested
 crates/load/src/unit.rs WORKLOADS_MAX count
     Tested workloads of a unit | The unit is not tested; choose some with `--workload`
 crates/protocol/src/stress/pool.rs WORKERS_MAX count
@@ -484,10 +492,10 @@ fn format_value(value: u64, unit: &str) -> String {
     format!("{} {unit}", grouped(value / scale))
 }
 
-fn tables() -> String {
-    let mut out = String::new();
+fn page() -> String {
+    let mut out = INTRODUCTION.to_owned();
     for (title, rows) in SECTIONS {
-        write!(out, "\n### {title}\n\n| Item | Limit | Beyond it |\n|---|---|---|\n").unwrap();
+        write!(out, "\n## {title}\n\n| Item | Limit | Beyond it |\n|---|---|---|\n").unwrap();
         for row in rows.lines().collect::<Vec<_>>().chunks(2) {
             let source: Vec<&str> = row[0].split(' ').collect();
             let texts = row.get(1).and_then(|line| line.trim().split_once(" | "));
@@ -503,21 +511,7 @@ fn tables() -> String {
 
 #[test]
 fn the_size_limits_are_current() {
-    let path = checkout().join("docs/reference/limits.md");
-    let page = fs::read_to_string(&path).unwrap();
-    let (before, rest) =
-        page.split_once(BEGIN).expect("docs/reference/limits.md lacks the first marker");
-    let (_, after) =
-        rest.split_once(END).expect("docs/reference/limits.md lacks the second marker");
-    let current = format!("{before}{BEGIN}{}\n{END}{after}", tables());
-    if orrery_testkit::is_rewriting() {
-        return fs::write(path, current).unwrap();
-    }
-    let stale = orrery::api::diff::unified(&page, &current);
-    assert!(
-        stale.is_empty(),
-        "run with ORRERY_REWRITE=1 to update docs/reference/limits.md:\n{stale}"
-    );
+    crate::manual::assert_generated("size-limits.md", &page());
 }
 
 #[test]

@@ -1,4 +1,4 @@
-//! Generates `docs/reference/options.md` from the support tables, and checks their form.
+//! Generates `docs/reference/generated/options.md` from the support tables, and checks their form.
 
 use std::fmt::Write;
 use std::fs;
@@ -60,15 +60,7 @@ fn page() -> String {
 
 #[test]
 fn the_page_of_options_is_current() {
-    let path = checkout().join("docs/reference/options.md");
-    if orrery_testkit::is_rewriting() {
-        fs::write(&path, page()).unwrap();
-    }
-    let stale = orrery::api::diff::unified(&fs::read_to_string(path).unwrap(), &page());
-    assert!(
-        stale.is_empty(),
-        "run with ORRERY_REWRITE=1 to update docs/reference/options.md:\n{stale}"
-    );
+    crate::manual::assert_generated("options.md", &page());
 }
 
 #[test]

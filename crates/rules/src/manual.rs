@@ -38,8 +38,8 @@ const INTRODUCTION: Texts = [
 <!-- Generated from crates/rules. -->
 
 The API server accepts a Service whose selector has a typo, and every request to it then fails. These rules find such
-faults between objects, without running anything. The [editor](../use/editor.md) shows them before you press *Apply*, and
-[`orrery check`](../check/stress-test.md) reports them in the same words. Its runs have [further findings](findings.md).
+faults between objects, without running anything. The [editor](../../use/editor.md) shows them before you press *Apply*, and
+[`orrery check`](../../check/stress-test.md) reports them in the same words. Its runs have [further findings](../findings.md).
 
 A rule reports only a *near miss*: a name or a selector that is almost that of another object in your files. It assumes that
 anything else is kept elsewhere. A fix is offered only if it removes its finding and causes no other.
@@ -51,8 +51,8 @@ Each example changes this file. The faulty version has the `-` lines in place of
 <!-- Generated from crates/rules. -->
 
 셀렉터에 오타가 있는 서비스도 API 서버는 허용하지만, 그 서비스로 가는 요청은 모두 실패합니다. 여기 있는 규칙은 오브젝트 사이의 이런 문제를
-실행하지 않고 찾아냅니다. [편집기](../use/editor.ko.md)는 *적용*을 누르기 전에 알려 주고, [`orrery check`](../check/stress-test.md)도
-같은 문장으로 보고합니다. 실행해 봐야 알 수 있는 문제는 [발견 사항](findings.md)에 있습니다.
+실행하지 않고 찾아냅니다. [편집기](../../use/editor.ko.md)는 *적용*을 누르기 전에 알려 주고, [`orrery check`](../../check/stress-test.md)도
+같은 문장으로 보고합니다. 실행해 봐야 알 수 있는 문제는 [발견 사항](../findings.md)에 있습니다.
 
 규칙은 이름이나 셀렉터가 파일 안의 다른 오브젝트와 거의 같을 때만 문제로 보고합니다. 그 밖에 없는 오브젝트는 다른 곳에 정의되어 있다고
 가정합니다. 수정안은 그 문제를 없애고 새 문제를 만들지 않을 때만 제시합니다.

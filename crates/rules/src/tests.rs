@@ -60,7 +60,7 @@ fn each_example_has_its_finding_until_it_is_fixed() {
 #[test]
 fn the_manual_lists_the_rules() {
     for (lang, file) in [(Lang::En, "rules.md"), (Lang::Ko, "rules.ko.md")] {
-        let path = orrery_testkit::checkout().join("docs/reference").join(file);
+        let path = orrery_testkit::checkout().join("docs/reference/generated").join(file);
         if std::env::var_os("ORRERY_REWRITE").is_some() {
             std::fs::write(&path, manual::page(lang)).unwrap();
         }

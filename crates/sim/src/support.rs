@@ -2,7 +2,7 @@
 //! knows, and what Orrery does with it.
 //!
 //! A table is a section of a `.support` file beside the code that uses it.
-//! `docs/reference/options.md` is generated from all of them.
+//! `docs/reference/generated/options.md` is generated from all of them.
 //!
 //! ```text
 //! [wc]

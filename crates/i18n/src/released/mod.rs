@@ -248,7 +248,7 @@ forward! {
 }
 
 forward! {
-    #[deprecated(note = "renamed; see docs/reference/upgrading.md")]
+    #[deprecated(note = "renamed; see docs/reference/generated/renamed.md")]
     |lang|
     fn grain_message() -> &'static str = lang.step_message();
     fn grain_write() -> &'static str = lang.step_write();
