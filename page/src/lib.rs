@@ -12,6 +12,40 @@
 //!   `frame`: the frame loop that drives the engine.
 //! - `widgets`: generic components; `icons`: SVG symbols; `text`: localized text.
 //! - one directory per panel, each with a stylesheet in `style/`.
+//!
+//! # Panels
+//!
+//! - `layout` is one grid for the playground, lessons and the exam. Details (`inspector`) lies over
+//!   the left column, so a selection never resizes the picture. Each panel has its own compositing
+//!   layer (`style/page.css`).
+//! - `map` is the only picture of the cluster, also in `compare`, and its stylesheets place its
+//!   parts. A large one updates less often than the clock, and redraws some zones in each frame.
+//!   Without a worker, the page lowers its frame rate to seek or to play a large cluster fast.
+//! - `app` is the only picture of traffic, and `pod_card` of a pod. A view closure that runs again
+//!   sets every attribute below it, so `pod_card::render` compares two trees and changes only what
+//!   differs. `close_up` takes the center's place while a pod or a component is zoomed.
+//! - `player` shows every lesson, and `centre::sheets` the fields of its step.
+//! - `tutorial` is the dock that `embed/tutorial.js` frames, and its `reader` hosts a page in the
+//!   left column. Both take the same requests.
+//! - `teaching` has a teacher's dialogs, whose checks and grades run in a worker.
+//!
+//! # Downloads
+//!
+//! `index.html` downloads the page and the examples, then the engine, compiling while streaming,
+//! and offers a retry when a required download fails. The code editor comes once the cluster has
+//! caught up, or when its plain text area gets the focus. The API's field descriptions come with
+//! the first saved session, or the first input that contains `explain`.
+//!
+//! `examples/` comes in parts, so editing a lesson compiles nothing: the manifests with the page,
+//! the lessons' titles with the engine, and a lesson's script and one language when it opens
+//! (`learn::download`).
+//!
+//! # Saving
+//!
+//! The autosave runs when a command has been answered, a second after any other change, and when
+//! the tab is hidden. Switching clusters or views adds a history entry. An exam's attempt is a
+//! session whose ID follows from the exam and the task. The course's progress is in `localStorage`:
+//! it is small, two tabs' copies merge, and the first paint needs it.
 
 #![expect(unreachable_pub, reason = "`#[component]` generates `pub` items")]
 

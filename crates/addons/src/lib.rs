@@ -9,6 +9,12 @@
 //! To add one, write a module that implements [`Addon`] and add a line to `installed`. Its
 //! container's log output and listening ports are in the tables of `kubelet/workload`.
 //!
+//! The add-ons are MetalLB, ingress-nginx, NGINX Gateway Fabric, the CSI sidecars,
+//! local-path-provisioner, metrics-server, Fluent Bit, cloud-controller-manager and
+//! cluster-autoscaler, which reuses the scheduler's filters. `websites` is the course's own
+//! operator. `flags` and `unsimulated` check command lines and objects against the support tables;
+//! Events, logs and the inspector report the result.
+//!
 //! Invariants: programs interact only through the API and the network; a machine that runs none has
 //! no `Addons` component.
 //!

@@ -3,6 +3,36 @@
 //!
 //! Models staging/src/k8s.io/api and apimachinery. Every component depends on this crate, and it
 //! depends on no component.
+//!
+//! `schema` holds the generated field table that checks every built-in kind. Structs exist only for
+//! the kinds that the simulation reads, and `codec` preserves the fields that a struct omits.
+//!
+//! # Performance
+//!
+//! - The Raft log, the store, watches and caches share each `Object`, and pods share their
+//!   template's fields (`codec::Common`). A `Key` and a `StrMap` are one pointer each.
+//! - `Object::to_value` formats the metadata. Code that runs for many objects should read
+//!   `Object::part` or `Object::body_value` instead.
+//! - `managedFields` tracks only users' writes. Those of components would cost memory and time for
+//!   every pod.
+//! - A quantity that is a short integer bypasses the general code.
+//!
+//! # Process-wide tables
+//!
+//! All sessions in a process share these tables, whose entries are never freed:
+//!
+//! - `types::uid` holds the UID strings that are not lowercase UUIDs, so that `Uid` is 16 bytes and
+//!   `Copy`. Its bound is 16 MiB, counting 64 extra bytes per entry. Beyond that, new strings still
+//!   get distinct IDs, but print as UUIDs.
+//! - `registry::custom` holds the group, version, kind, plural, scope and verbs of every custom or
+//!   aggregated resource ever seen, so that `Resource` is 4 bytes. It has no bound. Whether a
+//!   cluster serves a resource depends on its own CRDs and APIServices.
+//! - `schema::descriptions` is set once. The page downloads it separately, so `kubectl explain`
+//!   omits the descriptions if no input has spelled out `explain`, as with `ex''plain`.
+//!
+//! The first two derive each ID from a hash of its content, so insertion order does not matter. On
+//! a collision (120 bits for UIDs, 31 for resources), the later entry takes the next free ID, which
+//! can change sort order.
 
 mod access;
 pub mod age;

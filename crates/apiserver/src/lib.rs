@@ -4,6 +4,26 @@
 //! validation, and storage with optimistic concurrency. Lists and watches are served from a watch
 //! cache that follows etcd. Models staging/src/k8s.io/apiserver and pkg/registry.
 //!
+//! - `authentication`, `rbac` (for users and components alike), `escalation`, `admission` and
+//!   `storage` are the stages of a request. `audit` applies the audit policy.
+//! - `fairness` queues excess requests per priority level. `bootstrap` loads the default roles and
+//!   flow schemas from tables.
+//! - `http` translates HTTP for both `kubectl get --raw` and real clients.
+//! - `custom` reads CRDs from the `cache` on every use, and converts a custom resource from the
+//!   version in which it was last written.
+//! - `webhooks` calls admission and conversion webhooks in pods. `connect` proxies logs, exec and
+//!   port forwarding to kubelets. `aggregation` proxies APIServices and their discovery; an
+//!   unreachable one keeps deleted namespaces `Terminating`.
+//! - `allocation` gives Services their addresses and node ports.
+//! - `printers` defines the columns of `kubectl get`, which the server chooses, as upstream does.
+//! - `rehearsal` plans the editor's writes on a copy of the cache, each after the earlier ones.
+//!
+//! Three cases bypass the general code, and debug builds compare the first two with it.
+//! `write::event` stores a component's Event without converting it to a `Value`, if no admission
+//! step could change or refuse it. `write::replica` admits and validates the first of a
+//! controller's identical pods, and reuses the result until an object other than a pod, an Event or
+//! a Lease changes. `watch` has a short path for changes that cannot configure the apiserver.
+//!
 //! Invariant: a write is acknowledged only after etcd has committed it; reads may be stale, but
 //! only return state that etcd held.
 

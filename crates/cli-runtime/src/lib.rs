@@ -2,6 +2,15 @@
 //! and etcdctl.
 //!
 //! Models staging/src/k8s.io/cli-runtime, cobra and pflag.
+//!
+//! The `printers` only format: the apiserver chooses the columns of `kubectl get`.
+//!
+//! `results` has what a command did. kubectl derives its part from its requests and their responses
+//! (`process::recorder`). `declined!` and `format_declined!` put a mark into a refusal, so that it
+//! survives the program's own error handling. The process that prints it removes the mark and
+//! notifies its `World`. A container's log and exec output keep that as a `Decline`, and the
+//! kubelet marks the stream's next message for kubectl. A stand-in for an HTTP response is
+//! `declined()`.
 
 pub mod files;
 pub mod flags;

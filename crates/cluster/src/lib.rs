@@ -6,6 +6,40 @@
 //! position. A [`Session`] stores the commands, records and checkpoints, so it can rewind, replay
 //! and branch.
 //!
+//! - `execute` is the one place where a command enters. `dispatch` is the event loop, `run` passes
+//!   inputs to components, and `lifecycle` starts and stops them.
+//! - `hosts` holds what belongs to one machine. `Master` has its control plane processes. `Node`
+//!   has what any machine can have: the kubelet, kube-proxy, add-ons and the state loaded from its
+//!   files. Future cloud instances exist from the start, powered off, so addresses never shift.
+//! - `simulator` holds the clock, the event queue, the network and the record hash, and turns an
+//!   outbox into records, timers and packets. A request beyond its client's rate limit waits in the
+//!   sending process (`simulator::throttled`), and delays no other.
+//! - `sink` converts each `Sink` to one enum, so the event loop is compiled once, in this crate.
+//! - `traffic` routes a pod's call through DNS, proxy rules, policies and the network, recording
+//!   each hop and the reason for a failure.
+//!   - `request` and `delivery` follow a request to its end, and `connections` keeps open ones.
+//!   - `steady` is the `traffic` command, whose requests update counters and create no records.
+//!   - `repeats` routes a sample of a shell loop's requests. CPU usage and logs count them all.
+//!   - `server_calls` makes a server's calls for a request, and `spans` keeps them as a tree, which
+//!     gives a failure its root cause.
+//!   - Only `entry` sees the `Cluster`. It lends a `DataPlane` the simulator, the hosts, the
+//!     terminal and traffic's own state; the control plane and the cloud are read-only to it.
+//!     Lookups and diagnoses run on a `View`, which changes nothing.
+//! - `pod_kubectl` runs kubectl for programs in pods, each process on its own connection.
+//! - `logins` connects SSH sessions to machines. Its `minikube`, `kind` and `docker` continue as
+//!   kubectl, ssh or a script, and keep no state. `host_config`, `services` and `flags` apply
+//!   edited files.
+//! - `host_path` volumes are directories of a machine. Network disks belong to the cluster, so data
+//!   follows its pod.
+//! - `zones` resolves `zone/NAME` to its workers, so that losing a zone is one command.
+//! - `external_clients` connects real clients. `portable` exports to real clusters, and imports.
+//! - `etcd_writes` follows each write of etcdctl to its outcome. A write is lost only when no
+//!   member or message has a copy that could be committed.
+//!
+//! Names, UIDs, cluster IPs and node ports depend on the object's name or `generateName`, and on
+//! how often that was created before. The cluster owns these counters (`Creations`) and lends them
+//! to an apiserver for each input, so the result does not depend on which one serves the request.
+//!
 //! Invariant: the same configuration and commands produce the same record hash, regardless of what
 //! was inspected in between.
 

@@ -5,6 +5,16 @@
 //! `runner`). Each controller implements [`Controller`], lives in one file or directory, and has
 //! one line in the list below.
 //!
+//! A controller can opt in to waiting until the caches show its writes (`own_writes`). Controllers
+//! are trait objects, to limit code size. Work per event does not grow with the cluster, with these
+//! exceptions:
+//!
+//! - A DaemonSet visits every node, and a StatefulSet every replica. Both keep a list of their pods
+//!   (`pod_owners::owned_pods`), and decode only those that changed (`pod_cache`).
+//! - A ReplicaSet counts its pods from events, but reads them if it has `minReadySeconds`.
+//! - The PersistentVolume controller groups equivalent free volumes (`binding_hash`) and checks one
+//!   of each group. For a claim with a selector, it searches the group.
+//!
 //! Invariants: controllers interact only through the API; `reconcile` depends only on the caches,
 //! the controller's own state and API responses; only the reflectors write to the caches.
 //!

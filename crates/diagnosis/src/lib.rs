@@ -6,6 +6,15 @@
 //! `upstream` follows a probe through proxies, and `trial` tries a remedy. `outlook` counts down
 //! for a silent node. `orrery_i18n` holds every sentence.
 //!
+//! - `lacks` reads specs, so its list is whole before anything fails.
+//! - `trial` runs on a copy of the cluster, in slices, before the remedy's button is shown.
+//! - `request` explains a failed request by replaying the moments around it on a copy of the
+//!   session, and edits the manifest. `advice` has the fixes that it shares with the stress test.
+//! - `fields` finds the fields that are not simulated. A test compares its support tables with the
+//!   API's field table.
+//! - `hints` explains a command's slips, the assumptions behind its result, and what its lab
+//!   expects of a cluster.
+//!
 //! Invariant: a diagnosis is data, derived from the state at one moment. It changes nothing, and
 //! names no panel, button or other part of the page.
 

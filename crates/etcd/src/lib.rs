@@ -4,6 +4,12 @@
 //! both: it asynchronously persists, sends and applies the core's output, and serves client
 //! requests. Models etcd v3.6's server/etcdserver.
 //!
+//! The store's `history` keeps old revisions in a compact encoding, and decodes a block of them
+//! when a read or a watch needs it. A write computes only its object's size and no hash, so
+//! `Store::hash` reads every object. Two common cases bypass the general code: a Raft node that has
+//! only messages to send (`take_only_messages`), and a transaction that compares and writes the
+//! same key (`mvcc::txn`).
+//!
 //! Invariant: anything a member has acknowledged is persisted on a quorum of disks.
 
 mod alarm;

@@ -7,6 +7,11 @@
 //! Korean follows the glossary of the Kubernetes documentation (파드, 노드, 디플로이먼트, 컨트롤
 //! 플레인). Prose uses one spelling per kind; less common kinds stay in English. All sentences use
 //! the polite style (…합니다); labels and buttons are short nouns.
+//!
+//! There is one module per part of the page. `story` describes events and command traces,
+//! `diagnosis` has the sentences of *Why*, and `josa` picks Korean particles. `released` has the
+//! methods of `Lang` that earlier releases offered, and the texts that the page does not show. A
+//! shortened argument ends in `…`.
 
 pub mod app;
 pub mod app_faults;

@@ -3,6 +3,21 @@
 //! The behavior of a plain server or `sleep` is predicted from the pod spec alone
 //! ([`Program::predict`]), so a pod that is never inspected costs nothing. Every other program runs
 //! in [`PodProcesses`], and so does a predicted one once its pod is inspected.
+//!
+//! - `behavior` resolves what a container does, fact by fact: an annotation (`overrides`) wins over
+//!   an image `profile`, that over the catalog (`images/catalog.txt` and `images/teaching.yaml`),
+//!   and that over what is `assumed` from the manifest.
+//! - `facts` reports whether a program keeps data or never exits, and `conventions` what the names
+//!   of keys and ports suggest. Both read the catalog's tables.
+//! - `disk` creates a volume's contents on first access.
+//! - `usage` computes CPU and memory on request, so a busy container causes no events.
+//!   `usage_history` records the last minute just before a container's load changes, so an idle one
+//!   stores nothing.
+//! - `requests` computes how long each request takes, and `shutdown` handles SIGTERM.
+//!
+//! Invariant: a late inspection finds the same variables and `subPath` files as an early one,
+//! because the kubelet's runtime keeps the API objects of each container's start (`StartInputs`).
+//! `docs/reference/limits.md` has an exception for Service variables.
 
 mod agnhost;
 mod apache_bench;

@@ -16,6 +16,15 @@
 //!
 //! Bare clusters have no kubelets; [`StandIns`] stands in for all of them at once.
 //!
+//! - `server` serves logs, metrics and exec streams. A message's first character is its channel,
+//!   and on a TTY an empty message signals a prompt. `server::tunnel` dials localhost in a pod for
+//!   each connection of the simulated `kubectl port-forward`, and `server::forward` serves the
+//!   bytes of real clients.
+//! - `volume_manager` waits for volumes to be provisioned and attached.
+//! - `cpu_sharing` divides the node's CPU.
+//! - `report` has what a pod's status lacks: back-offs, usage, signals and probe results, including
+//!   the attempts that were skipped as certain to pass.
+//!
 //! Invariant: only [`cri::Runtime`] holds what runs on a machine. A kubelet can be dropped at any
 //! time, and a new one created from the same runtime resumes its work.
 

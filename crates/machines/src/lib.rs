@@ -2,6 +2,16 @@
 //!
 //! Models Debian 12 after `kubeadm init` and `kubeadm join`.
 //!
+//! - `kubeadm` generates its files from flags or `--config`, and runs as a shell script whose
+//!   phases call kubectl. `tools` has programs such as `crictl`.
+//! - The `kernel`'s state is files under `/proc`, which a boot resets.
+//! - `containers` holds those that no kubelet manages, as from `docker run`, and simulates them
+//!   only when a command reads them.
+//! - `drills` change only files and services, and `diagnosis` finds the fault without knowing which
+//!   was injected.
+//!
+//! An inspected machine keeps a journal of its services' earlier states.
+//!
 //! Invariant: everything here is derived on demand from existing simulation state; a machine that
 //! is never inspected stores none of it.
 

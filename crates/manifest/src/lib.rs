@@ -5,6 +5,9 @@
 //! than 100 levels, or unbounded running time.
 //!
 //! Models sigs.k8s.io/yaml and apimachinery/pkg/util/yaml, which kubectl uses to parse and print.
+//!
+//! `read` and `to_yaml` convert, `diagnose` and `complete` serve the editor, and `artifacts` finds
+//! pasted characters and template placeholders.
 
 pub mod artifacts;
 mod complete;

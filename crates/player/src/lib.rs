@@ -7,6 +7,12 @@
 //! - `narration`: lessons without a question or a task; `sheets`: the fields that a step shows.
 //! - `introduction`: stored challenges that have a step before their task.
 //!
+//! A lesson with predictions or tasks plays one step at a time, so the learner cannot seek ahead to
+//! an answer. A narrated one is played whole when it opens, and the time bar steps through it. The
+//! player returns `Effect`s for the presenter to apply. `losses` finds what the learner deleted or
+//! turned off by mistake. Grading uses the teacher's own copy of a lesson, or the frozen copy of a
+//! library lesson that has since changed.
+//!
 //! Invariant: a step plays from the end of the step before it, as the script wrote it. Whatever the
 //! learner changed in between remains on a branch of its own, except in a challenge.
 

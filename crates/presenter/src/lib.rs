@@ -7,6 +7,32 @@
 //! [`Server`] exposes the presenter to the page's module, and [`replay`] compares builds of the
 //! engine.
 //!
+//! - `presenter::execute` sends every command into the session. `downloads` requests an address
+//!   from the page only if the user typed the line.
+//! - `presenter::derived` holds the state of one session, and is replaced whole with it.
+//!   `document::open` replays a document in slices before replacing the session. `compare` runs the
+//!   other branch as a second session.
+//! - `inspector`, `network`, `app`, `component`, `pod_detail` and each `panel` are built only while
+//!   shown. Charts read checkpoints, so nothing is sampled. `panel::why` lays out a diagnosis.
+//! - `inspector::periodic` follows the written object where a chain of causes reaches a periodic
+//!   sync, because another object may have set the timer.
+//! - `story` reduces a command's trace to one pod. A copy of the session runs ahead to find the
+//!   steps, and `walkthrough` plays them.
+//! - `stored` lists the user's objects below their owners, and follows the last command. Records
+//!   have no bodies, so it reads a list's items from the packet, on a copy of the session.
+//! - `traffic` counts steady traffic, examines a failure on a copy of the session, and replays a
+//!   branch with a fix.
+//! - `raft` describes an event by comparing the members before and after it. Its `sandbox` swaps
+//!   the user's cluster with standalone members, and keeps the other with its history.
+//! - `map::node_loads` updates a large cluster's pod counts from the objects that changed. The page
+//!   gets those counts and a sample of the pods.
+//! - `throttle` spreads bursts of changes over frames. Text-heavy views take turns to update.
+//! - `editor` checks a file by rehearsing `kubectl apply`. Each review and preview names its text.
+//! - `console::presses` follows a button's command to its end, and `command_events` reports it.
+//! - `player` and `tutorial` give the lesson player and the tutorial runner their share of a frame.
+//! - `stress` serves a stress test, and `teaching` checks and grades lessons, without a session.
+//! - `handover` moves to a worker, and `recorder` makes the build's recordings.
+//!
 //! Invariant: the presenter changes the cluster only through commands, and all its state is derived
 //! from the session and can be recomputed.
 

@@ -50,6 +50,20 @@
 //! A [`Script`] is parsed once, with every error reported by line and column; a [`ScriptRunner`]
 //! runs it in its own session. Invariant: a script's result depends only on its text, and whether
 //! an output matches depends only on the expected and actual text.
+//!
+//! - `document` and `link` store sessions. `library` names large manifests by their hash.
+//! - `task` runs a task's checks on a scratch copy of the session (`Evaluation`), and
+//!   `check_lesson` plays every attempt against the same evaluation. `task::outcomes` compares the
+//!   cluster before and after a solution, for the goals of a draft and for the attempts that the
+//!   check makes up. A `Question`'s answer is read from the cluster, and a `LessonStep` refers to a
+//!   moment on any branch.
+//! - `migration` converts a session of another version: it issues each command again by time, and
+//!   replaces stale generated names. It relies on the `Context` that a session records with each
+//!   command: whether the terminal was busy, and which object each name meant.
+//! - `addons` has the manifests that scripts install by name. They affect the records, so they are
+//!   compiled into the engine.
+//! - `user_file` separates a file's image profiles from its manifests, keeping line numbers.
+//! - `network` compares proxy rules and DNS responses with recordings.
 
 mod addons;
 mod cloud;

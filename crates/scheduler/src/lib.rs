@@ -17,6 +17,10 @@
 //! Only the elected leader schedules. Standbys keep their informers synced, which is cheap because
 //! informers share their objects, and build no scheduler cache until they are elected.
 //!
+//! The cache counts the pods of each label set by zone and by node, so placing a replica does not
+//! read the others. A hard spread by hostname visits every node, and matching a claim visits every
+//! volume once.
+//!
 //! Invariant: the scheduler talks only to the apiserver, and decides from informer caches that may
 //! be stale.
 

@@ -4,6 +4,19 @@
 //! This crate knows nothing about Kubernetes. A simulated component is plain, cloneable data with
 //! one entry point, `handle(now, input, outbox)`, and writes its side effects to its [`Outbox`].
 //!
+//! - `Map`, `Set` and `Log` are persistent, which makes checkpoints cheap. Their nodes, an object's
+//!   contents and most components are in a `Shared`, an `Arc` without weak references, which
+//!   `unshared` copies on write. Public signatures keep `Arc`.
+//! - `Map`, `VecMap` and `SharedSort` also limit monomorphization, and so the download.
+//! - `Memo` lets an etcd member or a watch cache reuse what another replica has computed.
+//! - `budget` bounds the interpreters, `support` reads the support tables, and `decline` marks a
+//!   program's message about what is not simulated.
+//!
+//! Events are ordered by time, then by sequence number. Code derives a generator for each decision
+//! with `Rng::keyed`, `Rng::nth` or `Rng::at`. Five kinds of draw read a stream of their own in
+//! sequence, and so depend on its earlier draws: start-up order, Raft timeouts, canary weights,
+//! Gateway weights and the Service proxy.
+//!
 //! Invariant: nothing here reads a clock, a global or an unordered map.
 
 pub mod budget;

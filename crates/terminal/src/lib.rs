@@ -6,6 +6,15 @@
 //! meanwhile are queued, as in a real terminal. `ssh` moves a process to a machine of the cluster
 //! ([`host`]), where it continues as a shell on that machine.
 //!
+//! - The `shells` share the machine. Each has its own screen and queue (`lines`), and its index is
+//!   the channel of its processes. `Command::Shell` selects or closes one, or sends the next line
+//!   to a free one. `copies` opens a shell with another's variables, directory and logins.
+//! - `runs` keeps where each line ran, how it ended and its results, outside the records.
+//! - `message` joins the message types of the clients.
+//!
+//! `vi` and `nano` exit when the page's editor closes. A program that names an https address waits
+//! for a `Command::Download` with its text, so replay fetches nothing.
+//!
 //! Invariant: the terminal knows the cluster only through the API server and etcd. No input makes
 //! it panic, hang or grow without bound.
 

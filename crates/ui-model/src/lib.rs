@@ -9,6 +9,9 @@
 //! - `pod_card`: a pod, from its tile to its close-up.
 //! - `share`: links and embed snippets. `embed`: where an embed's panes stand.
 //!
+//! `pod_card` and `component` draw trees of styled elements, so their sentences and geometry are
+//! tested natively. `caption` describes the state of the cluster.
+//!
 //! Invariant: no Leptos and no browser here.
 
 pub mod actions;

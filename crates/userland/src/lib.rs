@@ -4,6 +4,12 @@
 //! scheduler resumes: it prints, reads, sleeps, changes files and exits. The [`World`] supplies the
 //! environment (the user's workstation or a container), with its own files and additional programs.
 //!
+//! - `shell` is the shell. Its `repetition` computes the output of a loop whose iterations are all
+//!   the same, instead of running each.
+//! - `tools` has the utilities. `jq` and `yq` share an evaluator of our own, because the crate
+//!   `jaq` cannot bound its steps, memory or stack.
+//! - `getopt` parses the flags of every simulated program except kubectl and etcdctl.
+//!
 //! Invariant: work per simulated instant is bounded. Busy processes are throttled with exponential
 //! backoff, and a command that buffers more than [`BYTES_MAX`] fails.
 

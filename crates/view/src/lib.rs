@@ -16,6 +16,13 @@
 //! - `format`, `order`: numbers, times and names.
 //! - `sample`: fixture clusters for tests.
 //!
+//! The steps of a `walkthrough` get equal width and playback time. `map` chooses the form of the
+//! control plane, and gives each pod a seat that it keeps. `stored` picks the most detailed picture
+//! that fits its box, and counts what it leaves out. `pod_card` has the space that each size of a
+//! pod needs, and `focus` what a lesson or a link chooses to show. `app_layout` places cards in
+//! layers with orthogonal edges. It is our own code, because the small layout crates do not route
+//! edges around cards.
+//!
 //! Invariant: no Leptos, no browser and no `Lang` here, and no arithmetic in the page.
 
 pub mod app;

@@ -1,4 +1,7 @@
 //! The engine as a WebAssembly module: the exports that the page, the build and the tests call.
+//!
+//! It exports `handle`, `preview`, `record`, `replay` and `describe`. The feature `bench` adds
+//! `benchmarks`, which the shipped engine lacks.
 
 #[cfg(feature = "bench")]
 mod benchmarks;
