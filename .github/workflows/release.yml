@@ -56,6 +56,9 @@ jobs:
         with:
           path: files
           merge-multiple: true
+      - name: Write the checksums, which the action verifies
+        working-directory: files
+        run: sha256sum -- orrery* > SHA256SUMS
       - name: Create a draft with every file
         run: gh release create "$GITHUB_REF_NAME" --draft --verify-tag --generate-notes files/*
       - name: Publish the draft
