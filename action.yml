@@ -3,15 +3,20 @@ description: Simulates what a pull request does to the users of your Kubernetes 
 
 inputs:
   paths:
-    description: What to test, one path on each line. The default is the paths of orrery.yaml.
+    description: >-
+      What to test, one path on each line. The default is the paths of orrery.yaml, or else the
+      working directory.
     default: ""
   args:
-    description: Further arguments of `orrery check`, one on each line, such as --fail-on=warning.
+    description: >-
+      Further arguments of `orrery check`. A line that starts with a flag and a space, such as
+      `--fail-on error`, is split at unquoted spaces. Any other line is one argument.
     default: ""
   since:
     description: >-
       The Git ref of the old version, or `none` to test the new version alone. The default is the
-      base of the pull request or the merge group, and `none` for other events.
+      base of the pull request or the merge group, the commit before a push, and `none` for other
+      events.
     default: ""
   upload-sarif:
     description: Whether to upload the findings to code scanning.
@@ -20,7 +25,7 @@ inputs:
     description: The category in code scanning. Give each use of the action its own.
     default: orrery
   command:
-    description: The path of an installed `orrery`. Without it, the action builds its own version.
+    description: The path of an installed `orrery`. Without it, the action installs its own version.
     default: ""
 
 outputs:
@@ -37,9 +42,16 @@ outputs:
 runs:
   using: composite
   steps:
+    - id: install
+      if: inputs.command == ''
+      shell: bash
+      run: bash "$GITHUB_ACTION_PATH/.github/install.sh"
+      env:
+        ACTION_REF: ${{ github.action_ref }}
+        ACTION_REPOSITORY: ${{ github.action_repository }}
     # `hashFiles` cannot see the action's folder, and its ref may be a branch that moves.
     - id: source
-      if: inputs.command == ''
+      if: steps.install.outputs.build == 'true'
       shell: bash
       run: |
         cd "$GITHUB_ACTION_PATH"
@@ -47,21 +59,23 @@ runs:
           git hash-object --stdin-paths | git hash-object --stdin)"
         echo "key=orrery-${ImageOS:-$RUNNER_OS}-$RUNNER_ARCH-$hash" >> "$GITHUB_OUTPUT"
     - id: cache
-      if: inputs.command == ''
+      if: steps.install.outputs.build == 'true'
       uses: actions/cache/restore@v5
       with:
         path: ${{ runner.temp }}/orrery/bin
         key: ${{ steps.source.outputs.key }}
     - name: Build Orrery
-      if: inputs.command == '' && steps.cache.outputs.cache-hit != 'true'
+      if: steps.install.outputs.build == 'true' && steps.cache.outputs.cache-hit != 'true'
       shell: bash
       run: |
+        echo "::notice::Building Orrery takes about 28 CPU-minutes. Later runs use the cache." \
+          "To skip the build, use the action at the tag of a release."
         cd "$GITHUB_ACTION_PATH"
         version="$(sed -n 's/^rust-version = "\(.*\)"/\1/p' Cargo.toml)"
         rustup toolchain install "$version" --profile minimal --no-self-update
         cargo "+$version" install --locked --force --path . --root "$RUNNER_TEMP/orrery"
     # The cache is saved before the check, because a finding fails the job.
-    - if: inputs.command == '' && steps.cache.outputs.cache-hit != 'true'
+    - if: steps.install.outputs.build == 'true' && steps.cache.outputs.cache-hit != 'true'
       uses: actions/cache/save@v5
       with:
         path: ${{ runner.temp }}/orrery/bin
@@ -75,6 +89,7 @@ runs:
         INPUT_PATHS: ${{ inputs.paths }}
         INPUT_SINCE: ${{ inputs.since }}
         BASE_SHA: ${{ github.event.pull_request.base.sha || github.event.merge_group.base_sha }}
+        BEFORE_SHA: ${{ github.event.before }}
     # A repository without code scanning refuses the upload, which must not decide the result.
     - if: inputs.upload-sarif == 'true' && steps.check.outputs.sarif != ''
       continue-on-error: true

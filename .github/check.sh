@@ -3,23 +3,47 @@
 # the findings are uploaded before the job fails.
 set -euo pipefail
 
+# Prints the first parent of HEAD, which a shallow clone hides from HEAD^.
+first_parent() {
+  git cat-file commit HEAD | sed -n '2s/^parent //p'
+}
+
+# Fetches a commit unless the clone has it. A full clone stays full, to keep its merge bases.
+fetch() {
+  local flags=(--quiet --no-tags)
+  if git cat-file -e "$1^{commit}" 2> /dev/null; then return 0; fi
+  if [[ $(git rev-parse --is-shallow-repository) == true ]]; then flags+=(--depth=1); fi
+  git fetch "${flags[@]}" origin "$1"
+}
+
+# Prints the commit before a push. GitHub sends zeros for a new branch or tag.
+before_push() {
+  if [[ $BEFORE_SHA =~ ^0*$ ]]; then
+    first_parent
+  elif fetch "$BEFORE_SHA" 2> /dev/null; then
+    echo "$BEFORE_SHA"
+  else
+    echo "The commit before the push could not be fetched, so only the last commit is tested." >&2
+    first_parent
+  fi
+}
+
 # Prints the commit that this event changes, or nothing if the event has none.
 base_commit() {
   local base
   if [[ $GITHUB_EVENT_NAME == merge_group ]]; then
     base=$BASE_SHA
+  elif [[ $GITHUB_EVENT_NAME == push ]]; then
+    base=$(before_push) || return 1
   elif [[ $GITHUB_EVENT_NAME != pull_request ]]; then
     return 0
   elif [[ $(git rev-parse HEAD) == "$GITHUB_SHA" ]]; then
-    # The first parent of GitHub's merge commit, which a shallow clone hides from HEAD^.
-    base=$(git cat-file commit HEAD | sed -n '2s/^parent //p')
+    # HEAD is GitHub's merge commit.
+    base=$(first_parent)
   else
     base=$(git merge-base "$BASE_SHA" HEAD) || return 1
   fi
-  if ! git cat-file -e "$base^{commit}" 2> /dev/null; then
-    git fetch --quiet --no-tags --depth=1 origin "$base" || return 1
-  fi
-  echo "$base"
+  if [[ -n $base ]]; then fetch "$base" && echo "$base"; fi
 }
 
 # Adds each line of a text to the arguments.
@@ -30,6 +54,18 @@ add_lines() {
   done <<< "$1"
 }
 
+# Adds the input `args`. Only a line such as `--fail-on error` is split, by xargs, which honors
+# quotes and expands nothing. So `--set=a=b c` stays one argument.
+add_args() {
+  local line
+  while read -r line; do
+    if [[ $line =~ ^(--[a-z-]+|-[a-zA-Z])[[:blank:]] ]]; then
+      line=$(xargs printf '%s\n' <<< "$line") || return 1
+    fi
+    add_lines "$line"
+  done <<< "$INPUT_ARGS"
+}
+
 check() {
   local since=$INPUT_SINCE
   if [[ -z $since ]] && ! since=$(base_commit); then
@@ -38,7 +74,10 @@ check() {
   fi
   args=(check)
   if [[ -n $since && $since != none ]]; then args+=("--since=$since"); fi
-  add_lines "$INPUT_ARGS"
+  if ! add_args; then
+    echo "A line of 'args' has an unmatched quote." >&2
+    return 2
+  fi
   args+=(--output=markdown "--sarif-file=$out/report.sarif" --)
   add_lines "$INPUT_PATHS"
   "${INPUT_COMMAND:-$RUNNER_TEMP/orrery/bin/orrery}" "${args[@]}"
