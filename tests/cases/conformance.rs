@@ -1,6 +1,9 @@
 //! Plays transcripts recorded on real clusters and compares the output of every command.
 //!
 //! `tests/known_failures` pins the commands that still differ.
+//!
+//! A traffic script's `# accept` range runs from half the lowest real count of failures to 1.5
+//! times the highest, plus 2 in `tests/recordings/traffic`. The real runs had 25 requests a second.
 
 use std::fs;
 use std::path::Path;

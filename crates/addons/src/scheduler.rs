@@ -2,6 +2,8 @@
 //!
 //! Models cmd/kube-scheduler with the default plugins. Departure: it holds no Lease, so each
 //! replica schedules; one that would wait for the Lease of the first scheduler does nothing.
+//!
+//! It also ignores disruption budgets when it preempts.
 
 use crate::{Addon, Caches, Enqueuer, ProgramContext, ReconcileContext, WorkItem};
 use orrery_api::rpc::{Call, DeleteOptions, Part, Patch, Selection};

@@ -2,6 +2,9 @@
 //!
 //! Models staging/src/k8s.io/apiserver/pkg/storage/etcd3/store.go. An object is stored without its
 //! resourceVersion; a read sets it to the key's mod revision.
+//!
+//! Departure: a value under `/registry` that is no object is ignored, where a real API server
+//! reports a decoding error.
 
 use std::sync::Arc;
 

@@ -1,6 +1,9 @@
 //! Service account tokens: TokenRequest, TokenReview and authentication.
 //!
 //! Models pkg/serviceaccount and pkg/registry/core/serviceaccount/storage/token.go.
+//!
+//! Departure: the token in a Secret has the claims of a bound token with a distant expiry, not
+//! those of a legacy token.
 
 use super::cache::WatchCache;
 use orrery_api::rpc::Subject;

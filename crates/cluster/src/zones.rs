@@ -1,4 +1,7 @@
 //! Zones: `zone/NAME` stands for all workers of a zone where a command powers hosts on or off.
+//!
+//! A machine stays in the zone of its creation, whatever its Node's label. If no machine was
+//! created in a zone, the name stands for the workers that have its label.
 
 use super::{Cluster, Config, Machine};
 use orrery_api::{Key, Resource};

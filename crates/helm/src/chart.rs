@@ -1,6 +1,8 @@
 //! Charts: loading one from its files, and choosing its subcharts.
 //!
 //! Models helm/pkg/chart/v2/{loader,util/dependencies.go}.
+//!
+//! One command may load 100 charts and unpack 32 MiB of archives.
 
 pub(crate) use crate::chart_files::ChartFiles;
 use crate::chart_files::{read_archive, read_dir};

@@ -1,6 +1,8 @@
 //! `helm template`, and the rendering that it shares with `install`, `upgrade` and `lint`.
 //!
 //! Models helm/pkg/cmd/template.go and renderResources in pkg/action/action.go.
+//!
+//! One command may read the cluster with `lookup` fewer than 100 times.
 
 use crate::chart::{self, Chart};
 use crate::command::Invocation;

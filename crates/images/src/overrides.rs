@@ -3,6 +3,9 @@
 //! They exist only in the simulation. `orrery.sim/KEY` applies to the pod's regular containers, and
 //! `orrery.sim/KEY.CONTAINER` to one container of any type. [`crate::behavior`] merges them with
 //! what profiles say.
+//!
+//! After a change, `exit-after`, `hang-after` and a leak count from that moment. An invalid
+//! annotation causes an `InvalidSimulationAnnotation` event.
 
 use std::sync::Arc;
 

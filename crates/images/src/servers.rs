@@ -1,4 +1,7 @@
 //! Starts the servers of well-known images, as the catalog describes them.
+//!
+//! A server whose configuration is not read listens on its usual ports and on those of its
+//! manifest. One that gets arguments and declares none of its usual ports counts as unknown.
 
 use super::assumed;
 use super::capabilities::SETGID_SETUID;

@@ -1,4 +1,7 @@
 //! `kubectl events`: lists events, oldest first. Models kubectl/pkg/cmd/events/events.go.
+//!
+//! Departure: it sorts by whole seconds. The real one can list `Pulling` before a `Scheduled` of
+//! the same second.
 
 use super::command::{Invocation, Subcommand};
 use super::describe::events as shown;

@@ -1,5 +1,7 @@
 //! kubectl plugins, which are executables called `kubectl-NAME` in the PATH, and `kubectl plugin
 //! list`. Models kubectl/pkg/cmd/plugin/plugin.go and HandlePluginCommand.
+//!
+//! Departure: plugins do not run in a pod or as a subcommand of `create`, and there is no krew.
 
 use super::command::{Invocation, Subcommand};
 use super::error::Error;

@@ -1,6 +1,8 @@
 //! The request log of `kubectl -v=6`.
 //!
 //! Models the debugging round tripper of client-go/transport/round_trippers.go.
+//!
+//! Departure: levels above 6 print no headers or bodies.
 
 use super::config::files::ConfigFiles;
 use super::flags::Flags;

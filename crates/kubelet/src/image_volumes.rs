@@ -1,6 +1,9 @@
 //! Image volumes: makes sure that the images which a container mounts are on the node.
 //!
 //! Models kuberuntime_manager.go getImageVolumes. Departure: the pull takes no time.
+//!
+//! The volume holds only the files that the catalog knows. If there are none, the pod gets a
+//! `NotSimulated` event.
 
 use super::cri::Reference;
 use super::node_context::{NodeContext, Out};

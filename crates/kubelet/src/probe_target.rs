@@ -1,6 +1,8 @@
 //! A running container as the target of its probes.
 //!
 //! A predicted program answers from its prediction, and any other from the pod's interpreter.
+//!
+//! Departure: a probe of a host other than the pod is not simulated.
 
 use std::borrow::Cow;
 use std::net::Ipv4Addr;

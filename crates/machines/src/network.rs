@@ -2,6 +2,8 @@
 //!
 //! Models containerd's CNI plugin, which loads the first parsable file in /etc/cni/net.d and looks
 //! up the plugin binaries that it names.
+//!
+//! Departure: pods get their addresses from the Node's `podCIDR`, whatever subnet the file names.
 
 use orrery_api::{Str, Value};
 use orrery_kubelet::cri::Plugins;

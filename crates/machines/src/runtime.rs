@@ -2,6 +2,9 @@
 //!
 //! Models how containerd, CRI-O and dockerd reject an unparsable file, and containerd's
 //! `disabled_plugins` and runtime handlers. All other settings are ignored.
+//!
+//! `SystemdCgroup` can have either value, because the kubelet asks the runtime for its cgroup
+//! driver. Departure: every runtime reports container errors in containerd's wording.
 
 use super::{Engine, read_text};
 use orrery_api::Str;

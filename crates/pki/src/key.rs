@@ -1,4 +1,7 @@
 //! Private keys, which are identified by their public part: a modulus, or a point on a curve.
+//!
+//! Departure: an Ed25519 key does not hold its public part, so it is never compared with its
+//! certificate.
 
 use super::der;
 use super::issue::RSA;

@@ -4,6 +4,9 @@
 //! Models cmd/kube-proxy, pkg/proxy/config and pkg/proxy/runner. Rules are generated lazily from
 //! the snapshot taken at the last sync, and only those that a packet can match. A node that sends
 //! no traffic therefore generates none.
+//!
+//! The annotation `orrery.sim/endpoint-delay` delays the rules of a Service by up to 60 s. Changes
+//! to other Services wait behind them.
 
 use std::collections::VecDeque;
 use std::fmt;

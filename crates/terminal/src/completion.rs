@@ -3,6 +3,8 @@
 //! Models the bash completion that `kubectl completion` and `etcdctl completion` print. Objects are
 //! listed per resource, as the real completion queries the server. Invariant: the completed line
 //! starts with the typed line.
+//!
+//! Departure: the only kubeconfig that it reads is `~/.kube/config`.
 
 use super::world;
 use orrery_api::discovery;

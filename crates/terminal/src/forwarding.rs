@@ -1,6 +1,8 @@
 //! Calls to the ports of `kubectl port-forward`, which that process carries instead of the network.
 //!
 //! Invariant: a port belongs to the machine on which its kubectl runs.
+//!
+//! Departure: a connection carries one request and its response.
 
 use std::net::Ipv4Addr;
 

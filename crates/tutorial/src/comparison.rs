@@ -2,6 +2,8 @@
 //!
 //! Generated names, ages, addresses and versions never count. A status counts only if it would
 //! last, so `ContainerCreating` on the page contradicts nothing.
+//!
+//! Only the first 300 lines of an output are read.
 
 use crate::names::{age_seconds, workload_of};
 

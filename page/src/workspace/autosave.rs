@@ -2,6 +2,10 @@
 //!
 //! An *edit* is work: a command, a move in a lesson, or a change to a file. Other changes, such as
 //! a selection, are saved too, but they keep the version, so they never conflict with another tab.
+//!
+//! A reload before a busy worker has handled the last actions keeps the commands, the applied files
+//! and the faults of single hosts, zones or links. It loses other pending actions, such as a seek,
+//! and commands typed while a cluster is loading.
 
 use std::time::Duration;
 

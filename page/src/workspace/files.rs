@@ -3,6 +3,10 @@
 //! A script opens as the cluster it describes, together with any narration files next to it; other
 //! text files open in the editor, and hand-ins in the table of grades. File APIs are called by name
 //! through reflection, because `web-sys` imports would be loaded with the first part of the page.
+//!
+//! Dropping files needs `Promise.withResolvers`, which sets the oldest supported browsers. The rest
+//! of the page needs Chrome 105 and Firefox 121 for `:has()`, and Safari 16 for
+//! `'wasm-unsafe-eval'`. The single file needs Safari 16.4 for `DecompressionStream`.
 
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};

@@ -1,4 +1,7 @@
 //! The New cluster dialog.
+//!
+//! A cluster is refused if its nodes, with 30 pods each, would need more than half of the device's
+//! memory, or more than the browser reserves.
 
 use js_sys::{Array, Function, Reflect};
 use leptos::prelude::*;

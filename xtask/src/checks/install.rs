@@ -2,6 +2,9 @@
 //!
 //! Type-checks a program with a git dependency on the library, installs the binary, and runs a
 //! real kubectl against `orrery serve`.
+//!
+//! If the registry's name does not resolve, it uses the crates that cargo has downloaded, and lists
+//! the newest dependencies as skipped. With `ORRERY_NO_SKIPS` it fails.
 
 use std::io::{self, BufRead, BufReader, Read, Write};
 use std::net::TcpStream;

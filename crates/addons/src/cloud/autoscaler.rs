@@ -2,6 +2,9 @@
 //! been unneeded for ten minutes.
 //!
 //! Models kubernetes/autoscaler with a single node group.
+//!
+//! The scheduler's filters decide whether a pod fits; its scores are not used. Scaling down
+//! respects disruption budgets and the annotations `scale-down-disabled` and `safe-to-evict`.
 
 use super::options::{Options, annotation};
 use super::snapshot::{ClusterSnapshot, WATCHED, is_daemon_or_mirror};

@@ -2,6 +2,8 @@
 //!
 //! Models speaker/main.go and internal/layer2. Upstream announces by ARP, which the node network
 //! simulates as a claim on the address.
+//!
+//! Departure: a failed peer is detected through the API, which is slower than upstream's gossip.
 
 use std::net::Ipv4Addr;
 

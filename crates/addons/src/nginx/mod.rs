@@ -2,6 +2,8 @@
 //!
 //! Models kubernetes/ingress-nginx v1.14. `ingress-nginx.support` lists its annotations, ConfigMap
 //! keys and flags. Routing is computed from the caches on each request.
+//!
+//! Endpoints are read once a second, and a request tries up to three of them.
 
 mod access;
 mod admission;

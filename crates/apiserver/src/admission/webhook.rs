@@ -3,6 +3,8 @@
 //! Models apiserver/pkg/admission/plugin/webhook. [`crate::webhooks`] makes the calls. Invariant: a
 //! webhook is called once per round and stored version of the object, however often the write is
 //! replanned.
+//!
+//! Departure: a patch to a component's status update, such as a kubelet's, is discarded.
 
 use super::matching::{Attributes, match_rules, matches_selectors};
 use super::policy::{convert_to, match_conditions, request_of, scope};

@@ -7,6 +7,8 @@
 //!
 //! Invariant: while fewer requests are in flight than the smallest level's limit, requests are
 //! neither classified nor tracked.
+//!
+//! Departure: every request takes one seat, however much it reads.
 
 mod dropped;
 mod levels;

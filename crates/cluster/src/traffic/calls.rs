@@ -1,5 +1,8 @@
 //! The client's side of a call: takes it from a program in a pod, an add-on or the terminal, and
 //! gives that program the result.
+//!
+//! Departure: while a kubelet is stopped, its servers keep answering and making their calls, but
+//! scripts send no requests and nginx forwards none.
 
 use std::net::Ipv4Addr;
 use std::sync::Arc;

@@ -1,6 +1,9 @@
 //! Connections to pods: those that programs keep open, and the limit on ICMP errors for new ones.
 //!
 //! Invariant: a connection stays with its pod, whatever the rules say later.
+//!
+//! As in Linux, a Service without endpoints refuses six connections at once and then one a second.
+//! The rest time out.
 
 use std::net::Ipv4Addr;
 

@@ -2,6 +2,8 @@
 //! Each such pod is checked once a second, and its kubelet is told the result.
 //!
 //! Invariant: no other pod causes an event.
+//!
+//! NetworkPolicies do not count when a pod looks for its majority.
 
 use super::{DataPlane, View};
 use crate::event::Event;

@@ -1,5 +1,8 @@
 //! Name resolution: routes each DNS query to a CoreDNS pod or to a resolver outside the cluster,
 //! and routes the queries that CoreDNS forwards.
+//!
+//! Departures: outside the cluster, only the nodes' resolver and well-known public ones respond. A
+//! query that times out takes no simulated time.
 
 use std::net::{Ipv4Addr, SocketAddrV4};
 

@@ -1,6 +1,8 @@
 //! The calls that the servers of a running pod make, and the addresses that they have resolved.
 //!
 //! Invariant: a pod's calls are read at its first request, and forgotten when a container exits.
+//!
+//! A DNS answer is kept for 1 s.
 
 use std::net::Ipv4Addr;
 use std::sync::Arc;

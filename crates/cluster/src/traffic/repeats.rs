@@ -4,6 +4,9 @@
 //! records and make no DNS queries.
 //!
 //! Invariant: the server counts and logs every request whose response the loop prints.
+//!
+//! Above 100 requests a second from all loops, about 40 a second are routed. A loop qualifies if it
+//! makes one `GET` request to a pod and has printed the same output for 100 iterations.
 
 use super::DataPlane;
 use orrery_api::rpc::NodeRequest;

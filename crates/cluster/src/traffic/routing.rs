@@ -1,5 +1,9 @@
 //! Packet routing: takes a packet through kube-proxy's rules, the cloud's routes and the
 //! NetworkPolicies to its destination.
+//!
+//! A public address answers with a placeholder page. A private one that no machine has does not
+//! answer, unless it is an endpoint of a Service. The address of a pod that is gone gives "No route
+//! to host" after 3 s.
 
 use std::net::Ipv4Addr;
 use std::sync::Arc;

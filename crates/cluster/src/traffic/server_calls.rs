@@ -5,6 +5,11 @@
 //!
 //! Invariant: a container does not make its calls again for a request that they have caused, and
 //! the depth and the number of calls are limited, so every cycle ends.
+//!
+//! A required call has 1 s to connect, and at most 60 s to respond. Optional calls time out after
+//! 2 s. The server waits for them for a third of the time that is left, up to 750 ms, and not at
+//! all for one that is lost or hangs. A request whose calls exceed a limit counts as `truncated` in
+//! the report, but not in the page.
 
 use std::net::Ipv4Addr;
 use std::sync::Arc;

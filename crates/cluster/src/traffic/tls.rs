@@ -3,6 +3,8 @@
 //!
 //! Models OpenSSL's verification of a server, and apiserver/pkg/authentication/request/x509.
 //! Departure: a client's private key is not compared with its certificate.
+//!
+//! A client trusts an add-on's certificate by its issuer's name.
 
 use std::net::Ipv4Addr;
 use std::sync::Arc;

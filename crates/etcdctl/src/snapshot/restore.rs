@@ -1,5 +1,7 @@
 //! `etcdutl snapshot restore`: creates a data directory from a snapshot. Models
 //! etcdutl/snapshot/v3_snapshot.go.
+//!
+//! Departure: a member's own `db` file cannot be restored.
 
 use super::open;
 use super::registry::{DATABASE, SnapshotFile};

@@ -1,5 +1,7 @@
 //! `etcdctl snapshot save`: copies a member's database into a file. Models
 //! etcdctl/ctlv3/command/snapshot_command.go.
+//!
+//! Departure: the file's directory need not exist.
 
 use crate::command::{Subcommand, exact_args};
 use crate::replay::{Flow, Next, StepContext, bad_args, unexpected};

@@ -1,5 +1,8 @@
 //! Sprig's functions on defaults, types, lists and dictionaries. A dictionary is a reference, so
 //! `set` and `merge` change it for every holder.
+//!
+//! Departures: `typeOf` calls every list `[]interface {}` and every dictionary
+//! `map[string]interface {}`. An empty list is never written as `null`.
 
 use super::functions::Found;
 use super::{Failure, data, numbers, strings};

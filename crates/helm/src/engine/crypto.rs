@@ -2,6 +2,8 @@
 //!
 //! Invariant: a result has the real form and secures nothing, and the cluster trusts none of these
 //! certificates.
+//!
+//! Departures: there are no DSA keys, and certificates leave out IPv6 addresses.
 
 use super::functions::Found;
 use super::{Failure, Functions, Returned, data, numbers};

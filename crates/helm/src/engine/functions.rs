@@ -2,6 +2,9 @@
 //!
 //! Models helm/pkg/engine/{funcs,files}.go and Masterminds/sprig. A function that is in the table
 //! and has no code here or in the sibling modules says that it is not simulated when it is called.
+//!
+//! Departures: times, versions and `.Values` have only their common methods, and the result of
+//! `semver` prints as it was given.
 
 use super::{CHART_MESSAGE, Failure, Functions, NO_VALUE, Returned};
 use super::{collections, data, dates, numbers, strings, toml, urls};

@@ -3,6 +3,9 @@
 //! kubectl's runtime repeats a step for every reply, so a chart is rendered in one step and its
 //! objects are written in later ones. Models the control flow of helm/pkg/action. Invariant: a
 //! failure replaces the queue with the operations that record it, and ends in an error.
+//!
+//! Departures: objects are applied one after another, `--wait` reads them once a second instead of
+//! watching, and most `level=…` log lines are left out.
 
 mod hooks;
 

@@ -3,6 +3,10 @@
 //! It listens on its container's ports and on those of its probes, or else on the target port of a
 //! Service. In a Job or an init container, it succeeds after a few seconds. Its image has the
 //! tools and files that the container's command and probes name.
+//!
+//! An exec probe that calls another host or exits with a fixed code really runs, and any other
+//! passes while the program is up. With `runAsNonRoot` and no `runAsUser`, the user is 65532. From
+//! `kubectl run -it`, a program without a command or a port is a shell.
 
 mod pages;
 mod ports;

@@ -1,4 +1,8 @@
 //! The ports of an unknown program: those that Services expect, and the protocol of each.
+//!
+//! A target port is not assumed if another workload behind the Service declares it. The protocol
+//! follows `appProtocol`, then well-known numbers, then the port's name. A port that an HTTP probe,
+//! an Ingress or an HTTPRoute leads to always takes HTTP.
 
 use super::{ITEMS_MAX, exec_command, handlers, listener, local_port, words};
 use crate::container::ContainerInstance;

@@ -1,4 +1,8 @@
 //! The catalog's own profiles, which are parsed only once one of their images is used.
+//!
+//! Departures: the workers of dockercoins and the voting app run no loop, and `rng` serves requests
+//! side by side. kiada ignores its standard input and `FAIL_AFTER_SECONDS`, and `kubia-pet-peers`
+//! has no peers.
 
 use std::sync::LazyLock;
 

@@ -2,6 +2,10 @@
 //! See `docs/reference/profiles.md`.
 //!
 //! Invariant: a loaded file has no errors, so each of its settings can be applied.
+//!
+//! A profile applies whatever the container's command. The exceptions are init containers (other
+//! than sidecars) and ephemeral containers that set `command` or `args`: they get only `tools`,
+//! `shell` and `exists`.
 
 mod catalog;
 mod files;

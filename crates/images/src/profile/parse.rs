@@ -1,4 +1,7 @@
 //! Reads a profile's text into entries, with a diagnostic at the line of each problem.
+//!
+//! An entry has at most 32 calls, and any other list at most 100 items. A text has at most 16 KiB,
+//! and is cut at 64 KiB once its placeholders are filled in.
 
 use super::settings::{self, Described, Items, Response, Setting};
 use super::{API_VERSION, Entry, KIND, Pattern};

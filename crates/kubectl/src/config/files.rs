@@ -2,6 +2,9 @@
 //!
 //! Models the loading rules and ModifyConfig of client-go/tools/clientcmd. Invariant: the first
 //! file that has an entry or a current context decides it.
+//!
+//! Departures: a changed file loses its `preferences` and `extensions`. In a pod, `$KUBECONFIG`
+//! names one file.
 
 use super::set::Section;
 use super::{DEFAULT_PATH, KubeConfig, NamedEntry, get_or_insert};

@@ -1,6 +1,10 @@
 //! Linux capabilities of a container's processes.
 //!
 //! Models containerd's default set, and how Linux shows capabilities in `/proc`.
+//!
+//! Dropping `CHOWN`, `DAC_OVERRIDE`, `FOWNER`, `SETUID`, `SETGID`, `NET_RAW` or `NET_BIND_SERVICE`
+//! has its real effect. Ports below 1024 are privileged only on the host's network, as with
+//! containerd 2.
 
 use orrery_api::{Str, Value};
 use orrery_userland::ProcessEnv;

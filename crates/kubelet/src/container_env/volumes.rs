@@ -2,6 +2,9 @@
 //! them.
 //!
 //! Models pkg/volume (configmap, secret, downwardapi, projected, emptydir).
+//!
+//! A pod's containers share 64 MiB of `/dev/shm`. An `emptyDir` in memory is as large as its
+//! `sizeLimit`, or else the pod's memory limit.
 
 use super::{ContainerEnvBuilder, security_setting};
 use crate::cgroups;

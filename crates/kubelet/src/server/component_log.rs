@@ -3,6 +3,8 @@
 //!
 //! Models the lines that each prints at startup at the default verbosity. The cluster adds later
 //! ones as notes, and a component that fails has the lines of its failure.
+//!
+//! Departure: these logs hold only a component's start, leadership and failures.
 
 use super::{LogLine, StreamTarget};
 use crate::Kubelet;

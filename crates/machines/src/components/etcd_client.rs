@@ -2,6 +2,8 @@
 //!
 //! Models the errors of storagebackend/factory and gRPC when nothing listens at the etcd endpoint,
 //! or when either side does not trust the other's certificate.
+//!
+//! Departure: `etcdctl` uses port 2379 whatever `--listen-client-urls` says.
 
 use super::{ETCD_DIAL_TIMEOUT, FILES_OPENED, Flag, command_failed, log};
 use crate::etcd::endpoints;

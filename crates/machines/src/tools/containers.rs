@@ -1,5 +1,7 @@
 //! Container operations shared by `ctr`, `nerdctl` and `docker`. They cover pod containers, and
 //! unmanaged containers, which the kubelet and `crictl` do not see.
+//!
+//! Departure: `run` without `-d`, and `exec`, wait for at most ten seconds and read no input.
 
 use super::{Effect, MachineContext, ToolResult, ctr, processes};
 use crate::containers::UnmanagedContainer;

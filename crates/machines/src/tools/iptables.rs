@@ -2,6 +2,8 @@
 //!
 //! Models the read-only commands of iptables 1.8.9 (nf_tables) and nft 1.0.6. The rules come from
 //! kube-proxy and follow the Services.
+//!
+//! Departure: there are no packet or byte counters.
 
 use super::{MachineContext, ToolResult};
 use orrery_api::Timestamp;

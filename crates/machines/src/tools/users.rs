@@ -1,6 +1,8 @@
 //! `useradd`: creates accounts for services that should not run as root.
 //!
 //! Models shadow-utils. Every user gets a group with the same name and ID.
+//!
+//! Departure: for these users a file's own mode is checked, but not that of its parent directories.
 
 use super::{Effect, MachineContext, ToolResult};
 use orrery_userland::files::lookup_id;

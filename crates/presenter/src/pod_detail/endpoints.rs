@@ -1,4 +1,7 @@
 //! The Services that select a pod, and whether their EndpointSlices list it as ready.
+//!
+//! The time since a pod joined or left comes from its Ready condition. It is left out if labels or
+//! the selector may have changed since.
 
 use smol_str::SmolStr;
 

@@ -3,6 +3,9 @@
 //! `source` gathers what the API and the kubelet know of a pod. `containers`, `probes`, `env`,
 //! `volumes` and `endpoints` each convert a part of that. `close_up` adds the `headline` and
 //! `milestones`.
+//!
+//! A card shows the CPU of the last whole second, while `kubectl top` averages over a longer time.
+//! Plots and probe results cover only the present container.
 
 mod close_up;
 mod containers;

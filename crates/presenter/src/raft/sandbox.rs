@@ -3,6 +3,9 @@
 //! One of the two is displayed, and the other is stashed with its history and its moment.
 //!
 //! Invariant: changing the view loses neither of them.
+//!
+//! After a reload in the sandbox, a large or long-running cluster can be exported only once the
+//! user has returned to it.
 
 use orrery_cluster::portable::Export;
 use orrery_cluster::{Config, Session, Style};

@@ -2,6 +2,8 @@
 //!
 //! Each command is issued again at its time. The change gives pods other names, so generated names
 //! in command lines are replaced by their counterparts.
+//!
+//! A link keeps the branch, but not its name or its comparison.
 
 use std::collections::VecDeque;
 

@@ -1,4 +1,6 @@
 //! Converts a manifest of a removed API version, as the deprecated API migration guide describes.
+//!
+//! An old CRD or webhook configuration gets only a new `apiVersion`.
 
 use orrery_api::{Path, Resource, Value};
 use orrery_edit::Edit;

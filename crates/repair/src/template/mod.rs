@@ -1,6 +1,8 @@
 //! The values of a template: Helm's actions, `<placeholders>` and `${VARIABLES}`, in one form.
 //!
 //! The form's fields are the values that filling in the template asks for.
+//!
+//! The chart is not at hand, so they include named templates and the results of uncommon functions.
 
 mod expression;
 mod parse;

@@ -6,6 +6,9 @@
 //! blocks, and `saved` stores them with the session. `supplies` brings the author's files.
 //!
 //! Invariant: the runner acts only through commands, so its session replays without it.
+//!
+//! A block shows the last 32 kB of its output. The runner remembers its last 2,000 commands and
+//! 1 MiB of their output.
 
 mod blanks;
 mod checker;

@@ -1,4 +1,6 @@
 //! Chooses the shell for a step. The selected shell is the tutorial's, and the reader's too.
+//!
+//! Seven commands can stream at once. An eighth stops the oldest, and a `port-forward` last.
 
 use orrery_cluster::{Command, Session};
 use orrery_terminal::{ShellAction, ShellView};

@@ -1,4 +1,7 @@
 //! The runner's turns: it collects results, waits as a reader would, and starts the next step.
+//!
+//! A command waits up to 120 s of simulated time for starting pods. The next one starts beside a
+//! watch after 2 s, beside `kubectl wait` after 660 s, and beside any other command after 150 s.
 
 use std::time::Duration;
 

@@ -1,4 +1,7 @@
 //! Decides from its results whether a command met the edge of the simulation.
+//!
+//! A program that the workstation or a node lacks counts as not simulated. In a container, it
+//! counts as a failure.
 
 use orrery_diagnosis::hints::meant_command;
 use orrery_terminal::results::{Cause, MissingProgram, Results};

@@ -3,6 +3,9 @@
 //!
 //! Invariant: work per simulated instant is bounded by [`STEPS_MAX`]. Beyond that, the machine is
 //! throttled with exponential backoff.
+//!
+//! An endless loop is throttled at once, a loop that can end after 4 s, and any other command that
+//! the user waits for after 1 s. The process still counts as using its CPU.
 
 use super::Machine;
 use crate::World;

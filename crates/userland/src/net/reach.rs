@@ -1,6 +1,8 @@
 //! `ping`, `nc` and `telnet`: reachability checks.
 //!
 //! Models the BusyBox versions.
+//!
+//! Departure: `nc` sends all its input at once, and only HTTP servers and agnhost answer it.
 
 use super::ping::Ping;
 use super::{NetResult, ProgramOutput, parse_flags};

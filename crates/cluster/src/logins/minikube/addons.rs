@@ -1,6 +1,10 @@
 //! `minikube addons` and `minikube tunnel`, which apply manifests.
 //!
 //! Invariant: an add-on is enabled if its object exists. minikube keeps no state of its own.
+//!
+//! `ingress` listens on ports 80 and 443 of the primary node, and also serves Ingresses without a
+//! class. The storage add-ons keep all volumes on that node. `metallb` has the addresses
+//! 192.168.1.240 to 192.168.1.250.
 
 use orrery_api::Resource;
 use orrery_machines::tools::ToolResult;

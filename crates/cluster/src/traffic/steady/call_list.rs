@@ -1,4 +1,8 @@
 //! `traffic calls`: the known calls of the workloads, and whether each would connect now.
+//!
+//! It reads the present ConfigMaps and Secrets, while a running container keeps the variables of
+//! its start. The JSON has the lists `calls`, `loopback`, `outside` and `skipped`. An entry of
+//! `calls` has `caller`, `service`, `required`, `source`, `connects` and any `error`.
 
 use crate::traffic::{CallError, DataPlane};
 use orrery_api::Value;

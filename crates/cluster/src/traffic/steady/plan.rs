@@ -1,4 +1,11 @@
 //! Where users send their requests: the routes of a target, and their way into the cluster.
+//!
+//! An Ingress or an HTTPRoute gets every host and path in turn, through its controller. A
+//! LoadBalancer is called at its external IP, or at its node port if it has none at the start. A
+//! node port is that of the first worker that is up, or with `externalTrafficPolicy: Local` of one
+//! that has an endpoint. A cluster IP is called from the first node that runs kube-proxy. A
+//! headless Service cannot be a target, and a server that does not speak HTTP is tested by
+//! connecting.
 
 use std::net::Ipv4Addr;
 use std::sync::Arc;

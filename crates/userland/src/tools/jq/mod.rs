@@ -6,6 +6,9 @@
 //! measures against exhausting time, memory or the stack, and jaq-core 3.1 has no hook for a
 //! budget: its filters recurse on the native stack, and `def f: f; f` never returns control.
 //! jaq-json and jaq-std would also add big integers, hash maps and a second regex engine.
+//!
+//! Regular expressions have no lookaround or backreferences. An endless generator, as in
+//! `limit(3; repeat(1))`, exceeds the budget.
 
 mod filter;
 mod json;
