@@ -1,4 +1,8 @@
 //! The story of a command: when it starts, which step it shows, and what follows it.
+//!
+//! The first Apply in the Cluster view plays its story unasked. It does not if time is paused, if
+//! the user has pods, if the session was opened with commands, or in a lesson, a tutorial or a
+//! large cluster.
 
 use std::sync::Arc;
 

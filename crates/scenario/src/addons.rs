@@ -1,6 +1,8 @@
 //! The `addon NAME` directive: installs an add-on from its manifests, as in the recordings.
 //!
 //! If it comes before any other action, the script continues only once the add-on is running.
+//!
+//! Such a first `addon` waits 30 s before and 60 s after, and deletes the Events in `default`.
 
 use std::time::Duration;
 

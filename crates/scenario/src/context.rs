@@ -2,6 +2,8 @@
 //!
 //! `busy` means that a command line was still running. `object=RESOURCE/NAMESPACE/NAME/RANK/NODE`
 //! identifies the object behind a generated name. Only another engine version needs either.
+//!
+//! RANK counts from 0, oldest first, among the objects with the same prefix.
 
 use super::ScriptError;
 use super::tokens::{Token, Tokens};

@@ -2,6 +2,9 @@
 //!
 //! These directives are not written by hand: they are recorded by a cluster that serves real
 //! clients.
+//!
+//! In `clock=SINCE*SPEED`, SINCE is when the client's clock agreed with the cluster's, in Unix
+//! microseconds, and SPEED is the simulation's speed in thousandths.
 
 use std::sync::Arc;
 

@@ -8,6 +8,8 @@
 //! lesson first-pod
 //! command kubectl get pods
 //! ```
+//!
+//! It can also have a `name`, a `title`, and the flags `exam`, `copy` and `stored`.
 
 use crate::Version;
 

@@ -1,4 +1,7 @@
 //! Version vectors, which tell whether one copy of a session has all the edits of another.
+//!
+//! A tab draws a random number whenever it opens a session, and counts its edits under that number.
+//! A write replaces only a session whose edits it includes.
 
 /// Maximum number of writers in a version. Forgetting one can only cause a needless conflict.
 const WRITERS_MAX: usize = 32;

@@ -2,6 +2,9 @@
 //!
 //! The page's folder is the home directory. A host supplies each text when it is first needed.
 //!
+//! On a web server, the folder above the page's is tried too, because many sites serve `lab.md` as
+//! `lab/`.
+//!
 //! Invariant: no path leaves the repository, and the texts that are kept have a limit.
 
 use std::collections::{BTreeMap, BTreeSet};

@@ -1,4 +1,7 @@
 //! A rehearsal of `kubectl apply`, which repeats only the work that an edit makes necessary.
+//!
+//! Each document sees the ones before it. The rehearsal calls no webhook or aggregated server, and
+//! does not wait for the quota controller.
 
 use orrery_api::{Key, Object, Resource, Status, Value};
 use orrery_apiserver::Apiserver;

@@ -1,4 +1,7 @@
 //! A container's environment variables, as far as a picture has room for them.
+//!
+//! The kubelet reports the values, so there are none on a silent node or a stand-in kubelet. A
+//! value that a Secret went into is hidden.
 
 use smol_str::SmolStr;
 

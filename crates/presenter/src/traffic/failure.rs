@@ -1,4 +1,7 @@
 //! The selected failure: examines it in slices, and lays out the result.
+//!
+//! A failure's moment is when the request failed or, if its connection got no answer, when it was
+//! sent.
 
 use std::sync::Arc;
 

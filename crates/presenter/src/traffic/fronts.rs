@@ -1,5 +1,7 @@
 //! The Services that users can call, the likeliest front of the application first. The *Users*
 //! menu and the App view share this order.
+//!
+//! The likeliest front is a Service that no other server calls, preferably on port 80 or 443.
 
 use orrery_api::types::Service;
 use orrery_api::{Collection, Key, Resource, Str};

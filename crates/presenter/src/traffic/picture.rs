@@ -1,4 +1,7 @@
 //! The picture of a stream: its backends, its counts and the requests on the wires.
+//!
+//! Wires follow kube-proxy's rules on the sending node. Behind an Ingress, a request counts for the
+//! last pod that the controller tried. A deleted pod stays until its requests have failed.
 
 use std::collections::BTreeMap;
 use std::net::Ipv4Addr;

@@ -1,4 +1,6 @@
 //! Tries the repairs of a failed request on a copy of the cluster, one after another.
+//!
+//! Without running traffic, a trial shows only that the repair breaks nothing.
 
 use orrery_cluster::Cluster;
 use orrery_cluster::steady::Failure;

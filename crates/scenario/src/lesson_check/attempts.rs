@@ -1,4 +1,7 @@
 //! Demands a second solution and a failed deletion of a task, and makes them up if it has none.
+//!
+//! The second solution makes the same changes with manifests and patches. The deletion is of the
+//! solution's objects, and is not tried if the solution only deletes.
 
 use std::time::Duration;
 

@@ -1,4 +1,7 @@
 //! `orrery lesson check`: proves that a lesson's goals, tasks and questions work.
+//!
+//! A `wrong` attempt plays for a minute longer than the solution takes. One with an unknown
+//! command, flag or resource type is an error, because it tests nothing.
 
 mod attempts;
 mod strict;

@@ -3,6 +3,10 @@
 //! Event counts and generated names mean nothing across versions. Each command is issued again at
 //! its time, after the command line that it followed has ended, and with stale names replaced.
 //!
+//! A stale name becomes that of an object with the same prefix, kind and namespace: on the same
+//! node if possible, and closest in order of creation. Sessions of 0.1.0 have no `context`, so they
+//! get the oldest running object, and the newest Service for a stale cluster IP or node port.
+//!
 //! Invariant: the result is an ordinary session, which saves and replays like any other.
 
 mod endless;

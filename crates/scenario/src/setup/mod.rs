@@ -2,6 +2,10 @@
 //!
 //! They come first, since the cluster is created once. Invariant: a serialized configuration parses
 //! back to the same cluster.
+//!
+//! Two presets mirror recorded clusters. `real` is `kubelets` with CoreDNS, `master-1` and
+//! `node-1`; as with cgroup v1, its OOM killer kills one process and not the container. `drill` is
+//! kubeadm on `master-1` and `worker-1`, with a Deployment `web`.
 
 mod serialize;
 

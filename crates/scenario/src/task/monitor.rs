@@ -1,5 +1,7 @@
 //! Samples a task's checks while time passes, for those that one moment decides for good: an
 //! `always` that breaks, and an action's goal that is reached.
+//!
+//! An action's goal does not stay reached if it is a command, or if the action has a `hold`.
 
 use std::time::Duration;
 

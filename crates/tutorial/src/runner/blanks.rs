@@ -1,4 +1,7 @@
 //! The blanks of a command, such as `<node-name>`, and this cluster's values for them.
+//!
+//! The first value is filled in, unless the command deletes. The field of a variable starts empty,
+//! because the reader may have set it in the terminal.
 
 use std::cmp::Reverse;
 

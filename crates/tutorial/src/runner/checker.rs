@@ -1,4 +1,8 @@
 //! Runs whole pages without a reader, for `orrery tutorial check`.
+//!
+//! A failing command that only reads is repeated, within 20 simulated minutes for the whole page.
+//! The mark `fails` does not excuse a command that is not simulated, needs an editor or lacks its
+//! download.
 
 use std::collections::BTreeMap;
 use std::time::Duration;

@@ -1,4 +1,7 @@
 //! What the runner has added or replaced so that a command could succeed.
+//!
+//! A run without a reader never corrects a command, a manifest or a name that nearly matches, so
+//! that the author's mistakes still fail.
 
 use orrery_i18n::{Message, blocks as texts};
 

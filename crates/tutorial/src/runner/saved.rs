@@ -1,4 +1,11 @@
-//! The runner's part of a saved session: `progress` lines. See `docs/reference/scripts.md`.
+//! The runner's part of a saved session: `progress` lines.
+//!
+//! `progress tutorial` holds the `setup` that Reset runs. `progress page` has a `title`, and an
+//! `address` or a pasted `text`. `progress blank` has a `name` and the reader's `value`.
+//!
+//! `progress command` has the hash of its `block`, its `index` there, `at=BRANCH/INDEX` and, once
+//! it has ended, its `outcome` and `output`. `file` is the file that it saved, and each `remedy`
+//! one that it took. `helper` marks a command that Orrery added, and `superseded` a replaced try.
 
 use orrery_cluster::{Session, Time};
 use orrery_scenario::{escape_token, unescape};

@@ -1,4 +1,6 @@
 //! Chooses the most detailed picture of etcd that fits its box: trees, then lines, then counts.
+//!
+//! What a step points at, what the last command touched and what fails stay open, in that order.
 
 use super::figure::{FOLD, GAP, INSET, LINE, ROW};
 use super::pack::{self, Group, PADDING, Packed, Size};
