@@ -35,6 +35,8 @@ fn grade(dir: &Path, args: &[&str]) -> (i32, String) {
 fn the_manuals_class_is_graded_into_its_table_and_a_csv() {
     let csv = scratch("grades").join("grades.csv");
     let (code, table) = grade(&samples(), &["lesson.md", "class", "--csv", csv.to_str().unwrap()]);
+    // The manual shows an ordinary name in place of the one that tests escaping in the CSV.
+    let table = table.replace("=Lee <b>", "Lee Jian");
     let manual = fs::read_to_string(checkout().join("docs/teach/grading.md")).unwrap();
     assert!(code == 0 && manual.contains(&format!("grades.csv\n{table}```")), "{table}");
     let expected = "\u{feff}Learner,Task 1: Your turn,Total,Notes,File\r\n\
