@@ -4,10 +4,16 @@
 //! `rules` where an Ingress or an HTTPRoute leads, and `references` what a pod spec refers to.
 //! `graph` joins them.
 //!
+//! `calls` lays the declared calls over those that it assumes from addresses, or reads from a
+//! running nginx. `near_miss` is the one definition of when a name was meant as another.
+//! `custom_routes` and `generated` read the custom resources that name Services or make Secrets.
+//!
 //! Invariant: no label and no source holds a Secret's value.
 
 mod call;
 mod calls;
+pub mod custom_routes;
+pub mod generated;
 mod graph;
 pub mod near_miss;
 mod objects;

@@ -5,6 +5,10 @@
 //! `rules` holds one rule. They read the `application`, and share one definition of a
 //! [`near_miss`].
 //!
+//! A finding names an object and a field. `orrery_repair` gives it a line and supplies what the
+//! cluster has (`Live`), `orrery_stress` puts it into a workload's report, and `orrery_diagnosis`
+//! adds its detail to a live fault.
+//!
 //! Invariant: a rule reads fields, and a fix is returned only if it removes its finding and causes
 //! no other.
 

@@ -58,6 +58,8 @@ pub fn has_word(value: &Value, words: &[&str]) -> bool {
 
 /// Returns whether a custom resource, such as a SealedSecret or a Certificate, makes a Secret.
 pub fn makes_secret(custom: &Value, name: &str) -> bool {
-    let kind = custom.at("kind").text();
-    (kind.contains("Secret") || kind == "Certificate") && has_text(custom, &|text| text == name)
+    match &orrery_app::generated::secrets(custom)[..] {
+        [] => custom.at("kind").text().contains("Secret") && has_text(custom, &|text| text == name),
+        known => known.iter().any(|it| it.name == name),
+    }
 }

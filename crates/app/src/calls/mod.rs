@@ -3,6 +3,9 @@
 //! `inputs` reads what a container receives, `settings` splits that into keys and values, and
 //! `mentions` and `nginx` pick the addresses. `assumed` decides which of them are calls, and
 //! `declared` adds the calls of annotations, profiles and the catalog, which win.
+//!
+//! A loopback address means the other containers of the pod. nginx gets no assumed calls from its
+//! variables. A short name counts as outside if the pod has its own search domains.
 
 mod address;
 mod assumed;

@@ -1,4 +1,4 @@
-//! An Ingress or a route of the Gateway API whose requests reach no Service.
+//! An Ingress or a route of the Gateway API, Traefik or Istio whose requests reach no Service.
 //!
 //! Only what every controller refuses is a fault, or the controller that the Ingress names.
 
@@ -10,6 +10,7 @@ use orrery_i18n::{diagnosis, rules as texts};
 use crate::application::{Application, Manifest};
 use crate::near_miss::{is_near, is_near_unused};
 use crate::{Finding, Rule, Severity};
+use orrery_app::custom_routes::{self, Backend};
 
 pub(super) const RULE: Rule = Rule {
     name: "broken-route",
@@ -40,14 +41,19 @@ fn is_route(object: &Manifest) -> bool {
 
 /// Returns the Service of each backend of a route.
 fn backends(app: &Application<'_>, route: &Manifest) -> Vec<Key> {
-    let rules = route.object.iter().flat_map(|it| rules_of(&app.objects, it));
+    let rules =
+        route.object.iter().filter(|_| is_route(route)).flat_map(|it| rules_of(&app.objects, it));
     let mut keys: Vec<Key> = rules.flat_map(|it| it.backends).map(|(key, _)| key).collect();
+    keys.extend(custom_routes::backends(&route.value).into_iter().map(|it| it.service));
     keys.dedup();
     keys
 }
 
 fn check(app: &Application<'_>, route: &Manifest) -> Vec<Finding> {
-    let Some(object) = route.object.as_ref().filter(|_| is_route(route)) else { return Vec::new() };
+    let Some(object) = route.object.as_ref().filter(|_| is_route(route)) else {
+        let backends = custom_routes::backends(&route.value);
+        return backends.iter().filter_map(|it| custom_backend(app, route, it)).collect();
+    };
     let broken = broken_backends(&app.objects, object);
     let mut findings: Vec<Finding> =
         broken.iter().filter_map(|it| broken_backend(app, route, it)).collect();
@@ -108,6 +114,25 @@ fn broken_backend(
     }
 }
 
+fn custom_backend(
+    app: &Application<'_>,
+    route: &Manifest,
+    backend: &Backend<'_>,
+) -> Option<Finding> {
+    let Some(service) = app.get(Resource::SERVICES, &backend.service) else {
+        return missing_service(app, route, &backend.name_field, &backend.service);
+    };
+    let ports = service.spec().at("ports").items();
+    let is_alias = service.spec().at("type").text() == "ExternalName";
+    if is_alias || ports.is_empty() || backend.port_among(ports).is_some() {
+        return None;
+    }
+    let port = backend.port.as_str().map_or_else(|| backend.port.to_json(), str::to_owned);
+    let headline = diagnosis::no_backend_port(service.name(), &port).cause;
+    let finding = Finding::new(route, &backend.port_field, headline).meant(service);
+    Some(missing_port(finding, backend.port, service))
+}
+
 fn missing_service(
     app: &Application<'_>,
     route: &Manifest,
@@ -121,7 +146,14 @@ fn missing_service(
     let services = app.all_of(Resource::SERVICES);
     if let Some(namesake) = services.clone().find(|it| it.name() == named.name()) {
         let finding = finding.meant(namesake);
-        if route.is_gateway_route() {
+        // The route names another namespace, which may be the one that the Service is applied to.
+        if route.object.is_none()
+            && !namesake.names_namespace
+            && named.namespace() != route.namespace()
+        {
+            return Some(finding.severity(Severity::Assumed).detail(texts::SERVICE_ELSEWHERE));
+        }
+        if !route.is(Resource::INGRESSES) {
             return Some(finding.detail(texts::in_namespace(namesake.namespace())));
         }
         let own = named.namespace();
@@ -129,8 +161,7 @@ fn missing_service(
         return Some(Finding { headline: fault.cause, ..finding });
     }
     let beside = services.filter(|it| it.namespace() == named.namespace());
-    let routes = app.manifests.iter().filter(|it| is_route(it));
-    let routed: Vec<Key> = routes.flat_map(|it| backends(app, it)).collect();
+    let routed: Vec<Key> = app.manifests.iter().flat_map(|it| backends(app, it)).collect();
     let unused = beside.clone().filter(|it| !routed.contains(&it.key()));
     let near = (beside.clone().find(|it| is_near(named.name(), it.name())))
         .or_else(|| unused.clone().find(|it| is_near_unused(named.name(), it.name())));

@@ -9,6 +9,7 @@ use crate::application::{Application, Manifest};
 use crate::near_miss::{is_near, is_slip};
 use crate::references::{has_field, has_text, makes_secret, required, template_path};
 use crate::{Finding, Rule, Severity};
+use orrery_app::generated;
 
 pub(super) const RULE: Rule = Rule {
     name: "near-miss",
@@ -52,33 +53,42 @@ fn check(app: &Application<'_>, workload: &Manifest) -> Vec<Finding> {
     let judge = |reference: &Reference<'_>| {
         let Reference { resource, name, .. } = *reference;
         let namespace = if resource.info().namespaced { workload.namespace() } else { "" };
-        let mut custom = app.manifests.iter().filter(|it| it.object.is_none());
-        let is_maker = |it: &Manifest| it.namespace() == namespace && makes_secret(&it.value, name);
-        if resource == Resource::SECRETS && custom.any(is_maker) {
-            return None;
-        }
+        let custom = app.manifests.iter().filter(|it| it.object.is_none());
+        let is_maker =
+            |it: &&Manifest| it.namespace() == namespace && makes_secret(&it.value, name);
+        let makers: Vec<&Manifest> =
+            custom.filter(|_| resource == Resource::SECRETS).filter(is_maker).collect();
         let field = template.clone() + &reference.field;
         let id = ObjectRef::new(resource, namespace, name);
-        match app.get(resource, &id.key) {
-            Some(object) => missing_key(workload, &field, reference, object, id),
-            None => missing_object(app, workload, &field, id),
+        match (app.get(resource, &id.key), &makers[..]) {
+            (Some(object), []) => missing_key(workload, &field, reference, keys_of(object), id),
+            (None, [maker]) => {
+                let secret =
+                    generated::secrets(&maker.value).into_iter().find(|it| it.name == name)?;
+                missing_key(workload, &field, reference, secret.keys, id)
+            }
+            (_, [_, ..]) => None,
+            (None, []) => missing_object(app, workload, &field, id),
         }
     };
     required(&workload.value).iter().filter_map(judge).collect()
+}
+
+fn keys_of(object: &Manifest) -> Vec<&str> {
+    let maps = ["data", "stringData", "binaryData"].map(|it| object.value.at(it).as_map());
+    let entries = maps.into_iter().flatten().flat_map(|it| it.iter());
+    entries.map(|(key, _)| key.as_str()).collect()
 }
 
 fn missing_key(
     workload: &Manifest,
     field: &str,
     reference: &Reference<'_>,
-    object: &Manifest,
+    keys: Vec<&str>,
     id: ObjectRef,
 ) -> Option<Finding> {
-    let maps = ["data", "stringData", "binaryData"].map(|it| object.value.at(it).as_map());
-    let entries = maps.into_iter().flatten().flat_map(|it| it.iter());
-    let keys: Vec<&str> = entries.map(|(key, _)| key.as_str()).collect();
     // A program fills a Secret that is deployed empty.
-    if object.is(Resource::SECRETS) && keys.is_empty() {
+    if id.resource == Resource::SECRETS && keys.is_empty() {
         return None;
     }
     let index = reference.keys.iter().position(|key| !keys.contains(key))?;
@@ -88,7 +98,7 @@ fn missing_key(
         true => format!("{source}.key"),
         false => format!("{source}.items[{index}].key"),
     };
-    let headline = diagnosis::missing_key(object.kind(), object.name(), key).cause;
+    let headline = diagnosis::missing_key(id.resource.info().kind, id.key.name(), key).cause;
     let lack = Some(Breakage::MissingKey(id, key.into()));
     let finding = Finding { lack, ..Finding::new(workload, &field, headline) };
     Some(match keys.into_iter().find(|it| is_near(key, it) || is_near(it, key)) {
@@ -109,19 +119,36 @@ fn missing_object(
     let lack = Some(Breakage::MissingObject(id.clone()));
     let finding = Finding { lack, ..Finding::new(workload, field, headline) };
     let others = app.all_of(id.resource);
-    let beside = others.clone().filter(|it| it.namespace() == namespace);
-    let unused = beside.clone().find(|it| is_near(name, it.name()) && !is_used(app, it));
-    let finding = if let Some(it) = unused {
-        finding.detail(texts::did_you_mean(it.name())).meant(it).offer(it.name())
+    let beside = names_beside(app, &id);
+    let unused =
+        beside.iter().find(|(own, it)| is_near(name, own) && !is_used(app, it, id.resource, own));
+    let finding = if let Some((own, it)) = unused {
+        finding.detail(texts::did_you_mean(own)).meant(it).offer(*own)
     } else if let Some(twin) = unused_secret(app, &id.key).filter(|_| is_config_map(&id)) {
         finding.detail(texts::IS_SECRET).meant(twin)
     } else if let Some(namesake) = others.clone().find(|it| it.name() == name && !is_copied(it)) {
         finding.detail(texts::in_namespace(namesake.namespace())).meant(namesake)
     } else {
-        let used = beside.map(Manifest::name).find(|it| is_slip(name, it))?;
+        let used = beside.iter().map(|it| it.0).find(|it| is_slip(name, it))?;
         finding.severity(Severity::Assumed).detail(texts::slip_or_elsewhere(used)).offer(used)
     };
     (!app.context.live.has(id.resource, namespace, name)).then_some(finding)
+}
+
+/// Returns the names of an object's kind in its namespace, each with the manifest that makes it.
+fn names_beside<'a>(app: &'a Application<'_>, id: &ObjectRef) -> Vec<(&'a str, &'a Manifest)> {
+    let mut names = Vec::new();
+    for manifest in app.manifests.iter().filter(|it| it.namespace() == id.key.namespace()) {
+        if manifest.is(id.resource) {
+            names.push((manifest.name(), manifest));
+        } else if id.resource == Resource::SECRETS {
+            // Those that outlive their maker, as a Certificate's do, are mostly for a controller.
+            let secrets = generated::secrets(&manifest.value).into_iter();
+            let secrets = secrets.filter(|it| it.is_owned || is_slip(it.name, id.key.name()));
+            names.extend(secrets.map(|it| (it.name, manifest)));
+        }
+    }
+    names
 }
 
 fn is_config_map(id: &ObjectRef) -> bool {
@@ -139,18 +166,18 @@ fn unused_secret<'a>(app: &'a Application<'_>, key: &Key) -> Option<&'a Manifest
     app.get(Resource::SECRETS, key).filter(|_| !is_used())
 }
 
-/// Returns whether a pod, an Ingress or a custom resource names an object.
-fn is_used(app: &Application<'_>, object: &Manifest) -> bool {
-    let is_name = |text: &str| text.rsplit(['=', '/']).next() == Some(object.name());
+/// Returns whether a pod, an Ingress or a custom resource names what `object` is or makes.
+fn is_used(app: &Application<'_>, object: &Manifest, resource: Resource, name: &str) -> bool {
+    let is_name = |text: &str| text.rsplit(['=', '/']).next() == Some(name);
     let names_it = |value: &Value| has_text(value, &is_name);
     app.manifests.iter().any(|user| {
         if user.object.is_none() && user.pod_labels.is_none() || user.is_gateway_route() {
-            return names_it(user.spec());
+            return user.index != object.index && names_it(user.spec());
         }
         let settings = containers(user.pod_spec());
         let settings = settings.flat_map(|it| ["args", "env", "envFrom"].map(|field| it.at(field)));
         let others = [user.pod_spec().at("imagePullSecrets"), user.spec().at("tls")];
-        let is_reference = |it: &Reference<'_>| object.is(it.resource) && it.name == object.name();
+        let is_reference = |it: &Reference<'_>| it.resource == resource && it.name == name;
         ["", user.namespace()].contains(&object.namespace())
             && (required(&user.value).iter().any(is_reference)
                 || settings.chain(others).any(names_it))

@@ -1,0 +1,90 @@
+//! The Services to which the routes of Traefik and Istio lead.
+
+use orrery_api::{Key, Value};
+
+pub struct Backend<'a> {
+    pub service: Key,
+    /// A number or a name; null if the route names none.
+    pub port: &'a Value,
+    /// The requests that it gets, as the route describes them.
+    pub matcher: &'a str,
+    pub name_field: String,
+    pub port_field: String,
+}
+
+impl Backend<'_> {
+    /// Returns the port that it means, among those of its Service.
+    pub fn port_among<'a>(&self, ports: &'a [Value]) -> Option<&'a Value> {
+        let is_named = |it: &&Value| [it.at("port"), it.at("name")].contains(&self.port);
+        if self.port.is_null() { ports.first() } else { ports.iter().find(is_named) }
+    }
+}
+
+/// Returns the items of a list, each with its field.
+fn items<'a>(list: &'a Value, field: &str) -> Vec<(String, &'a Value)> {
+    list.items().iter().enumerate().map(|(at, it)| (format!("{field}[{at}]"), it)).collect()
+}
+
+fn gets_requests(backend: &Value) -> bool {
+    backend.at("weight").as_int() != Some(0)
+}
+
+/// Returns the backends of a route; nothing for any other object.
+pub fn backends(object: &Value) -> Vec<Backend<'_>> {
+    let group = object.at("apiVersion").text().split('/').next().unwrap_or_default();
+    let namespace = object.at("metadata").at("namespace").text();
+    match (group, object.at("kind").text()) {
+        ("traefik.io" | "traefik.containo.us", _) => of_traefik(object.at("spec"), namespace),
+        ("networking.istio.io", "VirtualService") => of_istio(object.at("spec"), namespace),
+        _ => Vec::new(),
+    }
+}
+
+fn of_traefik<'a>(spec: &'a Value, namespace: &str) -> Vec<Backend<'a>> {
+    let mut routes = items(spec.at("routes"), "spec.routes");
+    routes.push(("spec.weighted".to_owned(), spec.at("weighted")));
+    let mut all = Vec::new();
+    for (field, route) in routes {
+        for (field, backend) in items(route.at("services"), &format!("{field}.services")) {
+            let name = backend.at("name").text();
+            // A name with `@` belongs to another of Traefik's providers.
+            let is_service =
+                matches!(backend.at("kind").text(), "" | "Service") && !name.contains('@');
+            if is_service && gets_requests(backend) {
+                all.push(Backend {
+                    service: Key::new(backend.at("namespace").as_str().unwrap_or(namespace), name),
+                    port: backend.at("port"),
+                    matcher: route.at("match").text(),
+                    name_field: format!("{field}.name"),
+                    port_field: format!("{field}.port"),
+                });
+            }
+        }
+    }
+    all
+}
+
+fn of_istio<'a>(spec: &'a Value, namespace: &str) -> Vec<Backend<'a>> {
+    let routes = ["http", "tcp", "tls"].map(|it| items(spec.at(it), &format!("spec.{it}")));
+    let mut all = Vec::new();
+    for (field, route) in routes.concat() {
+        for (field, backend) in items(route.at("route"), &format!("{field}.route")) {
+            let destination = backend.at("destination");
+            let service = match destination.at("host").text().split('.').collect::<Vec<_>>()[..] {
+                _ if !gets_requests(backend) => continue,
+                [name] => Key::new(namespace, name),
+                [name, namespace, "svc", ..] => Key::new(namespace, name),
+                // A ServiceEntry may define any other host.
+                _ => continue,
+            };
+            all.push(Backend {
+                service,
+                port: destination.at("port").at("number"),
+                matcher: spec.at("hosts").items().first().map_or("", Value::text),
+                name_field: format!("{field}.destination.host"),
+                port_field: format!("{field}.destination.port.number"),
+            });
+        }
+    }
+    all
+}
