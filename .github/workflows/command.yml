@@ -53,6 +53,9 @@ jobs:
           sudo apt-get install -y --no-install-recommends musl-tools
           echo TARGET_CC=musl-gcc >> "$GITHUB_ENV"
       - run: cargo build --release --locked --bin orrery --target "$TRIPLE"
+        env:
+          # `orrery init` names the action of this repository.
+          ORRERY_REPOSITORY: ${{ github.repository }}
       - name: Pack the command with its license and notices
         run: |
           mkdir -p target/archive

@@ -113,13 +113,34 @@ name-hides-stuck-job.yaml 1 rolling-update job-stuck
 name-hides-wrong-port.yaml 1 crash never-serves
 value-hides-wrong-kind.yaml 1 crash near-miss";
 
+/// What a team's repository has, and a single manifest does not.
+const GATE: &str = "\
+below-chart-a 1 crash selects-no-pod
+custom-route-a 1 crash broken-route
+egress-secret-a 1 crash policy-blocks
+generated-secret-a 1 crash rollout-stuck
+gitops-namespace-a 1 all
+invalid-object-a.yaml 1 crash apply-refused
+known-image-a.yaml 1 all no-readiness-probe
+late-script-a.yaml 1 all
+local-disk-a.yaml 1 drain single-replica
+one-field-a 1 rolling-update stops-early
+only-port-moves-a 1 crash rollout-stuck
+second-server-a.yaml 4 rolling-update stops-early
+secret-generator-a 1 rolling-update stops-early";
+
 /// The only case of which a part cannot be tested.
 const INCOMPLETE: &str = "unreadable-part-a";
 
 pub(crate) fn trials() -> Vec<Trial> {
     let mut trials = Vec::new();
-    let kinds =
-        [("incidents", INCIDENTS), ("inputs", INPUTS), ("changes", CHANGES), ("guesses", GUESSES)];
+    let kinds = [
+        ("incidents", INCIDENTS),
+        ("inputs", INPUTS),
+        ("changes", CHANGES),
+        ("guesses", GUESSES),
+        ("gate", GATE),
+    ];
     for (kind, table) in kinds {
         for entry in fs::read_dir(folder(kind)).unwrap() {
             let case = entry.unwrap().file_name().into_string().unwrap();
@@ -146,14 +167,15 @@ fn check(kind: &str, case: &str, table: &str) {
     let seeds = columns.next().unwrap();
     let disruptions = columns.next().unwrap();
     let expected: BTreeSet<&str> = columns.collect();
-    let input = if kind == "changes" { format!("{case}/after.yaml") } else { case.to_owned() };
+    let is_change = folder(kind).join(case).join("after.yaml").exists();
+    let input = if is_change { format!("{case}/after.yaml") } else { case.to_owned() };
     let path = folder(kind).join(&input);
     let header = if path.is_dir() { path.join("EXPECT") } else { path };
     let header = fs::read_to_string(header).unwrap();
 
     let mut command = Command::new(env!("CARGO_BIN_EXE_orrery"));
     command.args(["check", &input, "-o", "json", "--seeds", seeds]).current_dir(folder(kind));
-    if kind == "changes" {
+    if is_change {
         command.arg("--from").arg(format!("{case}/before.yaml"));
     }
     if disruptions != "all" {

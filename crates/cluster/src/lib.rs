@@ -119,7 +119,7 @@ pub use etcd_writes::{EtcdWrite, WriteState};
 pub use event::{Payload, Timer};
 pub use external_clients::{ExternalEvent, ExternalPayload, LINES_MAX, Outside};
 #[doc(hidden)]
-pub use logins::shell_word;
+pub use logins::{kind::LOCAL_STORAGE, shell_word};
 pub use logs::{LogLine, LogStore, Search};
 pub use origin::{Origin, Writer, led_to, request_for};
 pub use record::Record;

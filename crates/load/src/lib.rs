@@ -4,6 +4,8 @@
 //! deployed together. `input` reads their objects, and installs them on the cluster of a `driver`.
 //! `words` has the sentences and the error that all of them return.
 //!
+//! `input` also applies the rules, masks passwords and supplies what is kept elsewhere.
+//!
 //! Invariant: nothing here reads a file or starts a process, so the page can link it.
 
 pub mod driver;
@@ -13,6 +15,7 @@ mod unit;
 pub mod words;
 
 pub use render::{
-    KUSTOMIZATIONS, default_values, render, render_chart, render_kustomization, split_large,
+    Gap, KUSTOMIZATIONS, Rendered, default_values, render, render_chart, render_kustomization,
+    render_partly, sources_of_output, split_large,
 };
 pub use unit::{Repository, Unit, WORKLOADS_MAX};

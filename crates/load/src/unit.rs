@@ -1,7 +1,8 @@
 //! The units of a repository, each of which is tested by itself.
 
+use crate::Gap;
 use orrery_i18n::Message;
-use orrery_view::stress::Source;
+use orrery_view::stress::{Options, Source, Surroundings};
 
 /// The most workloads that one test takes.
 pub const WORKLOADS_MAX: usize = 50;
@@ -16,6 +17,23 @@ pub struct Unit {
     pub companions: Vec<String>,
     /// The files that may belong to it, but have an error.
     pub refused: Vec<Source>,
+    /// The namespace that the settings, Argo CD or Flux give to it.
+    pub namespace: Option<String>,
+    /// The parts that were not rendered.
+    pub gaps: Vec<Gap>,
+    pub surroundings: Surroundings,
+    /// Whether it belongs to the old version, and the new one lacks its files.
+    pub is_deleted: bool,
+}
+
+impl Unit {
+    /// Returns the options of its own test.
+    pub fn options(&self, shared: &Options) -> Options {
+        let mut options = shared.clone();
+        options.namespace = self.namespace.clone().unwrap_or(options.namespace);
+        options.surroundings = self.surroundings.clone();
+        options
+    }
 }
 
 /// What was found below the paths of a test.
@@ -36,8 +54,8 @@ pub struct Repository {
     pub old: Option<Box<Self>>,
     /// The number of units that were not read, because both versions have the same files.
     pub unchanged: u32,
-    /// The manifests that belong to no unit, and that the other version does not have as they are.
-    pub changed_unrelated: Vec<String>,
+    /// What qualifies the comparison as a whole.
+    pub caveat: Option<Message>,
     /// Whether it has further units, which need no test.
     pub is_partial: bool,
 }

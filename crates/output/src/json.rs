@@ -69,13 +69,16 @@ struct Run {
 #[derive(Serialize)]
 struct Finding<'a> {
     advice: &'a str,
+    broken: bool,
     cause: &'a str,
     changed: &'a str,
     disruptions: Vec<&'a str>,
+    environments: &'a [String],
     evidence: &'a str,
     explanation: &'a str,
     file: &'a str,
     line: u32,
+    missing: &'a str,
     name: String,
     number: usize,
     proposal: Option<Proposal<'a>>,
@@ -194,13 +197,16 @@ fn finding<'a>(report: &'a view::Report, index: usize, watch: Watch<'_>) -> Find
     let finding = &report.findings[index];
     Finding {
         advice: &finding.advice,
+        broken: finding.is_broken,
         cause: &finding.cause,
         changed: &finding.changed,
         disruptions: finding.disruptions.iter().map(|it| it.name()).collect(),
+        environments: &finding.environments,
         evidence: &finding.evidence,
         explanation: &finding.explanation,
         file: &finding.file,
         line: finding.line,
+        missing: &finding.missing,
         name: name(report, finding),
         number: index + 1,
         proposal: finding.proposal.as_ref().map(|it| proposal(report, it)),

@@ -1,6 +1,8 @@
 //! The formats of a report: `text` for a terminal, `markdown` for a pull request, `json` and
-//! `sarif`. They share the `summary` of a report and the `parts` of a finding.
+//! `sarif`. They share the `summary` of a report and the `parts` of a finding. The first two fold
+//! the `fragile` findings into a table.
 
+mod fragile;
 mod json;
 mod markdown;
 mod parts;
@@ -13,6 +15,7 @@ use orrery_load::words::say;
 use orrery_view::stress::{DiffLine, Disruption, Finding, Report, Row};
 use serde::Serialize;
 
+pub use fragile::is_folded;
 pub use json::json;
 pub use markdown::markdown;
 pub use sarif::sarif;

@@ -41,9 +41,11 @@ impl<'a> Parts<'a> {
 
     /// Returns the parts of the next finding.
     pub(super) fn of(&mut self, finding: &Finding) -> Vec<Part> {
-        if self.said_of(finding, &finding.explanation).is_none() {
+        if !finding.explanation.is_empty() && self.said_of(finding, &finding.explanation).is_none()
+        {
             self.list.push(Part::Sentence(finding.explanation.clone()));
         }
+        self.field(output::ENVIRONMENTS, &finding.environments.join(", "));
         self.field(output::CHANGED, &finding.changed);
         self.result(finding);
         self.field(texts::SEEN, &finding.evidence);

@@ -39,7 +39,11 @@ pub(super) fn verdict(report: &Report, lang: Lang) -> String {
         }));
     }
     if open > 0 {
-        result += &format!(" ({})", counts.join(", "));
+        let broken = match open_findings(report).filter(|(_, it)| it.is_broken).count() {
+            0 => say(lang, output::NOTHING_BROKEN),
+            count => say(lang, output::broken(count)),
+        };
+        result += &format!(" ({}), {broken}", counts.join(", "));
     }
     if open < report.findings.len() {
         result += &format!(", {}", say(lang, output::accepted(report.findings.len() - open)));
@@ -87,7 +91,8 @@ fn results(report: &Report, rows: &[&Row], lang: Lang) -> Vec<String> {
 pub(super) fn scope(report: &Report, lang: Lang) -> Option<String> {
     let count = report.rows.iter().map(|it| it.runs.len()).sum();
     let runs = texts::count(lang, count, texts::runs);
-    let workloads = texts::count(lang, report.workloads.len(), texts::workloads);
+    let tested = report.rows.iter().map(|it| it.workload + 1).max().unwrap_or(0);
+    let workloads = texts::count(lang, tested, texts::workloads);
     (count > 0).then(|| say(lang, output::scope(&runs, &workloads)))
 }
 

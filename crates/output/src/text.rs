@@ -1,5 +1,6 @@
 //! A report as plain text: the verdict, the findings, and then the runs.
 
+use super::fragile::{self, is_fragile};
 use super::parts::{Part, Parts};
 use super::summary::{self, List};
 use super::{Watch, marks, name, open_findings, place, printable, title, word};
@@ -7,7 +8,7 @@ use orrery_i18n::Lang;
 use orrery_i18n::stress::{self as texts, output};
 use orrery_load::words::say;
 use orrery_stress::assumptions;
-use orrery_view::stress::{Excerpt, Mark, Report, RowState, Severity};
+use orrery_view::stress::{Excerpt, Finding, Mark, Report, RowState, Severity};
 
 const WIDTH: usize = 80;
 /// The longest name of a workload that shares a line with its marks.
@@ -102,9 +103,49 @@ fn not_tested(page: &mut Page, report: &Report, lang: Lang) {
 }
 
 fn findings(page: &mut Page, report: &Report, lang: Lang, watch: Watch<'_>, style: TextStyle) {
+    let (folded, others): (Vec<_>, Vec<_>) =
+        open_findings(report).partition(|(_, it)| is_fragile(it));
+    for group in others.chunk_by(|a, b| a.1.is_broken == b.1.is_broken) {
+        page.line("");
+        page.line(word(lang, fragile::heading(group[0].1)));
+        details(page, report, group, lang, watch, style);
+    }
+    if folded.is_empty() {
+        return;
+    }
+    fragile_table(page, report, lang);
+    match style.is_verbose || !fragile::is_folded(report.workloads.len(), report.change.is_some()) {
+        true => details(page, report, &folded, lang, watch, style),
+        false => page.wrap("  ", word(lang, output::FOLDED)),
+    }
+}
+
+fn fragile_table(page: &mut Page, report: &Report, lang: Lang) {
+    let rows = fragile::rows(report);
+    let heading = word(lang, texts::page::WORKLOAD);
+    let lengths = rows.iter().map(|it| it.workload).chain([heading]).map(|it| it.chars().count());
+    let width = lengths.max().unwrap_or(0).min(WIDTH / 3);
+    let lead = |name: &str| format!("  {name:<width$}  ");
+    page.line("");
+    page.line(word(lang, output::FRAGILE));
+    page.wrap(&lead(heading), word(lang, output::MISSING));
+    for row in rows {
+        page.line(&(lead(row.workload) + &row.missing.join(", ")));
+        page.wrap(&(lead("") + "--> "), &row.place);
+    }
+}
+
+fn details(
+    page: &mut Page,
+    report: &Report,
+    findings: &[(usize, &Finding)],
+    lang: Lang,
+    watch: Watch<'_>,
+    style: TextStyle,
+) {
     let lead = |label: &str| format!("  {label:<8} ");
     let mut parts = Parts::new(report, lang, style.is_verbose);
-    for (at, finding) in open_findings(report) {
+    for &(at, finding) in findings {
         let level = severity(finding.severity, lang);
         page.line("");
         page.line(&format!("{level}[{}]: {}", name(report, finding), finding.title));

@@ -1,15 +1,26 @@
 //! Reads and renders a Helm chart, from its folder or its archive.
 
+use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 use super::files::{self, Collected, name};
 use super::walk::matches;
+use crate::failure::{Failure, FailureKind};
 use crate::platform::shell_word;
-use orrery_i18n::{Message, stress as texts};
+use orrery_load::Rendered;
 use orrery_userland::{gzip, tar_members};
 use orrery_view::stress::{Recipe, Source, Tool};
 
 pub(super) const INDEX: &str = "Chart.yaml";
+const OWN_ENTRIES: [&str; 7] = [
+    INDEX,
+    "values.yaml",
+    "values.schema.json",
+    "requirements.yaml",
+    "templates",
+    "charts",
+    "crds",
+];
 /// The folders in which a chart keeps the values of its environments.
 const VALUES_FOLDERS: [&str; 4] = ["env", "environments", "envs", "values"];
 
@@ -46,9 +57,26 @@ pub(super) fn dependencies(chart: &Path) -> [Option<orrery_api::Value>; 4] {
     })
 }
 
+/// Returns the templates of a chart, without those of its subcharts.
+pub(super) fn templates(chart: &Path) -> Vec<Source> {
+    collect(&chart.join("templates")).unwrap_or_default().files
+}
+
+/// Returns whether Helm reads an entry of a chart's folder. Any other may be deployed by itself.
+pub(super) fn reads(chart: &Path, entry: &str) -> bool {
+    let is_read_by =
+        |it: &Source| it.text.contains(".Files") && it.text.contains(&format!("\"{entry}"));
+    OWN_ENTRIES.contains(&entry) || templates(chart).iter().any(is_read_by)
+}
+
 /// Returns a chart's other files of values, such as `values-prod.yaml` and `envs/qa/values.yaml`.
 pub(super) fn other_values(chart: &Path) -> Vec<PathBuf> {
     let mut all = files::list(chart).unwrap_or_default();
+    let beside = files::list(name(&chart.join("..")).as_ref()).unwrap_or_default();
+    if !chart.join(".git").exists() && beside.iter().filter(|it| is_chart(it)).take(2).count() == 1
+    {
+        all.extend(beside);
+    }
     all.retain(|path| {
         let own = path.file_name().unwrap_or_default().to_string_lossy();
         own.contains("values") && own != "values.yaml"
@@ -61,20 +89,45 @@ pub(super) fn other_values(chart: &Path) -> Vec<PathBuf> {
 
 /// Returns the environment that a file has the values of. One with secrets only adds to another.
 pub(super) fn environment(chart: &Path, values: &Path) -> Option<&'static str> {
-    let own = values.strip_prefix(chart).ok().filter(|it| !name(it).contains("secret"))?;
-    super::units::environment_of(own)
+    let own = files::relative_to(chart, values);
+    super::units::environment_of(&own).filter(|_| !name(&own).contains("secret"))
 }
 
 /// Renders a chart with the values and the flags of `given`.
-pub(super) fn render(path: &Path, given: &Recipe) -> Result<Vec<Source>, Message> {
-    let rendered = collect(path).and_then(|files| files.render(Tool::Helm, path, given.clone()));
-    rendered.map_err(|reason| {
+pub(super) fn render(path: &Path, given: &Recipe) -> Result<Rendered, Failure> {
+    let recipe = collect(path).map(|it| it.recipe(Tool::Helm, path, given.clone()));
+    recipe.and_then(files::render).map_err(|reason| {
         let mut line = real_command(path, given);
         if reason.contains("missing in charts/") {
             line = format!("helm dependency build {} && {line}", shell_word(&name(path)));
         }
-        texts::unrendered(&name(path), reason.trim_start_matches("Error: "), &line)
+        let kind = missing_value(path, &reason)
+            .map_or(FailureKind::Unrendered(line), FailureKind::MissingValue);
+        Failure { unit: name(path), cause: reason.trim_start_matches("Error: ").to_owned(), kind }
     })
+}
+
+/// Returns the key of the value whose absence has stopped a template.
+fn missing_value(chart: &Path, error: &str) -> Option<String> {
+    let is_nil = ["nil pointer", "invalid value; expected"].iter().any(|it| error.contains(it));
+    let expression = error.rsplit_once(" at <").and_then(|it| it.1.split_once(">:"));
+    if let Some(key) = expression.filter(|_| is_nil).and_then(|it| only_value(it.0)) {
+        return Some(key);
+    }
+    let file = error.rsplit_once("/templates/")?.1.split([':', '"']).next()?;
+    let number =
+        error.rsplit_once(&format!("{file}:"))?.1.split(':').next()?.parse::<usize>().ok()?;
+    let text = files::text(&chart.join("templates").join(file)).ok()?;
+    let line = text.lines().nth(number.checked_sub(1)?)?;
+    only_value(line)
+        .filter(|_| is_nil || error.contains("execution error") && line.contains("required "))
+}
+
+/// Returns the key of the value in a piece of a template, if it has just one.
+fn only_value(template: &str) -> Option<String> {
+    let rest = template.split_once(".Values.")?.1;
+    let key = rest.split(|c: char| !c.is_alphanumeric() && !"._".contains(c)).next()?;
+    (!rest.contains(".Values.")).then(|| key.to_owned())
 }
 
 /// Returns the line that pipes in Helm's own output. It repeats no value, which may be a password.
@@ -99,7 +152,20 @@ fn real_command(path: &Path, given: &Recipe) -> String {
     format!("{} {check}", words.join(" "))
 }
 
+/// Reads a chart, with its local dependencies in `charts/`.
 pub(super) fn collect(chart: &Path) -> Result<Collected, String> {
+    let mut collected = collect_folder(chart)?;
+    for folder in local_dependencies(chart) {
+        let target = chart.join("charts").join(folder.file_name().unwrap_or_default());
+        for file in collect_folder(&folder)?.files {
+            let path = target.join(files::relative_to(&folder, file.name.as_ref()));
+            collected.push(Source::new(name(&path), file.text))?;
+        }
+    }
+    Ok(collected)
+}
+
+fn collect_folder(chart: &Path) -> Result<Collected, String> {
     let rules = files::text(&chart.join(".helmignore")).unwrap_or_default();
     let mut collected = Collected::default();
     let mut left = vec![chart.to_owned()];
@@ -115,6 +181,23 @@ pub(super) fn collect(chart: &Path) -> Result<Collected, String> {
         }
     }
     Ok(collected)
+}
+
+/// Returns the folder of each dependency that `helm dependency build` would copy from the disk.
+pub(super) fn local_dependencies(chart: &Path) -> Vec<PathBuf> {
+    let [listed, ..] = dependencies(chart);
+    let present = files::list(&chart.join("charts")).unwrap_or_default();
+    let folder = |dependency: &orrery_api::Value| {
+        let path = dependency.at("repository").text().strip_prefix("file://")?;
+        let own = name(&chart.join("charts").join(dependency.at("name").text()));
+        let folder = PathBuf::from(name(&chart.join(path)));
+        let is_present =
+            present.iter().any(|it| name(it).starts_with(&own) || name(it) == name(&folder));
+        (Path::new(path).is_relative() && is_chart(&folder) && !is_present).then_some(folder)
+    };
+    let folders: BTreeSet<PathBuf> =
+        listed.iter().flat_map(|it| it.items()).filter_map(folder).collect();
+    folders.into_iter().collect()
 }
 
 /// Returns whether a `.helmignore` spares reading a path. Helm itself applies the rules with `!`,

@@ -90,6 +90,8 @@ fn inputs(unit: &Unit) -> BTreeSet<PathBuf> {
             }
         }
         all.extend(recipe.values.iter().map(of));
+    } else {
+        all.extend(unit.sources.iter().flat_map(|it| &it.origins).map(of));
     }
     all
 }

@@ -10,7 +10,9 @@ use orrery_userland::files::FILES_MAX;
 use orrery_view::stress::{Recipe, Source, Tool};
 
 /// The most bytes of a file, and of all files of a chart or a kustomization.
-const BYTES_MAX: usize = 32 << 20;
+pub(crate) const BYTES_MAX: usize = 32 << 20;
+/// The first line of a file that stands for an object of Git LFS.
+pub(crate) const LFS_POINTER: &str = "version https://git-lfs.github.com/spec/v1";
 
 /// Returns a path with forward slashes and without detours.
 pub fn name(path: &Path) -> String {
@@ -116,8 +118,12 @@ impl Collected {
 
     /// Adds a file, and returns its text.
     pub(super) fn add(&mut self, path: &Path) -> Result<&str, String> {
+        self.push(raw(path)?)
+    }
+
+    pub(super) fn push(&mut self, file: Source) -> Result<&str, String> {
         self.count()?;
-        let file = raw(path)?;
+
         self.bytes += file.text.len();
         if self.bytes > BYTES_MAX {
             return Err(format!("its files have more than {} MiB", BYTES_MAX >> 20));
@@ -125,20 +131,23 @@ impl Collected {
         Ok(&self.files.push_mut(file).text)
     }
 
-    /// Renders the files, with the values and the flags of `given`.
-    pub(super) fn render(
-        self,
-        tool: Tool,
-        path: &Path,
-        given: Recipe,
-    ) -> Result<Vec<Source>, String> {
-        let recipe = Recipe {
+    /// Returns the recipe of the files, with the values and the flags of `given`.
+    pub(super) fn recipe(self, tool: Tool, path: &Path, given: Recipe) -> Recipe {
+        Recipe {
             tool,
             directory: name(path),
             files: self.files,
             working_directory: working_directory(),
             ..given
-        };
-        orrery_load::render(recipe).map_err(|error| error.to_string())
+        }
     }
+}
+
+/// Renders a recipe, as far as that is possible here.
+pub(super) fn render(recipe: Recipe) -> Result<orrery_load::Rendered, String> {
+    let mut archives = recipe.files.iter().filter(|it| crate::chart::is_archive(it.name.as_ref()));
+    if let Some(pointer) = archives.find(|it| it.text.starts_with(LFS_POINTER)) {
+        return Err(format!("{} is in Git LFS, and the clone lacks its object", pointer.name));
+    }
+    orrery_load::render_partly(recipe).map_err(|error| error.to_string())
 }

@@ -4,18 +4,20 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 use super::files::{self, Collected, identity, name};
+use crate::chart;
+use crate::failure::{Failure, FailureKind};
 use crate::platform::shell_word;
 use orrery_api::Value;
-use orrery_i18n::{Message, stress as texts};
-use orrery_load::KUSTOMIZATIONS;
+use orrery_load::{KUSTOMIZATIONS, Rendered};
 use orrery_manifest as manifest;
-use orrery_view::stress::{Recipe, Source, Tool};
+use orrery_view::stress::{Recipe, Tool};
 
 /// The fields that hold paths, in a kustomization or in the configuration of a built-in plugin.
 const PATH_FIELDS: &str = "resources bases components crds configurations generators transformers \
-    validators patches patchesStrategicMerge path paths files envs env targetFilePath";
+    validators patches patchesStrategicMerge path paths files envs env targetFilePath valuesFile \
+    additionalValuesFiles";
 /// The fields whose keys the user chooses.
-const MAP_FIELDS: &str = "annotations commonAnnotations commonLabels labels metadata";
+const MAP_FIELDS: &str = "annotations commonAnnotations commonLabels labels metadata valuesInline";
 /// The most kustomizations that include each other in a chain.
 const DEPTH_MAX: usize = 100;
 
@@ -43,19 +45,27 @@ pub(super) fn collect(folder: &Path) -> Result<Collected, String> {
     Ok(reader.files)
 }
 
-pub(super) fn render(folder: &Path) -> Result<Vec<Source>, Message> {
-    let rendered =
-        collect(folder).and_then(|it| it.render(Tool::Kustomize, folder, Recipe::default()));
-    rendered.map_err(|reason| {
-        let flag = match () {
-            () if reason.contains("the field 'helm") => " --enable-helm",
-            () if reason.contains("security; file") => " --load-restrictor LoadRestrictionsNone",
-            () => "",
-        };
+pub(super) fn render(folder: &Path, given: Recipe) -> Result<Rendered, Failure> {
+    let recipe = collect(folder).map(|it| it.recipe(Tool::Kustomize, folder, given));
+    recipe.and_then(files::render).map_err(|reason| {
+        let is_restricted = reason.contains("security; file");
+        let flag = if is_restricted { " --load-restrictor LoadRestrictionsNone" } else { "" };
         let line =
             format!("kubectl kustomize {}{flag} | orrery check -", shell_word(&name(folder)));
-        texts::unrendered(&name(folder), reason.trim_start_matches("error: "), &line)
+        let cause = cause(reason.trim_start_matches("error: ")).to_owned();
+        Failure { unit: name(folder), cause, kind: FailureKind::Unrendered(line) }
     })
+}
+
+/// Returns kustomize's error without the chain of bases that leads to it.
+pub(super) fn cause(error: &str) -> &str {
+    // kustomize tries each resource as a file, and then as a folder.
+    let inner = error.rsplit("must resolve to a file': ").next().unwrap_or(error);
+    let inner = inner.split("': must build at directory").next().unwrap_or(inner);
+    match inner.rsplit_once("accumulating resources from ") {
+        Some((_, own)) => own.rfind("lstat ").map_or(own, |at| &own[at..]),
+        None => inner.trim_start_matches("recursed accumulation of path "),
+    }
 }
 
 #[derive(Default)]
@@ -91,6 +101,7 @@ impl Reader {
             for named in documents.iter().flat_map(|it| paths(&it.value, "")) {
                 of_plugins.extend(self.add(&path.join(named))?);
             }
+            documents.iter().try_for_each(|it| self.add_charts(path, &it.value))?;
         }
         for file in of_plugins.iter().map(|it| path.join(it)).filter(|it| it.is_file()) {
             self.add(&file)?;
@@ -98,12 +109,31 @@ impl Reader {
         self.ancestors.pop();
         Ok(of_plugins)
     }
+
+    /// Adds the charts of `helmCharts` that are on the disk.
+    fn add_charts(&mut self, folder: &Path, fields: &Value) -> Result<(), String> {
+        let home = fields.at("helmGlobals").at("chartHome").as_str().unwrap_or("charts");
+        for entry in fields.at("helmCharts").items() {
+            let chart = Path::new(home).join(entry.at("name").text());
+            let path = folder.join(&chart);
+            if chart.is_relative() && chart::is_chart(&path) && self.seen.insert(name(&path)) {
+                for file in chart::collect(&path)?.files {
+                    self.seen.insert(file.name.clone());
+                    self.files.push(file)?;
+                }
+            }
+        }
+        Ok(())
+    }
 }
 
-/// Returns the paths in the configurations of built-in plugins.
+/// Returns the paths in the configurations of built-in plugins, and of ksops.
 fn plugin_paths(text: &str) -> Vec<String> {
-    let documents = if text.contains("builtin") { manifest::read(text).0 } else { Vec::new() };
-    let plugins = documents.iter().filter(|it| it.value.at("apiVersion").text() == "builtin");
+    const VERSIONS: [&str; 2] = ["builtin", "viaduct.ai/v1"];
+    let has_any = VERSIONS.iter().any(|it| text.contains(it));
+    let documents = if has_any { manifest::read(text).0 } else { Vec::new() };
+    let plugins =
+        documents.iter().filter(|it| VERSIONS.contains(&it.value.at("apiVersion").text()));
     plugins.flat_map(|it| paths(&it.value, "")).collect()
 }
 

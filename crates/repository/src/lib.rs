@@ -4,21 +4,31 @@
 //! `units` groups the parts that are deployed together. `versions` adds the old version, which may
 //! be a `snapshot` from `git`, and `context` finds the units of a changed file.
 //!
+//! The settings and `gitops` objects say how a `declared` unit is rendered, which may take a
+//! `renderer` of the user's. `surroundings` tells each unit what the others deploy. `survey` lists
+//! the units for `orrery init`, and `author_files` what `orrery tutorial check` may read.
+//!
 //! Invariant: it writes only below a `scratch` folder of its own.
 
 pub mod author_files;
 pub mod chart;
 mod context;
+mod declared;
+mod failure;
 pub mod files;
 mod git;
 mod gitignore;
+mod gitops;
 mod kustomization;
 mod part;
 pub mod platform;
 mod reader;
+mod renderer;
 pub mod scratch;
 pub mod settings;
 mod snapshot;
+mod surroundings;
+mod survey;
 mod units;
 mod values;
 mod versions;
@@ -28,6 +38,10 @@ use std::path::{Path, PathBuf};
 
 use settings::Settings;
 
+pub use declared::Declared;
+pub use git::default_branch;
+pub use renderer::Renderer;
+pub use survey::{Survey, survey};
 pub use values::{Entry, Values};
 pub use versions::read;
 
@@ -50,8 +64,10 @@ pub struct Request {
     /// The files of `--profile`.
     pub profiles: Vec<PathBuf>,
     pub settings: Settings,
-    /// Returns the values in an old version's file of settings; `None` if that is invalid.
-    pub read_values: fn(&Path) -> Option<Values>,
+    /// Reads an old version's file of settings; `None` if that is invalid.
+    pub read_settings: fn(&Path) -> Option<Settings>,
+    /// Whether the commands of the settings may run.
+    pub allows_commands: bool,
     /// Why the command line is wrong if the manifests have Nodes.
     pub error_with_nodes: Option<&'static str>,
 }

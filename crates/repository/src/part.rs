@@ -23,7 +23,7 @@ pub(super) struct Part {
     pub is_rendered: bool,
     /// Whether it is meant for Kubernetes, and not for another tool.
     pub is_manifest: bool,
-    /// Whether it is not valid YAML, or has an object whose kind or version does not exist.
+    /// Whether it is not valid YAML.
     pub is_broken: bool,
     pub workloads: usize,
     pub kinds: BTreeSet<String>,
@@ -31,6 +31,13 @@ pub(super) struct Part {
     pub objects: BTreeMap<[String; 3], u64>,
     /// The environment that its path names.
     pub environment: Option<&'static str>,
+    /// The unit that it is, or that a plain file belongs to.
+    pub declared: Option<crate::Declared>,
+    pub gaps: Vec<orrery_load::Gap>,
+    /// The Secrets that its custom resources make, named as in `objects`.
+    pub generated_secrets: Vec<[String; 3]>,
+    /// Whether a change is tested, and the other version does not have it as it is.
+    pub is_changed: bool,
     names: BTreeSet<String>,
     /// The values of all fields that hold the name of an object.
     references: BTreeSet<String>,
@@ -60,18 +67,22 @@ impl Part {
 
     fn add(&mut self, object: &Value, namespace: &str) {
         let kind = object.at("kind").text();
-        let version = object.at("apiVersion").text();
+
         let name = object.at("metadata").at("name").text();
         let namespace = object.at("metadata").at("namespace").as_str().unwrap_or(namespace);
         let is_workload = WORKLOADS.contains(&kind);
         self.is_manifest = true;
-        self.is_broken |= !kind.ends_with("List")
-            && !version.contains('.')
-            && Resource::of_kind(version, kind).is_none();
+
         self.workloads += usize::from(is_workload);
         self.kinds.insert(kind.to_owned());
         self.names.insert(name.to_owned());
         add_references(object, &mut self.references);
+        for secret in orrery_app::generated::secrets(object) {
+            self.names.insert(secret.name.to_owned());
+            self.generated_secrets.push(["Secret", namespace, secret.name].map(str::to_owned));
+        }
+        let backends = orrery_app::custom_routes::backends(object);
+        self.references.extend(backends.iter().map(|it| it.service.name().to_owned()));
         if !name.is_empty() && (is_workload || is_built_in(kind)) {
             let mut hasher = DefaultHasher::new();
             // The copy of a workload in another folder belongs to another environment.
@@ -93,6 +104,11 @@ impl Part {
         } else if kind == "Namespace" {
             self.governed.insert(name.to_owned());
         }
+    }
+
+    /// Returns the namespace that its declaration gives to it.
+    pub(super) fn namespace(&self) -> Option<&String> {
+        self.declared.as_ref()?.namespace.as_ref()
     }
 
     /// Returns whether it describes the cluster or the images, which all units share.

@@ -12,12 +12,14 @@ use orrery_view::stress::Source;
 pub const FILE: &str = "orrery.yaml";
 
 /// Its paths start at the working directory.
+#[derive(Default)]
 pub struct Settings {
     pub file: Option<PathBuf>,
     /// The file of `--config`.
     pub named_file: Option<PathBuf>,
     pub excluded: Vec<String>,
     pub values: Values,
+    pub units: Vec<crate::Declared>,
     /// The image profiles in the file itself.
     pub profile: Option<Source>,
 }

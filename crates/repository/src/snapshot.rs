@@ -1,5 +1,8 @@
 //! A copy of a commit's manifests, in a temporary folder that stands for the root of the disk.
 //! A relative path therefore names the same file in both versions.
+//!
+//! Invariant: what git calls unchanged is copied from the work tree, so that line ends, filters and
+//! a sparse checkout make no difference.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -12,19 +15,38 @@ use super::{chart, kustomization};
 use crate::platform::Platform;
 use orrery_load::KUSTOMIZATIONS;
 
+/// The most bytes of a pointer of Git LFS.
+const POINTER_MAX: usize = 1024;
+
 pub(super) struct Snapshot {
     commit: Commit,
     scratch: Scratch,
     /// The files that git does not track, for which both versions use the work tree's.
     pub borrowed: BTreeSet<String>,
+    /// The absolute paths that differ in the work tree.
+    pub changed: BTreeSet<PathBuf>,
+    /// The files that a sparse checkout lacks.
+    pub sparse: BTreeSet<PathBuf>,
+    /// The submodules of which the clone lacks a version.
+    pub unknown_submodules: BTreeSet<PathBuf>,
+    /// Whether it has every file, as a unit's command may need.
+    is_whole: bool,
 }
 
 impl Snapshot {
     /// Copies the `named` files, and all that a walk, a chart or a kustomization can read.
-    pub(super) fn new(commit: Commit, named: &[PathBuf]) -> Result<Self, String> {
-        let mut snapshot = Self { commit, scratch: Scratch::new()?, borrowed: BTreeSet::new() };
+    pub(super) fn new(commit: Commit, named: &[PathBuf], is_whole: bool) -> Result<Self, String> {
+        let mut snapshot = Self {
+            commit: commit.clone(),
+            scratch: Scratch::new()?,
+            borrowed: BTreeSet::new(),
+            changed: BTreeSet::new(),
+            sparse: BTreeSet::new(),
+            unknown_submodules: BTreeSet::new(),
+            is_whole,
+        };
         let named: Vec<PathBuf> = named.iter().map(|it| identity(it)).collect();
-        for folder in snapshot.copy(&snapshot.commit, &named)? {
+        for folder in snapshot.copy(&commit, &named)? {
             snapshot.borrow_for(&folder);
         }
         Ok(snapshot)
@@ -69,11 +91,17 @@ impl Snapshot {
     }
 
     /// Returns the folders of the charts and the kustomizations.
-    fn copy(&self, commit: &Commit, named: &[PathBuf]) -> Result<Vec<PathBuf>, String> {
+    fn copy(&mut self, commit: &Commit, named: &[PathBuf]) -> Result<Vec<PathBuf>, String> {
         let target = self.copy_of(&commit.root);
         // The rules of `.gitignore` end at this folder.
         fs::create_dir_all(target.join(".git")).map_err(|error| error.to_string())?;
         let mut left = commit.entries()?;
+        self.changed.extend(commit.changed_paths()?.iter().map(|it| commit.root.join(it)));
+        self.sparse.extend(commit.sparse_paths()?.iter().map(|it| commit.root.join(it)));
+        left.retain(|it| !self.sparse.contains(&commit.root.join(&it.path)));
+        // Git lists a folder only if it is a submodule. An empty one is not checked out.
+        let is_empty = |it: &&PathBuf| files::list(it).is_ok_and(|it| it.is_empty());
+        self.unknown_submodules.extend(self.changed.iter().filter(is_empty).cloned());
         let indexes = left.iter().filter(|it| is_index(&it.path));
         let mut wanted: BTreeSet<PathBuf> =
             indexes.filter_map(|it| it.path.parent().map(Path::to_owned)).collect();
@@ -82,26 +110,80 @@ impl Snapshot {
         wanted.extend(named_files.flat_map(|it| it.strip_prefix(&commit.root).map(Path::to_owned)));
         for entry in left.extract_if(.., |it| it.submodule.is_some()) {
             let root = commit.root.join(&entry.path);
-            if let Some(id) = entry.submodule.filter(|_| root.join(".git").exists()) {
-                let copied = self.copy(&Commit { root, id }, named);
-                folders.extend(copied.map_err(|error| {
-                    format!("--since cannot read the submodule {}\n{error}", name(&entry.path))
-                })?);
+            if let Some(id) = entry.submodule {
+                folders.extend(self.copy_submodule(Commit { root, id }, named));
             }
         }
         // Each further round copies what the symbolic links of the last one lead to.
         loop {
-            let batch: Vec<Entry> = left.extract_if(.., |it| is_read(it, &wanted)).collect();
+            let batch: Vec<Entry> = left
+                .extract_if(.., |it| {
+                    self.is_whole
+                        || self.changed.contains(&commit.root.join(&it.path))
+                            && is_template(&it.path)
+                        || is_read(it, &wanted)
+                })
+                .collect();
             if batch.is_empty() {
                 return Ok(folders);
             }
-            let paths: Vec<&Path> = batch.iter().map(|it| it.path.as_path()).collect();
-            commit.write(&paths, &target, &target.join(".git/index"))?;
-            for path in paths {
-                let destination = target.join(path).read_link().ok();
-                wanted.extend(destination.map(|it| name(&path.join("..").join(it)).into()));
+            self.write(commit, &batch)?;
+            for link in batch.iter().filter(|it| it.is_link) {
+                let destination = self.follow(&target.join(&link.path));
+                wanted.extend(destination.map(|it| files::relative_to(&target, &it)));
             }
         }
+    }
+
+    fn copy_submodule(&mut self, commit: Commit, named: &[PathBuf]) -> Vec<PathBuf> {
+        if !commit.root.join(".git").exists() {
+            _ = fs::create_dir_all(self.copy_of(&commit.root));
+            self.unknown_submodules.insert(commit.root);
+            return Vec::new();
+        }
+        self.copy(&commit, named).unwrap_or_else(|_| {
+            // Its present version keeps the other units testable.
+            self.unknown_submodules.insert(commit.root.clone());
+            self.copy(&Commit { id: "HEAD".to_owned(), ..commit }, named).unwrap_or_default()
+        })
+    }
+
+    fn write(&self, commit: &Commit, entries: &[Entry]) -> Result<(), String> {
+        let target = self.copy_of(&commit.root);
+        let mut paths = Vec::new();
+        for Entry { path, is_link, .. } in entries {
+            let present = commit.root.join(path);
+            let copy = target.join(path);
+            let is_copied = !is_link
+                && !self.changed.contains(&present)
+                && copy.parent().is_some_and(|it| fs::create_dir_all(it).is_ok())
+                && fs::copy(present, copy).is_ok();
+            if !is_copied {
+                paths.push(path.as_path());
+            }
+        }
+        commit.write(&paths, &target, &target.join(".git/index"))?;
+        for copy in paths.iter().map(|it| target.join(it)).filter(|it| !it.is_symlink()) {
+            let start = files::head(&copy, POINTER_MAX).unwrap_or_default();
+            if let Some(object) = commit.lfs_object(&String::from_utf8_lossy(&start)) {
+                // If this fails, rendering reports the pointer.
+                _ = fs::copy(object, copy);
+            }
+        }
+        Ok(())
+    }
+
+    /// Returns where a symbolic link of the copy leads. One into the work tree is first turned to
+    /// the copy, or both versions would read the same file.
+    fn follow(&self, link: &Path) -> Option<PathBuf> {
+        let destination = link.read_link().ok()?;
+        #[cfg(unix)]
+        if destination.is_absolute() && self.covers(&destination) {
+            let copy = self.copy_of(&identity(&destination));
+            fs::remove_file(link).and_then(|()| std::os::unix::fs::symlink(&copy, link)).ok()?;
+            return Some(copy);
+        }
+        Some(link.parent()?.join(destination))
     }
 
     /// Supplies what a chart or a kustomization needs and git does not track: the archives of `helm
@@ -131,7 +213,12 @@ impl Snapshot {
     }
 }
 
-fn is_index(path: &Path) -> bool {
+pub(super) fn is_template(path: &Path) -> bool {
+    let own = path.file_name().unwrap_or_default().to_string_lossy();
+    crate::walk::TEMPLATES.iter().any(|it| own.contains(it)) || own.ends_with(".tpl")
+}
+
+pub(super) fn is_index(path: &Path) -> bool {
     KUSTOMIZATIONS.iter().chain([&chart::INDEX]).any(|it| path.ends_with(it))
 }
 

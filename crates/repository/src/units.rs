@@ -2,7 +2,8 @@
 //!
 //! A chart or a kustomization is a unit. The plain files below a folder are one, unless they define
 //! an object twice, belong to several environments or are too many for a test. Then each subfolder
-//! with workloads is grouped by itself, and borrows the shared files that concern it.
+//! with workloads is grouped by itself, and borrows the shared files that concern it. So is a
+//! folder that is declared as a unit.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
@@ -10,6 +11,7 @@ use std::path::Path;
 
 use super::files::name;
 use super::part::Part;
+use crate::Declared;
 use orrery_load::{Unit, WORKLOADS_MAX};
 use orrery_sim::SharedSort;
 
@@ -38,17 +40,26 @@ pub(super) fn group(mut parts: Vec<Part>) -> (Vec<Unit>, Vec<String>) {
     let (rendered, plain): (Vec<&Part>, Vec<&Part>) = rest.iter().partition(|it| it.is_rendered);
     let mut groups = Vec::new();
     // Files that are named beside one chart or kustomization are deployed with it.
-    let is_joint = rendered.len() <= 1 && rendered.iter().all(|it| it.is_named);
+    let is_joint = rendered.len() <= 1
+        && rendered.iter().all(|it| it.is_named)
+        && plain.iter().all(|part| {
+            part.is_named
+                || part.declared.is_none()
+                    && rendered.iter().all(|it| !part.path.starts_with(&it.path))
+        });
     match Group::of(&rest).filter(|it| is_joint && it.workloads() <= WORKLOADS_MAX) {
         Some(group) => groups.push(group),
         None => {
-            split(&plain, &[], 0, &mut groups);
+            split_declared(&plain, &mut groups);
             let spare = unused(&plain, &groups);
             for part in rendered {
                 let is_above =
                     |it: &Part| it.path.parent().is_some_and(|it| part.path.starts_with(it));
-                let offered: Vec<&Part> =
-                    spare.iter().copied().filter(|it| it.is_named || is_above(it)).collect();
+                let offered: Vec<&Part> = spare
+                    .iter()
+                    .copied()
+                    .filter(|it| it.is_named || is_above(it) && fits_namespace(it, part))
+                    .collect();
                 cover(&[part], &offered, &mut groups);
             }
         }
@@ -58,8 +69,15 @@ pub(super) fn group(mut parts: Vec<Part>) -> (Vec<Unit>, Vec<String>) {
     if groups.is_empty() && !settings.is_empty() {
         groups.push(Group { name: settings[0].name.clone(), ..Group::default() });
     }
-    let mut unrelated: Vec<String> =
-        unused(&plain, &groups).iter().map(|it| it.name.clone()).collect();
+    // A changed file is judged even if it concerns no workload.
+    let (changed, unrelated): (Vec<&Part>, Vec<&Part>) =
+        unused(&plain, &groups).into_iter().partition(|it| it.is_changed);
+    for part in changed {
+        groups.extend(Group::of(&[part]).map(|it| Group { name: part.name.clone(), ..it }));
+    }
+    let members = groups.iter().map(|it| it.parts.values().copied().collect());
+    let neighbors: Vec<Vec<&Part>> = members.chain(unrelated.iter().map(|it| vec![*it])).collect();
+    let mut unrelated: Vec<String> = unrelated.iter().map(|it| it.name.clone()).collect();
     let mut units: Vec<Unit> = Vec::new();
     for mut group in groups {
         let candidates = broken.iter().filter(|_| group.parts.values().all(|it| !it.is_broken));
@@ -74,9 +92,9 @@ pub(super) fn group(mut parts: Vec<Part>) -> (Vec<Unit>, Vec<String>) {
             group.name.push('+');
         }
         // The order of the command line decides between image profiles.
-        let own = parts.iter().filter(|it| group.has(it));
-        let sources = own.flat_map(|it| it.sources.clone()).collect();
-        units.push(Unit { name: group.name, sources, companions: group.companions, refused });
+        let own: Vec<&Part> = parts.iter().filter(|it| group.has(it)).collect();
+        let unit = unit_of(&own, &neighbors);
+        units.push(Unit { name: group.name, companions: group.companions, refused, ..unit });
     }
     for source in rest.iter().flat_map(|it| &it.sources) {
         if Unit::share_argo_apps(&mut units, source) {
@@ -84,6 +102,50 @@ pub(super) fn group(mut parts: Vec<Part>) -> (Vec<Unit>, Vec<String>) {
         }
     }
     (units, unrelated)
+}
+
+fn unit_of(parts: &[&Part], neighbors: &[Vec<&Part>]) -> Unit {
+    let mut unit = Unit {
+        sources: parts.iter().flat_map(|it| it.sources.clone()).collect(),
+        namespace: parts.iter().find_map(|it| it.namespace().cloned()),
+        gaps: parts.iter().flat_map(|it| it.gaps.clone()).collect(),
+        ..Unit::default()
+    };
+    unit.surroundings.objects = crate::surroundings::objects(parts, neighbors);
+    unit.surroundings.is_synced = parts.iter().flat_map(|it| &it.declared).any(|it| it.is_synced);
+    unit.surroundings.has_unknown_objects = unit.gaps.iter().any(|it| !it.is_supplied)
+        || parts.iter().flat_map(|it| &it.declared).any(|it| it.has_other_sources);
+    unit
+}
+
+/// Returns whether a shared file can go into the namespace of another part.
+fn fits_namespace(shared: &Part, own: &Part) -> bool {
+    shared.namespace().is_none() || shared.namespace() == own.namespace()
+}
+
+/// Groups the files of each declared folder, and then the others.
+fn split_declared<'a>(plain: &[&'a Part], groups: &mut Vec<Group<'a>>) {
+    let mut folders: BTreeMap<Option<String>, Vec<&Part>> = BTreeMap::new();
+    for part in plain {
+        folders.entry(part.declared.as_ref().map(Declared::label)).or_default().push(part);
+    }
+    let workloads: Vec<&Part> = plain.iter().copied().filter(|it| it.workloads > 0).collect();
+    for (label, own) in &folders {
+        // A file belongs to the workloads in the smallest folder around it that has any.
+        let is_shared = |part: &&Part| {
+            let has_any = |folder: &&Path| workloads.iter().any(|it| it.path.starts_with(folder));
+            let home = || part.path.ancestors().find(has_any);
+            part.declared != own[0].declared
+                && fits_namespace(part, own[0])
+                && home().is_some_and(|it| own[0].path.starts_with(it))
+        };
+        let shared: Vec<&Part> = plain.iter().copied().filter(is_shared).collect();
+        let count = groups.len();
+        split(own, &shared, 0, groups);
+        if let (Some(label), [only]) = (label, &mut groups[count..]) {
+            only.name.clone_from(label);
+        }
+    }
 }
 
 /// Parts that can be deployed together.

@@ -2,8 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use crate::Request;
-use crate::files::{identity, name};
+use crate::files::identity;
 
 #[derive(Clone)]
 pub struct Entry {
@@ -39,31 +38,8 @@ impl Values {
         Self(self.0.iter().filter_map(moved).collect())
     }
 
-    /// Lets an old version's own settings win. Invalid ones are passed over, because the change may
-    /// be the one that corrects them.
-    pub(crate) fn overridden_by(self, settings: Option<PathBuf>, request: &Request) -> Self {
-        let own = settings.and_then(|it| (request.read_values)(&it)).unwrap_or_default();
+    /// Lets an old version's own values win.
+    pub(crate) fn overridden_by(self, own: Self) -> Self {
         Self([own.0, self.0].concat())
-    }
-}
-
-impl Request {
-    /// Returns the values for the paths of `--from`. Each of those stands for one of the new paths,
-    /// or for the folder of the settings.
-    pub(crate) fn values_from(&self, new: &[PathBuf]) -> Values {
-        let old = &self.from;
-        let Some(file) = &self.settings.file else { return Values::default() };
-        let folder = PathBuf::from(name(&file.join("..")));
-        let counterpart = |path: &Path| {
-            let pairs = new.iter().zip(old).filter(|_| new.len() == old.len());
-            let mut pairs = old.iter().map(|it| (&folder, it)).chain(pairs);
-            pairs.find_map(|(new, old)| {
-                let moved = old.join(identity(path).strip_prefix(identity(new)).ok()?);
-                Some(PathBuf::from(name(&moved))).filter(|it| it.exists())
-            })
-        };
-        let values =
-            self.settings.values.moved(|it| counterpart(it).or_else(|| Some(it.to_owned())));
-        values.overridden_by(counterpart(file), self)
     }
 }

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 use super::files::{self, absolute, identity, name};
 use super::gitignore::Rules;
-use super::{chart, kustomization};
+use super::{Declared, Renderer, chart, kustomization};
 use orrery_i18n::{Message, stress as texts};
 use orrery_load::KUSTOMIZATIONS;
 use orrery_userland::glob;
@@ -13,7 +13,7 @@ use orrery_userland::glob;
 /// The most files and folders that are looked at, which also ends a maze of symbolic links.
 const ENTRIES_MAX: usize = 200_000;
 /// Parts of the name of a file from which another tool may make manifests.
-const TEMPLATES: [&str; 3] = [".yaml.", ".yml.", ".jsonnet"];
+pub(crate) const TEMPLATES: [&str; 4] = [".yaml.", ".yml.", ".jsonnet", ".libsonnet"];
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Kind {
@@ -22,6 +22,7 @@ pub enum Kind {
     Kustomization,
 }
 
+#[derive(Clone)]
 pub struct Found {
     pub path: PathBuf,
     pub kind: Kind,
@@ -29,6 +30,32 @@ pub struct Found {
     pub is_named: bool,
     /// A chart's files of values besides its own.
     pub values: Vec<PathBuf>,
+    /// The unit that it is, or that a plain file belongs to.
+    pub(crate) declared: Option<Declared>,
+    /// Its number among the units of the same path.
+    pub(crate) variant: usize,
+}
+
+impl Found {
+    pub(crate) fn new(path: &Path, kind: Kind, is_named: bool) -> Self {
+        Self {
+            path: path.to_owned(),
+            kind,
+            is_named,
+            values: Vec::new(),
+            declared: None,
+            variant: 0,
+        }
+    }
+
+    /// Returns whether the command line or a declaration names it.
+    pub(crate) fn is_explicit(&self) -> bool {
+        self.is_named || self.declared.as_ref().is_some_and(|it| it.is_at(&self.path))
+    }
+
+    pub(crate) fn renderer(&self) -> Option<&Renderer> {
+        self.declared.as_ref()?.renderer.as_ref()
+    }
 }
 
 #[derive(Default)]
@@ -107,7 +134,7 @@ impl<'a> Walk<'a> {
         if is_template {
             return self.templates.push(name(path));
         }
-        let found = |kind| Found { path: path.to_owned(), kind, is_named, values: Vec::new() };
+        let found = |kind| Found::new(path, kind, is_named);
         if chart::is_chart(path) {
             let values = self.values_of(path);
             self.found.push(Found { values, ..found(Kind::Chart) });
@@ -115,12 +142,12 @@ impl<'a> Walk<'a> {
             if kustomization::indexes(path).next().is_some() {
                 self.found.push(found(Kind::Kustomization));
             }
-            if let Err(reason) = self.enter(path) {
-                self.unread.push(texts::unreadable_part(&name(path), &reason));
-            }
         } else if is_named || path.is_file() || !path.exists() {
             // That leaves out a pipe, which may never end, but not a dangling link.
             self.found.push(found(Kind::File));
+        }
+        if is_dir && let Err(reason) = self.enter(path) {
+            self.unread.push(texts::unreadable_part(&name(path), &reason));
         }
     }
 
@@ -144,7 +171,14 @@ impl<'a> Walk<'a> {
         if self.entries > ENTRIES_MAX {
             return Ok(());
         }
-        let entries = files::list(folder)?;
+        let mut entries = files::list(folder)?;
+        if chart::is_chart(folder) {
+            let values = chart::other_values(folder);
+            entries.retain(|it| {
+                let own = it.file_name().unwrap_or_default().to_string_lossy();
+                !values.contains(it) && !chart::is_archive(it) && !chart::reads(folder, &own)
+            });
+        }
         self.entries += entries.len();
         if self.entries > ENTRIES_MAX {
             return Err(format!(
@@ -160,16 +194,8 @@ impl<'a> Walk<'a> {
         Ok(())
     }
 
-    /// A pattern starts at the working directory or at the named folder, and after `**/` anywhere.
     fn is_excluded(&mut self, path: &Path) -> bool {
-        let is_match = |pattern: &&String| {
-            let path = absolute(path);
-            let own = pattern.trim_start_matches("**/");
-            let mut starts = vec![Path::new("."), &self.root];
-            starts.extend(path.ancestors().filter(|_| own != *pattern));
-            let mut patterns = starts.iter().map(|start| absolute(&start.join(own)));
-            patterns.any(|it| it == path || matches(&name(&it), &name(&path)))
-        };
+        let is_match = |pattern: &&String| excludes(pattern, &self.root, path);
         let matched: Vec<String> = self.patterns.iter().filter(is_match).cloned().collect();
         let is_excluded = !matched.is_empty();
         self.used_patterns.extend(matched);
@@ -184,4 +210,15 @@ pub(super) fn matches(pattern: &str, path: &str) -> bool {
             .split('/')
             .zip(path.split('/'))
             .all(|(part, name)| glob::matches_text(part, name))
+}
+
+/// Returns whether a value of `--exclude` means a path. It starts at the working directory or at
+/// the named folder, and after `**/` anywhere.
+pub(super) fn excludes(pattern: &str, root: &Path, path: &Path) -> bool {
+    let path = absolute(path);
+    let own = pattern.trim_start_matches("**/");
+    let mut starts = vec![Path::new("."), root];
+    starts.extend(path.ancestors().filter(|_| own != pattern));
+    let mut patterns = starts.iter().map(|start| absolute(&start.join(own)));
+    patterns.any(|it| it == path || matches(&name(&it), &name(&path)))
 }

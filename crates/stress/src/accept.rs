@@ -92,12 +92,16 @@ pub(crate) fn check(options: &Options) -> Result<(), Error> {
     of_options(options).find_map(|it| unknown_cause(&it)).map_or(Ok(()), |it| Err(Error::new(it)))
 }
 
+/// Returns all that accepts a cause for a name.
+pub(crate) fn matching(options: &Options, name: &Name, cause: Cause) -> Vec<Acceptance> {
+    let all = name.acceptances.iter().cloned().chain(of_options(options));
+    all.filter(|it| names_cause(it, cause) && names_workload(it, name)).collect()
+}
+
 impl StressTest {
     /// Returns all that accepts a finding, its workload's annotation first.
     pub(crate) fn acceptances(&self, workload: usize, cause: Cause) -> Vec<Acceptance> {
-        let name = &self.names[workload];
-        let all = name.acceptances.iter().cloned().chain(of_options(&self.options));
-        all.filter(|it| names_cause(it, cause) && names_workload(it, name)).collect()
+        matching(&self.options, &self.names[workload], cause)
     }
 
     pub(crate) fn is_accepted(&self, workload: usize, cause: Cause) -> bool {
@@ -118,7 +122,7 @@ pub(crate) struct Usage {
     workloads: Vec<Name>,
     tested: Vec<Name>,
     written: Vec<Acceptance>,
-    used: Vec<Acceptance>,
+    pub used: Vec<Acceptance>,
     /// The annotations of objects that are not workloads, each with its object's label.
     misplaced: Vec<(Acceptance, String)>,
 }

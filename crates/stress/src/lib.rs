@@ -7,8 +7,11 @@
 //! unit of a repository. A `change` has the runs from one version of a workload to the next, and
 //! the `baseline` tells which findings the old version has too.
 //!
-//! Invariant: a finding comes from a rule or from a run that failed, and that run's script fails in
-//! the same way.
+//! The pure functions of `verdict` turn a run's facts into a cause. `accept` matches findings with
+//! acceptances, and `fix` runs the automatic proposals together, in rounds.
+//!
+//! Invariant: a finding comes from the API server, a rule or a run that failed, and that run's
+//! script fails in the same way.
 
 /// Creates a value of a type that can grow, whose own crate alone may use a struct expression.
 macro_rules! filled {
@@ -101,7 +104,7 @@ impl StressTest {
     /// Fails if an option is invalid, or the input is empty, refused or beyond a limit.
     pub fn new(sources: Vec<Source>, options: Options) -> Result<Self, Error> {
         let options = checked(options)?;
-        let input = Input::load(sources, &options.namespace)?;
+        let input = Input::load(sources, &options)?;
         let mut names = Name::all(&input, "");
         if names.is_empty() {
             return Err(Error::new(texts::NO_WORKLOAD));
@@ -203,7 +206,13 @@ impl StressTest {
     fn plan_searches(&self) -> Vec<Search> {
         let mut open = self.findings();
         open.retain(|(at, cause)| self.options.proposes && !self.is_accepted(*at, *cause));
-        open.shared_sort_by_key(|(at, cause)| Reverse(self.tables[*at].severity(*cause)));
+        open.retain(|(at, cause)| {
+            !self.options.skips_fragile_proposals || self.tables[*at].missing(*cause).is_empty()
+        });
+        open.shared_sort_by_key(|(at, cause)| {
+            let table = &self.tables[*at];
+            Reverse((table.is_broken(*cause), table.severity(*cause)))
+        });
         open.into_iter().map(|(at, cause)| Search::of(at, &self.tables[at], cause)).collect()
     }
 

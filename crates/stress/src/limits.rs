@@ -1,4 +1,5 @@
-//! The bounds of a test's options and input, which `docs/reference/limits.md` states in part.
+//! The bounds of a test's options and input, which `docs/reference/generated/size-limits.md` states
+//! in part.
 
 use std::time::Duration;
 

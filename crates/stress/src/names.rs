@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::accept;
 use super::change::{Pair, Versions};
+use orrery_api::{Resource, Value};
 use orrery_i18n::{Message, stress as texts};
 use orrery_load::input::{Input, Item};
 use orrery_load::words::Error;
@@ -67,6 +68,25 @@ impl Name {
             acceptances: Vec::new(),
         });
         all().map(name).chain(rollouts).collect()
+    }
+
+    /// Returns the name of any object, for a finding that no run has.
+    pub(crate) fn of_object(object: &Value, namespace: &str, unit: &str) -> Self {
+        let meta = object.at("metadata");
+        let bare = meta.at("name").as_str().unwrap_or(meta.at("generateName").text());
+        let namespace = meta.at("namespace").as_str().unwrap_or(namespace);
+        let resource = Resource::all().find(|it| it.info().kind == object.at("kind").text());
+        let kind = resource.map_or("object", |it| it.info().singular);
+        Self {
+            shown: format!("{kind}/{bare}"),
+            stable: format!("{namespace}/{kind}/{bare}"),
+            bare: bare.to_owned(),
+            kind,
+            namespace: namespace.to_owned(),
+            unit: unit.to_owned(),
+            obstacle: None,
+            acceptances: Vec::new(),
+        }
     }
 
     /// Returns the names of the new version's workloads, and of those that have no successor.

@@ -13,6 +13,7 @@ use super::score::Score;
 use super::table::{Executor, RunTable};
 use super::testbed::Testbed;
 use super::tested::TestedWorkload;
+use orrery_i18n::Message;
 use orrery_i18n::{Texts, stress::advice as texts};
 use orrery_load::input::{Input, Notes};
 use orrery_view::stress::{Mark, Source};
@@ -43,6 +44,8 @@ pub(crate) struct Search {
     pub best: Option<Attempt>,
     /// What to say if no candidate helps.
     pub advice: Texts,
+    /// A candidate that only the user can judge. It replaces the advice.
+    pub suggestion: Vec<Message>,
     /// The runs of the candidates that have been tried, with those that were not needed.
     tried_runs: usize,
     /// What is tried in place of candidates, for a finding of a change.
@@ -65,11 +68,21 @@ impl Search {
         untried.reverse();
         let advice = tested.advice_for(cause).unwrap_or(texts::NO_CHANGE);
         let steps = Steps::default();
-        Self { workload, cause, untried, current: None, best: None, advice, tried_runs: 0, steps }
+        Self {
+            workload,
+            cause,
+            untried,
+            current: None,
+            best: None,
+            advice,
+            suggestion: Vec::new(),
+            tried_runs: 0,
+            steps,
+        }
     }
 
     pub(crate) fn of(workload: usize, table: &RunTable, cause: Cause) -> Self {
-        let search = Self::new(workload, &table.tested, cause);
+        let search = Self::new(workload, &table.tested_for(cause), cause);
         let Some(steps) = table.change.as_ref().map(Steps::new) else { return search };
         Self { untried: Vec::new(), advice: steps.advice(cause), steps, ..search }
     }
@@ -124,6 +137,13 @@ impl Search {
     fn prepare(&mut self, original: &TestedWorkload) -> Option<Attempt> {
         let candidate = self.untried.pop()?;
         match candidate.apply(&original.input) {
+            Ok((rewrite, _)) if candidate.is_advice => {
+                let is_chart = crate::change::is_chart(&original.input);
+                self.suggestion = vec![candidate.text.summary];
+                self.suggestion.extend(rewrite.directions.into_iter().filter(|_| is_chart));
+                self.suggestion.push(candidate.text.cost);
+                None
+            }
             Ok((rewrite, sources)) => Some(Attempt {
                 candidate,
                 rewrite,
@@ -140,7 +160,7 @@ impl Search {
 /// Returns the same workload in the edited files.
 fn edited(original: &TestedWorkload, sources: Vec<Source>) -> Option<TestedWorkload> {
     let options = original.options.clone();
-    let input = Input::load(sources, &options.namespace).ok()?;
+    let input = Input::load(sources, &options).ok()?;
     let testbed = Testbed::new(&input, &options, &mut Notes::default()).ok()?;
     let testbed =
         if testbed == *original.testbed { original.testbed.clone() } else { Arc::new(testbed) };

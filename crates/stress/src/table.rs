@@ -11,10 +11,13 @@ use super::observer::Outcome;
 use super::tested::{Start, TestedWorkload};
 use super::verdict::{self, Impact};
 use super::{release, run};
+use crate::tested::MILD_SEED;
 use orrery_i18n::{Texts, stress as texts};
 use orrery_load::driver::Driver;
 use orrery_load::input::Line;
+use orrery_view::stress::Mark;
 use orrery_view::stress::{Disruption, Severity};
+use std::borrow::Cow;
 
 /// Calls a job once with each number below the count, on any threads, and returns when all have.
 pub type Executor<'a> = &'a dyn Fn(usize, &(dyn Fn(usize) + Sync));
@@ -116,6 +119,7 @@ impl RunTable {
         if tested.exemption(disruption).is_some() {
             return None;
         }
+        let tested = &tested.for_seed(seed);
         let start = self.starts[at].get_or_init(|| tested.start(seed));
         let (outcome, _) = run::simulate(tested, start, disruption, seed)?;
         Some(Outcome { is_diverted: start.is_diverted, ..outcome })
@@ -125,7 +129,10 @@ impl RunTable {
     pub(crate) fn replay(&self, disruption: Disruption, seed: u32) -> Option<(Outcome, Driver)> {
         match &self.change {
             Some(change) => change.replay(disruption, seed),
-            None => run::simulate(&self.tested, &self.tested.start(seed), disruption, seed),
+            None => {
+                let tested = self.tested.for_seed(seed);
+                run::simulate(&tested, &tested.start(seed), disruption, seed)
+            }
         }
     }
 
@@ -192,13 +199,43 @@ impl RunTable {
         impacts.map(Impact::severity).max().unwrap_or_default()
     }
 
+    /// Returns whether the finding of a cause is a broken one: something does not work, never ends
+    /// or loses data, or the change causes an outage.
+    pub(crate) fn is_broken(&self, cause: Cause) -> bool {
+        let is_error = self.severity(cause) == Severity::Error;
+        let mut runs = self.outcomes().filter(|(.., it)| it.incident(cause).is_some());
+        let is_of_change = self.change.is_some();
+        match cause {
+            Cause::DataLost => true,
+            // A pod that is only too slow with the assumed start-up time may well work.
+            Cause::RolloutStuck | Cause::BreaksLater if is_of_change => {
+                self.tested.options.seeds < MILD_SEED || runs.any(|(_, seed, _)| seed == MILD_SEED)
+            }
+            Cause::BudgetBlocks | Cause::DrainStuck | Cause::RolloutStuck | Cause::JobStuck => true,
+            Cause::RecreatedByTool => runs.any(|(.., it)| it.run.mark == Mark::Stuck),
+            _ if is_of_change || self.tested.fault_at_rest(cause).is_some() => is_error,
+            _ => is_error && !self.tested.can_work(),
+        }
+    }
+
+    /// Returns what the workload lacks, if the finding of a cause only makes it fragile.
+    pub(crate) fn missing(&self, cause: Cause) -> &'static str {
+        if self.change.is_some() || self.is_broken(cause) { "" } else { cause.definition().missing }
+    }
+
+    /// Returns the workload with the server whose runs have a cause.
+    pub(crate) fn tested_for(&self, cause: Cause) -> Cow<'_, TestedWorkload> {
+        let runs = self.outcomes().filter(|(.., it)| it.incident(cause).is_some());
+        self.tested.for_seed(runs.map(|(_, seed, _)| seed).min().unwrap_or(1))
+    }
+
     /// Returns the line that a finding names.
     pub(crate) fn line_of(&self, cause: Cause) -> Option<Line> {
         if let Some(change) = &self.change {
             return change.line();
         }
         if cause != Cause::JobStuck {
-            return self.tested.line_of(cause);
+            return self.tested_for(cause).line_of(cause);
         }
         let input = &self.tested.input;
         let job = &input.items[self.outcomes().find_map(|(.., it)| it.stuck_job)?];

@@ -54,6 +54,11 @@ impl Testbed {
         if has(Item::needs_disk_driver) {
             addons.extend(addon("csi-disk"));
         }
+        if input.needs_local_provisioner {
+            let objects = managed(orrery_cluster::LOCAL_STORAGE).into_iter();
+            addons.extend(objects.filter(|it| it.at("kind").text() != "StorageClass"));
+            notes.add(texts::at_rest::LOCAL_PROVISIONER);
+        }
         // A provider's control plane takes no pods, whatever they tolerate.
         if !has(|it| workers::required_labels(it).iter().any(|(key, _)| *key == CONTROL_PLANE)) {
             preparation.push(format!("kubectl cordon {}", master_name(&workers)));
@@ -98,7 +103,10 @@ fn master_name(workers: &[Machine]) -> &'static str {
 /// Returns an add-on as a provider runs it: its controllers are out of the reach of disruptions,
 /// and a node takes as many disks as a cloud instance does.
 pub(crate) fn addon(name: &str) -> Vec<Value> {
-    let text = orrery_scenario::addon_manifest(name).unwrap_or_default();
+    managed(orrery_scenario::addon_manifest(name).unwrap_or_default())
+}
+
+fn managed(text: &str) -> Vec<Value> {
     let text = text.replace("--max-volumes-per-node=3", "--max-volumes-per-node=25");
     let manage = |mut value: Value| {
         let is_controller = matches!(value.at("kind").text(), "Deployment" | "StatefulSet");

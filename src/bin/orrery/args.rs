@@ -14,6 +14,7 @@ use crate::{check, grade_command, serve_command, tutorial};
 #[command(name = "orrery", version, args_override_self = true)]
 pub(crate) enum Command {
     Check(Box<check::Flags>),
+    Init(check::init::Flags),
     Serve(serve_command::Flags),
     /// Run scripts and print them with their actual output
     Run {

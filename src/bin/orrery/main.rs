@@ -71,9 +71,11 @@ fn run() -> CommandResult {
     };
     match command {
         Command::Check(flags) => {
-            let (flags, matches) = check::configured(&flags, &matches)?;
+            let (flags, matches) =
+                check::configured(&flags, &matches, std::env::args_os().skip(2))?;
             check::check(&flags, &matches)
         }
+        Command::Init(flags) => check::init::init(&flags),
         Command::Serve(flags) => serve_command::serve(flags),
         Command::Run { files } => run_scripts(&files),
         Command::Export { file } => export(&file),

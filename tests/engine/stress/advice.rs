@@ -16,6 +16,11 @@ fn plain(text: &str) -> Vec<Source> {
     vec![Source::new("web.yaml", text)]
 }
 
+fn stateless(mut sources: Vec<Source>) -> Vec<Source> {
+    sources.push(Source::new("images.yaml", STATELESS));
+    sources
+}
+
 fn files(files: &[(&str, &str)]) -> Vec<Source> {
     files.iter().map(|(name, text)| Source::new(*name, *text)).collect()
 }
@@ -62,13 +67,18 @@ fn a_rollout_that_waits_for_its_disk_gets_recreate_and_its_cost() {
 spec: {accessModes: [ReadWriteOncePod], resources: {requests: {storage: 1Gi}}}\n";
     let proposal = finding(plain(&text), RollingUpdate, "rollout-stuck").proposal.unwrap();
     assert!(proposal.edited.contains("type: Recreate") && proposal.cost.contains("is down"));
+    assert!(proposal.cost.contains(r#""rollingUpdate":null}}}'`"#), "{}", proposal.cost);
 }
 
 #[test]
 fn a_chart_gets_the_value_that_renders_the_change() {
     let template = spoiled(&[("replicas: 3", "replicas: {{ .Values.web.pods }}")]);
     let values = "replicaCount: 1\nweb:\n  login: hunter2\n  pods: 1 # few\n";
-    let found = finding(chart(&template, values, &["--set=web.pods=1"]), Crash, "single-replica");
+    let found = finding(
+        stateless(chart(&template, values, &["--set=web.pods=1"])),
+        Crash,
+        "single-replica",
+    );
     assert_eq!(place(&found), "web/templates/web.yaml:6");
     let proposal = found.proposal.unwrap();
     assert!(proposal.summary.contains("set `web.pods=2`. Change your `--set`"), "{proposal:#?}");
@@ -128,7 +138,7 @@ fn a_value_that_an_overlay_replaces_is_placed_and_changed_there() {
     for (fields, line, added) in
         [("replicas:\n- {name: web, count: 1}\n", 4, "count: 2"), (patch, 6, "replicas: 2")]
     {
-        let found = finding(overlay(STURDY, fields), Crash, "single-replica");
+        let found = finding(stateless(overlay(STURDY, fields)), Crash, "single-replica");
         assert_eq!(place(&found), format!("prod/kustomization.yaml:{line}"));
         assert!(found.proposal.unwrap().edited.contains(added));
     }
@@ -148,7 +158,7 @@ spec: {defaultBackend: {service: {name: web-svc, port: {number: 80}}}}\n";
 fn the_most_severe_finding_gets_its_proposal_first() {
     let web = spoiled(&[("replicas: 3", "replicas: 1")]);
     let text = format!("{}---\n{web}", web.replace("web", "worker"));
-    let mut test = StressTest::new(plain(&text), options(&[Crash], 1)).unwrap();
+    let mut test = StressTest::new(stateless(plain(&text)), options(&[Crash], 1)).unwrap();
     while test.report(Lang::En).findings.iter().all(|it| it.proposal.is_none()) {
         assert!(!test.advance(1, &|count, job| (0..count).for_each(job)).is_finished);
     }

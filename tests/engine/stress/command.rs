@@ -63,7 +63,6 @@ fn the_exit_code_tells_findings_from_errors() {
         (0, 0, 1)
     );
     for (args, message) in [
-        ("", "not provided:\n  <PATH>"),
         ("missing.yaml", "missing.yaml: "),
         ("-", "no objects"),
         ("app --skip dran", "invalid value 'dran' for '--skip <NAMES>'"),
@@ -94,7 +93,10 @@ fn the_result_does_not_depend_on_the_number_of_threads() {
 
 #[test]
 fn markdown_names_the_line_and_a_link_opens_the_run() {
-    let dir = directory("formats", &[("my web.yaml", &spoiled(&[("replicas: 3", "replicas: 1")]))]);
+    let dir = directory(
+        "formats",
+        &[("my web.yaml", &(spoiled(&[("replicas: 3", "replicas: 1")]) + STATELESS))],
+    );
     let (_, markdown) =
         check(&dir, ". -o markdown --only crash --seeds 1 --page https://example.org/", "");
     assert!(

@@ -60,7 +60,8 @@ fn flags_win() {
     assert_eq!(each(&report, "accepted", "cause"), [""; 0]);
     assert_eq!(report.at("assumptions").at("requestsPerSecond").as_int(), Some(10));
     assert_eq!(check(&dir, "-n other --no-proposals", "").0, 1);
-    assert!(check(&dir, "--no-config", "").1.contains("<PATH>"));
+    let ignored = check(&dir, "--no-config --only crash --seeds 1 --no-proposals", "").1;
+    assert!(ignored.contains("deploy/legacy"), "{ignored}");
 }
 
 #[test]
@@ -79,7 +80,7 @@ fn a_file_of_that_name_may_hold_only_profiles_or_manifests() {
 fn an_error_names_its_line() {
     for (text, message) in [
         ("exclued: [a]", "2: unknown key \"exclued\"; did you mean \"exclude\"?"),
-        ("fix: true", "2: unknown key \"fix\"; the keys are paths, values,"),
+        ("fix: true", "2: unknown key \"fix\"; the keys are paths, units,"),
         ("startup: 1s", "2: unknown key \"startup\"; it belongs under \"assumptions\""),
         ("assumptions:\n  start-up: 1s", "3: unknown key \"start-up\"; did you mean \"startup\"?"),
         ("assumptions:\n  delay: soon", "3: invalid value 'soon'"),

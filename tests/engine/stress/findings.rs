@@ -120,7 +120,13 @@ fn a_budget_must_allow_one_eviction_and_no_more() {
 #[test]
 fn one_replica_gets_a_second_unless_it_has_a_disk() {
     let one = spoiled(&[("replicas: 3", "replicas: 1")]);
-    let report = check(&one, NodeLoss, "single-replica", "replicas", Some("replicas: 2"));
+    let report = check(
+        &(one.clone() + STATELESS),
+        NodeLoss,
+        "single-replica",
+        "replicas",
+        Some("replicas: 2"),
+    );
     assert!(report.rows[0].runs.iter().all(|it| it.outage.as_secs() > 340));
     let with_disk = one.replace(CONTAINERS, VOLUME) + CLAIM;
     let report = check(&with_disk, Crash, "single-replica", "replicas", None);

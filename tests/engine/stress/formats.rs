@@ -18,7 +18,7 @@ fn two_workloads() -> String {
 }
 
 fn with_proposal() -> Report {
-    play(&single(), options(&[Disruption::Crash], 1)).report(Lang::En)
+    play(&(single() + STATELESS), options(&[Disruption::Crash], 1)).report(Lang::En)
 }
 
 #[test]
@@ -37,14 +37,15 @@ In 1 run, some requests failed as they would with any manifest.
 
 #[test]
 fn findings_come_first_with_their_lines_and_one_explanation() {
-    let dir = directory("findings-text", &[("web.yaml", &two_workloads())]);
-    let (_, text) = check(&dir, "web.yaml --only crash --seeds 1", "");
+    let dir = directory("findings-text", &[("web.yaml", &(two_workloads() + STATELESS))]);
+    let (_, text) = check(&dir, "web.yaml --only crash --seeds 1 --verbose", "");
     let lines: Vec<&str> = text.lines().collect();
-    assert_eq!(lines[0], "Stress test: 2 findings (2 warnings)");
-    assert!(lines[3].starts_with("warning[single-replica:"), "{text}");
-    assert_eq!(lines[4], " --> web.yaml:6");
+    assert_eq!(lines[0], "Stress test: 2 findings (2 warnings), none broken");
+    assert!(lines[10].starts_with("warning[single-replica:"), "{text}");
+    assert_eq!(lines[11], " --> web.yaml:6");
     assert!(text.contains("5 | spec:\n6 |   replicas: 1\n  |   ^^^^^^^^^^^\n"), "{text}");
-    for once in ["Once the one pod", "+  replicas: 2", "The same as for web, above."] {
+    let (_, text) = check(&dir, "web.yaml --only crash --seeds 1 -o markdown", "");
+    for once in ["Once the one pod", "+  replicas: 2", "The same as for `web`, above."] {
         assert_eq!(text.matches(once).count(), 1, "{once}: {text}");
     }
 }

@@ -5,10 +5,12 @@ mod accept;
 mod action;
 mod advice;
 mod at_rest;
+mod broken;
 #[cfg(feature = "cli")]
 mod command;
 #[cfg(feature = "cli")]
 mod config;
+mod coverage;
 mod disruptions;
 mod entry;
 mod findings;
@@ -16,6 +18,8 @@ mod findings;
 mod fix;
 #[cfg(feature = "cli")]
 mod formats;
+mod history;
+mod init;
 mod input;
 mod lessons;
 mod manual;
@@ -32,6 +36,7 @@ mod since;
 mod steps;
 mod supply;
 mod transition;
+mod units;
 
 use orrery::stress::{Disruption, Lang, Options, Report, Source, StressTest};
 
@@ -42,6 +47,10 @@ const PROBE: &str = "        readinessProbe:
           periodSeconds: 2\n";
 const REPLICAS: &str = "  replicas: 3 # one for each zone\n";
 const CONTAINERS: &str = "      containers:\n";
+/// A profile that allows a second replica of each image.
+const STATELESS: &str = "---\napiVersion: orrery.sim/v1\nkind: ImageProfile\n\
+    images: [{image: acme/web, keeps-data: false}, {image: acme/cart, keeps-data: false},
+  {image: acme/worker, keeps-data: false}]\n";
 
 /// Returns the sturdy manifest with each text replaced by another.
 fn spoiled(replacements: &[(&str, &str)]) -> String {

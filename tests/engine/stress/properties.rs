@@ -53,7 +53,7 @@ fn cases() -> Vec<Case> {
 }
 
 fn load(text: &str) -> Option<Input> {
-    Input::load(vec![Source::new("web.yaml", text)], "default").ok()
+    Input::load(vec![Source::new("web.yaml", text)], &Default::default()).ok()
 }
 
 fn objects(text: &str) -> Vec<Value> {
@@ -276,7 +276,8 @@ fn accepted_texts() -> Vec<String> {
 fn the_editor_and_the_command_agree_at_rest() {
     let mut compared = 0;
     for text in accepted_texts() {
-        let Some(input) = load(&text) else { continue };
+        // The editor applies to `default`, while the command may infer another namespace.
+        let Some(input) = load(&text).filter(|it| it.namespace == "default") else { continue };
         let mut shown = Checker::default().check(&text, &mut Offline);
         shown.retain(|it| it.rule.is_some());
         let mut reported = input.notes.guesses(Lang::En);

@@ -130,7 +130,7 @@ spec:\n  workloadRef: {kind: Deployment, name: web}\n  replicas: ";
     let (finding, diff) = proposed(&format!("{text}3\n"), Drain);
     assert!(text.lines().nth(finding.line as usize - 1).unwrap().contains("image:"));
     assert!(diff.contains("preStop") && !diff.contains("workloadRef"), "{diff}");
-    let (finding, diff) = proposed(&format!("{text}1\n"), Crash);
+    let (finding, diff) = proposed(&format!("{text}1\n{STATELESS}"), Crash);
     assert_eq!(finding.line as usize, text.lines().count());
     assert!(diff.contains("replicas: 2"), "{diff}");
 }

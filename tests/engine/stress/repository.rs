@@ -112,13 +112,14 @@ fn an_unreadable_part_is_named_first_and_ends_no_other() {
         "app/x-typo.yaml:1",
         "app/x-refused.yaml:",
         "cycle detected",
-        "kubectl kustomize remote | orrery check -",
-        "helm dependency build vendor && helm template vendor | orrery check -",
+        "kubectl kustomize loop | orrery check -",
+        "https://example.org/base needs the network",
+        "subchart db is missing",
     ] {
         assert!(first.contains(expected), "{expected}: {first}");
     }
     assert_eq!(quick(&dir, ".").1.at("notTested").items().len(), 5);
-    assert!(check(&dir, &format!("app -o sarif {QUICK}"), "").1.contains("Successful\": false"));
+    assert!(check(&dir, &format!("app -o sarif {QUICK}"), "").1.contains("Successful\": true"));
     assert_eq!(quick(&dir, ". --exclude loop,remote,vendor,app/x-*").0, 0);
 }
 
@@ -182,7 +183,7 @@ fn a_rendering_error_has_no_password() {
         "url",
     ] {
         let (code, text) = check(&dir, args, "");
-        assert!(code == 2 && text.contains("| orrery check -"), "{args}: {text}");
+        assert!(code == 2 && text.contains("in orrery.yaml"), "{args}: {text}");
         assert!(!text.contains("hunter2"), "{args}: {text}");
     }
     let (_, text) = check(&dir, "web --set dsn=hunter2", "");
@@ -198,7 +199,7 @@ fn findings_are_sorted_by_severity_which_decides_the_exit_code() {
     assert_eq!(each(&report, "findings", "workload"), ["web@b", "web@a"]);
     assert_eq!(quick(&dir, "a --fail-on error").0, 0);
     assert_eq!(quick(&dir, "a --fail-on warning").0, 1);
-    for (format, expected) in [("markdown", "### 1. Error: "), ("sarif", r#""level": "error""#)] {
+    for (format, expected) in [("markdown", "### 1. Broken: "), ("sarif", r#""level": "error""#)] {
         assert!(check(&dir, &format!("b -o {format} {QUICK}"), "").1.contains(expected));
     }
 }
@@ -250,11 +251,13 @@ fn each_environment_of_a_chart_is_a_unit() {
 fn a_workload_whose_budget_is_refused_is_not_tested() {
     let (web, budget) = STURDY.rsplit_once("---\n").unwrap();
     let cart = web.replace("web", "cart");
-    for (old, new) in [("policy/v1", "policy/v1beta1"), ("spec:", "spec: ["), ("spec:", "spek:")] {
+    for (old, new, expected) in
+        [("policy/v1", "policy/v1beta1", 2), ("spec:", "spec: [", 2), (": 1", ": -1", 1)]
+    {
         let budget = budget.replace(old, new);
         let files = [("apps/web.yaml", web), ("apps/cart.yaml", &cart), ("pdb/a.yaml", &budget)];
         let (code, report) = quick(&directory("refused", &files), ".");
-        assert_eq!((code, each(&report, "rows", "workload")), (2, vec!["cart"]), "{new}");
+        assert_eq!((code, each(&report, "rows", "workload")), (expected, vec!["cart"]), "{new}");
         let reason = "`web` was not tested, because its PodDisruptionBudget is in";
         assert!(report.at("notTested").to_json().contains(reason));
     }

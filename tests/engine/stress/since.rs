@@ -8,12 +8,12 @@ use super::command::{QUICK, check, directory, json};
 use super::*;
 use orrery::api::Value;
 
-const CHART: &str = "apiVersion: v2\nname: web\nversion: 1.0.0\n";
-const ONE: (&str, &str) = ("replicas: 3", "replicas: 1");
+pub(super) const CHART: &str = "apiVersion: v2\nname: web\nversion: 1.0.0\n";
+pub(super) const ONE: (&str, &str) = ("replicas: 3", "replicas: 1");
 const TWO: (&str, &str) = ("replicas: 3", "replicas: 2");
-const BUMP: (&str, &str) = ("web:1", "web:2");
+pub(super) const BUMP: (&str, &str) = ("web:1", "web:2");
 
-fn compare(old: &str, new: &str, disruption: Disruption, seeds: u32) -> Report {
+pub(super) fn compare(old: &str, new: &str, disruption: Disruption, seeds: u32) -> Report {
     let mut options = options(&[disruption], seeds);
     options.proposes = false;
     let [old, new] = [old, new].map(|it| vec![Source::new("web.yaml", it)]);
@@ -22,30 +22,30 @@ fn compare(old: &str, new: &str, disruption: Disruption, seeds: u32) -> Report {
     test.report(Lang::En)
 }
 
-fn git(dir: &Path, args: &str) {
+pub(super) fn git(dir: &Path, args: &str) {
     let line = format!("-c user.name=a -c user.email=a@example.org -c commit.gpgSign=false {args}");
     let output = Command::new("git").args(line.split(' ')).current_dir(dir).output().unwrap();
     assert!(output.status.success(), "{output:?}");
 }
 
-fn committed(name: &str, files: &[(&str, &str)]) -> PathBuf {
+pub(super) fn committed(name: &str, files: &[(&str, &str)]) -> PathBuf {
     let dir = directory(name, files);
     ["init", "add .", "commit -m old"].into_iter().for_each(|it| git(&dir, it));
     dir
 }
 
-fn quick(dir: &Path, args: &str) -> (i32, Value) {
+pub(super) fn quick(dir: &Path, args: &str) -> (i32, Value) {
     json(dir, &format!("{args} -o json {QUICK}"))
 }
 
-fn findings(dir: &Path, args: &str) -> Vec<String> {
+pub(super) fn findings(dir: &Path, args: &str) -> Vec<String> {
     let name = |it: &Value| format!("{}:{}", it.at("cause").text(), it.at("workload").text());
     let (code, report) = quick(dir, args);
     assert_ne!(code, 2, "{}", report.to_json());
     report.at("findings").items().iter().map(name).collect()
 }
 
-fn template() -> String {
+pub(super) fn template() -> String {
     spoiled(&[("replicas: 3", "replicas: {{ .Values.replicas }}")])
 }
 
@@ -218,20 +218,26 @@ fn new_gone_and_unrendered_units_are_named() {
     let [cause, effect] = report.at("notTested").items() else { panic!("{}", report.to_json()) };
     assert!(cause.text().starts_with("In the old version: Orrery cannot render"));
     assert!(effect.text().contains("new/fixed"));
-    for part in ["does not have new/added,", "no longer has old/gone,", "skipped 1 unit "] {
+    for part in [
+        "does not have new/added,",
+        "no longer has old/gone ",
+        "takes Deployment cart out",
+        "skipped 1 unit ",
+    ] {
         assert!(report.at("change").at("summary").text().contains(part), "{part}");
     }
 }
 
 #[test]
 fn a_changed_file_of_no_unit_is_named() {
-    let claim = "{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: files}}";
+    let claim = "{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: files},
+        spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}";
     let files = [("dev/web.yaml", STURDY), ("prod/web.yaml", STURDY), ("disks/a.yaml", claim)];
     let dir = committed("stray", &files);
     fs::remove_file(dir.join("disks/a.yaml")).unwrap();
-    let (_, report) = quick(&dir, ". --since HEAD");
-    let summary = report.at("change").at("summary").text();
-    assert!(summary.starts_with("Nothing ran for the change to disks/a.yaml,"), "{summary}");
+    let (code, report) = quick(&dir, ". --since HEAD");
+    let reason = report.at("notTested").to_json();
+    assert!(code == 2 && reason.contains("PersistentVolumeClaim files"), "{reason}");
 }
 
 #[test]

@@ -205,7 +205,7 @@ fn a_policy_admits_both_ports_while_the_pods_are_replaced() {
 spec: {podSelector: {matchLabels: {app: web}}, ingress: [{ports: [{port: 8080}]}]}\n";
     let named = [("{containerPort", "{name: app, containerPort"), ("tPort: 8080", "tPort: app")];
     let old = spoiled(&named) + policy + CALLER;
-    let new = old.replace("8080", "9090");
+    let new = old.replace("8080", "9090").replace("web:1", "web:2");
     let both = new.replace("[{port: 9090}]", "[{port: 9090}, {port: 8080}]");
     assert_eq!(texts(&finding(&old, &new, "policy-blocks")), [&both, &new]);
 }

@@ -139,7 +139,7 @@ fn a_port_can_move_behind_its_name_but_the_name_cannot_change() {
         ("{containerPort", "{name: main, containerPort"),
         ("tPort: 8080", "tPort: main"),
     ]);
-    assert_eq!(causes(&edit(&named, &[("8080", "9090")])), NONE);
+    assert_eq!(causes(&edit(&named, &[("8080", "9090"), ("web:1", "web:2")])), NONE);
     let report = edit(&named, &[("main", "http")]);
     assert_eq!(causes(&report), ["port-moved"]);
     assert!(report.findings[0].evidence.contains("a port named `http`"));

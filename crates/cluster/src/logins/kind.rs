@@ -14,7 +14,8 @@ use super::{alternatives, shell_word};
 use crate::Cluster;
 
 const DEFAULT_NAME: &str = "kind";
-const STORAGE: &str = include_str!("kind-storage.yaml");
+/// The manifests of local-path-provisioner, with a default StorageClass.
+pub const LOCAL_STORAGE: &str = include_str!("kind-storage.yaml");
 /// The command that prints the contexts that kind has added.
 const CONTEXTS: &str = "kubectl config get-clusters | sed -n '/^kind-/p'";
 
@@ -101,7 +102,9 @@ impl Cluster {
         if self.served_object(Resource::STORAGECLASSES, "", "standard").is_some() {
             return script + &note("* Keeping the StorageClass standard, which is not the default");
         }
-        script + &kubectl("apply", STORAGE) + &note("* Added the default StorageClass standard")
+        script
+            + &kubectl("apply", LOCAL_STORAGE)
+            + &note("* Added the default StorageClass standard")
     }
 }
 

@@ -10,7 +10,7 @@ mod alternatives;
 mod detours;
 mod docker;
 mod image_load;
-mod kind;
+pub(crate) mod kind;
 mod minikube;
 mod script;
 mod ssh;

@@ -3,6 +3,7 @@
 use crate::Message;
 
 /// The sentences of one proposal.
+#[derive(Clone)]
 pub struct ProposalText {
     pub summary: Message,
     pub cost: Message,
@@ -99,11 +100,11 @@ crate::texts! {
         "사이드카가 앱보다 늦게 종료되도록 `preStop` 훅에서 {seconds}초 기다립니다.",
         "Each pod takes at least {seconds} s to stop. A native sidecar (an init container with `restartPolicy: Always`) needs no hook.",
         "파드 종료에 {seconds}초 이상 걸립니다. 네이티브 사이드카(`restartPolicy: Always`인 초기화 컨테이너)에는 훅이 필요 없습니다.";
-    recreate() =
+    recreate(patch: &str) =
         "Use the strategy `Recreate`, so that the old pod frees its disk before the new one starts.",
         "새 파드가 시작되기 전에 기존 파드가 디스크를 해제하도록 `Recreate` 전략을 사용합니다.",
-        "The app is down during each update, and after a broken release until you roll back.",
-        "업데이트할 때마다 앱이 중단되고, 결함 있는 릴리스 뒤에는 롤백할 때까지 중단됩니다.";
+        "The app is down during each update, and after a broken release until you roll back. Server-side apply, as in Flux, refuses this edit until you run `kubectl patch deployment NAME -p '{patch}'` once.",
+        "업데이트할 때마다 앱이 중단되고, 결함 있는 릴리스 뒤에는 롤백할 때까지 중단됩니다. Flux처럼 서버 사이드 적용을 쓴다면 먼저 `kubectl patch deployment NAME -p '{patch}'`{을} 한 번 실행해야 이 변경이 거부되지 않습니다.";
     stop_only_pod() =
         "Let an update stop the only pod before it starts the new one, if a short outage is acceptable.",
         "잠깐의 중단을 감수할 수 있다면, 업데이트할 때 유일한 파드를 먼저 종료한 뒤 새 파드를 시작합니다.",
@@ -134,6 +135,7 @@ crate::texts! {
 // Where a proposal goes, if Helm or kustomize renders the manifest.
 crate::texts! {
     set_values(values: &str) = "In the chart's values, set `{values}`.", "차트의 값을 다음과 같이 지정하세요: `{values}`.";
+    IN_BASE = "The edit is in the base, so every overlay gets it.", "베이스를 수정하므로 모든 오버레이에 적용됩니다.";
     ALSO_IN_FLAGS = "Change your `--set` too, which overrides the file.", "`--set`이 파일보다 우선하므로 `--set`도 함께 고치세요.";
     OWN_LABELS = "Names and labels are those of the tested release, so adapt them to yours.",
         "이름과 레이블은 테스트한 릴리스 기준이므로 실제 릴리스에 맞게 고치세요.";

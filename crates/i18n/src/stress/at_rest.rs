@@ -111,3 +111,22 @@ crate::texts! {
         "{objects}: `externalTrafficPolicy: Local` was not tested. A node whose last pod has stopped drops requests until the load balancer notices.",
         "{objects}: `externalTrafficPolicy: Local`은 테스트하지 않았습니다. 마지막 파드가 종료된 노드는 로드 밸런서가 감지할 때까지 요청을 버립니다.";
 }
+
+// Objects that no run has, and the conditions of findings.
+crate::texts! {
+    OBJECT_REFUSED = "The API server refuses an object", "API 서버가 오브젝트를 거부함";
+    object_refused(object: &str) = "{object} cannot be applied as it is written.", "{object}{은} 작성된 그대로는 적용할 수 없습니다.";
+    unknown_field(object: &str) =
+        "{object} has a field that Kubernetes does not know. kubectl refuses the object, and a tool without strict validation drops the field.",
+        "{object}에 쿠버네티스가 모르는 필드가 있습니다. kubectl은 오브젝트를 거부하고, 엄격한 검증을 하지 않는 도구는 그 필드를 버립니다.";
+    IN_UNKNOWN_PART = "Orrery assumes that the part of the unit that it cannot render supplies it.",
+        "렌더링하지 못한 부분에 정의되어 있다고 가정합니다.";
+    LACKED_BEFORE = "The old version lacks it too, so Orrery assumes that it is kept elsewhere.",
+        "이전 버전에도 없으므로 다른 곳에 정의되어 있다고 가정합니다.";
+    POLICIES_ADD_UP = "Policies add up, so this holds only if no policy outside these manifests allows the traffic.",
+        "네트워크 정책은 합산되므로, 이 매니페스트 밖에 해당 트래픽을 허용하는 정책이 없을 때만 해당합니다.";
+    DISK_IS_ASSUMED = "Orrery assumes a disk that attaches to one node at a time. If yours is a local volume, add its StorageClass to the manifests.",
+        "한 번에 한 노드에만 연결되는 디스크라고 가정했습니다. 로컬 볼륨이라면 해당 스토리지클래스를 매니페스트에 추가하세요.";
+    LOCAL_PROVISIONER = "local-path-provisioner, for the volumes that belong to one node.",
+        "한 노드에 속하는 볼륨을 위해 local-path-provisioner를 설치했습니다.";
+}

@@ -65,3 +65,17 @@ crate::texts! {
         "Orrery's manual has an example and its fix, in docs/reference/findings.md#{cause}. To accept the finding, list it in orrery.yaml or pass --accept {cause}:WORKLOAD.",
         "예시와 해결 방법은 Orrery 매뉴얼의 docs/reference/findings.md#{cause}에 있습니다. 허용하려면 orrery.yaml에 추가하거나 --accept {cause}:WORKLOAD를 지정하세요.";
 }
+
+// Broken and fragile.
+crate::texts! {
+    broken(count: usize) = "{count} broken", "고장 {count}건";
+    NOTHING_BROKEN = "none broken", "고장 없음";
+    BROKEN = "Broken", "고장";
+    DOUBTFUL = "Worth a look", "확인이 필요한 항목";
+    FRAGILE = "Fragile: it works, and a disruption would hurt", "취약: 동작하지만 장애가 나면 영향을 받음";
+    MISSING = "Missing or too weak", "없거나 부족한 설정";
+    PLACE = "Where", "위치";
+    ENVIRONMENTS = "In", "환경";
+    FRAGILE_DETAILS = "Details of the fragile findings", "취약 항목의 세부 내용";
+    FOLDED = "`--verbose` explains each row, with its fix.", "`--verbose`를 추가하면 각 행의 설명과 변경안을 볼 수 있습니다.";
+}

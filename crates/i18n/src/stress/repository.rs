@@ -6,8 +6,36 @@ crate::texts! {
         "Orrery cannot read `{path}`: {reason}",
         "`{path}`{을} 읽을 수 없습니다: {reason}";
     unrendered(path: &str, reason: &str, command: &str) =
-        "Orrery cannot render `{path}`: {reason}\nTo test the real tool's output, run:\n`{command}`",
-        "`{path}`{을} 렌더링할 수 없습니다: {reason}\n실제 도구의 출력을 테스트하려면 다음을 실행하세요:\n`{command}`";
+        "Orrery cannot render `{path}`: {reason}\nTo test the real tool's output, give the unit a `command` in orrery.yaml, or run:\n`{command}`",
+        "`{path}`{을} 렌더링할 수 없습니다: {reason}\n실제 도구의 출력을 테스트하려면 orrery.yaml의 배포 단위에 `command`를 지정하거나 다음을 실행하세요:\n`{command}`";
+    missing_value(path: &str, key: &str, reason: &str) =
+        "Orrery cannot render `{path}`: the value `{key}` is missing. Add it to the unit's `set` in orrery.yaml, or pass `--set {key}=VALUE`.\n{reason}",
+        "`{path}`{을} 렌더링할 수 없습니다: `{key}` 값이 없습니다. orrery.yaml의 배포 단위에 `set`으로 지정하거나 `--set {key}=VALUE`를 추가하세요.\n{reason}";
+    MAY_LACK_VALUE = "If your pipeline passes a value for this field, add it to the unit's `set` in orrery.yaml.",
+        "파이프라인이 이 필드의 값을 넘겨준다면 orrery.yaml의 배포 단위에 `set`으로 지정하세요.";
+    assumed_release(name: &str) =
+        "Orrery has named the release `{name}`. Give the unit its real `release` in orrery.yaml, or pass `--release`.",
+        "릴리스 이름을 `{name}`{으로} 가정했습니다. orrery.yaml의 배포 단위에 실제 `release`를 지정하거나 `--release`를 추가하세요.";
+    missing_source(file: &str, path: &str) =
+        "An Application in `{file}` reads `{path}`, which this repository does not have.",
+        "`{file}`의 Application이 읽는 `{path}`{이} 이 저장소에 없습니다.";
+    command_fails(path: &str, reason: &str) =
+        "Orrery cannot render `{path}`: {reason}", "`{path}`{을} 렌더링할 수 없습니다: {reason}";
+    changed_command(path: &str) =
+        "The new `command` of `{path}` did not run, because `--since` takes commands only from the base commit.",
+        "`--since`는 기준 커밋의 명령만 실행하므로 `{path}`의 새 `command`는 실행하지 않았습니다.";
+    remote_part(address: &str) =
+        "`{address}` needs the network, so Orrery left it out. A `command` in orrery.yaml can render the whole unit.",
+        "네트워크가 필요해 `{address}`{은} 제외했습니다. orrery.yaml에 `command`를 지정하면 배포 단위 전체를 렌더링할 수 있습니다.";
+    unsimulated_part(part: &str, file: &str) =
+        "`{part}` in `{file}` is not simulated, so Orrery left it out. A `command` in orrery.yaml can render the whole unit.",
+        "`{file}`의 `{part}`{은} 시뮬레이션하지 않아 제외했습니다. orrery.yaml에 `command`를 지정하면 배포 단위 전체를 렌더링할 수 있습니다.";
+    missing_subchart(name: &str, chart: &str) =
+        "The subchart `{name}` is missing in charts/, so Orrery left it out. Run `helm dependency build {chart}` first.",
+        "서브차트 `{name}`{이} charts/에 없어 제외했습니다. 먼저 `helm dependency build {chart}`{을} 실행하세요.";
+    supplied_file(file: &str, object: &str) =
+        "Orrery cannot read `{file}`, so {object} gets a placeholder.",
+        "`{file}`{을} 읽을 수 없어 {object}에는 더미 값을 사용합니다.";
     needs_refused_file(workload: &str, kind: &str, path: &str) =
         "`{workload}` was not tested, because its {kind} is in `{path}`, which has an error.",
         "`{workload}`의 {kind}{이} 있는 `{path}`에 오류가 있어 이 워크로드는 테스트하지 못했습니다.";
@@ -25,6 +53,8 @@ crate::texts! {
     without_workload(unit: &str, notes: &str) =
         "`{unit}` has no workload to test. {notes}",
         "`{unit}`에는 테스트할 워크로드가 없습니다. {notes}";
+    absent_units(paths: &str) =
+        "orrery.yaml lists units that do not exist: {paths}.", "orrery.yaml에 존재하지 않는 배포 단위가 있습니다: {paths}";
     helm_warns(warning: &str) = "Orrery's Helm warns: {warning}", "Orrery의 Helm 경고: {warning}";
     excluded(names: &str) = "`--exclude` leaves out {names}.", "`--exclude`로 제외했습니다: {names}";
     no_manifests(paths: &str) =
@@ -34,8 +64,8 @@ crate::texts! {
         "Orrery skipped these files, whose names do not end in `.yaml`, `.yml` or `.json`: {paths}.",
         "이름이 `.yaml`, `.yml`, `.json`으로 끝나지 않는 파일은 건너뛰었습니다: {paths}";
     ignored_paths(paths: &str) =
-        "Orrery reads hidden paths, `node_modules` and what Git ignores only if you name them: {paths}.",
-        "숨김 경로, `node_modules`, Git이 무시하는 경로는 직접 지정해야 읽습니다: {paths}";
+        "Orrery reads hidden paths, `node_modules` and what `.gitignore` lists only if you name them: {paths}.",
+        "숨김 경로, `node_modules`, `.gitignore`에 있는 경로는 직접 지정해야 읽습니다: {paths}";
     included_bases(paths: &str) =
         "These count only as part of the kustomizations that include them: {paths}.",
         "다음은 이를 포함하는 kustomization의 일부로만 다룹니다: {paths}";
@@ -55,8 +85,8 @@ crate::texts! {
         "Orrery rendered these charts only with the values of their environments: {paths}. Name one to test its defaults.",
         "다음 차트는 환경별 값으로만 렌더링했습니다: {paths}. 기본값으로 테스트하려면 차트를 직접 지정하세요.";
     helm_releases(paths: &str) =
-        "Orrery does not fetch what a Flux HelmRelease or an Argo CD Application deploys: {paths}. To test such a chart, run `helm template CHART -f VALUES | orrery check -`.",
-        "Flux HelmRelease나 Argo CD Application이 배포하는 대상은 가져오지 않습니다: {paths}. 해당 차트는 `helm template CHART -f VALUES | orrery check -`로 테스트하세요.";
+        "Orrery does not fetch what a Flux HelmRelease or an Argo CD Application takes from outside this repository: {paths}. To test such a chart, run `helm template CHART -f VALUES | orrery check -`.",
+        "Flux HelmRelease나 Argo CD Application이 이 저장소 밖에서 받는 대상은 가져오지 않습니다: {paths}. 해당 차트는 `helm template CHART -f VALUES | orrery check -`로 테스트하세요.";
 }
 
 // What a report gives away.

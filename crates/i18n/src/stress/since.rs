@@ -13,8 +13,8 @@ crate::texts! {
     skipped(count: &str) = "Orrery skipped {count} that the change does not touch.",
         "이번 변경과 무관한 {count}{은} 건너뛰었습니다.";
     reaches_nothing(objects: &str) =
-        "Nothing ran for the change to {objects}, because Orrery finds no workload to test it on.",
-        "다음 오브젝트의 변경은 테스트할 워크로드를 찾지 못해 실행하지 않았습니다: {objects}.";
+        "The change to {objects} reaches no workload, so only the API server and the rules checked it, as far as they know its kind.",
+        "다음 변경은 워크로드에 영향을 주지 않아, API 서버와 규칙이 아는 kind에 한해 유효성만 검사했습니다: {objects}.";
     findings(count: usize) = "{count} finding", "문제 {count}건";
     units(count: usize) = "{count} unit", "배포 단위 {count}개";
     both_counts(units: &str, workloads: &str) = "{units} and {workloads}", "{units}와 {workloads}";
@@ -22,8 +22,8 @@ crate::texts! {
         "The old version does not have {names}, so every finding there is new.",
         "이전 버전에 없는 배포 단위의 문제는 모두 새 문제로 집계합니다: {names}.";
     gone_units(names: &str) =
-        "The new version no longer has {names}, and Orrery does not test the removal of a whole unit.",
-        "새 버전에서 사라진 배포 단위가 있습니다: {names}. 배포 단위 전체의 삭제는 테스트하지 않습니다.";
+        "The new version no longer has {names} as a unit.",
+        "새 버전에서 사라진 배포 단위가 있습니다: {names}.";
 }
 
 // Findings and rows.
@@ -56,4 +56,51 @@ crate::texts! {
     untracked(paths: &str) =
         "Git does not track {paths}, so both versions use the same copy.",
         "Git이 추적하지 않는 파일은 두 버전에서 같은 내용을 사용합니다: {paths}";
+}
+
+// What has changed, and was not judged.
+crate::texts! {
+    unread_manifests(paths: &str) =
+        "No unit reads these changed manifests: {paths}. Add them to `units` or `exclude` in orrery.yaml.",
+        "변경된 다음 매니페스트를 읽는 배포 단위가 없습니다: {paths}. orrery.yaml의 `units`나 `exclude`에 추가하세요.";
+    unincluded_manifests(paths: &str) =
+        "No kustomization includes these changed manifests: {paths}. Include them, or add them to `units` or `exclude` in orrery.yaml.",
+        "변경된 다음 매니페스트를 포함하는 kustomization이 없습니다: {paths}. kustomization에 포함하거나 orrery.yaml의 `units`나 `exclude`에 추가하세요.";
+    unread_values(paths: &str) =
+        "No unit uses these changed values: {paths}. Add them to a unit's `values` or to `exclude` in orrery.yaml.",
+        "변경된 다음 값 파일을 사용하는 배포 단위가 없습니다: {paths}. orrery.yaml에서 배포 단위의 `values`나 `exclude`에 추가하세요.";
+    unread_submodules(paths: &str) =
+        "These submodules have changed, and the clone lacks one of their versions: {paths}. Check them out with their history.",
+        "다음 서브모듈이 변경되었지만 클론에 한쪽 버전이 없습니다: {paths}. 히스토리와 함께 체크아웃하세요.";
+    unread_sparse(paths: &str) =
+        "These changed files are outside the sparse checkout: {paths}.",
+        "변경된 다음 파일은 sparse checkout 범위 밖에 있습니다: {paths}";
+    no_merge_base(reference: &str) =
+        "Git finds no merge base of `{reference}` and HEAD, so Orrery compares with `{reference}` itself.",
+        "`{reference}`{과} HEAD의 merge base를 찾지 못해 `{reference}` 자체와 비교합니다.";
+    new_namespace(unit: &str, old: &str, new: &str) =
+        "Orrery does not test the move of `{unit}` from the namespace `{old}` to `{new}`.",
+        "`{unit}`의 네임스페이스 이동(`{old}` → `{new}`)은 테스트하지 않습니다.";
+    unjudged_custom(object: &str, target: &str) =
+        "The change to {object} is not tested: it refers to {target}, and its controller is not simulated.",
+        "{object}의 변경은 테스트하지 못했습니다. {target}{을} 참조하지만 컨트롤러는 시뮬레이션하지 않습니다.";
+    after_refusal(unit: &str) =
+        "The rest of the change to `{unit}` was not tested, because the API server refuses a part of it.",
+        "API 서버가 일부를 거부하므로 `{unit}`의 나머지 변경은 테스트하지 못했습니다.";
+}
+
+// What the old version tells.
+crate::texts! {
+    HAD_BACKEND = "In the old version, it led to a Service of these manifests.",
+        "이전 버전에서는 이 매니페스트에 있는 서비스를 가리켰습니다.";
+    HAD_PODS = "In the old version, it selected pods of these manifests.",
+        "이전 버전에서는 이 매니페스트에 있는 파드를 선택했습니다.";
+    was_made_by(object: &str) = "In the old version, {object} provided it.", "이전 버전에서는 {object}{이} 제공했습니다.";
+    was_named(name: &str) = "The old version names `{name}`. Check which of the two your cluster has.",
+        "이전 버전은 `{name}`{을} 참조합니다. 클러스터에 어느 쪽이 있는지 확인하세요.";
+    loses_dns(workload: &str) = "No egress rule lets the pods of {workload} reach DNS, which they could in the old version",
+        "{workload}의 파드가 이전 버전과 달리 DNS에 접근할 수 없습니다. 이를 허용하는 egress 규칙이 없습니다";
+    keeps_ports(container: &str, workload: &str, ports: &str) =
+        "The container `{container}` of {workload} keeps its image and its settings, so Orrery assumes that it still listens on {ports}. If it does not, set `ports` in its profile.",
+        "{workload}의 `{container}` 컨테이너는 이미지와 설정이 그대로이므로 계속 {ports} 포트를 연다고 가정합니다. 그렇지 않다면 프로필에 `ports`를 지정하세요.";
 }

@@ -98,6 +98,9 @@ crate::texts! {
     unreached(object: &str) =
         "The change to {object} is not tested, because its unit has no running workload. Check it together with the workloads that it affects.",
         "{object}: 배포 단위에 실행 중인 워크로드가 없어 변경을 테스트하지 못했습니다. 영향을 받는 워크로드와 함께 검사하세요.";
+    job_by_hand(job: &str) =
+        "{job} has a file of its own, so Orrery assumes that you create it anew. An apply would refuse its change, which Orrery reports once a kustomization lists the file.",
+        "{job}{은} 별도 파일에 있어 매번 새로 생성한다고 가정합니다. 그대로 적용하면 변경이 거부되며, kustomization에 파일을 포함하면 이를 보고합니다.";
     keeps_keys(objects: &str) =
         "{objects}: a key that is removed from `stringData` stays in the cluster after an apply. It is missing only once the Secret is created anew.",
         "{objects}: `stringData`에서 뺀 키는 적용 후에도 클러스터에 남습니다. 시크릿을 새로 만들 때에야 사라집니다.";

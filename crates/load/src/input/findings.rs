@@ -7,7 +7,8 @@ use orrery_app::{Breakage, ObjectRef};
 use orrery_diff::{EditCosts, edit_distance};
 use orrery_i18n::{Message, stress::at_rest as texts};
 use orrery_images::profile::Profiles;
-use orrery_rules::{Context, Finding, NoCluster, Severity};
+use orrery_rules::{Context, Finding, Live, Severity};
+use orrery_view::stress::Surroundings;
 
 /// A finding of a rule, with the places of its objects.
 #[derive(Clone)]
@@ -17,6 +18,15 @@ pub struct RuleFinding {
     pub meant: Option<Place>,
     /// Its sentences, after the kind and the name of its object.
     pub evidence: Words,
+}
+
+/// What the other units of a repository deploy.
+struct OtherUnits<'a>(&'a Surroundings);
+
+impl Live for OtherUnits<'_> {
+    fn has(&self, resource: Resource, namespace: &str, name: &str) -> bool {
+        self.0.has(resource.info().kind, namespace, name)
+    }
 }
 
 impl Item {
@@ -34,9 +44,14 @@ impl Input {
         // A dump's pods are not applied, but show that a Service has some.
         objects.retain(|(place, it)| is_deployed(place) || it.at("kind").text() == "Pod");
         let (places, values): (Vec<Place>, Vec<Value>) = objects.into_iter().unzip();
-        let context = Context { namespace: &self.namespace, profiles, live: &NoCluster };
+        let live = &OtherUnits(&self.surroundings);
+        let context = Context { namespace: &self.namespace, profiles, live };
         let mut findings = Vec::new();
-        for found in orrery_rules::check(&values, context) {
+        for mut found in orrery_rules::check(&values, context) {
+            if self.surroundings.has_unknown_objects && may_mean_unknown(&found, &values) {
+                found.severity = Severity::Assumed;
+                found.detail = Some(texts::IN_UNKNOWN_PART.into());
+            }
             let place = places[found.object].clone();
             let meant = found.meant.map(|at| places[at].clone());
             if is_deployed(&place) {
@@ -45,12 +60,13 @@ impl Input {
             }
         }
         for assumed in findings.extract_if(.., |it| it.found.severity == Severity::Assumed) {
-            self.notes.guess_words(assumed.evidence);
+            self.notes.guess_words(assumed.evidence.clone());
+            self.assumed_findings.push(assumed);
         }
         self.findings = findings;
     }
 
-    fn evidence(&self, found: &Finding, place: &Place, meant: Option<&Place>) -> Words {
+    pub(super) fn evidence(&self, found: &Finding, place: &Place, meant: Option<&Place>) -> Words {
         let written = self.written(place);
         let metadata = written.at("metadata");
         let name = metadata.at("name").as_str().unwrap_or(metadata.at("generateName").text());
@@ -125,4 +141,24 @@ impl Input {
         !own.clone().any(lacks_grant)
             && (route.parents().is_empty() || refusing_parents.count() < route.parents().len())
     }
+}
+
+/// Returns whether an object that Orrery cannot see may be what a field names. A typo in the name
+/// of a known one stays a finding.
+fn may_mean_unknown(found: &Finding, objects: &[Value]) -> bool {
+    let keys = found.field.to_string();
+    let is_of_absence = match found.rule {
+        "near-miss" => matches!(found.lack, Some(Breakage::MissingObject(_))),
+        "broken-route" => {
+            !keys.contains(".port") && (keys.ends_with(".name") || keys.ends_with(".host"))
+        }
+        "selects-no-pod" => {
+            let name = |at: usize| objects[at].at("metadata").at("name");
+            found.meant.is_none_or(|it| name(it) != name(found.object))
+        }
+        rule => rule == "wrong-address",
+    };
+    let written = orrery_edit::value_at(&objects[found.object], &found.field.0).as_str();
+    let mut fixes = found.fixes.iter().filter_map(|it| it.value.as_str().zip(written));
+    is_of_absence && !fixes.any(|(meant, written)| orrery_app::near_miss::is_slip(meant, written))
 }

@@ -2,6 +2,7 @@
 
 use super::assumed::Assumption;
 use orrery_api::labels::Selector;
+use orrery_api::types::LabelSelector;
 use orrery_api::{Codec, Key, Resource, Step, StrMap, Value};
 use orrery_app::ObjectRef;
 use orrery_images::behavior::Behavior;
@@ -33,6 +34,10 @@ pub struct Item {
     pub stands_for: Option<&'static str>,
     /// The commands of its pods that are assumed to succeed. [`Self::applied`] replaces them.
     pub(super) assumptions: Vec<Assumption>,
+    /// The annotations with which its containers keep the ports of the old version.
+    pub kept_ports: Vec<(String, String)>,
+    /// Whether the old version runs several pods of it.
+    pub had_replicas: bool,
 }
 
 impl Item {
@@ -46,6 +51,8 @@ impl Item {
             behaviors: Vec::new(),
             stands_for: None,
             assumptions: Vec::new(),
+            kept_ports: Vec::new(),
+            had_replicas: false,
         }
     }
 
@@ -157,6 +164,12 @@ impl Item {
     /// Returns the pod selector of a Service.
     pub fn selector(&self) -> Selector {
         Selector::from_map(&StrMap::load(self.spec().at("selector")))
+    }
+
+    /// Returns whether it is a NetworkPolicy that selects the pods of `workload`.
+    pub fn isolates(&self, workload: &Self) -> bool {
+        let selector = Selector::from(&LabelSelector::load(self.spec().at("podSelector")));
+        self.namespace() == workload.namespace() && selector.matches(&workload.pod_labels())
     }
 
     /// Returns whether it is a Service, budget or autoscaler of `workload`.

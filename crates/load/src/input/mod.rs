@@ -7,7 +7,7 @@
 //! `references` finds what a name refers to. For an object that is kept elsewhere, `images`,
 //! `storage` and `install` supply another. `assumed` replaces commands, and `secrets` passwords.
 //! `profiles` gives each container its behavior. `jobs` and `argo` say what a release does.
-//! `namespace` finds the one that `-n` would name.
+//! `namespace` finds the one that `-n` would name. `history` adds what an old version tells.
 //!
 //! Invariant: no item holds the value of a Secret, so neither does a run, a link or a message.
 
@@ -15,6 +15,7 @@ mod argo;
 mod assumed;
 mod custom;
 mod findings;
+mod history;
 mod hooks;
 mod images;
 mod install;
@@ -41,7 +42,7 @@ use orrery_images::profile::Profiles;
 use orrery_manifest::{Document, read};
 use orrery_scenario::user_file;
 use orrery_sim::VecSet;
-use orrery_view::stress::Source;
+use orrery_view::stress::{Options, Source, Surroundings};
 
 pub use custom::Custom;
 pub use findings::RuleFinding;
@@ -54,6 +55,7 @@ pub use profiles::is_certain;
 pub use references::Host;
 pub use relations::Route;
 pub use secrets::{Placeholders, scan};
+pub use storage::DEFAULT_CLASS;
 
 const OBJECTS_MAX: usize = 2_000;
 /// Kinds that make the API server call a program, which would be an assumed one.
@@ -83,6 +85,11 @@ pub struct Input {
     pub custom: Vec<Custom>,
     /// What the rules find, other than what they assume.
     pub findings: Vec<RuleFinding>,
+    /// What the rules take to be kept elsewhere.
+    assumed_findings: Vec<RuleFinding>,
+    pub surroundings: Surroundings,
+    /// Whether a claim needs local-path-provisioner, which the input lacks.
+    pub needs_local_provisioner: bool,
     /// The Jobs and CronJobs that run in a release.
     pub jobs: Vec<Job>,
     pub app: Arc<relations::Application>,
@@ -101,18 +108,19 @@ pub struct Input {
 }
 
 impl Input {
-    /// Reads the objects of `sources`. Those that name no namespace go into `namespace`.
-    pub fn load(sources: Vec<Source>, namespace: &str) -> Result<Self, Error> {
-        Self::load_with(sources, namespace, Placeholders::default())
+    /// Reads the objects of `sources`. Those that name no namespace go into that of the options.
+    pub fn load(sources: Vec<Source>, options: &Options) -> Result<Self, Error> {
+        Self::load_with(sources, options, Placeholders::default())
     }
 
     /// Reads an input with the placeholders of another version of it, so that their objects are
     /// equal only if their passwords are.
     pub fn load_with(
         sources: Vec<Source>,
-        namespace: &str,
+        options: &Options,
         placeholders: Placeholders,
     ) -> Result<Self, Error> {
+        let namespace = options.namespace.as_str();
         let documents = sources.iter().map(parse).collect::<Result<Vec<_>, _>>()?;
         let written = profiles::load(&sources)?;
         let profiles = profiles::without_dependencies(&written)?;
@@ -131,6 +139,7 @@ impl Input {
         let documents = Arc::new(documents);
         let mut input =
             Self { sources, documents, workers, placeholders, profiles, ..Self::default() };
+        input.surroundings.clone_from(&options.surroundings);
         let implied = namespace::implied(&input.sources, &objects);
         let implied = implied.filter(|it| namespace == "default" && it != namespace);
         implied.iter().for_each(|it| input.notes.add(texts::supply::implied_namespace(it)));
@@ -173,7 +182,24 @@ impl Input {
         Ok(input)
     }
 
-    fn add(&mut self, place: Place, value: Value, namespace: &str) -> Result<(), Error> {
+    /// Reads other sources as this input was read.
+    pub fn with_sources(&self, sources: Vec<Source>) -> Result<Self, Error> {
+        let mut options = Options::default();
+        options.namespace.clone_from(&self.namespace);
+        options.surroundings.clone_from(&self.surroundings);
+        Self::load_with(sources, &options, self.placeholders.clone())
+    }
+
+    fn add(&mut self, place: Place, mut value: Value, namespace: &str) -> Result<(), Error> {
+        let refused = &self.surroundings.refused;
+        if !refused.is_empty() && refused.contains(&fingerprint(&value)) {
+            self.hide_lines(&place, &[]);
+            return Ok(());
+        }
+        // SOPS removes this field when it decrypts the object.
+        if !value.at("sops").is_null() {
+            value.make_map().remove("sops");
+        }
         let version = value.at("apiVersion").text();
         let kind = value.at("kind").text();
         let meta = value.at("metadata");
@@ -182,8 +208,8 @@ impl Input {
             self.notes.leave_out(texts::supply::other_tool(&self.locate(&place, "")));
             return Ok(());
         }
-        if version.is_empty() || kind.is_empty() || name.is_empty() {
-            return Err(Error::new(texts::NOT_AN_OBJECT));
+        if let Some(error) = identity_error(&value) {
+            return Err(error);
         }
         if !hooks::is_deployed(meta) {
             self.notes.name(texts::supply::not_installed, kind, name);
@@ -193,10 +219,6 @@ impl Input {
             return Ok(());
         }
         let Some(resource) = Resource::of_kind(version, kind) else {
-            let group = version.rsplit_once('/').map_or("", |(group, _)| group);
-            if !group.contains('.') || Resource::all().any(|it| it.info().group == group) {
-                return Err(Error::new(texts::unknown_kind(kind, version)));
-            }
             self.custom.push(Custom::new(place, value, namespace));
             return Ok(());
         };
@@ -322,7 +344,11 @@ impl Input {
 
     /// Returns the flags of `kubectl apply`. A real cluster of another version has other fields.
     pub fn apply_flags(&self) -> &'static str {
-        if self.is_dump { " --validate=false" } else { "" }
+        if self.is_dump || self.surroundings.ignores_unknown_fields {
+            " --validate=false"
+        } else {
+            ""
+        }
     }
 
     /// Returns `FILE:LINE` for an object's field, or `FILE` if only its output has the line.
@@ -374,6 +400,33 @@ pub fn paste_error(source: &Source) -> Option<Error> {
 /// Returns whether an object, as it is written, comes from a real cluster.
 pub fn is_dumped(written: &Value) -> bool {
     ["uid", "resourceVersion"].iter().any(|it| !written.at("metadata").at(it).is_null())
+}
+
+/// Returns why no API server can tell what a document is: it lacks a kind, a version or a name, or
+/// it is no custom resource and v1.36 lacks its kind.
+pub fn identity_error(object: &Value) -> Option<Error> {
+    let version = object.at("apiVersion").text();
+    let kind = object.at("kind").text();
+    let meta = object.at("metadata");
+    let name = meta.at("name").as_str().unwrap_or(meta.at("generateName").text());
+    if custom::is_of_other_tool(object) {
+        return None;
+    }
+    if version.is_empty() || kind.is_empty() || name.is_empty() {
+        return Some(Error::new(texts::NOT_AN_OBJECT));
+    }
+    let group = version.rsplit_once('/').map_or("", |(group, _)| group);
+    let is_built_in = !group.contains('.') || Resource::all().any(|it| it.info().group == group);
+    let is_unknown =
+        is_built_in && Resource::of_kind(version, kind).is_none() && hooks::is_deployed(meta);
+    is_unknown.then(|| Error::new(texts::unknown_kind(kind, version)))
+}
+
+/// Returns a hash of a value as it is written.
+pub fn fingerprint(value: &Value) -> u64 {
+    let mut hash = orrery_sim::Fingerprint::new();
+    hash.str(&value.to_json());
+    hash.finish()
 }
 
 fn webhook_backend(client: &Value) -> Option<(Key, i64)> {

@@ -59,6 +59,12 @@ impl Notes {
         self.leave_out_words(words);
     }
 
+    /// Takes back a guess.
+    pub(super) fn withdraw_guess(&mut self, words: &Words) {
+        self.guesses.retain(|it| it != words);
+        self.not_covered.retain(|it| it != words);
+    }
+
     /// Notes an object that the result does not cover.
     pub fn name(&mut self, note: Note, kind: &str, name: &str) {
         match self.by_kind.iter_mut().find(|it| it.is(note, kind)) {

@@ -17,7 +17,7 @@ pub struct Application {
     pub routes: Vec<Route>,
 }
 
-/// An Ingress, or a route of the Gateway API.
+/// An Ingress, or a route of the Gateway API, Traefik or Istio.
 #[derive(Clone)]
 pub struct Route {
     pub place: Option<Place>,
@@ -112,7 +112,29 @@ pub(super) fn add(items: &mut [Item], custom: &[Custom], profiles: &Profiles) ->
         let resource = Resource::custom((GATEWAY_GROUP, "v1"), ("HTTPRoute", "httproutes"), true);
         routes.push(Route::read(&objects, resource, &route.value, Some(route.place.clone())));
     }
+    routes.extend(custom.iter().filter_map(|it| custom_route(it, items)));
     Application { graph, routes }
+}
+
+/// Returns a route of Traefik or Istio, with a rule for each backend.
+fn custom_route(custom: &Custom, items: &[Item]) -> Option<Route> {
+    let mut rules = Vec::new();
+    for backend in orrery_app::custom_routes::backends(&custom.value) {
+        let service = items
+            .iter()
+            .find(|it| it.resource == Resource::SERVICES && it.key() == backend.service);
+        let port = service.and_then(|it| backend.port_among(it.spec().at("ports").items()));
+        let number = port.map_or(backend.port, |it| it.at("port")).as_int();
+        let number = number.and_then(|it| u16::try_from(it).ok()).unwrap_or(0);
+        let host = backend.matcher.replace('`', "").into();
+        rules.push(Rule { host, backends: vec![(backend.service, number)], ..Rule::default() });
+    }
+    (!rules.is_empty()).then(|| Route {
+        place: Some(custom.place.clone()),
+        key: Key::new(custom.namespace(), custom.name()),
+        value: custom.value.clone(),
+        rules,
+    })
 }
 
 impl Item {

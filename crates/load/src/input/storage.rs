@@ -9,7 +9,9 @@ use orrery_images::Reference;
 
 /// The driver of the add-on `csi-disk`.
 const DISK_DRIVER: &str = "disk.csi.example.com";
-const DEFAULT_CLASS: &str = "storageclass.kubernetes.io/is-default-class";
+const LOCAL_PROVISIONER: &str = "rancher.io/local-path";
+/// The annotation of the default StorageClass.
+pub const DEFAULT_CLASS: &str = "storageclass.kubernetes.io/is-default-class";
 /// The address of the master, at which an NFS server is assumed.
 const NFS_SERVER: &str = "192.168.1.11";
 
@@ -17,6 +19,7 @@ impl Input {
     pub(super) fn supply_storage(&mut self) {
         self.add_claims();
         self.drop_cloud_disks();
+        self.move_claim_references();
         for item in &mut self.items {
             if item.resource == Resource::PERSISTENTVOLUMES {
                 let name = item.name().to_owned();
@@ -29,7 +32,37 @@ impl Input {
             }
         }
         add_shared_volumes(&mut self.items, &mut self.notes);
-        add_storage_classes(&mut self.items, &mut self.notes);
+        let known = &self.surroundings.storage_classes;
+        add_storage_classes(&mut self.items, known, &mut self.notes);
+        let mut images =
+            self.items.iter().flat_map(Item::containers).map(|it| it.at("image").text());
+        let has_provisioner = images.any(|image| {
+            Reference::parse(image).is_ok_and(|it| it.path.ends_with("/local-path-provisioner"))
+        });
+        self.needs_local_provisioner = !has_provisioner
+            && self.items.iter().any(|it| it.value.at("provisioner").text() == LOCAL_PROVISIONER);
+    }
+
+    /// Returns whether a claim gets a disk only because nothing defines its class.
+    pub fn has_assumed_disks(&self) -> bool {
+        let is_known =
+            |class: &Item| self.surroundings.storage_classes.iter().any(|it| it[0] == class.name());
+        self.items.iter().any(|it| it.needs_disk_driver() && it.place.is_none() && !is_known(it))
+    }
+
+    /// Lets a volume reserve a claim whose namespace the test does not know.
+    fn move_claim_references(&mut self) {
+        let claims = self.all_of(Resource::PERSISTENTVOLUMECLAIMS);
+        let unplaced = claims
+            .filter(|it| it.namespace() == "default" && self.written_namespace(it).is_empty());
+        let names: Vec<String> = unplaced.map(|it| it.name().to_owned()).collect();
+        for volume in &mut self.items {
+            if let Some(claim) = field_mut(&mut volume.value, &["spec", "claimRef"])
+                && names.iter().any(|it| it == claim.at("name").text())
+            {
+                *claim.entry("namespace") = "default".into();
+            }
+        }
     }
 
     /// Drops the volumes that are disks of a provider, so that their claims get the test's disks.
@@ -139,8 +172,21 @@ fn add_shared_volumes(items: &mut Vec<Item>, notes: &mut Notes) {
     items.extend(added);
 }
 
-/// Makes the disk driver provision every claim that nothing in the input would.
-fn add_storage_classes(items: &mut Vec<Item>, notes: &mut Notes) {
+/// Returns the stand-in for a provisioner, or for a class of which only the name is known.
+fn provisioner_for(name: &str) -> &'static str {
+    let is_local =
+        name.split(['-', '.', '/']).any(|it| matches!(it, "local" | "hostpath" | "topolvm"));
+    // Helm charts name their provisioners after the cluster's domain.
+    if is_local && (!name.starts_with("cluster.local/") || name.contains("local-path")) {
+        LOCAL_PROVISIONER
+    } else {
+        DISK_DRIVER
+    }
+}
+
+/// Gives a provisioner to every claim that nothing in the input would serve. `known` has the
+/// classes of the other units.
+fn add_storage_classes(items: &mut Vec<Item>, known: &[[String; 2]], notes: &mut Notes) {
     let claims = items.iter().flat_map(|item| {
         let own = (item.resource == Resource::PERSISTENTVOLUMECLAIMS).then_some(&item.value);
         let volumes = item.pod_spec().at("volumes").items().iter();
@@ -155,15 +201,13 @@ fn add_storage_classes(items: &mut Vec<Item>, notes: &mut Notes) {
     if wanted.is_empty() {
         return;
     }
-    let images = || items.iter().flat_map(Item::containers).map(|it| it.at("image").text());
-    let has_local_path = images().any(|image| {
-        Reference::parse(image).is_ok_and(|it| it.path.ends_with("/local-path-provisioner"))
-    });
+
     for class in items.iter_mut().filter(|it| it.resource == Resource::STORAGECLASSES) {
         match class.value.at("provisioner").text() {
             "" | "kubernetes.io/no-provisioner" => {}
-            "rancher.io/local-path" if has_local_path => {}
-            _ => {
+            LOCAL_PROVISIONER => {}
+            other => {
+                let provisioner = provisioner_for(other);
                 if !class.value.at("allowedTopologies").is_empty() {
                     notes.leave_out(texts::ignored_field(&class.label(), "allowedTopologies"));
                 }
@@ -171,7 +215,10 @@ fn add_storage_classes(items: &mut Vec<Item>, notes: &mut Notes) {
                     .value
                     .make_map()
                     .retain(|key, _| !matches!(key, "parameters" | "allowedTopologies"));
-                *class.value.entry("provisioner") = DISK_DRIVER.into();
+                *class.value.entry("provisioner") = provisioner.into();
+                if provisioner == LOCAL_PROVISIONER {
+                    *class.value.entry("volumeBindingMode") = "WaitForFirstConsumer".into();
+                }
             }
         }
     }
@@ -183,8 +230,14 @@ fn add_storage_classes(items: &mut Vec<Item>, notes: &mut Notes) {
         let has_volume = |name: &str| {
             volumes().any(|it| it.place.is_some() && volumes::class_of(&it.value) == name)
         };
+        let provisioner =
+            match known.iter().find(|it| it[0] == class.as_deref().unwrap_or_default()) {
+                Some([_, own]) if own == "kubernetes.io/no-provisioner" => LOCAL_PROVISIONER,
+                Some([_, own]) => provisioner_for(own),
+                None => provisioner_for(class.as_deref().unwrap_or_default()),
+            };
         let mut fields = Value::map([
-            ("provisioner", DISK_DRIVER.into()),
+            ("provisioner", provisioner.into()),
             ("volumeBindingMode", "WaitForFirstConsumer".into()),
         ]);
         let name = match &class {

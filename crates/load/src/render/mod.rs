@@ -1,9 +1,10 @@
 //! Renders a kustomization or a Helm chart with the simulated kubectl and helm.
 //!
 //! `workstation` runs them, `redact` keeps passwords out of their errors, and `large` splits what
-//! is too long for the parser.
+//! is too long for the parser. `partial` takes out what they cannot render.
 
 mod large;
+mod partial;
 mod redact;
 mod workstation;
 
@@ -17,11 +18,14 @@ use orrery_view::stress::{Recipe, Source, Tool};
 use workstation::Workstation;
 
 pub use large::split_large;
+pub use partial::Gap;
 
 /// The names that the file of a kustomization can have.
 pub const KUSTOMIZATIONS: [&str; 3] = ["kustomization.yaml", "kustomization.yml", "Kustomization"];
 /// Helm's limit on the name of a release.
 const RELEASE_MAX: usize = 53;
+/// What Helm prints before the name of each template.
+const TEMPLATE_START: &str = "---\n# Source: ";
 
 /// Returns the output of `kubectl kustomize DIRECTORY`, named after the kustomization's file.
 /// `files` are all that it reads, with relative paths.
@@ -30,12 +34,13 @@ const RELEASE_MAX: usize = 53;
 ///
 /// Fails with kubectl's message.
 pub fn render_kustomization(files: &[Source], directory: &str) -> Result<Source, Error> {
-    kustomization(Recipe {
+    let recipe = Recipe {
         tool: Tool::Kustomize,
         directory: directory.to_owned(),
         files: files.to_vec(),
         ..Recipe::default()
-    })
+    };
+    Ok(of_kustomization(kustomize(&recipe)?, recipe))
 }
 
 /// Returns what `helm install RELEASE DIRECTORY FLAGS…` renders on the test's cluster, as one
@@ -50,13 +55,14 @@ pub fn render_chart(
     directory: &str,
     flags: &[&str],
 ) -> Result<Vec<Source>, Error> {
-    chart(Recipe {
+    let recipe = Recipe {
         directory: directory.to_owned(),
         files: files.to_vec(),
         release: release.to_owned(),
         flags: flags.iter().map(|it| (*it).to_owned()).collect(),
         ..Recipe::default()
-    })
+    };
+    chart(recipe.clone(), &recipe)
 }
 
 /// Returns the manifests of a recipe, each of which refers to it.
@@ -65,11 +71,57 @@ pub fn render_chart(
 ///
 /// Fails with the tool's message.
 pub fn render(recipe: Recipe) -> Result<Vec<Source>, Error> {
+    Ok(render_partly(recipe)?.sources)
+}
+
+/// The manifests of a recipe, and the parts that they lack.
+pub struct Rendered {
+    pub sources: Vec<Source>,
+    pub gaps: Vec<Gap>,
+}
+
+/// Renders a recipe without the parts that need the network, a key or another program.
+///
+/// # Errors
+///
+/// Fails with the tool's message.
+pub fn render_partly(recipe: Recipe) -> Result<Rendered, Error> {
+    let mut reduced = recipe.clone();
+    let mut gaps;
     let sources = match recipe.tool {
-        Tool::Helm => chart(recipe)?,
-        Tool::Kustomize => vec![kustomization(recipe)?],
+        Tool::Helm => {
+            gaps = partial::chart::reduce(&mut reduced);
+            match chart(recipe.clone(), &reduced) {
+                // The templates may need the subchart, and Helm's own error names it.
+                Err(_) if !gaps.is_empty() => chart(recipe.clone(), &recipe)?,
+                sources => sources?,
+            }
+        }
+        Tool::Kustomize => {
+            gaps = partial::kustomization::reduce(&mut reduced);
+            let text = match kustomize(&reduced) {
+                Err(_) if gaps.iter().any(|it| !it.is_supplied) => {
+                    partial::patches::make_optional(&mut reduced);
+                    kustomize(&reduced)?
+                }
+                text => text?,
+            };
+            partial::patches::add_unused(&recipe, &text, &mut gaps);
+            vec![of_kustomization(text, recipe)]
+        }
     };
-    Ok(sources.into_iter().flat_map(split_large).collect())
+    Ok(Rendered { sources: sources.into_iter().flat_map(split_large).collect(), gaps })
+}
+
+/// Returns what a real tool has printed for the files of a recipe. Findings then name those files,
+/// but nothing renders them again.
+pub fn sources_of_output(text: String, recipe: Recipe) -> Vec<Source> {
+    let mut sources = match recipe.tool {
+        Tool::Helm if text.starts_with(TEMPLATE_START) => by_template(&text, &Arc::new(recipe)),
+        _ => vec![of_kustomization(text, recipe)],
+    };
+    sources.iter_mut().for_each(|it| it.recipe = None);
+    sources.into_iter().flat_map(split_large).collect()
 }
 
 /// Returns the `values.yaml` of a chart, which may be packed.
@@ -84,19 +136,23 @@ fn rendered(name: String, text: String, recipe: &Arc<Recipe>) -> Source {
     source
 }
 
-fn kustomization(recipe: Recipe) -> Result<Source, Error> {
-    let text = Workstation::new(&recipe).run("kubectl kustomize", &[])?;
+fn kustomize(recipe: &Recipe) -> Result<String, Error> {
+    Workstation::new(recipe).run("kubectl kustomize", &recipe.flags)
+}
+
+fn of_kustomization(text: String, recipe: Recipe) -> Source {
     let names = KUSTOMIZATIONS.map(|it| recipe.path(it));
     let file = recipe.files.iter().find(|it| names.contains(&it.name));
     let name = file.map_or(&recipe.directory, |it| &it.name).clone();
     let recipe = Arc::new(recipe);
     let mut source = rendered(name, text, &recipe);
     source.origins = recipe.files.clone();
-    Ok(source)
+    source
 }
 
-fn chart(mut recipe: Recipe) -> Result<Vec<Source>, Error> {
-    let mut workstation = Workstation::new(&recipe);
+/// Renders the files of `reduced`, as the sources of `recipe`.
+fn chart(mut recipe: Recipe, reduced: &Recipe) -> Result<Vec<Source>, Error> {
+    let mut workstation = Workstation::new(reduced);
     let release = match recipe.release.as_str() {
         "" => release_name(&workstation.run("helm show chart", &[])?),
         given => given.to_owned(),
@@ -110,6 +166,7 @@ fn chart(mut recipe: Recipe) -> Result<Vec<Source>, Error> {
     let command = format!("ORRERY_EXACT_API_VERSIONS=1 helm template {quoted}");
     let text = workstation.run(&command, &flags)?;
     recipe.warnings = workstation.warnings();
+    recipe.is_release_assumed |= recipe.release.is_empty();
     recipe.release = release;
     Ok(by_template(&text, &Arc::new(recipe)))
 }
@@ -141,7 +198,7 @@ fn api_versions(definitions: &str) -> String {
 
 fn by_template(output: &str, recipe: &Arc<Recipe>) -> Vec<Source> {
     let mut sources: Vec<Source> = Vec::new();
-    for part in output.split("---\n# Source: ").skip(1) {
+    for part in output.split(TEMPLATE_START).skip(1) {
         let (path, manifest) = part.split_once('\n').unwrap_or((part, ""));
         // Helm names a template after its chart, not after the chart's directory.
         let name = template_file(recipe, path.split_once('/').map_or(path, |it| it.1));

@@ -57,7 +57,12 @@ pub(super) fn inline(text: &str) -> String {
         }
         let words = piece.split(' ').flat_map(|word| [" ", word]).skip(1);
         for word in words.filter(|it| !it.is_empty()) {
-            if is_markup(word) || at == 0 && out.is_empty() && starts_block(word) {
+            // The punctuation after a name stays outside, so that the name can be copied.
+            let name = word.trim_end_matches([',', ':', ';', '.']);
+            if name != word && is_markup(name) {
+                out += &code(&(std::mem::take(&mut span) + name));
+                out += &word[name.len()..];
+            } else if is_markup(word) || at == 0 && out.is_empty() && starts_block(word) {
                 span += word;
             } else {
                 out += &code(&std::mem::take(&mut span));

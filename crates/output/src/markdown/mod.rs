@@ -7,6 +7,7 @@ mod escape;
 
 use std::fmt::Write;
 
+use super::fragile::{self, is_fragile};
 use super::parts::{Part, Parts};
 use super::summary::{self, List};
 use super::{Watch, link_notice, marks, name, open_findings, place, run_name, title, word};
@@ -70,11 +71,17 @@ pub fn markdown(report: &Report, lang: Lang, watch: Watch<'_>) -> String {
     if linked.is_cut { comment(report, lang, &|_| None).text } else { linked.text }
 }
 
-fn comment(report: &Report, lang: Lang, watch: Watch<'_>) -> Comment {
-    let mut comment = opening(report, lang);
+/// Adds the details of the fragile findings, or of the others.
+fn findings(
+    comment: &mut Comment,
+    report: &Report,
+    lang: Lang,
+    watch: Watch<'_>,
+    are_fragile: bool,
+) {
     let mut parts = Parts::new(report, lang, false);
     let mut has_room = true;
-    for (at, finding) in open_findings(report) {
+    for (at, finding) in open_findings(report).filter(|(_, it)| is_fragile(it) == are_fragile) {
         let headline = headline(finding, lang);
         let place = format!("{} · {}", code(&place(finding, lang)), code(&name(report, finding)));
         if has_room {
@@ -85,6 +92,33 @@ fn comment(report: &Report, lang: Lang, watch: Watch<'_>) -> Comment {
         }
         if !has_room && !comment.add(&format!("\n{}. {headline} · {place}\n", at + 1), BODY_END) {
             break;
+        }
+    }
+}
+
+fn fragile_table(comment: &mut Comment, report: &Report, lang: Lang) {
+    let columns = [texts::page::WORKLOAD, output::MISSING, output::PLACE].map(|it| it[lang]);
+    let heading =
+        format!("\n### {}\n\n| {} |\n|---|---|---|\n", output::FRAGILE[lang], columns.join(" | "));
+    if !comment.add(&heading, BODY_END) {
+        return;
+    }
+    for row in fragile::rows(report) {
+        let missing = format!("`{}`", row.missing.join("`, `"));
+        let cells = [row.workload, &missing, &row.place].map(cell);
+        comment.add(&format!("| {} |\n", cells.join(" | ")), BODY_END);
+    }
+}
+
+fn comment(report: &Report, lang: Lang, watch: Watch<'_>) -> Comment {
+    let mut comment = opening(report, lang);
+    findings(&mut comment, report, lang, watch, false);
+    if open_findings(report).any(|(_, it)| is_fragile(it)) {
+        fragile_table(&mut comment, report, lang);
+        let start = format!("\n<details><summary>{}</summary>\n", output::FRAGILE_DETAILS[lang]);
+        if comment.add(&start, BODY_END) {
+            findings(&mut comment, report, lang, watch, true);
+            comment.text += "\n</details>\n";
         }
     }
     comment.list(&summary::accepted(report), lang);
@@ -122,7 +156,8 @@ fn opening(report: &Report, lang: Lang) -> Comment {
 }
 
 fn headline(finding: &Finding, lang: Lang) -> String {
-    format!("{}: {}", word(lang, texts::severity(finding.severity)), inline(&finding.title))
+    let level = if finding.is_broken { output::BROKEN } else { texts::severity(finding.severity) };
+    format!("{}: {}", word(lang, level), inline(&finding.title))
 }
 
 fn details(finding: &Finding, parts: Vec<Part>) -> String {

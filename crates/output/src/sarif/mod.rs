@@ -27,7 +27,8 @@ pub fn sarif(report: &Report, lang: Lang) -> String {
     let run = Run {
         column_kind: "utf16CodeUnits",
         invocations: [Invocation {
-            execution_successful: report.not_tested.is_empty(),
+            // Code scanning may drop the alerts of a run that has failed.
+            execution_successful: report.not_tested.is_empty() || !report.workloads.is_empty(),
             tool_execution_notifications: notifications(report, lang),
         }],
         results: open_findings(report).map(|(_, it)| alert(report, it, lang)).collect(),

@@ -1,5 +1,11 @@
 //! Reads what is deployed below the paths of `orrery check`, and lists the rest.
+//!
+//! It first has to `declare` the units that the settings, Argo CD and Flux name. It does not
+//! `render` the `unchanged` ones. `coverage` names the changed files that nothing has read.
 
+mod coverage;
+mod declare;
+mod render;
 mod unchanged;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -9,7 +15,8 @@ use super::Request;
 use super::files::{self, absolute, identity, name};
 use super::part::{Part, names_a_kind};
 use super::walk::{Found, Kind, Walk};
-use super::{Values, chart, kustomization, units};
+use super::{Declared, Values, chart, kustomization, units};
+use crate::failure::{self, Failure};
 use orrery_i18n::{Message, stress as texts};
 use orrery_load::{Repository, split_large};
 use orrery_manifest::BYTES_MAX;
@@ -26,6 +33,7 @@ const TOTAL_BYTES_MAX: usize = 256 << 20;
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Skip {
     Excluded,
+    Absent,
     Release,
     Base,
     NotDeployable,
@@ -42,6 +50,7 @@ impl Skip {
     fn note(self, paths: &[String]) -> Message {
         let word = match self {
             Self::Excluded => texts::excluded,
+            Self::Absent => texts::absent_units,
             Self::Release => texts::helm_releases,
             Self::Base => texts::included_bases,
             Self::NotDeployable => texts::not_deployable,
@@ -104,6 +113,19 @@ pub(super) struct Reader<'a> {
     pub values: Values,
     /// What the report lists besides the skipped paths.
     pub notes: Vec<Message>,
+    /// The units that Argo CD and Flux deploy.
+    pub deployed: Vec<Declared>,
+    /// The charts and kustomizations that it has tried to render, as the settings would list them.
+    pub rendered: Vec<Declared>,
+    /// The identity of each file and folder that a unit is made from.
+    pub inputs: BTreeSet<PathBuf>,
+    patterns: &'a [String],
+    storage_classes: Vec<[String; 2]>,
+    /// Whether Argo CD lets kustomize read files above a kustomization.
+    is_unrestricted: bool,
+    /// What Applications read from this repository, and it lacks.
+    missing_sources: Vec<crate::gitops::SourcePath>,
+    failures: Vec<Failure>,
     found: Vec<Found>,
     kustomizations: Vec<Kustomization>,
     excluded_paths: Vec<String>,
@@ -116,7 +138,7 @@ pub(super) struct Reader<'a> {
     /// The number of charts and kustomizations that were left out because they are the same.
     unchanged: u32,
     parts: Vec<Part>,
-    unread: Vec<Message>,
+    pub unread: Vec<Message>,
     skipped: BTreeMap<Skip, Vec<String>>,
     bytes: usize,
 }
@@ -126,7 +148,7 @@ impl<'a> Reader<'a> {
     pub(super) fn new(
         request: &'a Request,
         paths: &'a [PathBuf],
-        excluded: &[String],
+        excluded: &'a [String],
         helm: &'a Recipe,
     ) -> Result<Self, String> {
         let walk = Walk::new(paths, excluded)?;
@@ -143,6 +165,14 @@ impl<'a> Reader<'a> {
             helm,
             values: request.settings.values.clone(),
             notes: Vec::new(),
+            deployed: Vec::new(),
+            rendered: Vec::new(),
+            inputs: BTreeSet::new(),
+            patterns: excluded,
+            storage_classes: Vec::new(),
+            is_unrestricted: false,
+            missing_sources: Vec::new(),
+            failures: Vec::new(),
             kustomizations: kustomizations.map(Kustomization::new).collect(),
             excluded_paths: excluded.iter().filter(is_path).cloned().collect(),
             found: walk.found,
@@ -170,24 +200,21 @@ impl<'a> Reader<'a> {
     }
 
     /// Reads and renders what was found, and groups it.
-    pub(super) fn finish(mut self) -> Result<Repository, String> {
+    pub(super) fn finish(&mut self) -> Result<Repository, String> {
         let mut unread_paths = Vec::new();
-        let mut changed_unrelated = Vec::new();
-        for found in std::mem::take(&mut self.found) {
+        for found in self.found.clone() {
             let key = self.key(&found);
             if self.others.contains(&key) {
                 continue;
             }
-            let before = self.unread.len();
-            if let Err(reason) = self.add(&found) {
-                self.unread.push(reason);
+            let before = self.failures.len();
+            if let Err(failure) = self.add(&found) {
+                self.failures.push(failure);
             }
             if self.same.contains_key(&key) {
-                self.unchanged += self.unread.drain(before..).count() as u32;
-            } else if self.unread.len() > before {
+                self.unchanged += self.failures.drain(before..).count() as u32;
+            } else if self.failures.len() > before {
                 unread_paths.push(name(&found.path));
-            } else {
-                changed_unrelated.push(name(&found.path));
             }
         }
         if let Some(error) = self.request.error_with_nodes
@@ -195,27 +222,36 @@ impl<'a> Reader<'a> {
         {
             return Err(error.to_owned());
         }
-        let (units, unrelated) = units::group(self.parts);
-        changed_unrelated.retain(|it| unrelated.contains(it));
+        self.unread.extend(
+            self.missing_sources.iter().map(|it| texts::missing_source(&it.file, &it.path)),
+        );
+        let (mut units, unrelated) = units::group(std::mem::take(&mut self.parts));
+        for unit in &mut units {
+            unit.surroundings.storage_classes.clone_from(&self.storage_classes);
+        }
+        self.skipped.insert(Skip::Values, self.unused_values());
         self.skipped.insert(Skip::Unrelated, unrelated);
         self.skipped.retain(|_, paths| !paths.is_empty());
         self.notes.extend(self.skipped.iter().map(|(why, paths)| why.note(paths)));
         Ok(Repository {
             root: if let [root] = self.paths { name(root) } else { String::new() },
             units,
-            unread: self.unread,
+            unread: [self.unread.clone(), failure::sentences(&self.failures)].concat(),
             unread_paths,
-            changed_unrelated,
-            skipped: self.notes,
-            excluded_paths: self.excluded_paths,
+            caveat: None,
+            skipped: self.notes.clone(),
+            excluded_paths: self.excluded_paths.clone(),
             unchanged: self.unchanged,
             is_partial: self.unchanged > 0 || self.paths != self.request.paths,
             old: None,
         })
     }
 
-    fn add(&mut self, found: &Found) -> Result<(), Message> {
+    fn add(&mut self, found: &Found) -> Result<(), Failure> {
         let path = &found.path;
+        if let Some(renderer) = found.renderer() {
+            return self.add_output(found, renderer);
+        }
         match found.kind {
             Kind::File if self.is_included(found) => {}
             Kind::File => self.add_file(found)?,
@@ -223,69 +259,28 @@ impl<'a> Reader<'a> {
             _ if self.is_included(found) => self.skip(Skip::Base, path),
             _ if self.is_left_out(found) => self.skip(Skip::NotIncluded, path),
             Kind::Chart if chart::is_library(path) => self.skip(Skip::NotDeployable, path),
-            _ if self.same.get(&self.key(found)) == Some(&false) => self.unchanged += 1,
+            _ if self.same.get(&self.key(found)) == Some(&false) => {
+                self.note_inputs(found);
+                self.inputs.extend(
+                    found
+                        .values
+                        .iter()
+                        .filter(|it| self.is_environment(found, it))
+                        .map(|it| identity(it))
+                        .collect::<Vec<_>>(),
+                );
+                self.unchanged += 1;
+            }
             Kind::Chart => self.add_chart(found)?,
             _ if !self.is_alone(found) && kustomization::is_component(path) => {
                 self.skip(Skip::NotDeployable, path);
             }
-            Kind::Kustomization => {
-                let sources = kustomization::render(path)?;
-                self.push(found, Part::new(path, sources, &self.request.namespace))?;
-            }
+            Kind::Kustomization => self.add_kustomization(found)?,
         }
         Ok(())
     }
 
-    /// Returns the files of values that the settings give to a chart.
-    fn configured_values(&self, found: &Found) -> Option<&[PathBuf]> {
-        let is_wanted = found.kind == Kind::Chart && self.helm.values.is_empty();
-        self.values.of(&found.path).filter(|_| is_wanted)
-    }
-
-    /// Adds a chart with the values of each environment. One that is named gets only those of `-f`.
-    fn add_chart(&mut self, found: &Found) -> Result<(), Message> {
-        let path = &found.path;
-        if let Some(values) = self.configured_values(found).map(<[_]>::to_vec) {
-            return self.add_with_values(found, path, &values);
-        }
-        let mut environments = Vec::new();
-        for values in found.values.iter().filter(|_| self.helm.values.is_empty()) {
-            let Some(environment) = chart::environment(path, values).filter(|_| !found.is_named)
-            else {
-                self.skip(Skip::Values, values);
-                continue;
-            };
-            environments.push(environment);
-            if let Err(reason) = self.add_with_values(found, values, std::slice::from_ref(values)) {
-                self.unread.push(reason);
-            }
-        }
-        // Unless production has a file of its own, it may run with the defaults.
-        if environments.contains(&units::PRODUCTION) {
-            self.skip(Skip::Defaults, path);
-            return Ok(());
-        }
-        match chart::render(path, self.helm) {
-            Err(_) if !environments.is_empty() => self.skip(Skip::Defaults, path),
-            sources => self.push(found, Part::new(path, sources?, &self.request.namespace))?,
-        }
-        Ok(())
-    }
-
-    /// Adds a chart with files of values, as the part that `unit` names.
-    fn add_with_values(
-        &mut self,
-        found: &Found,
-        unit: &Path,
-        values: &[PathBuf],
-    ) -> Result<(), Message> {
-        let values: Result<_, _> = values.iter().map(|it| files::raw(it)).collect();
-        let values = values.map_err(|it| texts::unreadable_part(&name(unit), &it))?;
-        let sources = chart::render(&found.path, &Recipe { values, ..self.helm.clone() })?;
-        self.push(found, Part::new(unit, sources, &self.request.namespace))
-    }
-
-    fn add_file(&mut self, found: &Found) -> Result<(), Message> {
+    fn add_file(&mut self, found: &Found) -> Result<(), Failure> {
         let path = if files::is_stdin(&found.path) { Path::new("stdin") } else { &found.path };
         let is_foreign = |bytes: Vec<u8>| !names_a_kind(&String::from_utf8_lossy(&bytes));
         let text = match files::text(&found.path) {
@@ -295,30 +290,36 @@ impl<'a> Reader<'a> {
             }
             Err(_) if chart::is_archive(path) => {
                 let reason = "not a packed Helm chart, or too large; name its unpacked folder";
-                return Err(texts::unreadable_part(&name(path), reason));
+                return Err(Failure::unreadable(&name(path), reason));
             }
-            Err(reason) => return Err(texts::unreadable_part(&name(path), &reason)),
+            Err(reason) => return Err(Failure::unreadable(&name(path), &reason)),
         };
         let sources = split_large(Source::new(path.display().to_string(), text));
-        let part = Part::new(path, sources, &self.request.namespace);
+        let part = Part::new(path, sources, self.namespace_of(found));
         if !(part.is_manifest || self.is_alone(found) || found.is_named && part.is_broken) {
             self.skip(Skip::NoManifest, path);
         } else if self.is_left_out(found) && !part.is_setting() {
             self.skip(Skip::NotIncluded, path);
         } else {
+            self.inputs.insert(identity(path));
             self.push(found, part)?;
         }
         Ok(())
     }
 
-    fn push(&mut self, found: &Found, mut part: Part) -> Result<(), Message> {
+    fn namespace_of<'b>(&'b self, found: &'b Found) -> &'b str {
+        let declared = found.declared.as_ref().and_then(|it| it.namespace.as_ref());
+        declared.unwrap_or(&self.request.namespace)
+    }
+
+    fn push(&mut self, found: &Found, mut part: Part) -> Result<(), Failure> {
         let recipe = part.sources.first().and_then(|it| it.recipe.as_ref());
         let kept = recipe.into_iter().flat_map(|it| &it.files).chain(&part.sources);
         let bytes = self.bytes + kept.map(|it| it.text.len()).sum::<usize>();
         if bytes > TOTAL_BYTES_MAX {
             let max = TOTAL_BYTES_MAX >> 20;
             let reason = format!("all units together may have {max} MiB; check this one alone");
-            return Err(texts::unreadable_part(&part.name, &reason));
+            return Err(Failure::unreadable(&part.name, &reason));
         }
         self.bytes = bytes;
         if ["HelmRelease", "Application", "ApplicationSet"]
@@ -328,7 +329,9 @@ impl<'a> Reader<'a> {
             self.skip(Skip::Release, Path::new(&part.name));
         }
         part.is_named = found.is_named;
-        part.is_rendered = found.kind != Kind::File;
+        part.declared.clone_from(&found.declared);
+        let key = self.key(found);
+        part.is_changed = self.fingerprints.contains_key(&key) && !self.same.contains_key(&key);
         self.parts.push(part);
         Ok(())
     }
@@ -346,8 +349,12 @@ impl<'a> Reader<'a> {
     fn is_included(&self, found: &Found) -> bool {
         let id = identity(&found.path);
         let own = self.kustomizations.iter().find(|it| it.identity == id);
-        let mut users = self.kustomizations.iter().filter(|it| it.included.contains(&id));
-        !found.is_named
+        let users = self.kustomizations.iter().filter(|it| it.included.contains(&id));
+        // A folder that Argo CD or Flux deploys keeps the files that an overlay elsewhere takes
+        // too.
+        let folder = found.declared.as_ref().filter(|it| it.is_synced).map(|it| absolute(&it.path));
+        let mut users = users.filter(|user| folder.iter().all(|it| user.folder.starts_with(it)));
+        !found.is_explicit()
             && users.any(|it| own.is_none_or(|own| !own.included.contains(&it.identity)))
     }
 
@@ -355,6 +362,13 @@ impl<'a> Reader<'a> {
     fn is_left_out(&self, found: &Found) -> bool {
         let path = absolute(&found.path);
         let mut around = self.kustomizations.iter().filter(|it| path.starts_with(&it.folder));
-        !found.is_named && around.any(|it| it.is_named || found.kind == Kind::File)
+        let is_declared_within = |folder: &Path| {
+            let declared = found.declared.as_ref().map(|it| absolute(&it.path));
+            declared.is_some_and(|it| it.starts_with(folder))
+        };
+        !found.is_explicit()
+            && around.any(|it| {
+                (it.is_named || found.kind == Kind::File) && !is_declared_within(&it.folder)
+            })
     }
 }

@@ -22,7 +22,10 @@ pub(super) struct Fingerprint {
 impl Reader<'_> {
     /// Returns the path by which the other version knows something that was found.
     pub(super) fn key(&self, found: &Found) -> PathBuf {
-        let path = absolute(&found.path);
+        let mut path = absolute(&found.path);
+        if found.variant > 0 {
+            path.push(format!("#{}", found.variant));
+        }
         match self.paths {
             [root] => path.strip_prefix(absolute(root)).unwrap_or(&path).to_owned(),
             _ => files::relative(&path),
@@ -36,7 +39,14 @@ impl Reader<'_> {
             let own = self.kustomizations.iter().find(|it| it.identity == id);
             let values = self.configured_values(found).unwrap_or(&self.request.values_files);
             match own {
-                _ if values.iter().any(|it| context.files.contains(&identity(it))) => false,
+                _ if found.renderer().is_some() => false,
+                _ if values
+                    .iter()
+                    .chain(&found.values)
+                    .any(|it| context.files.contains(&identity(it))) =>
+                {
+                    false
+                }
                 Some(own) => own.included.is_disjoint(&context.files),
                 None => {
                     found.kind == Kind::Chart && !context.files.iter().any(|it| it.starts_with(&id))
@@ -69,6 +79,9 @@ impl Reader<'_> {
             self.same.insert(key.clone(), is_needed);
         }
         new.same = self.same.clone();
+        for old in std::mem::take(&mut self.missing_sources) {
+            new.missing_sources.retain(|it| it.path != old.path);
+        }
         self.others = new.others.clone();
     }
 
@@ -76,13 +89,22 @@ impl Reader<'_> {
     fn fingerprint(&self, found: &Found) -> Option<Fingerprint> {
         let path = &found.path;
         let collected = match found.kind {
+            // Only its output tells whether a change reaches a command.
+            _ if found.renderer().is_some() => {
+                return Some(Fingerprint { hash: None, reach: None });
+            }
             Kind::File => return self.fingerprint_of_file(found),
             Kind::Chart => chart::collect(path),
             Kind::Kustomization => kustomization::collect(path),
         };
+
         let hash = collected.ok().map(|collected| {
             let mut hasher = DefaultHasher::new();
             (self.is_included(found), self.is_left_out(found)).hash(&mut hasher);
+            if let Some(unit) = &found.declared {
+                let values = unit.inline_values.as_ref().map(|it| &it.text);
+                (&unit.namespace, &unit.release, &unit.flags, values).hash(&mut hasher);
+            }
             for file in &collected.files {
                 (files::relative_to(path, file.name.as_ref()), &file.text).hash(&mut hasher);
             }

@@ -128,6 +128,7 @@ impl Assumptions {
         let drawn = [millis(self.request), cpu, millis(self.startup), sigterm];
         let annotations = value.entry_path(&["spec", "template", "metadata", "annotations"]);
         *annotations.entry(SEED) = self.seed.to_string().into();
+        item.kept_ports.iter().for_each(|(key, ports)| set_default(annotations, key, ports));
         for (key, drawn) in KEYS.iter().zip(&drawn) {
             let containers = item.containers().iter().zip(&item.behaviors);
             let unknown: Vec<&Value> =

@@ -100,7 +100,7 @@ impl Difference {
         if other.tested.exemption(failure.disruption).is_some() {
             return false;
         }
-        let tested = other.tested.with_other_pods(number);
+        let tested = other.tested.for_seed(failure.seed).with_other_pods(number);
         let mut start = tested.start(failure.seed);
         start.driver.wait(SHIFT * number as u32);
         let finished = run::simulate(&tested, &start, failure.disruption, failure.seed);

@@ -33,6 +33,8 @@ pub(crate) struct Definition {
     pub severity: fn(Impact) -> Severity,
     /// How much it matters in a run of a change, given the run's mark.
     pub severity_in_change: fn(&Change, Mark) -> Severity,
+    /// The field or the object whose absence makes a workload fragile; empty for any other cause.
+    pub missing: &'static str,
     /// Whether the manifest plainly asks for what it describes.
     pub is_chosen: fn(&TestedWorkload) -> bool,
     /// The field of the workload that a finding points to.
@@ -56,6 +58,7 @@ impl Definition {
             explanation,
             severity: Impact::of_outage,
             severity_in_change: Change::severity_of,
+            missing: "",
             is_chosen: |_| false,
             field: |_| "metadata.name".into(),
             other_field: |_| None,

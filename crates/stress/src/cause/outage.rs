@@ -38,6 +38,7 @@ pub(super) const REPLICAS_RESET: Definition = Definition {
 };
 
 pub(super) const REPLACED_AT_ONCE: Definition = Definition {
+    missing: "rollingUpdate",
     is_chosen: |it| it.workload().spec().at("strategy").at("type").text() == "Recreate",
     field: |it| it.strategy_field().into(),
     changed_fields: &[STRATEGY],
@@ -52,6 +53,7 @@ pub(super) const REPLACED_AT_ONCE: Definition = Definition {
 };
 
 pub(super) const SINGLE_REPLICA: Definition = Definition {
+    missing: "replicas > 1",
     is_chosen: |it| it.must_run_once() || it.keeps_own_data(),
     other_field: TestedWorkload::replicas_field,
     changed_fields: &[REPLICAS, "HorizontalPodAutoscaler"],
@@ -63,6 +65,7 @@ pub(super) const SINGLE_REPLICA: Definition = Definition {
 };
 
 pub(super) const NO_MAJORITY: Definition = Definition {
+    missing: "replicas > 2",
     other_field: TestedWorkload::replicas_field,
     changed_fields: &[REPLICAS, "HorizontalPodAutoscaler"],
     advice: |_| Some(advice::THREE_MEMBERS),
@@ -70,6 +73,7 @@ pub(super) const NO_MAJORITY: Definition = Definition {
 };
 
 pub(super) const NO_SPREAD: Definition = Definition {
+    missing: "topologySpreadConstraints",
     field: TestedWorkload::placement_field,
     changed_fields: &[NODE_SELECTOR, "topologySpreadConstraints", "affinity"],
     candidates: |it| vec![it.unpin(), it.spread(false), it.spread(true)],
@@ -78,6 +82,7 @@ pub(super) const NO_SPREAD: Definition = Definition {
 };
 
 pub(super) const NO_BUDGET: Definition = Definition {
+    missing: "PodDisruptionBudget",
     other_field: TestedWorkload::budget_field,
     changed_fields: &["PodDisruptionBudget", REPLICAS],
     candidates: |it| vec![it.allow_one_eviction()],

@@ -11,6 +11,7 @@ use orrery_i18n::Texts;
 use orrery_i18n::stress::{self as texts, advice};
 
 pub(super) const NO_PROBE: Definition = Definition {
+    missing: "readinessProbe",
     field: |it| it.in_server("readinessProbe"),
     changed_fields: &["readinessProbe", "startupProbe"],
     candidates: |it| if it.overlaps_on_disk() { Vec::new() } else { vec![it.probe(true)] },
@@ -21,6 +22,7 @@ pub(super) const NO_PROBE: Definition = Definition {
 };
 
 pub(super) const SHALLOW_PROBE: Definition = Definition {
+    missing: "readinessProbe.httpGet",
     field: |it| it.in_server("readinessProbe"),
     changed_fields: &["readinessProbe", "startupProbe"],
     // A broken app passes a TCP probe too.
@@ -30,6 +32,7 @@ pub(super) const SHALLOW_PROBE: Definition = Definition {
 };
 
 pub(super) const READY_TOO_EARLY: Definition = Definition {
+    missing: "readinessProbe.httpGet",
     field: |it| it.in_server("readinessProbe"),
     changed_fields: &["readinessProbe", "startupProbe"],
     candidates: |it| vec![it.probe(true)],
@@ -69,6 +72,7 @@ pub(super) const PRE_STOP_FAILS: Definition = Definition {
 };
 
 pub(super) const SIDECAR_STOPS_FIRST: Definition = Definition {
+    missing: "preStop (sidecar)",
     severity: Impact::of_dropped_requests,
     field: |it| in_container(it.sidecars().first().copied().unwrap_or_default(), "lifecycle"),
     changed_fields: &["lifecycle", "terminationGracePeriodSeconds"],
@@ -80,6 +84,7 @@ pub(super) const SIDECAR_STOPS_FIRST: Definition = Definition {
 };
 
 pub(super) const STOPS_EARLY: Definition = Definition {
+    missing: "preStop",
     severity: Impact::of_dropped_requests,
     // These few requests matter less than the outage of the only pod.
     is_chosen: |it| {

@@ -25,7 +25,9 @@ pub(super) fn keep(revisions: &mut [Revision], notes: &mut Notes) {
             let Some(old) = from.version_of(new) else { continue };
             let before = written(&from.input, old);
             let after = written(input, new);
-            if before != after && may_differ_in_upgrade(input, new) {
+            if before != after && is_run_by_hand(input, new) {
+                notes.guess(texts::job_by_hand(&new.label()));
+            } else if before != after && may_differ_in_upgrade(input, new) {
                 notes.name(texts::volatile, new.kind(), new.name());
             }
             let mut plain = before.at("stringData").as_map().into_iter().flat_map(|it| it.iter());
@@ -56,6 +58,16 @@ pub(super) fn keep(revisions: &mut [Revision], notes: &mut Notes) {
 pub(super) fn may_differ_in_upgrade(input: &Input, item: &Item) -> bool {
     let is_fixed = item.kind() == "Job" || item.value.at("immutable").as_bool() == Some(true);
     is_fixed && item.place.as_ref().is_some_and(|it| is_volatile(input, it))
+        || is_run_by_hand(input, item)
+}
+
+/// Returns whether nothing shows that a Job is applied together with a workload.
+fn is_run_by_hand(input: &Input, item: &Item) -> bool {
+    let Some(place) = item.place.as_ref().filter(|_| item.kind() == "Job") else { return false };
+    let mut workloads = input.items.iter().filter(|it| it.is_workload()).flat_map(|it| &it.place);
+    !input.surroundings.is_synced
+        && !input.sources[place.source].is_rendered
+        && workloads.all(|it| it.source != place.source)
 }
 
 /// Returns what the manifest of an object says, as far as a dump shows that.

@@ -3,6 +3,7 @@
 //! Reading the change:
 //! - `versions` loads both versions, and `diff` compares their objects.
 //! - `pairs` finds each workload's successor, and `touched` the pairs that the change can affect.
+//! - `unjudged` names the changed custom resources that no run and no rule covers.
 //! - A `revision` is one version of such a workload, with the `live_fields` of the one before.
 //!
 //! Running it:
@@ -29,6 +30,7 @@ mod request_paths;
 mod revision;
 mod runs;
 mod touched;
+pub(crate) mod unjudged;
 mod upgrade;
 mod versions;
 mod watch;

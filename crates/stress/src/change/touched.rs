@@ -8,9 +8,7 @@ use super::pairs::{self, Pair, services_of};
 use super::versions::written;
 use crate::group::is_used_by;
 use crate::names::Name;
-use orrery_api::labels::Selector;
-use orrery_api::types::LabelSelector;
-use orrery_api::{Codec, Key, Resource, Value};
+use orrery_api::{Key, Resource, Value};
 use orrery_app::ObjectRef;
 use orrery_diff::{EditCosts, edit_distance};
 use orrery_load::input::{Input, Item};
@@ -67,11 +65,6 @@ fn with_jobs<'a>(input: &'a Input, workload: &'a Item) -> Vec<&'a Item> {
     jobs.map(|it| &input.items[it.item]).chain([workload]).collect()
 }
 
-fn applies_to(policy: &Item, workload: &Item) -> bool {
-    let selector = Selector::from(&LabelSelector::load(policy.spec().at("podSelector")));
-    policy.namespace() == workload.namespace() && selector.matches(&workload.pod_labels())
-}
-
 fn has_claims(item: &Item) -> bool {
     has_field(item.spec(), &|key, _| CLAIM_FIELDS.contains(&key))
 }
@@ -83,7 +76,7 @@ fn surroundings<'a>(input: &'a Input, workload: &'a Item) -> Vec<&'a Value> {
     // Its Services, budgets and autoscalers, which can have other workloads too.
     let attached: Vec<&Item> = input.items.iter().filter(|it| it.targets(workload)).collect();
     let can_affect = |item: &&Item| match item.kind() {
-        "NetworkPolicy" => peers.iter().any(|peer| applies_to(item, peer)),
+        "NetworkPolicy" => peers.iter().any(|peer| item.isolates(peer)),
         "Namespace" => peers.iter().any(|peer| peer.namespace() == item.name()),
         "Service" if calls_any(input, workload, &[item.key()]) => true,
         "StorageClass" | "PersistentVolume" => released.iter().any(|it| has_claims(it)),
@@ -164,6 +157,7 @@ impl Versions {
                 |id| self.sides(pair).any(|(_, workload)| may_be_meant_for(id, workload));
             if !around.is_disjoint(&changed)
                 || self.gets_other_calls(pair)
+                || self.has_other_findings(pair)
                 || ownerless.iter().any(may_be_meant)
                 || unused.iter().any(|it| pair.old == Some(it.workload))
             {
@@ -190,6 +184,13 @@ impl Versions {
     fn surroundings(&self, pair: Pair) -> BTreeSet<Id<'_>> {
         let objects = self.sides(pair).flat_map(|(input, workload)| surroundings(input, workload));
         objects.map(diff::id).collect()
+    }
+
+    fn has_other_findings(&self, pair: Pair) -> bool {
+        let sides =
+            self.sides(pair).map(|(input, it)| input.findings_of(it).map(|it| &it.evidence));
+        let findings: Vec<Vec<_>> = sides.map(Iterator::collect).collect();
+        findings.first() != findings.last()
     }
 
     fn gets_other_calls(&self, pair: Pair) -> bool {

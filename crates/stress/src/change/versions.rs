@@ -45,14 +45,16 @@ impl Versions {
         new: Vec<Source>,
         options: &Options,
     ) -> Result<Self, Error> {
-        let old = load(old, options, Placeholders::default())?;
-        let new = next(&old, new, options)?;
+        let mut old = load(old, options, Placeholders::default())?;
+        let mut new = next(&old, new, options)?;
+        new.follow(&mut old);
         Ok(Self { old: Arc::new(old), new: Arc::new(new) })
     }
 
     /// Returns an input whose cluster suits both versions.
     pub(super) fn merged(&self) -> Input {
         let mut merged = Input::clone(&self.new);
+        merged.needs_local_provisioner |= self.old.needs_local_provisioner;
         let is_same = |old: &Item| {
             self.new.item(old.resource, &old.key()).is_some_and(|it| it.spec() == old.spec())
         };
@@ -98,6 +100,9 @@ impl Versions {
     pub(super) fn write_notes(&self, notes: &mut Notes) {
         self.note_new_classes(notes);
         self.note_unreached(notes);
+        super::unjudged::custom_resources(&self.old, &self.new)
+            .into_iter()
+            .for_each(|it| notes.not_tested(it));
         if self.old.items.iter().any(|it| is_dumped(written(&self.old, it))) {
             notes.add(texts::DUMP_PRUNING);
             for new in self.new.items.iter().filter(|it| it.is_workload()) {
@@ -138,7 +143,7 @@ fn load(
     if sources.iter().all(is_blank) {
         return Ok(Input::default());
     }
-    Input::load_with(sources, &options.namespace, placeholders)
+    Input::load_with(sources, options, placeholders)
 }
 
 /// Reads the version that follows `old`, with one more source for the objects that stay.
@@ -164,7 +169,8 @@ pub(super) fn next(
                 || !written.at("metadata").at("ownerReferences").is_empty());
         // A Job has ended, and the twin of a headless Service is made anew.
         let is_lasting = kind != "Job" && written.at("metadata").at("name").text() == name;
-        if is_lasting && (!prunes || is_foreign || is_kept(written)) {
+        let has_moved = options.surroundings.has(kind, namespace, name);
+        if is_lasting && (!prunes || has_moved || is_foreign || is_kept(written)) {
             let mut value = written.clone();
             if !namespace.is_empty() {
                 *value.entry_path(&["metadata", "namespace"]) = namespace.into();

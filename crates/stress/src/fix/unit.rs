@@ -85,7 +85,7 @@ impl TestedUnit {
         cause: Cause,
         simulate: Simulate<'_>,
     ) -> Result<AutomaticFix, Texts> {
-        let tested = &test.tables[workload].tested;
+        let tested = &test.tables[workload].tested_for(cause).into_owned();
         let candidates = tested.candidates_for(cause);
         let first = candidates.iter().find(|it| it.is_automatic).or(candidates.first());
         self.source_of(first.ok_or_else(|| tested.advice_for(cause).unwrap_or(NO_CHANGE))?)?;
@@ -134,7 +134,7 @@ impl TestedUnit {
                 source.text.clone_from(&new.text);
             }
         }
-        let input = Input::load(sources, &self.options.namespace).ok()?;
+        let input = Input::load(sources, &self.options).ok()?;
         let mut test = StressTest::of(input, self.options.clone(), &self.names).ok()?;
         simulate(&mut test);
         let mut scores = test.tables.iter().map(Score::of).zip(&self.scores);

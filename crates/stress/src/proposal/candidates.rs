@@ -39,7 +39,15 @@ impl TestedWorkload {
         let shown = value.as_str().map_or_else(|| value.to_json(), str::to_owned);
         let text = texts::correct(&fault.field, &shown);
         let place = Some(place.clone());
-        Some(Candidate { text, aim: Aim::Unblock, is_automatic: false, place, edits, budget: None })
+        Some(Candidate {
+            text,
+            aim: Aim::Unblock,
+            is_automatic: false,
+            is_advice: false,
+            place,
+            edits,
+            budget: None,
+        })
     }
 
     /// Returns whether the readiness probe does more than connect, which no guess may replace.
@@ -123,7 +131,8 @@ impl TestedWorkload {
             _ => texts::more_replicas(replicas),
         };
         let aim = if is_alone { Aim::SecondPod } else { Aim::Improve };
-        Some(Candidate::new(text, item, edits).aim(aim))
+        let is_advice = is_alone && !self.may_run_twice();
+        Some(Candidate { is_advice, ..Candidate::new(text, item, edits).aim(aim) })
     }
 
     pub(crate) fn leave_replicas(&self) -> Option<Candidate> {
@@ -200,11 +209,12 @@ impl TestedWorkload {
 
     /// Lets the old pods free their disk.
     pub(crate) fn recreate(&self) -> Option<Candidate> {
+        const PATCH: &str = r#"{"spec":{"strategy":{"type":"Recreate","rollingUpdate":null}}}"#;
         let workload = self.workload();
         let mut edits = vec![Edit::set("spec.strategy.type", "Recreate")];
         edits.extend(self.removal("spec.strategy.rollingUpdate"));
         (workload.resource == Resource::DEPLOYMENTS && self.obstacle() == Some(Obstacle::OwnDisk))
-            .then(|| Candidate::new(texts::recreate(), workload, edits).aim(Aim::Unblock))
+            .then(|| Candidate::new(texts::recreate(PATCH), workload, edits).aim(Aim::Unblock))
     }
 
     /// Makes an update start each new pod before it stops an old one, or else after.

@@ -45,6 +45,18 @@ impl TestedWorkload {
         }
     }
 
+    /// Returns whether its program is known to allow a second pod.
+    pub(super) fn may_run_twice(&self) -> bool {
+        let is_plain_server = self.is_well_known()
+            && self.behavior().is_some_and(|it| {
+                !it.may_have_unknown_calls() || is_certain(it, Property::Forwards)
+            });
+        self.workload().had_replicas
+            || self.stated(Property::KeepsData) == Some(false)
+            || advice::elects_leader(self.workload().pod_spec()) == Some(true)
+            || is_plain_server && self.workload().containers().len() == 1
+    }
+
     /// Returns whether the manifest rules out a second pod.
     pub(crate) fn must_run_once(&self) -> bool {
         let workload = self.workload();

@@ -91,11 +91,14 @@ pub(crate) enum Aim {
     Unblock,
 }
 
+#[derive(Clone)]
 pub(crate) struct Candidate {
     pub text: ProposalText,
     pub aim: Aim,
     /// Whether it needs no knowledge of the program, so that `--fix` applies it.
     pub is_automatic: bool,
+    /// Whether it can harm the program in a way that no run shows, so that it gets no patch.
+    pub is_advice: bool,
     place: Option<Place>,
     edits: Vec<Edit>,
     /// A PodDisruptionBudget to add beside the object.
@@ -117,7 +120,15 @@ type Applied = (Rewrite, Vec<Source>);
 impl Candidate {
     fn new(text: ProposalText, item: &Item, edits: Vec<Edit>) -> Self {
         let place = item.place_of(edits.first().map_or(&[], |it| &it.path)).cloned();
-        Self { text, aim: Aim::Improve, is_automatic: false, place, edits, budget: None }
+        Self {
+            text,
+            aim: Aim::Improve,
+            is_automatic: false,
+            is_advice: false,
+            place,
+            edits,
+            budget: None,
+        }
     }
 
     fn aim(self, aim: Aim) -> Self {
@@ -142,7 +153,10 @@ impl Candidate {
         let (own, mut sources): (Vec<_>, Vec<_>) = input.sources.iter().cloned().partition(is_own);
         let goal = Goal::new(self, input.written(place), &own);
         let (rewrite, rendered) = if recipe.tool == Tool::Kustomize {
-            overlay::patch(&goal, recipe, &source.name).ok_or(texts::CANNOT_EDIT)?
+            let in_base = overlay::edit_base(&goal, recipe, &input.written_at(place, "kind"));
+            in_base
+                .or_else(|| overlay::patch(&goal, recipe, &source.name))
+                .ok_or(texts::CANNOT_EDIT)?
         } else if let Some(applied) = chart::set_values(&goal, recipe, input, place) {
             applied
         } else if self.aim == Aim::SecondPod {

@@ -1,4 +1,5 @@
-//! Turns a candidate into a patch of a kustomization, so that its bases stay as they are.
+//! Turns a candidate into a patch of a kustomization, or into an edit of a base that several
+//! tested overlays share.
 //!
 //! Invariant: a patch is returned only if the kustomization renders the candidate with it.
 
@@ -6,9 +7,37 @@ use super::{Applied, Edit, Goal, Rewrite, counterpart, id, objects, parse};
 use orrery_api::{Path, Step, Value};
 use orrery_edit::value_at;
 use orrery_i18n::stress::advice as texts;
+use orrery_load::input::{Line, Place};
 use orrery_load::render;
 use orrery_manifest::to_yaml;
 use orrery_view::stress::{Recipe, Source};
+
+/// Makes a candidate in the shared base that defines its object at `origin`.
+pub(super) fn edit_base(goal: &Goal<'_>, recipe: &Recipe, origin: &Line) -> Option<Applied> {
+    let mut shared = recipe.files.iter().filter(|it| recipe.shared_files.contains(&it.name));
+    let file = shared.find(|it| it.name == origin.file)?;
+    let documents = orrery_manifest::read(&file.text).0;
+    let document = documents.iter().rposition(|it| it.spot.span.from.line <= origin.number)?;
+    let base = &documents[document].value;
+    let selector = base.at("spec").at("selector");
+    let mut candidate = goal.candidate.clone();
+    // The labels and the name that one overlay gives would not fit the others.
+    if super::has_labels(&candidate.edits) && selector != goal.object.at("spec").at("selector") {
+        return None;
+    }
+    if let Some(budget) = &mut candidate.budget {
+        *budget.entry("metadata") = inner_metadata(base, Value::null());
+        *budget.entry_path(&["spec", "selector"]) = selector.as_map().map(|_| selector.clone())?;
+    }
+    let edited =
+        candidate.made_in(&file.text, &Place { source: 0, document, prefix: Vec::new() })?;
+    let sources = render(with_file(recipe, Source::new(&file.name, &edited))).ok()?;
+    let after = objects(&sources);
+    let is_made = *counterpart(&after, &goal.wanted) == goal.wanted
+        && (candidate.budget.is_none() || goal.new_budget(&after).is_some());
+    let rewrite = Rewrite { file: file.clone(), edited, directions: vec![texts::IN_BASE.into()] };
+    is_made.then_some((rewrite, sources))
+}
 
 /// Makes a candidate in the kustomization whose file is called `index`.
 pub(super) fn patch(goal: &Goal<'_>, recipe: &Recipe, index: &str) -> Option<Applied> {

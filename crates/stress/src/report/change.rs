@@ -20,9 +20,10 @@ pub(crate) struct Tally {
     fixed: Vec<String>,
     removed: Vec<String>,
     untouched_workloads: u32,
-    /// The changed objects of the units in which nothing ran, and such files and new units.
-    pub idle_objects: Vec<String>,
+    /// The changed objects of the units in which nothing ran.
+    idle_objects: Vec<String>,
     pub has_changes: bool,
+    pub caveat: Option<Message>,
 }
 
 impl Tally {
@@ -75,6 +76,7 @@ impl Tally {
             (0, _) => Some(texts::skipped(&workloads)),
             _ => Some(texts::skipped(&say(lang, texts::both_counts(&units, &workloads)))),
         });
+        sentences.extend(self.caveat);
         filled!(ChangeSummary {
             summary: Vec::from_iter(sentences.into_iter().map(|it| say(lang, it))).join(" "),
             old: self.old,

@@ -2,10 +2,11 @@
 
 use super::{ClusterSize, setup, sort_findings, summary};
 use crate::StressTest;
+use crate::names::Name;
 use orrery_i18n::{Lang, stress as texts};
 use orrery_load::words::{Words, push_new, say};
 use orrery_sim::SharedSort;
-use orrery_view::stress::{Options, Progress, Report, RowState};
+use orrery_view::stress::{Finding, Options, Progress, Report, RowState};
 
 /// The most units that a note names.
 const UNITS_MAX: usize = 3;
@@ -15,20 +16,30 @@ pub(crate) struct Joined {
     /// The name and the report of each unit.
     units: Vec<(String, Report)>,
     sizes: Vec<ClusterSize>,
+    /// The name of each workload of those reports.
+    names: Vec<Name>,
+    /// The findings that no run has.
+    objects: Vec<(Name, Finding)>,
 }
 
 impl Joined {
     pub(crate) fn new(lang: Lang) -> Self {
-        Self { lang, units: Vec::new(), sizes: Vec::new() }
+        Self { lang, units: Vec::new(), sizes: Vec::new(), names: Vec::new(), objects: Vec::new() }
     }
 
     pub(crate) fn add(&mut self, unit: String, test: &StressTest) {
         self.units.push((unit, test.report(self.lang)));
+        let firsts = (0..test.tables.len()).filter(|at| test.first_table(*at) == *at);
+        self.names.extend(firsts.map(|at| test.names[at].clone()));
         self.sizes.extend(ClusterSize::of(test));
     }
 
+    pub(crate) fn add_object(&mut self, name: Name, finding: Finding) {
+        self.objects.push((name, finding));
+    }
+
     pub(crate) fn is_empty(&self) -> bool {
-        self.units.is_empty()
+        self.units.is_empty() && self.objects.is_empty()
     }
 
     /// Returns the report with the repository's own notes.
@@ -47,8 +58,16 @@ impl Joined {
         all.options = options;
         all.rows
             .shared_sort_by_key(|it| (!it.disruption.is_of_change(), it.disruption, it.workload));
-        sort_findings(&mut all);
         all.setup = setup(&all.options, all.workloads.len(), &self.sizes, lang);
+        let mut names = self.names.clone();
+        for (name, mut finding) in self.objects.iter().cloned() {
+            finding.worst.workload = all.workloads.len();
+            all.workloads.push(name.shown.clone());
+            all.findings.push(finding);
+            names.push(name);
+        }
+        sort_findings(&mut all);
+        super::environments::merge(&mut all, &names);
         all.summary = summary(&all.rows, lang);
         all.added = self.notes(|it| &it.added);
         all.guesses = self.notes(|it| &it.guesses);

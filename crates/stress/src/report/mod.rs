@@ -1,6 +1,7 @@
 //! Words the results of a test: its `row`s, its findings and their `proposal`s.
 
 mod change;
+mod environments;
 mod excerpt;
 mod joined;
 mod lines;
@@ -74,13 +75,14 @@ pub(crate) fn build(test: &StressTest, lang: Lang) -> Report {
     report
 }
 
-/// Puts the most severe findings first, and the accepted ones last. Within a severity, those of a
-/// change and those at rest come first, and then those that fail the most runs.
+/// Puts the broken findings first, then the most severe, and the accepted ones last. Within a
+/// severity, those of a change and those at rest come first, and then those that fail the most
+/// runs.
 fn sort_findings(report: &mut Report) {
     let mut all: Vec<(usize, Finding)> = report.findings.drain(..).enumerate().collect();
     all.shared_sort_by_key(|(at, it)| {
         let harm = (it.severity, it.worst.disruption.is_of_change(), it.runs == 0, it.runs);
-        (it.is_accepted, std::cmp::Reverse(harm), *at)
+        (it.is_accepted, !it.is_broken, std::cmp::Reverse(harm), *at)
     });
     for row in &mut report.rows {
         let moved = |old: &usize| all.iter().position(|(at, _)| at == old);
@@ -207,7 +209,10 @@ fn finding(test: &StressTest, workload: usize, cause: Cause, lang: Lang) -> Opti
         Some(rehearsal) => steps::build(table, rehearsal, cause, worst.workload, lang),
         None => proposal::build(table, it, (worst, name), lang),
     });
-    let advice = search.map(|it| it.advice).filter(|_| proposal.is_none());
+    let advice = search.filter(|_| proposal.is_none()).map(|it| match &it.suggestion[..] {
+        [] => say(lang, it.advice),
+        sentences => Vec::from_iter(sentences.iter().map(|it| it.text(lang))).join(" "),
+    });
     let mut explanation = vec![say(lang, cause.explanation(name, &lag))];
     let is_worse = test.standing(workload, cause) == Standing::Worse;
     explanation.extend(is_worse.then(|| say(lang, texts::since::IS_WORSE)));
@@ -217,11 +222,16 @@ fn finding(test: &StressTest, workload: usize, cause: Cause, lang: Lang) -> Opti
     if cause == Cause::Overload {
         explanation.push(say(lang, texts::advice::LOAD_IS_ASSUMED));
     }
+    if evidence[Lang::En].contains("Multi-Attach") && table.tested.input.has_assumed_disks() {
+        explanation.push(say(lang, texts::at_rest::DISK_IS_ASSUMED));
+    }
     explanation.extend(crate::change::wording::rollback(table, lang));
     Some(filled!(Finding {
         name: format!("{}:{}", cause.name(), test.names[workload].stable),
         cause: cause.name().to_owned(),
         severity: table.severity(cause),
+        is_broken: table.is_broken(cause),
+        missing: table.missing(cause).to_owned(),
         disruptions: disruptions,
         runs: runs().count() as u32,
         worst: worst,
@@ -238,6 +248,6 @@ fn finding(test: &StressTest, workload: usize, cause: Cause, lang: Lang) -> Opti
         is_accepted: test.is_accepted(workload, cause),
         reason: test.reason(workload, cause),
         proposal: proposal,
-        advice: advice.map(|it| say(lang, it)).unwrap_or_default(),
+        advice: advice.unwrap_or_default(),
     }))
 }

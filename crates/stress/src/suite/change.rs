@@ -10,15 +10,15 @@ use crate::change::{Versions, is_chart};
 use crate::names::Name;
 use crate::report::Tally;
 use orrery_i18n::stress::{self, since as texts};
+use orrery_load::Gap;
 use orrery_load::input::Input;
 use orrery_load::words::{Error, Words, both, in_each, push_new, say};
 use orrery_view::stress::Source;
 
-/// A unit that both versions have, and whose files differ.
+/// A unit whose files differ. Either version may have none.
 pub(super) struct Changed {
-    pub name: String,
     old: Vec<Source>,
-    new: Vec<Source>,
+    pub new: Unit,
     /// Whether other units have the same old version.
     is_shared: bool,
 }
@@ -46,14 +46,14 @@ impl Changed {
     /// Removes the plain file that an error names from both versions, if it is the same in both.
     fn remove_file(&mut self, error: &Error) -> bool {
         let is_named = |it: &&Source| super::is_refused(it, error);
-        let Some(file) = self.new.iter().chain(&self.old).find(is_named).cloned() else {
+        let Some(file) = self.new.sources.iter().chain(&self.old).find(is_named).cloned() else {
             return false;
         };
         let has = |all: &[Source]| all.iter().any(|it| it.text == file.text);
-        let is_unchanged = has(&self.old) && has(&self.new);
+        let is_unchanged = has(&self.old) && has(&self.new.sources);
         if is_unchanged {
             self.old.retain(|it| it.text != file.text);
-            self.new.retain(|it| it.text != file.text);
+            self.new.sources.retain(|it| it.text != file.text);
         }
         is_unchanged
     }
@@ -64,11 +64,7 @@ impl Suite {
     pub(super) fn add_versions(&mut self, old: &Repository, new: &Repository) {
         let mut tally = Tally::default();
         tally.unchanged_units = new.unchanged;
-        for version in [new, old] {
-            for file in &version.changed_unrelated {
-                push_new(&mut tally.idle_objects, version.below_root(file).to_owned());
-            }
-        }
+        tally.caveat.clone_from(&new.caveat);
         for reason in old.unread.iter().filter(|it| !new.unread.contains(it)) {
             self.note_old_error(&both(reason.clone()));
         }
@@ -79,31 +75,27 @@ impl Suite {
             for part in own.iter().map(|at| &old.units[*at]) {
                 before.sources.extend(part.sources.clone());
                 before.refused.extend(part.refused.clone());
+                before.gaps.extend(part.gaps.clone());
+                before.namespace.clone_from(&part.namespace);
             }
+            self.compare_unrendered(&before, unit);
             let is_plain = unit.sources.iter().all(|it| !it.is_rendered);
             if is_same(&before.sources, &unit.sources) {
                 tally.unchanged_units += 1;
-                let input = Input::load(unit.sources.clone(), &self.options.namespace);
+                let input = Input::load(unit.sources.clone(), &unit.options(&self.options));
                 self.names.extend(input.iter().flat_map(|it| Name::all(it, &unit.name)));
             } else if (own.is_empty() || is_plain) && is_unread(unit, new, old) {
                 self.not_tested.push(both(texts::old_unreadable(&unit.name)));
-            } else if own.is_empty() {
-                let count = self.names.len();
-                let errors = self.not_tested.len();
+            } else if own.is_empty() && pairs::has_workloads(unit) {
                 self.add(unit.clone());
-                if self.names.len() > count {
-                    tally.new_units.push(unit.name.clone());
-                } else if self.not_tested.len() == errors {
-                    tally.idle_objects.push(unit.name.clone());
-                }
-                tally.has_changes = true;
+                tally.new_units.push(unit.name.clone());
             } else if newly_refused(unit, &before).is_some()
                 || is_plain && own.iter().any(|at| is_unread(&old.units[*at], old, new))
             {
                 self.not_tested.push(both(texts::new_unreadable(&unit.name)));
             } else {
                 before.sources.extend(newly_refused(&before, unit).cloned());
-                self.add_changed(unit, before.sources, own.iter().any(|at| uses(*at) > 1));
+                self.add_changed(unit.clone(), before.sources, own.iter().any(|at| uses(*at) > 1));
             }
         }
         for (_, unit) in old.units.iter().enumerate().filter(|(at, _)| uses(*at) == 0) {
@@ -112,9 +104,42 @@ impl Suite {
             let is_fixed = files.any(|it| new.below_root(&it.name) == old.below_root(&unit.name));
             if !is_fixed && !is_unread(unit, old, new) {
                 tally.gone_units.push(unit.name.clone());
+                let is_readable =
+                    || Input::load(unit.sources.clone(), &unit.options(&self.options)).is_ok();
+                if unit.is_deleted && is_readable() {
+                    let mut gone = Unit {
+                        name: unit.name.clone(),
+                        namespace: unit.namespace.clone(),
+                        ..Unit::default()
+                    };
+                    gone.surroundings
+                        .storage_classes
+                        .clone_from(&unit.surroundings.storage_classes);
+                    self.compare_unrendered(unit, &gone);
+                    self.add_changed(gone, unit.sources.clone(), false);
+                }
             }
         }
         self.tally = Some(tally);
+    }
+
+    /// Names the changes of a unit that its manifests do not show.
+    fn compare_unrendered(&mut self, old: &Unit, new: &Unit) {
+        let lacks = |unit: &Unit, gap: &Gap| unit.gaps.iter().all(|it| it.inputs != gap.inputs);
+        for gap in &new.gaps {
+            let is_harmless = gap.is_supplied && old.sources.is_empty();
+            self.note_gap(&new.name, gap, lacks(old, gap) && !is_harmless);
+        }
+        if old.gaps.len() > new.gaps.len() {
+            for gap in old.gaps.iter().filter(|it| !it.is_supplied && lacks(new, it)) {
+                self.note_old_error(&Error::new(gap.reason.clone()).at(&new.name).0);
+            }
+        }
+        if let Some((from, to)) = old.namespace.as_ref().zip(new.namespace.as_ref())
+            && from != to
+        {
+            self.not_tested.push(both(texts::new_namespace(&new.name, from, to)));
+        }
     }
 
     fn note_old_error(&mut self, reason: &Words) {
@@ -126,15 +151,19 @@ impl Suite {
     }
 
     /// Finds the workloads of both versions of a unit.
-    fn add_changed(&mut self, unit: &Unit, old: Vec<Source>, is_shared: bool) {
-        let mut changed =
-            Changed { name: unit.name.clone(), old, new: unit.sources.clone(), is_shared };
+    fn add_changed(&mut self, mut new: Unit, old: Vec<Source>, is_shared: bool) {
+        if !self.admit_change(&mut new, &old) {
+            return;
+        }
+        let mut changed = Changed { old, new, is_shared };
         let Some(versions) = self.load_versions(&mut changed) else { return };
+        let unit = &changed.new;
+        self.report_rules(unit, &versions);
         let touched = versions.touched();
         // What stays of the old version, such as the rest of a dump, follows the unit's sources.
         let is_bystander = |at: usize| {
             let place = versions.new.items[at].place.as_ref();
-            place.is_some_and(|it| it.source >= changed.new.len())
+            place.is_some_and(|it| it.source >= unit.sources.len())
                 && touched.iter().all(|it| it.new != Some(at))
         };
         for name in Name::of_versions(&versions, &unit.name) {
@@ -159,27 +188,30 @@ impl Suite {
     }
 
     fn options_of(&self, unit: &Changed) -> crate::Options {
-        let mut options = self.options.clone();
+        let mut options = unit.new.options(&self.options);
         options.prunes &= !unit.is_shared;
         options
     }
 
     fn load_versions(&mut self, unit: &mut Changed) -> Option<Versions> {
         loop {
-            let error =
-                match Versions::load(unit.old.clone(), unit.new.clone(), &self.options_of(unit)) {
-                    Ok(versions) => return Some(versions),
-                    Err(error) => error,
-                };
+            let error = match Versions::load(
+                unit.old.clone(),
+                unit.new.sources.clone(),
+                &self.options_of(unit),
+            ) {
+                Ok(versions) => return Some(versions),
+                Err(error) => error,
+            };
             let error_of = |sources: &[Source]| {
-                let error = Input::load(sources.to_vec(), &self.options.namespace).err();
+                let error = Input::load(sources.to_vec(), &self.options_of(unit)).err();
                 error
                     .filter(|it| ![stress::EMPTY, stress::NO_WORKLOAD].map(Error::new).contains(it))
             };
-            let error = match (error_of(&unit.new), error_of(&unit.old)) {
+            let error = match (error_of(&unit.new.sources), error_of(&unit.old)) {
                 (None, Some(error)) => {
                     self.note_old_error(&error.0);
-                    self.not_tested.push(both(texts::old_unreadable(&unit.name)));
+                    self.not_tested.push(both(texts::old_unreadable(&unit.new.name)));
                     return None;
                 }
                 (own, _) => own.unwrap_or(error),
@@ -195,7 +227,7 @@ impl Suite {
     pub(super) fn start_change(&mut self, unit: &mut Changed) -> Option<StressTest> {
         loop {
             let versions = self.load_versions(unit)?;
-            let names = self.names_in(&unit.name);
+            let names = self.names_in(&unit.new.name);
             let test = StressTest::compare(versions, self.options_of(unit), &names);
             let error = match &test {
                 Ok(test) => test.baseline.as_ref().and_then(|it| it.refusal.as_ref()),
@@ -203,7 +235,9 @@ impl Suite {
             };
             match error.filter(|it| unit.remove_file(it)) {
                 Some(error) => push_new(&mut self.not_tested, error.0.clone()),
-                None => return test.map_err(|it| self.not_tested.push(it.at(&unit.name).0)).ok(),
+                None => {
+                    return test.map_err(|it| self.not_tested.push(it.at(&unit.new.name).0)).ok();
+                }
             }
         }
     }

@@ -3,6 +3,7 @@
 //! Invariant: a unit or a file that cannot be tested is named in the report, and ends no other.
 
 mod change;
+mod objects;
 mod pairs;
 mod refused;
 
@@ -15,8 +16,8 @@ use super::{StressTest, baseline, checked};
 use change::Changed;
 use orrery_i18n::{Lang, stress as texts};
 use orrery_load::input::Input;
-use orrery_load::words::{Error, Words, both, in_each};
-use orrery_load::{Repository, Unit};
+use orrery_load::words::{Error, Words, both, in_each, push_new};
+use orrery_load::{Gap, Repository, Unit};
 use orrery_view::stress::{Options, Report, Source};
 
 /// Returns whether another unit tests a workload of this one.
@@ -36,6 +37,9 @@ pub struct Suite {
     is_partial: bool,
     /// The workloads to test.
     names: Vec<Name>,
+    objects: Vec<objects::ObjectFinding>,
+    /// The other objects that the options may name.
+    object_names: Vec<Name>,
     not_tested: Vec<Words>,
     skipped: Vec<Words>,
     usage: Usage,
@@ -48,33 +52,21 @@ impl Suite {
     ///
     /// Fails if an option is invalid, or no workload is left to test.
     pub fn new(repository: Repository, options: Options) -> Result<Self, Error> {
-        let mut suite = Self {
-            options: if repository.old.is_some() {
-                baseline::checked(options)?
-            } else {
-                checked(options)?
-            },
-            changed: Vec::new(),
-            tally: None,
-            is_partial: repository.is_partial,
-            units: Vec::new(),
-            names: Vec::new(),
-            usage: Usage::default(),
-            not_tested: repository.unread.iter().cloned().map(both).collect(),
-            skipped: repository.skipped.iter().cloned().map(both).collect(),
-        };
+        let options =
+            if repository.old.is_some() { baseline::checked(options) } else { checked(options) };
+        let mut suite = Self::empty(&repository, options?);
         let mut has_objects = false;
         let mut is_compared = false;
         if let Some(old) = &repository.old {
             suite.add_versions(old, &repository);
-            is_compared =
-                repository.unchanged > 0 || !old.units.is_empty() || !repository.units.is_empty();
+            is_compared = repository.unchanged > 0
+                || !old.units.is_empty()
+                || !repository.units.is_empty()
+                || !suite.not_tested.is_empty();
         } else {
-            for unit in repository.units {
-                has_objects |= suite.add(unit);
-            }
+            has_objects = suite.add_all(repository.units);
         }
-        if suite.names.is_empty() && !is_compared {
+        if suite.names.is_empty() && suite.objects.is_empty() && !is_compared {
             let reason = if has_objects { texts::NO_WORKLOAD } else { texts::EMPTY };
             let reason = suite.not_tested.is_empty().then(|| both(reason));
             return Err(Error::lines(reason.iter().chain(&suite.not_tested).chain(&suite.skipped)));
@@ -91,6 +83,54 @@ impl Suite {
         self.names.iter().map(|it| it.shown.as_str()).collect()
     }
 
+    /// Returns what cannot be tested of a repository, as far as that is known without a run.
+    pub fn obstacles(repository: Repository, options: Options, lang: Lang) -> Vec<String> {
+        let mut suite = Self::empty(&repository, options);
+        suite.add_all(repository.units);
+        let refused = suite.objects.iter().map(|it| it.worded(&suite.options, lang));
+        let refused =
+            refused.filter(|it| it.is_broken).map(|it| format!("{}: {}", it.file, it.evidence));
+        let mut all = Vec::new();
+        suite
+            .not_tested
+            .iter()
+            .map(|it| it[lang].clone())
+            .chain(refused)
+            .for_each(|it| push_new(&mut all, it));
+        all
+    }
+
+    fn empty(repository: &Repository, options: Options) -> Self {
+        Self {
+            options,
+            changed: Vec::new(),
+            tally: repository.old.as_ref().map(|_| Tally::default()),
+            is_partial: repository.is_partial,
+            units: Vec::new(),
+            names: Vec::new(),
+            objects: Vec::new(),
+            object_names: Vec::new(),
+            usage: Usage::default(),
+            not_tested: repository.unread.iter().cloned().map(both).collect(),
+            skipped: repository.skipped.iter().cloned().map(both).collect(),
+        }
+    }
+
+    /// Adds the units of a single version. Returns whether they have any object.
+    fn add_all(&mut self, units: Vec<Unit>) -> bool {
+        let mut has_objects = false;
+        for unit in units {
+            unit.gaps.iter().for_each(|it| self.note_gap(&unit.name, it, !it.is_supplied));
+            has_objects |= self.add(unit);
+        }
+        has_objects
+    }
+
+    /// Spares the runs of the proposals for fragile workloads.
+    pub fn skip_fragile_proposals(&mut self) {
+        self.options.skips_fragile_proposals = true;
+    }
+
     /// Has `simulate` finish the test of each unit, and joins their reports.
     ///
     /// # Errors
@@ -103,7 +143,7 @@ impl Suite {
     ) -> Result<Report, Error> {
         let mut joined = Joined::new(lang);
         for mut unit in std::mem::take(&mut self.changed) {
-            if !self.options.workloads.is_empty() && self.names_in(&unit.name).is_empty() {
+            if !self.options.workloads.is_empty() && self.names_in(&unit.new.name).is_empty() {
                 self.tally.iter_mut().for_each(|it| it.has_changes = true);
                 continue;
             }
@@ -112,7 +152,7 @@ impl Suite {
                 self.tally.iter_mut().for_each(|it| it.add(&test));
                 if test.baseline.iter().any(|it| !it.changed.is_empty()) || !test.tables.is_empty()
                 {
-                    joined.add(unit.name, &test);
+                    joined.add(unit.new.name, &test);
                 }
             }
         }
@@ -121,7 +161,7 @@ impl Suite {
             if names.is_empty() {
                 continue;
             }
-            let Some(options) = baseline::usual(&self.options) else {
+            let Some(options) = baseline::usual(&unit.options(&self.options)) else {
                 self.not_tested.push(both(texts::since::only_usual(&unit.name)));
                 continue;
             };
@@ -131,6 +171,14 @@ impl Suite {
                 self.usage.add(&test);
                 joined.add(unit.name, &test);
             }
+        }
+        for object in &self.objects {
+            self.usage.used.extend(super::accept::matching(
+                &self.options,
+                &object.name,
+                object.cause,
+            ));
+            joined.add_object(object.name.clone(), object.worded(&self.options, lang));
         }
         if joined.is_empty() && self.tally.is_none() {
             return Err(Error::lines(self.not_tested.iter()));
@@ -146,8 +194,15 @@ impl Suite {
         self.names.iter().filter(|it| it.unit == unit).cloned().collect()
     }
 
+    /// Names a part of a unit that was not rendered, as untested or only as not covered.
+    fn note_gap(&mut self, unit: &str, gap: &Gap, is_untested: bool) {
+        let list = if is_untested { &mut self.not_tested } else { &mut self.skipped };
+        push_new(list, Error::new(gap.reason.clone()).at(unit).0);
+    }
+
     /// Finds the workloads of a unit. Returns whether it has any object.
     fn add(&mut self, mut unit: Unit) -> bool {
+        self.admit(&mut unit);
         let Some(input) = self.load(&mut unit, &|input, _| Ok(input)) else {
             return unit.sources.iter().any(|it| it.text.contains("apiVersion"));
         };
@@ -156,6 +211,10 @@ impl Suite {
             let notes = in_each(|lang| input.notes.not_covered(lang).join(" "));
             let word = |lang: Lang| texts::without_workload(&unit.name, lang.pick(&notes).as_str());
             self.skipped.push(in_each(|lang| word(lang).text(lang).trim_end().to_owned()));
+        }
+        if self.tally.is_some() {
+            let unjudged = crate::change::unjudged::custom_resources(&Input::default(), &input);
+            self.not_tested.extend(unjudged.into_iter().map(both));
         }
         names.retain(|name| !is_companion(&unit, name, &input));
         self.names.extend(names);
@@ -172,7 +231,7 @@ impl Suite {
     ) -> Option<T> {
         let mut is_whole = true;
         loop {
-            let error = match Input::load(unit.sources.clone(), &self.options.namespace)
+            let error = match Input::load(unit.sources.clone(), &unit.options(&self.options))
                 .and_then(|it| then(it, unit))
             {
                 Ok(loaded) => return Some(loaded),
@@ -189,7 +248,7 @@ impl Suite {
             is_whole = unit.sources.len() == count;
             let is_placed = !is_whole || unit.name == "." || message.starts_with(&unit.name);
             let error = if is_placed { error } else { error.at(&unit.name) };
-            orrery_load::words::push_new(&mut self.not_tested, error.0);
+            push_new(&mut self.not_tested, error.0);
             if is_whole {
                 return None;
             }
@@ -214,14 +273,15 @@ impl Suite {
         let is_complete = self.not_tested.is_empty() && !self.is_partial;
         let exempted = names::exempted(&self.options)
             .filter(|name| is_complete && excluded_paths.iter().all(|it| it != name));
+        let known = [&self.names[..], &self.object_names].concat();
         for wanted in self.options.workloads.iter().map(String::as_str).chain(exempted) {
-            names::check(&self.names, wanted)
+            names::check(&known, wanted)
                 .map_err(|error| Error::lines([&error.0].into_iter().chain(&self.not_tested)))?;
         }
         let excluded = self.names.iter().filter(|it| it.is_excluded(&self.options));
         self.skipped.extend(excluded.map(|it| both(texts::excluded(&it.shown))));
         self.names.retain(|it| it.is_chosen(&self.options));
-        if self.names.is_empty() && self.tally.is_none() {
+        if self.names.is_empty() && self.objects.is_empty() && self.tally.is_none() {
             Err(Error::new(texts::ALL_EXCLUDED))
         } else {
             Ok(())

@@ -23,6 +23,7 @@ struct Outline<'a> {
 impl<'a> Outline<'a> {
     fn new(unit: &'a Unit, version: &Repository, namespace: &str) -> Self {
         let mut outline = Self { name: version.below_root(&unit.name), ..Self::default() };
+        let namespace = unit.namespace.as_deref().unwrap_or(namespace);
         for source in &unit.sources {
             let documents = read(&source.text).0;
             let all = documents.iter().map(|it| &it.value);
@@ -62,6 +63,11 @@ impl<'a> Outline<'a> {
         let mut shared = self.objects.intersection(&whole.objects);
         shared.any(|it| WORKLOADS.contains(&it[0].as_str()) && !rest.objects.contains(it))
     }
+}
+
+/// Returns whether a unit defines a workload.
+pub(super) fn has_workloads(unit: &Unit) -> bool {
+    !Outline::new(unit, &Repository::default(), "").files.is_empty()
 }
 
 fn words(path: &str) -> BTreeSet<&str> {

@@ -41,6 +41,14 @@ impl Fault {
     }
 }
 
+pub(crate) fn severity_of_rule(severity: orrery_rules::Severity) -> Severity {
+    match severity {
+        orrery_rules::Severity::Error => Severity::Error,
+        orrery_rules::Severity::Warning => Severity::Warning,
+        _ => Severity::Info,
+    }
+}
+
 impl TestedWorkload {
     /// Adds the findings of the rules that this workload reports.
     pub(super) fn add_rule_findings(&mut self) {
@@ -56,11 +64,7 @@ impl TestedWorkload {
                 }
                 _ => Cause::of_rule(found.rule),
             };
-            let severity = match found.severity {
-                orrery_rules::Severity::Error => Severity::Error,
-                orrery_rules::Severity::Warning => Severity::Warning,
-                _ => Severity::Info,
-            };
+            let severity = severity_of_rule(found.severity);
             let correction = match &found.fixes[..] {
                 [only] if only.field == found.field => Some(only.value.clone()),
                 _ => None,

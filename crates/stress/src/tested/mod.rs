@@ -30,11 +30,12 @@ use orrery_load::input::{Input, Item};
 use orrery_load::words::Words;
 use orrery_view::stress::{Disruption, Options};
 use ports::Port;
+use std::borrow::Cow;
 use traffic::Target;
 
 pub(crate) use calls::{is_shared, may_be_allowed};
 pub(crate) use entry::{Controller, Rules, STAND_IN, master};
-pub(crate) use fault::Fault;
+pub(crate) use fault::{Fault, severity_of_rule};
 pub(crate) use start::{Start, Trouble, last_line};
 pub(crate) use traffic::LATE_LISTENER;
 
@@ -57,6 +58,8 @@ pub(crate) struct TestedWorkload {
     target: Option<Target>,
     /// What the requests of users pass on their way there.
     entry: Option<Entry>,
+    /// The same for each further container that users reach. The seeds take them in turn.
+    other_servers: Vec<(Target, Option<Entry>)>,
     faults: Vec<Fault>,
     /// The start of every seed, if the workload does not work with the mildest.
     failed_start: Option<Start>,
@@ -87,6 +90,7 @@ impl TestedWorkload {
             members: Vec::new(),
             ports,
             entry: None,
+            other_servers: Vec::new(),
             faults: Vec::new(),
             failed_start: None,
             obstacle: None,
@@ -115,6 +119,15 @@ impl TestedWorkload {
             *item.value.entry_path(&path) = number.to_string().into();
         }
         other
+    }
+
+    /// Returns the workload with the server that gets the requests of a seed.
+    pub(crate) fn for_seed(&self, seed: u32) -> Cow<'_, Self> {
+        // The turns shift now and then, so that each server meets each behavior at SIGTERM.
+        let turn = (seed - 1 + (seed - 1) / 6) as usize % (self.other_servers.len() + 1);
+        let Some(at) = turn.checked_sub(1) else { return Cow::Borrowed(self) };
+        let (target, entry) = self.other_servers[at].clone();
+        Cow::Owned(Self { target: Some(target), entry, ..self.clone() })
     }
 
     /// Makes further items part of every run.

@@ -11,7 +11,9 @@ use orrery_api::{Codec, Key, Resource, Value};
 use orrery_i18n::stress::at_rest as texts;
 use orrery_images::conventions::{Convention, INGRESS_PEERS, MONITORING_PEERS};
 use orrery_load::input::{Item, Route};
+use orrery_load::words::in_each;
 use orrery_rules::references::{has_field, has_text};
+use orrery_view::stress::Severity;
 
 /// Returns whether a label that a peer selects has one of the words, in its key or its value.
 fn names(peer: &Value, words: Convention) -> bool {
@@ -65,7 +67,17 @@ impl TestedWorkload {
             Some(route) => texts::policy_no_controller(name, &label, &route.label()),
             None => texts::policy_no_users(name, &label),
         };
-        self.add_fault(Fault::new(Cause::PolicyBlocks, &blamed.place, "spec.ingress", evidence));
+        let mut fault = Fault::new(Cause::PolicyBlocks, &blamed.place, "spec.ingress", evidence);
+        let is_default =
+            |it: &&Item| rules(it).is_empty() || it.spec().at("podSelector").is_empty();
+        // Without a default deny, the policies may only add to those of a platform's team.
+        if !policies.iter().any(is_default) {
+            fault.severity = Severity::Warning;
+            fault.evidence = in_each(|lang| {
+                format!("{} {}", fault.evidence[lang], texts::POLICIES_ADD_UP[lang])
+            });
+        }
+        self.add_fault(fault);
     }
 
     /// Returns the field in which a policy names the Service's port, which the pods do not have.

@@ -173,7 +173,16 @@ impl TestedWorkload {
             let ctx = driver.context(lang);
             let object = ctx.get(workload.resource, workload.namespace(), workload.name());
             let found = object.and_then(|it| diagnose(ctx, it)).filter(Diagnosis::is_fault);
-            found.map_or_else(String::new, |it| match it.evidence.is_empty() {
+            let warning = || {
+                let warnings = self.events(driver).filter(|it| it.reason == "FailedScheduling");
+                let is_down = !self.census_of(driver, workload).is_complete();
+                warnings
+                    .last()
+                    .filter(|_| is_down)
+                    .map(|it| it.message.to_string())
+                    .unwrap_or_default()
+            };
+            found.map_or_else(warning, |it| match it.evidence.is_empty() {
                 true => it.cause,
                 false => format!("{}: {}", it.cause, it.evidence),
             })

@@ -140,6 +140,8 @@ impl TestedWorkload {
             self.add_gap(texts::many_ports(self.workload().name(), PORTS_MAX));
         }
         let mut chosen = None;
+        let mut servers = Vec::new();
+        self.other_servers.clear();
         for port in ports.iter().take(PORTS_MAX) {
             let mut target = Target::new(port);
             let (answer, mut start) = self.try_port(&mut idle, &mut target, chosen.is_none());
@@ -147,9 +149,15 @@ impl TestedWorkload {
                 Answer::Works if !self.gets_traffic(port) => continue,
                 Answer::Works => {
                     let routed = self.check_rules(&idle, port);
+                    let server =
+                        ports::container_at(self.workload(), ports::target_of(&port.value))
+                            .unwrap_or(0);
                     if chosen.is_none() {
                         self.entry = routed.or_else(|| self.check_callers(&idle, port));
+                    } else if port.demand <= Demand::Exposed && !servers.contains(&server) {
+                        self.other_servers.push((target.clone(), routed));
                     }
+                    servers.push(server);
                 }
                 Answer::Unknown(reason) => {
                     self.add_gap(texts::port_not_tested(&port.label(), &reason));
@@ -322,8 +330,12 @@ impl TestedWorkload {
         if let Some(status) = target.expected {
             notes.add(texts::expected_status(name, status));
         }
-        if self.ports.iter().any(|it| !it.is_scraped() && it.target != target.port.target) {
-            notes.leave_out(texts::one_port(name, &target.port.label()));
+        let others = self.other_servers.iter().map(|it| &it.0.port);
+        let used: Vec<&Port> = [&target.port].into_iter().chain(others).collect();
+        let is_unused = |port: &Port| used.iter().all(|it| it.target != port.target);
+        if self.ports.iter().any(|it| !it.is_scraped() && is_unused(it)) {
+            let labels: Vec<String> = used.iter().map(|it| it.label()).collect();
+            notes.leave_out(texts::one_port(name, &labels.join(", ")));
         }
     }
 }

@@ -4,7 +4,7 @@ mod options;
 mod recipe;
 mod report;
 
-pub use options::{Acceptance, Disruption, Options, Range, Sigterm, Source};
+pub use options::{Acceptance, Disruption, Options, Range, Sigterm, Source, Surroundings};
 pub use recipe::{Recipe, Tool};
 pub use report::{
     ChangeSummary, Combined, DiffLine, Excerpt, Finding, Mark, Progress, Proposal, ProposalStep,

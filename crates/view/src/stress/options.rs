@@ -207,6 +207,37 @@ pub struct Options {
     /// Whether a change deletes the objects that only the old version has. Helm always does.
     #[serde(default = "prunes_by_default")]
     pub prunes: bool,
+    /// Whether the findings that only name a missing field get no proposal.
+    #[doc(hidden)]
+    #[serde(skip)]
+    pub skips_fragile_proposals: bool,
+    #[doc(hidden)]
+    #[serde(skip)]
+    pub surroundings: Surroundings,
+}
+
+/// What a repository tells of the cluster that one of its units goes into.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub struct Surroundings {
+    /// The kind, namespace and name of each object that another unit deploys there.
+    pub objects: Vec<[String; 3]>,
+    /// The name and the provisioner of each StorageClass. The default one also has an empty name.
+    pub storage_classes: Vec<[String; 2]>,
+    /// Whether objects that Orrery cannot see are deployed with the unit.
+    pub has_unknown_objects: bool,
+    /// Whether Argo CD or Flux applies every file of the unit.
+    pub is_synced: bool,
+    /// Whether the unit is applied without strict field validation.
+    pub ignores_unknown_fields: bool,
+    /// The fingerprint of each object that the API server refuses, which the test leaves out.
+    pub refused: Vec<u64>,
+}
+
+impl Surroundings {
+    /// Returns whether another unit deploys an object.
+    pub fn has(&self, kind: &str, namespace: &str, name: &str) -> bool {
+        self.objects.iter().any(|it| *it == [kind, namespace, name])
+    }
 }
 
 const fn prunes_by_default() -> bool {
@@ -242,6 +273,8 @@ impl Default for Options {
             sigterm: Sigterm::ALL.to_vec(),
             delay: Range::millis(100, 2_000),
             prunes: prunes_by_default(),
+            skips_fragile_proposals: false,
+            surroundings: Surroundings::default(),
         }
     }
 }

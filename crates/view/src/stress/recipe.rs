@@ -22,14 +22,18 @@ pub struct Recipe {
     pub working_directory: String,
     /// The name of Helm's release; empty to name it after the chart.
     pub release: String,
+    /// Whether the release was named after the chart.
+    pub is_release_assumed: bool,
     /// The files of Helm's `--values`, in their order.
     pub values: Vec<Source>,
     /// The files of Helm's `--set-file`, each named after its key.
     pub set_files: Vec<Source>,
-    /// Helm's other flags, such as `--set=replicas=2`.
+    /// The tool's other flags, such as `--set=replicas=2`.
     pub flags: Vec<String>,
     /// The warnings that the tool printed.
     pub warnings: Vec<String>,
+    /// The files of bases that other tested kustomizations include too.
+    pub shared_files: Vec<String>,
 }
 
 impl Recipe {

@@ -158,6 +158,15 @@ pub struct Finding {
     /// How much it matters.
     #[serde(default)]
     pub severity: Severity,
+    /// Whether something does not work, never ends or loses data, or the change causes an outage.
+    #[serde(default)]
+    pub is_broken: bool,
+    /// The field or the object that a fragile workload lacks; it may be empty.
+    #[serde(default)]
+    pub missing: String,
+    /// The units that have it, if several have it from one base or chart.
+    #[serde(default)]
+    pub environments: Vec<String>,
     /// The disruptions that have such failures.
     pub disruptions: Vec<Disruption>,
     /// The number of runs that have them.
@@ -359,7 +368,7 @@ pub struct Report {
     pub setup: String,
     /// The assumptions, on one line.
     pub assumptions: String,
-    /// The names of the tested workloads.
+    /// The names of the tested workloads, and of other objects that have a finding.
     pub workloads: Vec<String>,
     /// The rows, by disruption and then by workload.
     pub rows: Vec<Row>,
@@ -397,6 +406,11 @@ impl Report {
     /// Returns whether a finding that is not accepted has at least this severity.
     pub fn fails_on(&self, severity: Severity) -> bool {
         self.findings.iter().any(|it| !it.is_accepted && it.severity >= severity)
+    }
+
+    /// Returns whether a finding that is not accepted is a broken one.
+    pub fn is_broken(&self) -> bool {
+        self.findings.iter().any(|it| !it.is_accepted && it.is_broken)
     }
 
     /// Returns the row of a run.

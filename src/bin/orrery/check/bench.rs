@@ -6,12 +6,12 @@ use crate::args::{self, Command};
 use orrery::bench::Figure;
 use orrery::stress::{Lang, Options, Source, StressTest};
 use orrery_repository::scratch::Scratch;
-use orrery_stress::Suite;
 
-pub(crate) const NAMES: [&str; 6] = [
+pub(crate) const NAMES: [&str; 7] = [
     "stress-test",
     "stress-change",
     "stress-change-100",
+    "stress-gate-100",
     "stress-growth",
     "stress-growth-quota",
     "stress-growth-full",
@@ -67,7 +67,7 @@ fn growth(shared: Shared) -> f64 {
 }
 
 /// Returns the seconds that `orrery check --from` takes if one of the charts has a new image.
-fn change_seconds(charts: usize) -> Result<f64, Box<dyn std::error::Error>> {
+fn change_seconds(charts: usize, fail_on: &str) -> Result<f64, Box<dyn std::error::Error>> {
     let scratch = Scratch::new()?;
     let [old, new] = ["old", "new"].map(|it| scratch.0.join(it));
     for version in [&old, &new] {
@@ -81,14 +81,21 @@ fn change_seconds(charts: usize) -> Result<f64, Box<dyn std::error::Error>> {
             fs::write(chart.join("templates/shop.yaml"), template)?;
         }
     }
-    let line = vec!["check".into(), new.into(), "--from".into(), old.into()];
+    let line = vec![
+        "check".into(),
+        new.into(),
+        "--from".into(),
+        old.into(),
+        "--fail-on".into(),
+        fail_on.into(),
+    ];
     let Ok((Command::Check(flags), matches)) = args::parse(line) else {
         return Err("invalid flags".into());
     };
     let start = crate::clock();
     let options = flags.options(&matches);
     let helm = flags.helm.recipe(&matches, &flags.namespace)?;
-    let suite = Suite::new(super::versions::read(&flags, &options, &helm)?, options)?;
+    let suite = super::suite(&flags, options, &helm)?;
     let report = suite.run(Lang::En, &mut |test| super::play(test, super::cores()))?;
     assert!(report.workloads.len() == 1 && report.not_tested.is_empty());
     Ok((crate::clock() - start).as_secs_f64())
@@ -96,13 +103,16 @@ fn change_seconds(charts: usize) -> Result<f64, Box<dyn std::error::Error>> {
 
 /// Runs the benchmark `name`, or returns `None` if it is not one of these.
 pub(crate) fn measure(name: &str) -> Option<Figure> {
-    let [time, change, change_of_100, growths @ ..] = NAMES;
+    let [time, change, change_of_100, gate, growths @ ..] = NAMES;
     if name == time {
         return Some(Figure { name: time, value: seconds(1, Shared::Nothing), unit: "s" });
     }
-    for (own, charts) in [(change, 1), (change_of_100, 100)] {
+    for (own, charts, fail_on) in
+        [(change, 1, "info"), (change_of_100, 100, "info"), (gate, 100, "broken")]
+    {
         if name == own {
-            let value = change_seconds(charts).expect("the charts can be written and tested");
+            let value =
+                change_seconds(charts, fail_on).expect("the charts can be written and tested");
             return Some(Figure { name: own, value, unit: "s" });
         }
     }

@@ -36,6 +36,29 @@ pub(super) enum Format {
     Sarif,
 }
 
+/// The findings that give exit code 1.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum FailOn {
+    Broken,
+    Severity(Severity),
+}
+
+impl FailOn {
+    const ALL: [Self; 4] = [
+        Self::Broken,
+        Self::Severity(Severity::Error),
+        Self::Severity(Severity::Warning),
+        Self::Severity(Severity::Info),
+    ];
+
+    fn name(self) -> &'static str {
+        match self {
+            Self::Broken => "broken",
+            Self::Severity(severity) => severity.name(),
+        }
+    }
+}
+
 /// A run as `--link` names it.
 #[derive(Clone)]
 pub(super) struct RunName {
@@ -49,7 +72,7 @@ pub(super) struct RunName {
 #[command(after_help = NOTES)]
 pub(crate) struct Flags {
     /// A file, a folder, a kustomization, a Helm chart, or - for standard input [default: the
-    /// paths of orrery.yaml]
+    /// paths of orrery.yaml, or else .]
     #[arg(value_name = "PATH")]
     pub(super) paths: Vec<PathBuf>,
 
@@ -85,10 +108,11 @@ pub(crate) struct Flags {
     /// Findings that do not count, each as CAUSE or CAUSE:WORKLOAD, which may have *; repeatable
     #[arg(long, value_name = "FINDINGS", value_parser = text(), help_heading = OUTPUT)]
     accept: Vec<String>,
-    /// The lowest severity of a finding that gives exit code 1
+    /// The lowest severity of a finding that gives exit code 1, or broken for only what does not
+    /// work
     #[arg(long, value_name = "LEVEL", default_value = "info", help_heading = OUTPUT)]
-    #[arg(value_parser = one_of(&Severity::ALL, Severity::name))]
-    pub(super) fail_on: Severity,
+    #[arg(value_parser = one_of(&FailOn::ALL, FailOn::name))]
+    pub(super) fail_on: FailOn,
     /// Do not search for changes, which takes most of the time
     #[arg(long, help_heading = OUTPUT)]
     no_proposals: bool,

@@ -1,13 +1,14 @@
 //! `orrery check`: runs a stress test on all cores, and prints its report.
 //!
 //! The `flags` and the `config` say which `versions` to read. `output` prints the report, and `fix`
-//! writes the proposals into the files.
+//! writes the proposals into the files. `init` writes a repository's first settings.
 
 pub(crate) mod bench;
 mod config;
 mod fix;
 mod flags;
 mod helm_flags;
+pub(crate) mod init;
 mod output;
 mod versions;
 
@@ -16,14 +17,14 @@ use std::io::{IsTerminal, Write, stderr};
 
 use clap::ArgMatches;
 use orrery::scenario::link;
-use orrery::stress::{Lang, Progress, RunId, StressTest};
+use orrery::stress::{Lang, Progress, Report, RunId, StressTest};
 use orrery_output::run_name;
-use orrery_stress::Suite;
+use orrery_stress::{Options, Recipe, Suite};
 
 use crate::threads::{cores, in_parallel};
 pub(crate) use config::configured;
 pub(crate) use flags::Flags;
-use flags::{Format, RunName};
+use flags::{FailOn, Format, RunName};
 
 /// The runs that each thread plays between two updates of the progress line.
 const RUNS_PER_THREAD: usize = 35;
@@ -39,8 +40,7 @@ pub(crate) fn check(flags: &Flags, matches: &ArgMatches) -> crate::CommandResult
     if flags.fix.fix {
         fix::write(flags, &options, &helm)?;
     }
-    let repository = versions::read(flags, &options, &helm)?;
-    let suite = Suite::new(repository, options).map_err(printable)?;
+    let suite = suite(flags, options, &helm)?;
     if let Some(run) = &flags.link {
         println!("{}", only_link(suite, run, flags)?);
         if stderr().is_terminal() {
@@ -62,7 +62,24 @@ pub(crate) fn check(flags: &Flags, matches: &ArgMatches) -> crate::CommandResult
     });
     let report = report.map_err(printable)?;
     output::print(&report, flags, &links)?;
-    match report.fails_on(flags.fail_on) {
+    outcome(&report, flags.fail_on)
+}
+
+fn suite(flags: &Flags, options: Options, helm: &Recipe) -> Result<Suite, String> {
+    let repository = versions::read(flags, &options, helm)?;
+    let mut suite = Suite::new(repository, options).map_err(printable)?;
+    if !output::shows_fragile_proposals(flags, suite.workloads().len()) {
+        suite.skip_fragile_proposals();
+    }
+    Ok(suite)
+}
+
+fn outcome(report: &Report, fail_on: FailOn) -> crate::CommandResult {
+    let fails = match fail_on {
+        FailOn::Broken => report.is_broken(),
+        FailOn::Severity(severity) => report.fails_on(severity),
+    };
+    match fails {
         false if !report.not_tested.is_empty() => Err(NOT_ALL_TESTED.to_owned()),
         fails => Ok(!fails),
     }

@@ -9,18 +9,26 @@ use clap::Args;
 use orrery::stress::{self, Excerpt, Lang, Report};
 use orrery_output::{TextStyle, run_name, styled_text};
 
-use super::flags::{Flags, Format};
+use super::flags::{FailOn, Flags, Format};
 use orrery_repository::files;
 use orrery_repository::platform::{Platform, shell_word};
 
 #[derive(Args)]
 pub(super) struct OutputFlags {
-    /// Add every run, the assumptions and what is not covered to the text
+    /// Add the details of fragile findings, every run, the assumptions and what is not covered to
+    /// the text
     #[arg(short, long, help_heading = "Output")]
     verbose: bool,
     /// Also write the report to this file, as SARIF
     #[arg(long, value_name = "FILE", conflicts_with = "link", help_heading = "Output")]
     sarif_file: Option<PathBuf>,
+}
+
+/// Returns whether a report of this many workloads has the proposals for fragile ones.
+pub(super) fn shows_fragile_proposals(flags: &Flags, workloads: usize) -> bool {
+    let is_only_text = flags.output == Format::Text && flags.report.sarif_file.is_none();
+    let is_brief = is_only_text || flags.fail_on == FailOn::Broken;
+    flags.report.verbose || !is_brief || !orrery_output::is_folded(workloads, flags.old.is_given())
 }
 
 /// Prints a report. `links` has the links of runs, by their names.

@@ -41,7 +41,11 @@ pub(super) fn read(flags: &Flags, options: &Options, helm: &Recipe) -> Result<Re
     {
         return Err(format!("{} needs an old version; add --from or --since", row.name()));
     }
-    let request = Request {
+    orrery_repository::read(&request(flags), options, helm)
+}
+
+pub(super) fn request(flags: &Flags) -> Request {
+    Request {
         paths: flags.paths.clone(),
         namespace: flags.namespace.clone(),
         from: flags.old.from.clone(),
@@ -52,8 +56,8 @@ pub(super) fn read(flags: &Flags, options: &Options, helm: &Recipe) -> Result<Re
         set_files: flags.helm.set_file_paths().collect(),
         profiles: flags.profile.clone(),
         settings: flags.config.settings(&flags.config_flags),
-        read_values: config::read_values,
+        read_settings: config::read_settings,
+        allows_commands: flags.config_flags.allow_commands,
         error_with_nodes: flags.check_against_nodes().err(),
-    };
-    orrery_repository::read(&request, options, helm)
+    }
 }

@@ -207,7 +207,8 @@ mod tests {
 
     fn load(data: &str, placeholders: Placeholders) -> Input {
         let text = format!("apiVersion: v1\nkind: Secret\nmetadata: {{name: s}}\n{data}");
-        Input::load_with(vec![Source::new("a.yaml", text)], "default", placeholders).unwrap()
+        Input::load_with(vec![Source::new("a.yaml", text)], &Default::default(), placeholders)
+            .unwrap()
     }
 
     #[test]

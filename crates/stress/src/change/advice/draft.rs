@@ -63,5 +63,5 @@ pub(super) fn edited<'a>(
     if sources.iter().zip(&version.sources).all(|(new, old)| new.text == old.text) {
         return Some(version.clone());
     }
-    Input::load_with(sources, &version.namespace, version.placeholders.clone()).ok().map(Arc::new)
+    version.with_sources(sources).ok().map(Arc::new)
 }

@@ -1,8 +1,10 @@
-//! `orrery.yaml`: a repository's settings for `orrery check`. `settings` reads its keys.
+//! `orrery.yaml`: a repository's settings for `orrery check`. `settings` reads its keys, and
+//! `units` those of each unit.
 //!
 //! A key that has a flag becomes that flag, before those of the command line, which therefore win.
 
 mod settings;
+mod units;
 
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
@@ -12,16 +14,13 @@ use crate::args::{self, Command};
 use clap::{ArgMatches, Args};
 use orrery::manifest::{Document, read};
 use orrery_images::profile::Profiles;
-use orrery_repository::Values;
 use orrery_repository::files::{self, name};
 use orrery_repository::settings::{FILE, Settings, is_settings};
+use orrery_repository::{Declared, Values};
 use orrery_scenario::user_file;
 use orrery_stress::{Acceptance, Source};
 
-const NO_PATH: &str = "error: the following required arguments were not provided:\n  <PATH>...\n\n\
-    Name what to test, as in `orrery check .`, or list it under `paths` in orrery.yaml.";
-
-#[derive(Args)]
+#[derive(Args, Default)]
 #[command(next_help_heading = "Input")]
 pub(super) struct ConfigFlags {
     /// The file of settings [default: orrery.yaml in the only PATH, or in the working directory]
@@ -30,6 +29,10 @@ pub(super) struct ConfigFlags {
     /// Ignore the settings of orrery.yaml
     #[arg(long)]
     no_config: bool,
+    /// Run the commands with which orrery.yaml renders its units; --since takes them from the base
+    /// commit
+    #[arg(long)]
+    pub allow_commands: bool,
 }
 
 /// The contents of the file. Its paths start at the working directory.
@@ -42,6 +45,7 @@ pub(super) struct Config {
     pub excluded: Vec<String>,
     pub acceptances: Vec<Acceptance>,
     pub values: Values,
+    units: Vec<Declared>,
     /// The image profiles in the file itself.
     profile: Option<Source>,
 }
@@ -50,22 +54,26 @@ pub(super) struct Config {
 pub(crate) fn configured(
     given: &Flags,
     matches: &ArgMatches,
+    arguments: impl Iterator<Item = OsString>,
 ) -> Result<(Box<Flags>, ArgMatches), String> {
     let mut config = find(given).map(|it| load(&it)).transpose()?.unwrap_or_default();
     if matches.contains_id("only") {
         // A second `--only` would get a warning.
         config.words.retain(|it| !it.starts_with("--only="));
     }
-    let words = config.words.iter().map(OsString::from).chain(std::env::args_os().skip(2));
+    let words = config.words.iter().map(OsString::from).chain(arguments);
     let (mut flags, matches) = parse(words)?;
     if flags.paths.is_empty() {
-        flags.paths.clone_from(&config.paths);
-    }
-    if flags.paths.is_empty() {
-        return Err(NO_PATH.to_owned());
+        flags.paths = config.default_paths();
     }
     flags.config = config;
     Ok((flags, matches))
+}
+
+/// Returns what `orrery check` without arguments would do.
+pub(super) fn without_arguments() -> Result<(Box<Flags>, ArgMatches), String> {
+    let (flags, matches) = parse(std::iter::empty())?;
+    configured(&flags, &matches, std::iter::empty())
 }
 
 /// Parses the arguments after `orrery check`.
@@ -78,7 +86,7 @@ fn parse(words: impl Iterator<Item = OsString>) -> Result<(Box<Flags>, ArgMatche
 }
 
 fn find(flags: &Flags) -> Option<PathBuf> {
-    let ConfigFlags { config, no_config } = &flags.config_flags;
+    let ConfigFlags { config, no_config, .. } = &flags.config_flags;
     let in_path = flags.paths.first().filter(|_| flags.paths.len() == 1).map(|it| it.join(FILE));
     let found = in_path.into_iter().chain([FILE.into()]).find(|it| it.is_file());
     config.clone().or(found).filter(|_| !no_config)
@@ -111,6 +119,23 @@ fn load(path: &Path) -> Result<Config, String> {
 }
 
 impl Config {
+    /// Returns its `paths` or else its folder, and the units outside those.
+    fn default_paths(&self) -> Vec<PathBuf> {
+        let mut paths = self.paths.clone();
+        if paths.is_empty() {
+            paths.push(
+                name(self.file.as_deref().and_then(Path::parent).unwrap_or(Path::new("."))).into(),
+            );
+        }
+        for unit in self.units.iter().filter(|it| it.path.exists()) {
+            if paths.iter().all(|it| !files::absolute(&unit.path).starts_with(files::absolute(it)))
+            {
+                paths.push(unit.path.clone());
+            }
+        }
+        paths
+    }
+
     /// Returns the settings that decide what is read.
     pub(super) fn settings(&self, flags: &ConfigFlags) -> Settings {
         Settings {
@@ -118,12 +143,13 @@ impl Config {
             named_file: flags.config.clone(),
             excluded: self.excluded.clone(),
             values: self.values.clone(),
+            units: self.units.clone(),
             profile: self.profile.clone(),
         }
     }
 }
 
-/// Returns the values of a file of settings; `None` if it is invalid.
-pub(super) fn read_values(path: &Path) -> Option<Values> {
-    Some(load(path).ok()?.values)
+/// Reads another file of settings; `None` if it is invalid.
+pub(super) fn read_settings(path: &Path) -> Option<Settings> {
+    Some(load(path).ok()?.settings(&ConfigFlags::default()))
 }

@@ -10,8 +10,8 @@ use orrery_repository::{chart, files::name};
 use orrery_stress::{Acceptance, Options, check_options};
 
 /// The keys, in the order in which they apply.
-const KEYS: &str = "paths values exclude profiles accept assumptions namespace fail-on only skip \
-    seeds workers zones cpu memory";
+const KEYS: &str = "paths units values exclude profiles accept assumptions namespace fail-on only \
+    skip seeds workers zones cpu memory";
 const ASSUMPTIONS: &str = "startup request request-cpu sigterm delay rate keep-alive";
 
 pub(super) fn read(file: &Path, document: &Document) -> Result<Config, String> {
@@ -27,6 +27,7 @@ pub(super) fn read(file: &Path, document: &Document) -> Result<Config, String> {
     for (key, field) in root.entries(KEYS)? {
         match key {
             "paths" => config.paths = field.each(Field::existing_path)?,
+            "units" => config.units = field.each(super::units::read)?,
             "values" => config.values = Values(values(&field)?),
             "exclude" => config.excluded = field.each(exclusion)?.concat(),
             "accept" => config.acceptances = field.each(acceptance)?,
@@ -108,11 +109,11 @@ fn acceptance(field: &Field) -> Result<Acceptance, String> {
 }
 
 /// A value of the file, with its place.
-struct Field<'a> {
+pub(super) struct Field<'a> {
     file: &'a Path,
     document: &'a Document,
     path: Vec<Step>,
-    value: &'a Value,
+    pub value: &'a Value,
 }
 
 impl<'a> Field<'a> {
@@ -120,7 +121,7 @@ impl<'a> Field<'a> {
         Self { path: [&self.path[..], &[step]].concat(), value, ..*self }
     }
 
-    fn at(&self, key: &str) -> Self {
+    pub(super) fn at(&self, key: &str) -> Self {
         self.child(Step::Key(key.into()), self.value.at(key))
     }
 
@@ -128,7 +129,7 @@ impl<'a> Field<'a> {
         format!("{}:{}", name(self.file), self.document.spot.key_span(&self.path).from.line)
     }
 
-    fn error(&self, message: &str) -> String {
+    pub(super) fn error(&self, message: &str) -> String {
         format!("{}: {message}", self.place()).replace(char::is_control, " ")
     }
 
@@ -137,7 +138,7 @@ impl<'a> Field<'a> {
     }
 
     /// Returns the entries that have a value, in the order of `keys`. Fails for any other key.
-    fn entries(&self, keys: &'static str) -> Result<Vec<(&'static str, Self)>, String> {
+    pub(super) fn entries(&self, keys: &'static str) -> Result<Vec<(&'static str, Self)>, String> {
         let known = || keys.split(' ');
         let list = keys.replace(' ', ", ");
         let Some(map) = self.value.as_map() else {
@@ -158,12 +159,15 @@ impl<'a> Field<'a> {
     }
 
     /// Reads each item of a list. Any other value counts as a list of one.
-    fn each<T>(&self, read: impl Fn(&Self) -> Result<T, String>) -> Result<Vec<T>, String> {
+    pub(super) fn each<T>(
+        &self,
+        read: impl Fn(&Self) -> Result<T, String>,
+    ) -> Result<Vec<T>, String> {
         let Value::List(items) = self.value else { return Ok(vec![read(self)?]) };
         items.iter().enumerate().map(|(at, it)| read(&self.child(Step::Index(at), it))).collect()
     }
 
-    fn text(&self) -> Result<String, String> {
+    pub(super) fn text(&self) -> Result<String, String> {
         let text = match self.value {
             Value::Null | Value::Bool(_) | Value::List(_) | Value::Map(_) => {
                 return Err(self.error("expected a string or a number"));
@@ -174,7 +178,7 @@ impl<'a> Field<'a> {
     }
 
     /// Returns a path that starts at the file as one that starts at the working directory.
-    fn resolve(&self, path: &str) -> PathBuf {
+    pub(super) fn resolve(&self, path: &str) -> PathBuf {
         name(&self.file.parent().unwrap_or(Path::new("")).join(path)).into()
     }
 

@@ -6,7 +6,7 @@ mod file;
 use std::path::Path;
 
 use super::flags::Flags;
-use super::{NOT_ALL_TESTED, play, printable, versions};
+use super::{outcome, play, printable, versions};
 use budgets::Budgets;
 use clap::Args;
 use file::{Original, Update};
@@ -48,10 +48,7 @@ pub(super) fn diff(flags: &Flags, options: &Options, helm: &Recipe) -> crate::Co
         say(&format!("Apply the patch in {}.", root.display()));
     }
     fixes.report.not_tested.iter().for_each(|it| say(&format!("Not tested: {it}")));
-    match fixes.report.fails_on(flags.fail_on) {
-        false if !fixes.report.not_tested.is_empty() => Err(NOT_ALL_TESTED.to_owned()),
-        fails => Ok(!fails),
-    }
+    outcome(&fixes.report, flags.fail_on)
 }
 
 fn find(flags: &Flags, options: &Options, helm: &Recipe) -> Result<(Fixes, Vec<Update>), String> {

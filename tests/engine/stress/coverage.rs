@@ -1,0 +1,189 @@
+//! `--since` judges or names each changed manifest, and blames nothing that git calls unchanged.
+
+use std::fs;
+use std::path::Path;
+
+use super::command::directory;
+use super::since::{BUMP, CHART, ONE, committed, findings, git, quick, template};
+use super::*;
+
+/// Returns what the report of a change names as not tested.
+fn untested(dir: &Path, args: &str) -> String {
+    let (code, report) = quick(dir, args);
+    assert_eq!(code, 2, "{}", report.to_json());
+    report.at("notTested").to_json()
+}
+
+fn assert_unchanged(dir: &Path, args: &str) {
+    let (code, report) = quick(dir, args);
+    assert_eq!(code, 0, "{}", report.to_json());
+    assert!(
+        report.at("change").at("summary").text().starts_with("No object"),
+        "{}",
+        report.to_json()
+    );
+}
+
+#[test]
+fn a_changed_manifest_that_no_unit_reads_is_named_with_git() {
+    let unread = [
+        (".hidden/web.yaml", STURDY),
+        ("ignored.yaml", STURDY),
+        ("web.yaml.j2", STURDY),
+        ("overlay/forgotten.yaml", STURDY),
+        ("chart/values-eu.yaml", "replicas: 3\n"),
+    ];
+    let read = [
+        ("overlay/kustomization.yaml", "resources: [web.yaml]\n"),
+        ("overlay/web.yaml", STURDY),
+        ("chart/Chart.yaml", CHART),
+        ("chart/values.yaml", "replicas: 3\n"),
+        ("chart/templates/web.yaml", &template()),
+        ("compose.yaml", "services: {}\n"),
+    ];
+    let dir = committed("unread", &[&unread[..], &read].concat());
+    fs::write(dir.join(".gitignore"), "ignored.yaml\n").unwrap();
+    ["add .gitignore", "commit -m ignore"].into_iter().for_each(|it| git(&dir, it));
+    fs::write(dir.join("compose.yaml"), "services: {web: {}}\n").unwrap();
+    assert_unchanged(&dir, "--since HEAD");
+    for (path, text) in unread {
+        fs::write(dir.join(path), text.replace(ONE.0, ONE.1)).unwrap();
+        assert!(untested(&dir, "--since HEAD").contains(path), "{path}");
+        assert_unchanged(&dir, &format!("--since HEAD --exclude {path}"));
+        fs::write(dir.join(path), text).unwrap();
+    }
+}
+
+#[test]
+fn a_branch_is_compared_with_its_merge_base_with_git() {
+    let dir = committed("merge-base", &[("web.yaml", STURDY)]);
+    git(&dir, "checkout -b ahead");
+    fs::write(dir.join("web.yaml"), STURDY.replace("8080", "9090")).unwrap();
+    ["commit -am later", "checkout -b topic HEAD~1"].into_iter().for_each(|it| git(&dir, it));
+    assert_unchanged(&dir, "--since ahead");
+    assert_unchanged(&dir, "--since ahead...HEAD");
+}
+
+#[test]
+fn a_submodule_is_tested_or_named_with_git() {
+    let inner = committed("submodule-inner", &[("web.yaml", STURDY)]);
+    let dir = committed("submodule-outer", &[("cart/all.yaml", &STURDY.replace("web", "cart"))]);
+    git(
+        &dir,
+        &format!(
+            "-c protocol.file.allow=always submodule add ../{} sub",
+            inner.file_name().unwrap().display()
+        ),
+    );
+    ["commit -m add", "tag base"].into_iter().for_each(|it| git(&dir, it));
+    fs::write(dir.join("sub/web.yaml"), spoiled(&[ONE])).unwrap();
+    git(&dir.join("sub"), "commit -am one");
+    git(&dir, "commit -am bump");
+    assert_eq!(findings(&dir, "sub --since base"), ["single-replica:web"]);
+    git(&dir, "submodule deinit sub");
+    assert!(untested(&dir, "--since base").contains("submodules have changed"));
+    assert_unchanged(&dir, "cart --since base");
+}
+
+#[test]
+fn line_ends_and_a_sparse_checkout_are_no_change_with_git() {
+    let files = [
+        (
+            "web/kustomization.yaml",
+            "resources: [web.yaml]\nconfigMapGenerator: [{name: a, files: [a.txt]}]\n",
+        ),
+        ("web/web.yaml", STURDY),
+        ("web/a.txt", "one\ntwo\n"),
+        ("cart/all.yaml", &STURDY.replace("web", "cart")),
+    ];
+    let dir = committed("sparse", &files);
+    fs::write(dir.join("cart/all.yaml"), spoiled(&[BUMP]).replace("web", "cart")).unwrap();
+    ["commit -am bump", "sparse-checkout set web", "config core.autocrlf true"]
+        .into_iter()
+        .for_each(|it| git(&dir, it));
+    assert_unchanged(&dir, "--since HEAD");
+    assert!(untested(&dir, "--since HEAD~1").contains("sparse checkout: cart/all.yaml"));
+}
+
+#[test]
+#[cfg(target_os = "linux")]
+fn an_absolute_link_and_an_odd_name_hide_no_change_with_git() {
+    use std::os::unix::ffi::OsStrExt;
+    let dir = directory("absolute-link", &[("real/web.yaml", STURDY), ("deploy/README", "")]);
+    std::os::unix::fs::symlink(dir.join("real/web.yaml"), dir.join("deploy/web.yaml")).unwrap();
+    let odd = dir.join(std::ffi::OsStr::from_bytes(b"caf\xe9.yaml"));
+    fs::write(&odd, "a: 1\n").unwrap();
+    ["init", "add .", "commit -m old"].into_iter().for_each(|it| git(&dir, it));
+    fs::write(odd, "a: 2\n").unwrap();
+    fs::write(dir.join("real/web.yaml"), spoiled(&[ONE])).unwrap();
+    assert_eq!(findings(&dir, "deploy --since HEAD"), ["single-replica:web"]);
+}
+
+#[test]
+fn an_object_of_lfs_comes_from_the_clone_with_git() {
+    let id = "ab".repeat(32);
+    let pointer = format!("version https://git-lfs.github.com/spec/v1\noid sha256:{id}\nsize 1\n");
+    let files = [
+        ("web.yaml", &*pointer),
+        ("chart/Chart.yaml", CHART),
+        ("chart/charts/db-1.0.0.tgz", &pointer),
+    ];
+    let dir = committed("lfs", &files);
+    let store = dir.join(".git/lfs/objects/ab/ab");
+    fs::create_dir_all(&store).unwrap();
+    fs::write(store.join(id), spoiled(&[ONE])).unwrap();
+    fs::write(dir.join("web.yaml"), spoiled(&[ONE, BUMP])).unwrap();
+    let (code, report) = quick(&dir, "--since HEAD");
+    assert_eq!((code, report.at("change").at("old").items().len()), (0, 1), "{}", report.to_json());
+    fs::write(dir.join("chart/values.yaml"), "a: 1\n").unwrap();
+    assert!(untested(&dir, "--since HEAD").contains("is in Git LFS"));
+}
+
+#[test]
+fn a_part_that_is_not_rendered_counts_only_if_it_changes_with_git() {
+    let index = "resources: [web.yaml, 'https://example.org/db.yaml?token=hunter2']\npatches: [{path: db.yaml}]\n";
+    let patch =
+        "apiVersion: apps/v1\nkind: StatefulSet\nmetadata: {name: db}\nspec: {replicas: 3}\n";
+    let dir = committed(
+        "remote-part",
+        &[("kustomization.yaml", index), ("web.yaml", STURDY), ("db.yaml", patch)],
+    );
+    let whole = untested(&dir, ".");
+    assert!(whole.contains("db.yaml` needs the network") && !whole.contains("hunter2"), "{whole}");
+    fs::write(dir.join("web.yaml"), spoiled(&[BUMP])).unwrap();
+    assert_eq!(quick(&dir, "--since HEAD").0, 0);
+    fs::write(dir.join("db.yaml"), patch.replace('3', "0")).unwrap();
+    assert!(untested(&dir, "--since HEAD").contains("needs the network"));
+}
+
+#[test]
+fn a_custom_resource_is_named_if_it_refers_to_the_application_with_git() {
+    let dir = committed("custom", &[("web.yaml", STURDY)]);
+    let rule = "apiVersion: networking.istio.io/v1\nkind: DestinationRule\nmetadata: {name: a}\nspec: {host: HOST}\n";
+    fs::write(dir.join("rule.yaml"), rule.replace("HOST", "pay.example.org")).unwrap();
+    let (code, report) = quick(&dir, "--since HEAD");
+    assert_eq!(code, 0);
+    assert!(report.at("change").at("summary").text().contains("DestinationRule a"));
+    fs::write(dir.join("rule.yaml"), rule.replace("HOST", "web")).unwrap();
+    assert!(untested(&dir, "--since HEAD").contains("refers to Service web"));
+}
+
+#[test]
+fn only_a_new_refusal_is_a_finding_with_git() {
+    let lenient = spoiled(&[("  replicas: 3", "  colour: red\n  replicas: 3")]);
+    let old = "apiVersion: policy/v1beta1\nkind: PodSecurityPolicy\nmetadata: {name: old}\n";
+    let dir = committed("refusals", &[("web.yaml", &lenient), ("old.yaml", old)]);
+    fs::write(dir.join("web.yaml"), lenient.replace(BUMP.0, BUMP.1)).unwrap();
+    let (code, report) = quick(&dir, "--since HEAD");
+    assert_eq!((code, report.at("rows").items().len()), (0, 4), "{}", report.to_json());
+    let map = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: new}\n";
+    for text in
+        [format!("{map}data: {{a: 1}}\n"), format!("{map}dta: {{}}\n"), map.replace("v1", "v2")]
+    {
+        fs::write(dir.join("new.yaml"), text).unwrap();
+        assert_eq!(findings(&dir, "--since HEAD"), ["apply-refused:configmap/new"]);
+        assert_eq!(quick(&dir, "--since HEAD --fail-on broken").0, 1);
+    }
+    fs::write(dir.join("new.yaml"), map.replace("new", "'${NAME}'")).unwrap();
+    assert!(untested(&dir, "--since HEAD").contains("${NAME}"));
+}

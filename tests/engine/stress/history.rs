@@ -1,0 +1,128 @@
+//! What the old version of a change tells, and the custom resources that the test follows.
+
+use super::since::{BUMP, ONE, compare};
+use super::*;
+
+const SEALED: &str = "---\napiVersion: bitnami.com/v1alpha1\nkind: SealedSecret\nmetadata: {name: database}\n\
+    spec: {encryptedData: {password: AgB}}\n";
+const ISTIO: &str = "---\napiVersion: networking.istio.io/v1\nkind: VirtualService\nmetadata: {name: shop}\n\
+    spec: {http: [{route: [{destination: {host: web, port: {number: 80}}}]}]}\n";
+
+fn breaks(old: &str, new: &str) -> bool {
+    assert_ne!(old, new);
+    let report = compare(old, new, Disruption::Crash, 1);
+    assert_eq!(report.not_tested, [""; 0]);
+    report.is_broken()
+}
+
+fn with_secret(name: &str, key: &str) -> String {
+    let variable =
+        format!("{{name: A, valueFrom: {{secretKeyRef: {{name: {name}, key: {key}}}}}}}");
+    spoiled(&[(PRE_STOP, &format!("{PRE_STOP}        env: [{variable}]\n"))])
+}
+
+#[test]
+fn a_generated_secret_must_stay_and_have_its_keys() {
+    let workload = with_secret("database", "password");
+    let old = workload.clone() + SEALED;
+    assert!(breaks(&old, &workload));
+    assert!(breaks(&old, &(with_secret("database", "pass") + SEALED)));
+    assert!(!breaks(&old, &old.replace("AgB", "AgC")));
+    assert!(!breaks(&old, &with_secret("from-terraform", "password")));
+}
+
+#[test]
+fn what_both_versions_lack_is_kept_elsewhere_and_hides_no_change() {
+    let old = with_secret("databse", "password") + SEALED;
+    let report = compare(&old, &old.replace(ONE.0, ONE.1), Disruption::Crash, 1);
+    assert_eq!(causes(&report), ["single-replica"]);
+}
+
+#[test]
+fn a_slip_in_the_name_of_an_outside_secret_is_a_warning() {
+    let report =
+        compare(&with_secret("database", "a"), &with_secret("databse", "a"), Disruption::Crash, 1);
+    assert_eq!((causes(&report), report.is_broken()), (vec!["near-miss"], false));
+}
+
+#[test]
+fn a_route_of_istio_must_keep_reaching_pods() {
+    let old = STURDY.to_owned() + ISTIO;
+    for (from, to) in
+        [("number: 80", "number: 8080"), ("host: web", "host: pay"), ("replicas: 3", "replicas: 0")]
+    {
+        assert!(breaks(&old, &old.replace(from, to)), "{to}");
+    }
+    assert!(!breaks(&old, &old.replace("host: web", "host: web.default.svc.cluster.local")));
+    let twice = old.clone() + &ISTIO.replace("shop", "admin");
+    assert!(breaks(&twice, &twice.replacen("host: web", "host: pay", 1)));
+}
+
+#[test]
+fn a_program_keeps_its_port_unless_something_tells_it() {
+    let old = spoiled(&[
+        ("containerPort: 8080", "containerPort: 8080, name: http"),
+        ("targetPort: 8080", "targetPort: http"),
+        ("port: 8080", "port: http"),
+    ]);
+    let moved = old.replace("8080", "9090");
+    assert!(breaks(&old, &moved));
+    assert!(!breaks(&old, &moved.replace(BUMP.0, BUMP.1)));
+    assert!(!breaks(
+        &old,
+        &moved.replace(PRE_STOP, &format!("{PRE_STOP}        args: [--port=9090]\n"))
+    ));
+    assert!(!breaks(&spoiled(&[(PROBE, "")]), &spoiled(&[("port: 8080", "port: 8081")])));
+}
+
+#[test]
+fn a_volume_may_reserve_a_claim_whose_namespace_is_unknown() {
+    let volume = "      volumes: [{name: data, persistentVolumeClaim: {claimName: data}}]\n";
+    let new = spoiled(&[(CONTAINERS, &[volume, CONTAINERS].concat())])
+        + "---
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata: {name: data}
+spec: {storageClassName: a, accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
+---
+apiVersion: v1
+kind: PersistentVolume
+metadata: {name: data}
+spec:
+  storageClassName: a
+  accessModes: [ReadWriteOnce]
+  capacity: {storage: 1Gi}
+  hostPath: {path: /data}
+  claimRef: {name: data, namespace: shop}
+";
+    assert!(!breaks(STURDY, &new));
+}
+
+#[test]
+fn a_job_in_a_file_of_its_own_is_taken_to_be_created_anew() {
+    let job = "---\napiVersion: batch/v1\nkind: Job\nmetadata: {name: dump}
+spec: {template: {spec: {restartPolicy: Never, containers: [{name: a, image: 'acme/dump:1'}]}}}\n";
+    let next = job.replace("dump:1", "dump:2");
+    assert!(breaks(&[STURDY, job].concat(), &[STURDY, &next].concat()));
+    let files = [
+        ("old/web.yaml", STURDY),
+        ("old/job.yaml", job),
+        ("new/web.yaml", STURDY),
+        ("new/job.yaml", &next),
+    ];
+    let (code, report) = since::quick(&command::directory("job-by-hand", &files), "new --from old");
+    assert!(code == 0 && report.at("guesses").to_json().contains("create it anew"));
+}
+
+#[test]
+fn a_new_egress_policy_must_allow_dns() {
+    let old = with_secret("database", "url");
+    let with = |port: &str| {
+        format!(
+            "{old}---\napiVersion: networking.k8s.io/v1\nkind: NetworkPolicy\nmetadata: {{name: out}}\n\
+         spec: {{podSelector: {{}}, policyTypes: [Egress], egress: [{{ports: [{port}]}}]}}\n"
+        )
+    };
+    assert!(breaks(&old, &with("{port: 5432}")));
+    assert!(!breaks(&old, &with("{port: 5432}, {port: 53, protocol: UDP}")));
+}
