@@ -1,4 +1,4 @@
-//! The Services to which the routes of Traefik and Istio lead.
+//! The Services to which the routes of Traefik, Contour and Istio lead.
 
 use orrery_api::{Key, Value};
 
@@ -8,6 +8,8 @@ pub struct Backend<'a> {
     pub port: &'a Value,
     /// The requests that it gets, as the route describes them.
     pub matcher: &'a str,
+    /// The part of the Service's pods that a DestinationRule of Istio defines.
+    pub subset: Option<&'a str>,
     pub name_field: String,
     pub port_field: String,
 }
@@ -34,12 +36,15 @@ pub fn backends(object: &Value) -> Vec<Backend<'_>> {
     let group = object.at("apiVersion").text().split('/').next().unwrap_or_default();
     let namespace = object.at("metadata").at("namespace").text();
     match (group, object.at("kind").text()) {
-        ("traefik.io" | "traefik.containo.us", _) => of_traefik(object.at("spec"), namespace),
+        ("traefik.io" | "traefik.containo.us", _) | ("projectcontour.io", "HTTPProxy") => {
+            of_traefik(object.at("spec"), namespace)
+        }
         ("networking.istio.io", "VirtualService") => of_istio(object.at("spec"), namespace),
         _ => Vec::new(),
     }
 }
 
+/// Reads a route of Traefik. Contour's names its Services in the same way.
 fn of_traefik<'a>(spec: &'a Value, namespace: &str) -> Vec<Backend<'a>> {
     let mut routes = items(spec.at("routes"), "spec.routes");
     routes.push(("spec.weighted".to_owned(), spec.at("weighted")));
@@ -54,7 +59,11 @@ fn of_traefik<'a>(spec: &'a Value, namespace: &str) -> Vec<Backend<'a>> {
                 all.push(Backend {
                     service: Key::new(backend.at("namespace").as_str().unwrap_or(namespace), name),
                     port: backend.at("port"),
-                    matcher: route.at("match").text(),
+                    matcher: route
+                        .at("match")
+                        .as_str()
+                        .unwrap_or(spec.at("virtualhost").at("fqdn").text()),
+                    subset: None,
                     name_field: format!("{field}.name"),
                     port_field: format!("{field}.port"),
                 });
@@ -80,6 +89,7 @@ fn of_istio<'a>(spec: &'a Value, namespace: &str) -> Vec<Backend<'a>> {
             all.push(Backend {
                 service,
                 port: destination.at("port").at("number"),
+                subset: destination.at("subset").as_str(),
                 matcher: spec.at("hosts").items().first().map_or("", Value::text),
                 name_field: format!("{field}.destination.host"),
                 port_field: format!("{field}.destination.port.number"),

@@ -7,6 +7,9 @@ crate::texts! {
     no_listener(gateway: &str, field: &str) =
         "No listener of Gateway `{gateway}` accepts the route, because none matches its `{field}`",
         "게이트웨이 `{gateway}`에는 라우트의 `{field}` 값에 맞는 리스너가 없습니다";
+    no_subset(subset: &str, service: &str) =
+        "No DestinationRule defines the subset `{subset}` of `{service}`",
+        "`{service}`의 서브셋 `{subset}`{을} 정의하는 DestinationRule이 없습니다";
     no_grant(service: &str) =
         "Service `{service}` is in another namespace, and no ReferenceGrant of these files lets the route use it",
         "다른 네임스페이스의 서비스 `{service}`{을} 참조하지만, 이를 허용하는 ReferenceGrant가 파일에 없습니다";

@@ -27,6 +27,23 @@ pub struct Unit {
 }
 
 impl Unit {
+    pub fn has_texts_of(&self, other: &Self) -> bool {
+        self.sources.iter().map(|it| &it.text).eq(other.sources.iter().map(|it| &it.text))
+    }
+
+    /// Adds another unit of the same cluster.
+    #[must_use]
+    pub fn join(mut self, other: Self) -> Self {
+        other.sources.into_iter().for_each(|it| crate::words::push_new(&mut self.sources, it));
+        self.companions.extend(other.companions);
+        self.refused.extend(other.refused);
+        self.gaps.extend(other.gaps);
+        self.is_deleted &= other.is_deleted;
+        self.surroundings.objects.extend(other.surroundings.objects);
+        self.surroundings.has_unknown_objects |= other.surroundings.has_unknown_objects;
+        self
+    }
+
     /// Returns the options of its own test.
     pub fn options(&self, shared: &Options) -> Options {
         let mut options = shared.clone();
@@ -55,7 +72,7 @@ pub struct Repository {
     /// The number of units that were not read, because both versions have the same files.
     pub unchanged: u32,
     /// What qualifies the comparison as a whole.
-    pub caveat: Option<Message>,
+    pub caveats: Vec<Message>,
     /// Whether it has further units, which need no test.
     pub is_partial: bool,
 }

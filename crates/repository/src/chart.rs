@@ -12,6 +12,9 @@ use orrery_userland::{gzip, tar_members};
 use orrery_view::stress::{Recipe, Source, Tool};
 
 pub(super) const INDEX: &str = "Chart.yaml";
+/// The most missing values that an error names.
+const MISSING_MAX: usize = 40;
+/// What Helm reads of a chart's folder.
 const OWN_ENTRIES: [&str; 7] = [
     INDEX,
     "values.yaml",
@@ -101,15 +104,33 @@ pub(super) fn render(path: &Path, given: &Recipe) -> Result<Rendered, Failure> {
         if reason.contains("missing in charts/") {
             line = format!("helm dependency build {} && {line}", shell_word(&name(path)));
         }
-        let kind = missing_value(path, &reason)
-            .map_or(FailureKind::Unrendered(line), FailureKind::MissingValue);
+        let kind = match missing_values(path, given, &reason) {
+            keys if keys.is_empty() => FailureKind::Unrendered(line),
+            keys => FailureKind::MissingValues(keys),
+        };
         Failure { unit: name(path), cause: reason.trim_start_matches("Error: ").to_owned(), kind }
     })
 }
 
+/// Returns the values that a chart lacks. Helm stops at the first, so each gets a placeholder in
+/// turn.
+fn missing_values(path: &Path, given: &Recipe, error: &str) -> Vec<String> {
+    let mut recipe = collect(path).unwrap_or_default().recipe(Tool::Helm, path, given.clone());
+    let mut keys = Vec::new();
+    let mut next = missing_value(path, error);
+    while let Some(key) = next.filter(|it| !keys.contains(it) && keys.len() < MISSING_MAX) {
+        recipe.flags.push(format!("--set={key}=placeholder"));
+        keys.push(key);
+        next = files::render(recipe.clone()).err().and_then(|it| missing_value(path, &it));
+    }
+    keys
+}
+
 /// Returns the key of the value whose absence has stopped a template.
 fn missing_value(chart: &Path, error: &str) -> Option<String> {
-    let is_nil = ["nil pointer", "invalid value; expected"].iter().any(|it| error.contains(it));
+    let is_nil = ["nil pointer", "invalid value; expected", "got interface {}"]
+        .iter()
+        .any(|it| error.contains(it));
     let expression = error.rsplit_once(" at <").and_then(|it| it.1.split_once(">:"));
     if let Some(key) = expression.filter(|_| is_nil).and_then(|it| only_value(it.0)) {
         return Some(key);

@@ -21,6 +21,10 @@ pub struct Declared {
     /// Helm's flags, such as `--set=image.tag=1`.
     pub flags: Vec<String>,
     pub renderer: Option<Renderer>,
+    /// The fields that Argo CD or Flux adds to its kustomization, as YAML.
+    pub overrides: String,
+    /// The fields of its Application that Orrery does not follow.
+    pub gaps: Vec<orrery_load::Gap>,
     /// Whether the manifests in the subfolders of a plain folder do not belong to it.
     pub is_flat: bool,
     /// Whether kustomize may read files above the kustomization, as it may in Flux.
@@ -91,13 +95,35 @@ pub(crate) fn with_fallback(mut own: Vec<Declared>, mut others: Vec<Declared>) -
     own
 }
 
-/// Joins the units of the settings with those of Argo CD and Flux. An entry without values or a
-/// command only adds to theirs.
+/// Returns the units of an old version's settings, with what only the new settings say. To describe
+/// a unit better is no change to it.
+pub(crate) fn inherit(mut own: Vec<Declared>, new: Vec<Declared>) -> Vec<Declared> {
+    for unit in &mut own {
+        let Some(new) = new.iter().find(|it| it.is_at(&unit.path) && it.label() == unit.label())
+        else {
+            continue;
+        };
+        unit.namespace = unit.namespace.take().or_else(|| new.namespace.clone());
+        unit.release = unit.release.take().or_else(|| new.release.clone());
+        let is_new = |flag: &&String| {
+            unit.flags.iter().all(|it| it.split('=').nth(1) != flag.split('=').nth(1))
+        };
+        let added: Vec<String> = new.flags.iter().filter(is_new).cloned().collect();
+        unit.flags.extend(added);
+    }
+    with_fallback(own, new)
+}
+
+/// Joins the units of the settings with those of Argo CD and Flux. An entry adds to
+/// theirs, unless it has a command or the values of another environment.
 pub(crate) fn merge(configured: &[Declared], deployed: Vec<Declared>) -> Vec<Declared> {
     let mut all = Vec::new();
     for entry in configured {
-        let same: Vec<&Declared> = deployed.iter().filter(|it| it.is_at(&entry.path)).collect();
-        if same.is_empty() || !entry.values.is_empty() || entry.renderer.is_some() {
+        let mut same: Vec<&Declared> = deployed.iter().filter(|it| it.is_at(&entry.path)).collect();
+        same.retain(|it| {
+            entry.values.is_empty() || it.values.iter().all(|it| entry.values.contains(it))
+        });
+        if same.is_empty() || entry.renderer.is_some() {
             let around = deployed.iter().filter(|it| it.holds(&entry.path));
             let around =
                 around.max_by_key(|it| (it.path.components().count(), it.values == entry.values));
@@ -109,6 +135,7 @@ pub(crate) fn merge(configured: &[Declared], deployed: Vec<Declared>) -> Vec<Dec
             name: entry.name.clone(),
             namespace: entry.namespace.clone().or(it.namespace),
             release: entry.release.clone().or(it.release),
+            values: if entry.values.is_empty() { it.values } else { entry.values.clone() },
             flags: [it.flags, entry.flags.clone()].concat(),
             ..it
         }));

@@ -14,8 +14,8 @@ pub(crate) enum FailureKind {
     Unreadable,
     /// With the line that pipes in the real tool.
     Unrendered(String),
-    /// With the key of the chart's value.
-    MissingValue(String),
+    /// With the keys of the chart's values.
+    MissingValues(Vec<String>),
     Command,
 }
 
@@ -38,7 +38,9 @@ pub(crate) fn sentences(all: &[Failure]) -> Vec<Message> {
         sentences.push(match kind {
             FailureKind::Unreadable => texts::unreadable_part(&units, cause),
             FailureKind::Unrendered(line) => texts::unrendered(&units, cause, line),
-            FailureKind::MissingValue(key) => texts::missing_value(&units, key, cause),
+            FailureKind::MissingValues(keys) => {
+                texts::missing_values(&units, &keys.join(", "), cause)
+            }
             FailureKind::Command => texts::command_fails(&units, cause),
         });
     }

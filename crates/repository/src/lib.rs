@@ -8,12 +8,15 @@
 //! `renderer` of the user's. `surroundings` tells each unit what the others deploy. `survey` lists
 //! the units for `orrery init`, and `author_files` what `orrery tutorial check` may read.
 //!
+//! `dependents` joins the units between which a change alters a dependency.
+//!
 //! Invariant: it writes only below a `scratch` folder of its own.
 
 pub mod author_files;
 pub mod chart;
 mod context;
 mod declared;
+mod dependents;
 mod failure;
 pub mod files;
 mod git;

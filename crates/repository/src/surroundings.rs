@@ -7,8 +7,8 @@ use crate::part::Part;
 use crate::units::environment_of;
 
 /// The kinds that a unit may need from another.
-const SHARED: [&str; 5] =
-    ["Service", "Secret", "ConfigMap", "ServiceAccount", "PersistentVolumeClaim"];
+const SHARED: [&str; 6] =
+    ["NetworkPolicy", "Service", "Secret", "ConfigMap", "ServiceAccount", "PersistentVolumeClaim"];
 
 /// Returns what the `others` put into the namespaces of a unit. One that has an object of the unit
 /// too, or that names another environment, goes to another cluster. Nothing is known of the

@@ -111,6 +111,9 @@ fn unit_of(parts: &[&Part], neighbors: &[Vec<&Part>]) -> Unit {
         gaps: parts.iter().flat_map(|it| it.gaps.clone()).collect(),
         ..Unit::default()
     };
+    for gap in parts.iter().flat_map(|it| &it.declared).flat_map(|it| &it.gaps) {
+        orrery_load::words::push_new(&mut unit.gaps, gap.clone());
+    }
     unit.surroundings.objects = crate::surroundings::objects(parts, neighbors);
     unit.surroundings.is_synced = parts.iter().flat_map(|it| &it.declared).any(|it| it.is_synced);
     unit.surroundings.has_unknown_objects = unit.gaps.iter().any(|it| !it.is_supplied)
@@ -295,7 +298,7 @@ fn cover<'a>(own: &[&'a Part], shared: &[&'a Part], groups: &mut Vec<Group<'a>>)
     }
 }
 
-fn words(path: &str) -> BTreeSet<&str> {
+pub(super) fn words(path: &str) -> BTreeSet<&str> {
     path.split(|c: char| !c.is_alphanumeric()).collect()
 }
 

@@ -5,7 +5,8 @@ use std::sync::Arc;
 
 use super::Request;
 use super::context::Context;
-use super::declared::{take_commands, with_fallback};
+use super::declared::{inherit, take_commands};
+use super::dependents;
 use super::files::{self, identity, name};
 use super::git::Commit;
 use super::reader::{self, Reader};
@@ -25,7 +26,16 @@ pub fn read(request: &Request, options: &Options, helm: &Recipe) -> Result<Repos
             return Ok(repository);
         }
     }
-    with_old(Reader::new(request, &request.paths, &options.excluded, helm)?, options, None)
+    let reader = || Reader::new(request, &request.paths, &options.excluded, helm);
+    let mut repository = with_old(reader()?, options, None)?;
+    if repository.unchanged > 0 && dependents::may_exist(&repository, options) {
+        let mut reader = reader()?;
+        reader.reads_unchanged = true;
+        // The names of findings must not depend on how much was read.
+        repository = Repository { is_partial: true, ..with_old(reader, options, None)? };
+    }
+    dependents::join(&mut repository, options);
+    Ok(repository)
 }
 
 fn with_old(
@@ -94,7 +104,7 @@ fn read_from(new: &mut Reader<'_>, options: &Options) -> Result<Repository, Stri
     );
     let old_path = &mut |path: &Path| counterpart(request, path).or_else(|| Some(path.to_owned()));
     let units = request.settings.units.iter().filter_map(|it| it.moved(old_path)).collect();
-    reader.declare(&with_fallback(own.units, units), Some(new.as_new_version(old_path)))?;
+    reader.declare(&inherit(own.units, units), Some(new.as_new_version(old_path)))?;
     reader.values = request.settings.values.moved(old_path).overridden_by(own.values);
     new.check_helm_flags().or(reader.check_helm_flags())?;
     new.take_fingerprints();
@@ -121,7 +131,7 @@ fn with_commit(
     }
     let commit = Commit::find(new.paths.first().map_or(Path::new("."), |it| it), reference)?;
     let base = commit.merge_base();
-    let caveat = base.is_none().then(|| texts::no_merge_base(reference));
+    let caveats = Vec::from_iter(base.is_none().then(|| texts::no_merge_base(reference)));
     let values = new.helm.values.iter().map(|it| PathBuf::from(&it.name));
     let values = values.chain(new.values.files().chain(&request.settings.file).cloned());
     let named: Vec<PathBuf> = values
@@ -155,8 +165,7 @@ fn with_commit(
     new.check_helm_flags()?;
     context.into_iter().for_each(|it| new.leave_out_others(it));
     let old_path = &mut |path: &Path| old_values(path, &mut snapshot);
-    let units =
-        with_fallback(own.units, units.iter().filter_map(|it| it.moved(old_path)).collect());
+    let units = inherit(own.units, units.iter().filter_map(|it| it.moved(old_path)).collect());
     let new_version = new.as_new_version(old_path);
     let relative = |pattern: &String| match Path::new(pattern) {
         path if path.is_absolute() => name(&files::relative(path)),
@@ -176,7 +185,8 @@ fn with_commit(
     if !borrowed.is_empty() {
         new.notes.push(texts::untracked(&some_of(&borrowed, reader::PATHS_MAX)));
     }
-    let mut repository = Repository { old: Some(Box::new(old)), caveat, ..new.finish()? };
+    let mut repository = Repository { old: Some(Box::new(old)), caveats, ..new.finish()? };
+    repository.caveats.extend(new.listed_changes(&snapshot, &own.excluded));
     repository.unread.extend(new.unread_changes(&snapshot, &old_inputs, context));
     Ok(repository)
 }

@@ -209,7 +209,9 @@ impl RunTable {
             Cause::DataLost => true,
             // A pod that is only too slow with the assumed start-up time may well work.
             Cause::RolloutStuck | Cause::BreaksLater if is_of_change => {
-                self.tested.options.seeds < MILD_SEED || runs.any(|(_, seed, _)| seed == MILD_SEED)
+                self.change.as_ref().is_some_and(Change::ends_down)
+                    || self.tested.options.seeds < MILD_SEED
+                    || runs.any(|(_, seed, _)| seed == MILD_SEED)
             }
             Cause::BudgetBlocks | Cause::DrainStuck | Cause::RolloutStuck | Cause::JobStuck => true,
             Cause::RecreatedByTool => runs.any(|(.., it)| it.run.mark == Mark::Stuck),

@@ -187,3 +187,79 @@ fn only_a_new_refusal_is_a_finding_with_git() {
     fs::write(dir.join("new.yaml"), map.replace("new", "'${NAME}'")).unwrap();
     assert!(untested(&dir, "--since HEAD").contains("${NAME}"));
 }
+
+#[test]
+fn a_change_is_tested_with_the_units_that_depend_on_it_with_git() {
+    let index = "resources: [all.yaml]\nnamespace: shop\n";
+    let web = spoiled(&[(
+        PRE_STOP,
+        &format!("{PRE_STOP}        envFrom: [{{configMapRef: {{name: a}}}}]\n"),
+    )]);
+    let map = "---\napiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\n";
+    let route = "apiVersion: networking.k8s.io/v1\nkind: Ingress\nmetadata: {name: in}\n\
+        spec: {defaultBackend: {service: {name: web, port: {number: 80}}}}\n";
+    let shared = [route, map].concat();
+    let files = [
+        ("web/kustomization.yaml", index),
+        ("web/all.yaml", &web),
+        ("shared/kustomization.yaml", index),
+        ("shared/all.yaml", &shared),
+    ];
+    let dir = committed("dependents", &files);
+    for (web, shared, expected) in [
+        (&*web, route, 1),
+        (&web, &shared.replace("80", "81"), 1),
+        (&web.replace("replicas: 3", "replicas: 0"), &shared, 1),
+        (&(web.clone() + map), route, 0),
+    ] {
+        fs::write(dir.join("web/all.yaml"), web).unwrap();
+        fs::write(dir.join("shared/all.yaml"), shared).unwrap();
+        let (code, report) = quick(&dir, "--since HEAD --fail-on broken");
+        assert_eq!(code, expected, "{}", report.to_json());
+    }
+}
+
+#[test]
+fn a_field_of_flux_is_followed_or_named_with_git() {
+    let flux = "apiVersion: kustomize.toolkit.fluxcd.io/v1\nkind: Kustomization\nmetadata: {name: a}\nspec:\n  path: web\n";
+    let files = [
+        ("flux.yaml", flux),
+        ("web/kustomization.yaml", "resources: [all.yaml]\n"),
+        ("web/all.yaml", STURDY),
+    ];
+    let dir = committed("flux-fields", &files);
+    let write = |text: String| fs::write(dir.join("flux.yaml"), text).unwrap();
+    let patch = r#"[{"op": "replace", "path": "/spec/replicas", "value": 1}]"#;
+    write(format!("{flux}  patches: [{{target: {{kind: Deployment}}, patch: '{patch}'}}]\n"));
+    assert_eq!(findings(&dir, "--since HEAD"), ["single-replica:web"]);
+    write(format!("{flux}  postBuild: {{substitute: {{A: b}}}}\n"));
+    assert!(untested(&dir, "--since HEAD").contains("`postBuild`"));
+    write(flux.replace("web", "wbe"));
+    assert!(untested(&dir, "--since HEAD").contains("reads `wbe`"));
+}
+
+#[test]
+fn better_settings_are_no_change_and_a_new_exclusion_is_named_with_git() {
+    let template = spoiled(&[("{name: web}", "{name: {{ .Release.Name }}-{{ .Values.a.b }} }")]);
+    let files = [
+        ("orrery.yaml", "units:\n- path: chart\n"),
+        ("chart/Chart.yaml", CHART),
+        ("chart/templates/a.yaml", &template),
+    ];
+    let dir = committed("better-settings", &files);
+    fs::write(
+        dir.join("orrery.yaml"),
+        "exclude: [new.yaml]\nunits: [{path: chart, release: eu, set: {a.b: c}}]\n",
+    )
+    .unwrap();
+    fs::write(dir.join("new.yaml"), STURDY).unwrap();
+    assert_unchanged(&dir, "--since HEAD");
+    assert!(
+        quick(&dir, "--since HEAD")
+            .1
+            .at("change")
+            .at("summary")
+            .text()
+            .ends_with("files: new.yaml.")
+    );
+}

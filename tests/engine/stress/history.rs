@@ -126,3 +126,32 @@ fn a_new_egress_policy_must_allow_dns() {
     assert!(breaks(&old, &with("{port: 5432}")));
     assert!(!breaks(&old, &with("{port: 5432}, {port: 53, protocol: UDP}")));
 }
+
+#[test]
+fn a_liveness_probe_on_a_closed_port_is_broken_with_any_start_up_time() {
+    let old = spoiled(&[(
+        PRE_STOP,
+        &format!("{PRE_STOP}        livenessProbe: {{tcpSocket: {{port: 8080}}}}\n"),
+    )]);
+    assert!(
+        compare(&old, &old.replace("{port: 8080}}", "{port: 8081}}"), Disruption::Crash, 2)
+            .is_broken()
+    );
+}
+
+#[test]
+fn a_change_to_what_works_in_neither_version_is_not_tested() {
+    let old = spoiled(&[("targetPort: 8080", "targetPort: 81")]);
+    let report = compare(&old, &old.replace(ONE.0, ONE.1), Disruption::Crash, 1);
+    assert!(report.not_tested[0].contains("neither version works"));
+}
+
+#[test]
+fn a_subset_needs_its_rule_and_a_load_balancer_its_pods() {
+    let rule = "---\napiVersion: networking.istio.io/v1\nkind: DestinationRule\nmetadata: {name: web}\n\
+        spec: {host: web, subsets: [{name: v1}]}\n";
+    let old = [STURDY, &ISTIO.replace("host: web", "host: web, subset: v1"), rule].concat();
+    assert!(breaks(&old, &old.replace("subset: v1", "subset: v2")));
+    let exposed = spoiled(&[("  selector: {app", "  type: LoadBalancer\n  selector: {app")]);
+    assert!(breaks(&exposed, &exposed.replace("replicas: 3", "replicas: 0")));
+}

@@ -24,7 +24,7 @@ fn a_fragile_repository_is_green_after_the_edit_that_init_asks_for() {
         (".git/HEAD", ""),
     ];
     let dir = directory("init", &files);
-    assert!(init(&dir).contains("the value image.tag is missing"));
+    assert!(init(&dir).contains("no value for image.tag."));
     let read = |path: &str| fs::read_to_string(dir.join(path)).unwrap();
     let units = "fail-on: broken\nunits:\n- path: .k8s\n- path: chart\n  values:\n  - chart/values-prod.yaml\n";
     assert!(read("orrery.yaml").ends_with(units), "{}", read("orrery.yaml"));

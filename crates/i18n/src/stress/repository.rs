@@ -8,17 +8,17 @@ crate::texts! {
     unrendered(path: &str, reason: &str, command: &str) =
         "Orrery cannot render `{path}`: {reason}\nTo test the real tool's output, give the unit a `command` in orrery.yaml, or run:\n`{command}`",
         "`{path}`{을} 렌더링할 수 없습니다: {reason}\n실제 도구의 출력을 테스트하려면 orrery.yaml의 배포 단위에 `command`를 지정하거나 다음을 실행하세요:\n`{command}`";
-    missing_value(path: &str, key: &str, reason: &str) =
-        "Orrery cannot render `{path}`: the value `{key}` is missing. Add it to the unit's `set` in orrery.yaml, or pass `--set {key}=VALUE`.\n{reason}",
-        "`{path}`{을} 렌더링할 수 없습니다: `{key}` 값이 없습니다. orrery.yaml의 배포 단위에 `set`으로 지정하거나 `--set {key}=VALUE`를 추가하세요.\n{reason}";
+    missing_values(path: &str, keys: &str, reason: &str) =
+        "Orrery cannot render `{path}`: it has no value for `{keys}`. Give the unit a `set` in orrery.yaml, or pass `--set KEY=VALUE`.\n{reason}",
+        "`{path}`{을} 렌더링할 수 없습니다: `{keys}` 값이 없습니다. orrery.yaml의 배포 단위에 `set`을 지정하거나 `--set KEY=VALUE`를 추가하세요.\n{reason}";
     MAY_LACK_VALUE = "If your pipeline passes a value for this field, add it to the unit's `set` in orrery.yaml.",
         "파이프라인이 이 필드의 값을 넘겨준다면 orrery.yaml의 배포 단위에 `set`으로 지정하세요.";
     assumed_release(name: &str) =
         "Orrery has named the release `{name}`. Give the unit its real `release` in orrery.yaml, or pass `--release`.",
         "릴리스 이름을 `{name}`{으로} 가정했습니다. orrery.yaml의 배포 단위에 실제 `release`를 지정하거나 `--release`를 추가하세요.";
     missing_source(file: &str, path: &str) =
-        "An Application in `{file}` reads `{path}`, which this repository does not have.",
-        "`{file}`의 Application이 읽는 `{path}`{이} 이 저장소에 없습니다.";
+        "An object of Argo CD or Flux in `{file}` reads `{path}`, which this repository does not have.",
+        "`{file}`의 Argo CD 또는 Flux 오브젝트가 읽는 `{path}`{이} 이 저장소에 없습니다.";
     command_fails(path: &str, reason: &str) =
         "Orrery cannot render `{path}`: {reason}", "`{path}`{을} 렌더링할 수 없습니다: {reason}";
     changed_command(path: &str) =

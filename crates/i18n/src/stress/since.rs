@@ -75,6 +75,18 @@ crate::texts! {
     unread_sparse(paths: &str) =
         "These changed files are outside the sparse checkout: {paths}.",
         "변경된 다음 파일은 sparse checkout 범위 밖에 있습니다: {paths}";
+    remote_values(paths: &str) =
+        "Orrery does not fetch the charts that get these changed values: {paths}.",
+        "변경된 다음 값 파일이 적용되는 차트는 가져오지 않습니다: {paths}.";
+    newly_excluded(paths: &str) =
+        "The change itself excludes these changed files: {paths}.",
+        "이번 변경에서 추가한 `exclude` 때문에 다음 변경 파일은 제외했습니다: {paths}.";
+    down_in_both(workload: &str) =
+        "The change to `{workload}` was not tested, because neither version works here. `orrery check` without an old version shows why.",
+        "두 버전 모두 시뮬레이션에서 동작하지 않아 `{workload}`의 변경은 테스트하지 못했습니다. 이전 버전 없이 `orrery check`를 실행하면 원인을 볼 수 있습니다.";
+    unread_variables(object: &str, user: &str) =
+        "The change to {object} is not tested: {user} takes values from it, which is not simulated.",
+        "{object}의 변경은 테스트하지 못했습니다. {user}{이} 여기서 값을 가져오는 동작은 시뮬레이션하지 않습니다.";
     no_merge_base(reference: &str) =
         "Git finds no merge base of `{reference}` and HEAD, so Orrery compares with `{reference}` itself.",
         "`{reference}`{과} HEAD의 merge base를 찾지 못해 `{reference}` 자체와 비교합니다.";
@@ -101,6 +113,6 @@ crate::texts! {
     loses_dns(workload: &str) = "No egress rule lets the pods of {workload} reach DNS, which they could in the old version",
         "{workload}의 파드가 이전 버전과 달리 DNS에 접근할 수 없습니다. 이를 허용하는 egress 규칙이 없습니다";
     keeps_ports(container: &str, workload: &str, ports: &str) =
-        "The container `{container}` of {workload} keeps its image and its settings, so Orrery assumes that it still listens on {ports}. If it does not, set `ports` in its profile.",
-        "{workload}의 `{container}` 컨테이너는 이미지와 설정이 그대로이므로 계속 {ports} 포트를 연다고 가정합니다. 그렇지 않다면 프로필에 `ports`를 지정하세요.";
+        "The container `{container}` of {workload} keeps its image, and no setting names the new port, so Orrery assumes that it still listens on {ports}. If it does not, set `ports` in its profile.",
+        "{workload}의 `{container}` 컨테이너는 이미지가 그대로이고 새 포트를 지정하는 설정도 없으므로 계속 {ports} 포트를 연다고 가정합니다. 그렇지 않다면 프로필에 `ports`를 지정하세요.";
 }

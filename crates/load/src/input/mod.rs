@@ -8,6 +8,7 @@
 //! `storage` and `install` supply another. `assumed` replaces commands, and `secrets` passwords.
 //! `profiles` gives each container its behavior. `jobs` and `argo` say what a release does.
 //! `namespace` finds the one that `-n` would name. `history` adds what an old version tells.
+//! `links` lists what ties it to other units.
 //!
 //! Invariant: no item holds the value of a Secret, so neither does a run, a link or a message.
 
@@ -21,6 +22,7 @@ mod images;
 mod install;
 mod item;
 mod jobs;
+mod links;
 mod namespace;
 mod notes;
 mod origin;
@@ -49,6 +51,7 @@ pub use findings::RuleFinding;
 pub use install::{add_placeholders, make_room};
 pub use item::{Item, Place, ingress_class};
 pub use jobs::Job;
+pub use links::{Links, ObjectId};
 pub use notes::Notes;
 pub use origin::Line;
 pub use profiles::is_certain;

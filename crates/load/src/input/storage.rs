@@ -9,9 +9,13 @@ use orrery_images::Reference;
 
 /// The driver of the add-on `csi-disk`.
 const DISK_DRIVER: &str = "disk.csi.example.com";
+/// The words in the names of the drivers that attach nothing.
+const FILE_SYSTEMS: [&str; 6] = ["nfs", "efs", "cephfs", "smb", "azurefile", "filestore"];
 const LOCAL_PROVISIONER: &str = "rancher.io/local-path";
 /// The annotation of the default StorageClass.
 pub const DEFAULT_CLASS: &str = "storageclass.kubernetes.io/is-default-class";
+/// The class that the test adds as the default one.
+const PLACEHOLDER_CLASS: &str = "placeholder-default";
 /// The address of the master, at which an NFS server is assumed.
 const NFS_SERVER: &str = "192.168.1.11";
 
@@ -20,6 +24,7 @@ impl Input {
         self.add_claims();
         self.drop_cloud_disks();
         self.move_claim_references();
+        self.share_file_claims();
         for item in &mut self.items {
             if item.resource == Resource::PERSISTENTVOLUMES {
                 let name = item.name().to_owned();
@@ -45,9 +50,34 @@ impl Input {
 
     /// Returns whether a claim gets a disk only because nothing defines its class.
     pub fn has_assumed_disks(&self) -> bool {
-        let is_known =
-            |class: &Item| self.surroundings.storage_classes.iter().any(|it| it[0] == class.name());
+        let is_known = |class: &Item| {
+            self.surroundings.storage_classes.iter().any(|it| {
+                it[0] == class.name() || it[0].is_empty() && class.name() == PLACEHOLDER_CLASS
+            })
+        };
         self.items.iter().any(|it| it.needs_disk_driver() && it.place.is_none() && !is_known(it))
+    }
+
+    /// Lets any node mount the claims of a network file system, whatever their access mode says.
+    fn share_file_claims(&mut self) {
+        if self.all_of(Resource::PERSISTENTVOLUMES).next().is_some() {
+            return;
+        }
+        for claim in
+            self.items.iter_mut().filter(|it| it.resource == Resource::PERSISTENTVOLUMECLAIMS)
+        {
+            let class = volumes::class_of(&claim.value);
+            let known = self.surroundings.storage_classes.iter().find(|it| it[0] == class);
+            let mut words = known.map_or(class, |it| &it[1]).split(['-', '.', '/']);
+            if words.any(|it| FILE_SYSTEMS.contains(&it)) {
+                let modes = field_mut(&mut claim.value, &["spec"])
+                    .into_iter()
+                    .flat_map(|it| items_mut(it, "accessModes"));
+                modes
+                    .filter(|it| it.text() == "ReadWriteOnce")
+                    .for_each(|it| *it = "ReadWriteMany".into());
+            }
+        }
     }
 
     /// Lets a volume reserve a claim whose namespace the test does not know.
@@ -244,7 +274,7 @@ fn add_storage_classes(items: &mut Vec<Item>, known: &[[String; 2]], notes: &mut
             None if items.iter().any(is_default) || has_volume("") => continue,
             None => {
                 *fields.entry_path(&["metadata", "annotations", DEFAULT_CLASS]) = "true".into();
-                "placeholder-default"
+                PLACEHOLDER_CLASS
             }
             Some(name) if name.is_empty() || has_volume(name) => continue,
             Some(name) if has(items, Resource::STORAGECLASSES, name) => continue,

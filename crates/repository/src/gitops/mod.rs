@@ -4,12 +4,14 @@
 //! is therefore taken for this repository if its path exists here.
 
 mod application_set;
+mod fields;
 
 use std::path::{Path, PathBuf};
 
 use crate::Declared;
 use crate::files::{absolute, name};
 use orrery_api::Value;
+use orrery_i18n::{Message, stress as texts};
 use orrery_manifest::to_yaml;
 use orrery_view::stress::Source;
 
@@ -39,35 +41,43 @@ pub(crate) fn units(object: &Value, file: &Path) -> Vec<Declared> {
     units
 }
 
-/// A folder or a file of values that an Application reads from a Git repository.
+/// A folder or a file of values that Argo CD or Flux reads from a Git repository.
 pub(crate) struct SourcePath {
-    /// The address of the repository, and the revision.
-    pub origin: [String; 2],
+    /// What names the repository and its revision.
+    pub origin: String,
     pub path: String,
-    /// The file of the Application.
+    /// The file of the object.
     pub file: String,
-    pub exists: bool,
+    /// Where this repository has it.
+    pub found: Option<PathBuf>,
 }
 
-/// Returns the paths that an object reads, if it is an Application.
+/// Returns the paths that an Application or Flux's Kustomization reads.
 pub(crate) fn source_paths(object: &Value, file: &Path) -> Vec<SourcePath> {
     let spec = object.at("spec");
-    let sources = spec.at("sources").items().iter().chain([spec.at("source")]);
+    let sources: Vec<&Value> = match object.at("kind").text() {
+        "Application" => spec.at("sources").items().iter().chain([spec.at("source")]).collect(),
+        "Kustomization" => vec![spec],
+        _ => Vec::new(),
+    };
     let mut all = Vec::new();
     let mut add = |source: &Value, path: &str| {
+        let names =
+            [source.at("repoURL"), source.at("targetRevision"), source.at("sourceRef").at("name")];
+        let origin = names.map(|it| it.text().trim_end_matches(".git")).join(" ");
         all.push(SourcePath {
-            origin: ["repoURL", "targetRevision"]
-                .map(|it| source.at(it).text().trim_end_matches(".git").to_owned()),
+            origin,
             path: path.to_owned(),
             file: name(file),
-            exists: find(path, file).is_some(),
-        })
+            found: find(path, file),
+        });
     };
-    for source in sources.clone().filter(|_| object.at("kind").text() == "Application") {
-        literal(source.at("path"))
-            .iter()
-            .filter(|it| name(it.as_ref()) != ".")
-            .for_each(|it| add(source, it));
+    for source in &sources {
+        if let Some(path) =
+            literal(source.at("path")).filter(|it| !it.trim_matches(['.', '/']).is_empty())
+        {
+            add(source, &path);
+        }
         let helm = source.at("helm");
         let files = helm
             .at("valueFiles")
@@ -77,12 +87,22 @@ pub(crate) fn source_paths(object: &Value, file: &Path) -> Vec<SourcePath> {
         for (reference, path) in files.filter_map(|it| it.text().strip_prefix('$')?.split_once('/'))
         {
             sources
-                .clone()
+                .iter()
                 .filter(|it| it.at("ref").text() == reference)
                 .for_each(|it| add(it, path));
         }
     }
     all
+}
+
+/// Names the paths that this repository lacks, and did not lack in the `old` version.
+pub(crate) fn missing_paths(new: &[SourcePath], old: &[SourcePath]) -> Vec<Message> {
+    let is_own =
+        |origin: &str| new.iter().chain(old).any(|it| it.origin == origin && it.found.is_some());
+    let is_old = |path: &str| old.iter().any(|it| it.path == path && it.found.is_none());
+    let missing =
+        new.iter().filter(|it| it.found.is_none() && is_own(&it.origin) && !is_old(&it.path));
+    missing.map(|it| texts::missing_source(&it.file, &it.path)).collect()
 }
 
 /// Returns the folders that may be the top of a file's repository, the outermost first.
@@ -139,7 +159,7 @@ fn of_application(application: &Value, file: &Path) -> Vec<Declared> {
             flags: helm.at("parameters").items().iter().map(parameter).collect(),
             is_flat: source.at("directory").at("recurse").as_bool() != Some(true),
             has_other_sources: sources.len() > 1,
-            ..Declared::at(&path)
+            ..fields::add(Declared::at(&path), source, file)
         })
     };
     sources.iter().filter_map(unit).collect()
@@ -170,7 +190,7 @@ fn of_flux(kustomization: &Value, file: &Path) -> Option<Declared> {
     Some(Declared {
         namespace: literal(spec.at("targetNamespace")),
         is_unrestricted: true,
-        ..Declared::at(&find(spec.at("path").as_str()?, file)?)
+        ..fields::add(Declared::at(&find(spec.at("path").as_str()?, file)?), spec, file)
     })
 }
 
@@ -189,6 +209,6 @@ fn of_release(release: &Value, file: &Path) -> Option<Declared> {
         release: literal(spec.at("releaseName")).or(own_name),
         values: files.map(|it| find(it, file).unwrap_or_else(|| it.into())).collect(),
         inline_values: inline_values(spec.at("values"), file),
-        ..Declared::at(&find(chart.at("chart").as_str()?, file)?)
+        ..fields::add(Declared::at(&find(chart.at("chart").as_str()?, file)?), spec, file)
     })
 }

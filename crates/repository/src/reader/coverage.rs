@@ -9,7 +9,7 @@ use super::{PATHS_MAX, Reader, Skip};
 use crate::context::Context;
 use crate::files::{self, identity, name};
 use crate::snapshot::{Snapshot, is_index, is_template};
-use crate::walk::Kind;
+use crate::walk::{self, Kind};
 use crate::{chart, part};
 use orrery_i18n::Message;
 use orrery_i18n::stress::{since as texts, some_of};
@@ -33,8 +33,12 @@ impl Unread {
             Self::Submodule => texts::unread_submodules,
             Self::Sparse => texts::unread_sparse,
         };
-        word(&some_of(&Vec::from_iter(paths.iter().map(String::as_str)), PATHS_MAX))
+        word(&listed(paths))
     }
+}
+
+fn listed(paths: &[String]) -> String {
+    some_of(&Vec::from_iter(paths.iter().map(String::as_str)), PATHS_MAX)
 }
 
 fn is_among(inputs: &BTreeSet<PathBuf>, path: &Path) -> bool {
@@ -109,6 +113,47 @@ impl Reader<'_> {
         all.iter().map(|(why, paths)| why.sentence(paths)).collect()
     }
 
+    /// Names the changed files that do not count: the values of remote charts, and the manifests
+    /// that only the new settings exclude.
+    pub(crate) fn listed_changes(
+        &self,
+        snapshot: &Snapshot,
+        old_patterns: &[String],
+    ) -> Vec<Message> {
+        let patterns =
+            self.request.settings.excluded.iter().filter(|it| !old_patterns.contains(it));
+        let named: BTreeSet<PathBuf> =
+            self.source_paths.iter().flat_map(|it| &it.found).map(|it| identity(it)).collect();
+        let mut values = Vec::new();
+        let mut excluded = Vec::new();
+        for path in snapshot
+            .changed
+            .iter()
+            .filter(|it| files::is_manifest(it) && !is_among(&self.inputs, it))
+        {
+            let excludes = |pattern: &String| {
+                path.ancestors().any(|it| walk::excludes(pattern, Path::new("."), it))
+            };
+            if patterns.clone().any(excludes) {
+                excluded.push(name(&files::relative(path)));
+            } else if named.contains(path) {
+                values.push(name(&files::relative(path)));
+            }
+        }
+        let values = (!values.is_empty()).then(|| texts::remote_values(&listed(&values)));
+        let excluded = (!excluded.is_empty()).then(|| texts::newly_excluded(&listed(&excluded)));
+        values.into_iter().chain(excluded).collect()
+    }
+
+    /// Returns whether any file of Jsonnet makes a manifest, which each other may then be a part
+    /// of.
+    fn has_jsonnet_manifests(&self) -> bool {
+        let templates = self.skipped.get(&Skip::Template).into_iter().flatten();
+        let mut texts =
+            templates.filter(|it| it.ends_with("sonnet")).flat_map(|it| files::text(it.as_ref()));
+        texts.any(|it| it.contains("apiVersion"))
+    }
+
     /// Returns `None` if a file that no unit reads is no manifest. `copy` is its old version.
     fn classify(&self, path: &Path, copy: &Path) -> Option<Unread> {
         let has_failed = self.failures.iter().any(|it| identity(it.unit.as_ref()) == path);
@@ -121,7 +166,10 @@ impl Reader<'_> {
             (it.ends_with("templates") || it.ends_with("values.yaml"))
                 && it.parent().is_some_and(chart::is_chart)
         });
-        if is_of_chart || is_index(path) {
+        if is_of_chart
+            || is_index(path)
+            || name(path).ends_with("sonnet") && self.has_jsonnet_manifests()
+        {
             return Some(Unread::Manifest);
         }
         if texts.iter().any(|it| has_known_object(path, it)) {
@@ -137,6 +185,14 @@ impl Reader<'_> {
     /// Returns whether a file lies beside a chart as its values do, or has mostly that chart's
     /// keys.
     fn are_values(&self, path: &Path, text: &str) -> bool {
+        // These are the inputs of chart-testing, and of a chart that is not here.
+        let is_for_tests =
+            path.parent().is_some_and(|it| it.ends_with("ci") && chart::is_chart(&it.join("..")));
+        if is_for_tests
+            || self.source_paths.iter().flat_map(|it| &it.found).any(|it| identity(it) == path)
+        {
+            return false;
+        }
         let keys = top_keys(text);
         let is_named_so = name(&files::relative(path)).contains("values");
         self.found.iter().filter(|it| it.kind == Kind::Chart).any(|chart| {

@@ -11,7 +11,7 @@ use crate::{chart, gitops};
 use orrery_api::Value;
 use orrery_load::input::DEFAULT_CLASS;
 use orrery_load::words::push_new;
-use orrery_view::stress::Source;
+use orrery_view::stress::{Recipe, Source};
 
 /// The key of Argo CD's ConfigMap that has the flags of kustomize.
 const BUILD_OPTIONS: &str = "kustomize.buildOptions";
@@ -137,19 +137,39 @@ impl Reader<'_> {
             it.text.contains(BUILD_OPTIONS) && it.text.contains("LoadRestrictionsNone")
         };
         self.is_unrestricted = sources.iter().any(lifts_restrictions);
-        let mut paths = Vec::new();
-        for source in sources {
+        for source in self.with_overlays(sources) {
             for document in orrery_manifest::read(&source.text).0 {
                 let units = gitops::units(&document.value, source.name.as_ref());
                 units.into_iter().for_each(|it| push_new(&mut self.deployed, it));
-                paths.extend(gitops::source_paths(&document.value, source.name.as_ref()));
+                self.source_paths
+                    .extend(gitops::source_paths(&document.value, source.name.as_ref()));
                 self.add_storage_class(&document.value);
             }
         }
-        let own: BTreeSet<[String; 2]> =
-            paths.iter().filter(|it| it.exists).map(|it| it.origin.clone()).collect();
-        paths.retain(|it| !it.exists && own.contains(&it.origin));
-        self.missing_sources = paths;
+    }
+
+    /// Replaces the files of Argo CD and Flux by the output of the kustomizations that patch them.
+    fn with_overlays(&self, mut sources: Vec<Source>) -> Vec<Source> {
+        let declares = |source: &&Source| {
+            let documents = orrery_manifest::read(&source.text).0;
+            documents.iter().any(|it| !gitops::units(&it.value, source.name.as_ref()).is_empty())
+        };
+        let id = |source: &Source| files::identity(source.name.as_ref());
+        let declaring: BTreeSet<PathBuf> = sources.iter().filter(declares).map(id).collect();
+        let mut outputs = Vec::new();
+        for found in self.found.iter().filter(|it| it.kind == Kind::Kustomization) {
+            let identity = files::identity(&found.path);
+            if let Some(own) = self.kustomizations.iter().find(|it| it.identity == identity)
+                && !own.included.is_disjoint(&declaring)
+                && !self.is_included(found)
+                && let Ok(rendered) = crate::kustomization::render(&found.path, Recipe::default())
+            {
+                sources.retain(|it| !own.included.contains(&id(it)));
+                outputs.extend(rendered.sources);
+            }
+        }
+        sources.extend(outputs);
+        sources
     }
 
     fn add_storage_class(&mut self, object: &Value) {

@@ -17,6 +17,7 @@ use super::part::{Part, names_a_kind};
 use super::walk::{Found, Kind, Walk};
 use super::{Declared, Values, chart, kustomization, units};
 use crate::failure::{self, Failure};
+use crate::gitops::{self, SourcePath};
 use orrery_i18n::{Message, stress as texts};
 use orrery_load::{Repository, split_large};
 use orrery_manifest::BYTES_MAX;
@@ -123,8 +124,10 @@ pub(super) struct Reader<'a> {
     storage_classes: Vec<[String; 2]>,
     /// Whether Argo CD lets kustomize read files above a kustomization.
     is_unrestricted: bool,
-    /// What Applications read from this repository, and it lacks.
-    missing_sources: Vec<crate::gitops::SourcePath>,
+    /// Whether the units that a change does not reach are rendered too.
+    pub reads_unchanged: bool,
+    source_paths: Vec<SourcePath>,
+    old_source_paths: Vec<SourcePath>,
     failures: Vec<Failure>,
     found: Vec<Found>,
     kustomizations: Vec<Kustomization>,
@@ -171,7 +174,9 @@ impl<'a> Reader<'a> {
             patterns: excluded,
             storage_classes: Vec::new(),
             is_unrestricted: false,
-            missing_sources: Vec::new(),
+            reads_unchanged: false,
+            source_paths: Vec::new(),
+            old_source_paths: Vec::new(),
             failures: Vec::new(),
             kustomizations: kustomizations.map(Kustomization::new).collect(),
             excluded_paths: excluded.iter().filter(is_path).cloned().collect(),
@@ -222,14 +227,15 @@ impl<'a> Reader<'a> {
         {
             return Err(error.to_owned());
         }
-        self.unread.extend(
-            self.missing_sources.iter().map(|it| texts::missing_source(&it.file, &it.path)),
-        );
+        self.unread.extend(gitops::missing_paths(&self.source_paths, &self.old_source_paths));
         let (mut units, unrelated) = units::group(std::mem::take(&mut self.parts));
         for unit in &mut units {
             unit.surroundings.storage_classes.clone_from(&self.storage_classes);
         }
         self.skipped.insert(Skip::Values, self.unused_values());
+        let is_read =
+            |it: &Path| it.ends_with(crate::settings::FILE) || self.inputs.contains(&identity(it));
+        self.skipped.entry(Skip::NoManifest).or_default().retain(|it| !is_read(it.as_ref()));
         self.skipped.insert(Skip::Unrelated, unrelated);
         self.skipped.retain(|_, paths| !paths.is_empty());
         self.notes.extend(self.skipped.iter().map(|(why, paths)| why.note(paths)));
@@ -238,7 +244,7 @@ impl<'a> Reader<'a> {
             units,
             unread: [self.unread.clone(), failure::sentences(&self.failures)].concat(),
             unread_paths,
-            caveat: None,
+            caveats: Vec::new(),
             skipped: self.notes.clone(),
             excluded_paths: self.excluded_paths.clone(),
             unchanged: self.unchanged,

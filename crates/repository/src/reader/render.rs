@@ -98,6 +98,7 @@ impl Reader<'_> {
         self.rendered.push(Declared::at(&found.path));
         let mut given =
             Recipe { shared_files: self.shared_files(&found.path), ..Recipe::default() };
+        given.overrides.clone_from(&unit.overrides);
         if self.is_unrestricted
             || self.deployed.iter().any(|it| it.is_unrestricted && it.holds(&found.path))
         {

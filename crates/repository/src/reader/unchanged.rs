@@ -74,14 +74,13 @@ impl Reader<'_> {
         for (key, own) in same {
             // Only its output tells whether a unit has a workload of `--workload`.
             let is_needed = own.reach.is_some()
+                || new.reads_unchanged
                 || !options.workloads.is_empty()
                 || reached.iter().any(|it| key.starts_with(it));
             self.same.insert(key.clone(), is_needed);
         }
         new.same = self.same.clone();
-        for old in std::mem::take(&mut self.missing_sources) {
-            new.missing_sources.retain(|it| it.path != old.path);
-        }
+        new.old_source_paths = std::mem::take(&mut self.source_paths);
         self.others = new.others.clone();
     }
 
@@ -103,7 +102,9 @@ impl Reader<'_> {
             (self.is_included(found), self.is_left_out(found)).hash(&mut hasher);
             if let Some(unit) = &found.declared {
                 let values = unit.inline_values.as_ref().map(|it| &it.text);
-                (&unit.namespace, &unit.release, &unit.flags, values).hash(&mut hasher);
+                (&unit.namespace, &unit.release, &unit.flags, &unit.overrides, values)
+                    .hash(&mut hasher);
+                unit.gaps.iter().for_each(|it| it.inputs.hash(&mut hasher));
             }
             for file in &collected.files {
                 (files::relative_to(path, file.name.as_ref()), &file.text).hash(&mut hasher);

@@ -125,12 +125,31 @@ fn custom_backend(
     let ports = service.spec().at("ports").items();
     let is_alias = service.spec().at("type").text() == "ExternalName";
     if is_alias || ports.is_empty() || backend.port_among(ports).is_some() {
-        return None;
+        return missing_subset(app, route, backend).map(|it| it.meant(service));
     }
     let port = backend.port.as_str().map_or_else(|| backend.port.to_json(), str::to_owned);
     let headline = diagnosis::no_backend_port(service.name(), &port).cause;
     let finding = Finding::new(route, &backend.port_field, headline).meant(service);
     Some(missing_port(finding, backend.port, service))
+}
+
+/// Judges a subset of Istio, if the application has a DestinationRule for its Service.
+fn missing_subset(
+    app: &Application<'_>,
+    route: &Manifest,
+    backend: &Backend<'_>,
+) -> Option<Finding> {
+    let subset = backend.subset?;
+    let service = backend.service.name();
+    let rules =
+        app.manifests.iter().filter(|it| it.kind() == "DestinationRule").map(Manifest::spec);
+    let mut own =
+        rules.filter(|it| it.at("host").text().split('.').next() == Some(service)).peekable();
+    own.peek()?;
+    let is_missing =
+        own.flat_map(|it| it.at("subsets").items()).all(|it| it.at("name").text() != subset);
+    let field = backend.name_field.replace(".host", ".subset");
+    is_missing.then(|| Finding::new(route, &field, texts::no_subset(subset, service)))
 }
 
 fn missing_service(

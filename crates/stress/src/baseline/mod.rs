@@ -253,7 +253,9 @@ impl StressTest {
     /// Returns the cause under which the change reports a finding of the new version.
     pub(crate) fn in_change(&self, table: usize, cause: Cause) -> Option<Cause> {
         let first = Some(self.first_table(table)).filter(|it| *it != table)?;
-        let found = self.tables[first].causes();
+        let mut found = self.tables[first].causes();
+        found
+            .retain(|it| self.tables[first].is_broken(*it) || !self.tables[table].is_broken(cause));
         if found.contains(&cause) {
             return Some(cause);
         }

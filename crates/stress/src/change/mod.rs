@@ -191,6 +191,11 @@ impl Change {
         &self.revisions[self.revisions.len() - 1]
     }
 
+    /// Returns whether the new version does not work, even with the mildest assumptions.
+    pub(crate) fn ends_down(&self) -> bool {
+        self.last().tested.as_ref().is_some_and(|it| !it.can_work())
+    }
+
     /// Returns the most pods that any revision has.
     fn pod_count(&self) -> i64 {
         let workers = &self.old.testbed.workers;
@@ -218,6 +223,9 @@ impl Change {
         }
         let assumptions = Assumptions::new(&self.old.options, MILD_SEED);
         match self.deploy(MILD_SEED, &assumptions) {
+            Ok(_) if !self.old.can_work() && self.ends_down() => {
+                notes.not_tested(report::since::down_in_both(name))
+            }
             Ok(_) if !self.old.can_work() => notes.leave_out(texts::old_is_down(name)),
             Ok(idle) => {
                 self.request_paths = self.find_request_paths(&idle, &assumptions, name, notes)

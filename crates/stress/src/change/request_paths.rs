@@ -223,6 +223,7 @@ impl Change {
         });
         match () {
             () if is_called || is_routed(to, port) => true,
+            () if port.demand == Demand::Exposed && has(port) => true,
             // To scale to zero is as deliberate as to remove the Service too.
             () if to.tested.is_none() => has(port) && to.version_of(old.workload()).is_none(),
             () if has(port) => true,

@@ -44,10 +44,28 @@ fn points_to(item: &Item, key: &str, value: &Value) -> bool {
         && named.any(|it| is_service && is_for_service || it.at("kind").text() == item.kind())
 }
 
+/// Names a ConfigMap from which Flux fills in a unit that comes from Git.
+fn of_variables(object: &Value, input: &Input) -> Option<Message> {
+    let [_, kind @ "ConfigMap", _, name] = diff::id(object) else { return None };
+    let user = input.custom.iter().find(|custom| {
+        let spec = custom.value.at("spec");
+        let lists = [spec.at("valuesFrom"), spec.at("postBuild").at("substituteFrom")];
+        lists.iter().flat_map(|it| it.items()).any(|it| it.at("name").text() == name)
+            && has_field(spec, &|key, it| key == "kind" && it.text() == "GitRepository")
+    })?;
+    Some(texts::unread_variables(
+        &format!("{kind} {name}"),
+        &format!("{} {}", user.kind(), user.name()),
+    ))
+}
+
 /// Returns a sentence for each one that refers to a Service or a workload of the new version.
 pub(crate) fn custom_resources(old: &Input, new: &Input) -> Vec<Message> {
     let mut sentences = Vec::new();
-    for changed in Diff::of(old, new).objects.iter().filter(|it| is_unknown(it.value())) {
+    let diff = Diff::of(old, new);
+    let edited = diff.objects.iter().filter(|it| it.old.is_some());
+    sentences.extend(edited.filter_map(|it| of_variables(it.value(), new)));
+    for changed in diff.objects.iter().filter(|it| is_unknown(it.value())) {
         let [_, kind, namespace, name] = diff::id(changed.value());
         let specs = [changed.old, changed.new].map(|it| Some(it?.value.at("spec")));
         let is_target = |item: &&Item| {

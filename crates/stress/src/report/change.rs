@@ -23,7 +23,7 @@ pub(crate) struct Tally {
     /// The changed objects of the units in which nothing ran.
     idle_objects: Vec<String>,
     pub has_changes: bool,
-    pub caveat: Option<Message>,
+    pub caveats: Vec<Message>,
 }
 
 impl Tally {
@@ -76,7 +76,7 @@ impl Tally {
             (0, _) => Some(texts::skipped(&workloads)),
             _ => Some(texts::skipped(&say(lang, texts::both_counts(&units, &workloads)))),
         });
-        sentences.extend(self.caveat);
+        sentences.extend(self.caveats);
         filled!(ChangeSummary {
             summary: Vec::from_iter(sentences.into_iter().map(|it| say(lang, it))).join(" "),
             old: self.old,

@@ -23,10 +23,6 @@ pub(super) struct Changed {
     is_shared: bool,
 }
 
-fn is_same(old: &[Source], new: &[Source]) -> bool {
-    old.iter().map(|it| &it.text).eq(new.iter().map(|it| &it.text))
-}
-
 /// Returns a file that has an error only in `own`.
 fn newly_refused<'a>(own: &'a Unit, other: &Unit) -> Option<&'a Source> {
     let others = || other.refused.iter().chain(&other.sources);
@@ -64,7 +60,7 @@ impl Suite {
     pub(super) fn add_versions(&mut self, old: &Repository, new: &Repository) {
         let mut tally = Tally::default();
         tally.unchanged_units = new.unchanged;
-        tally.caveat.clone_from(&new.caveat);
+        tally.caveats.clone_from(&new.caveats);
         for reason in old.unread.iter().filter(|it| !new.unread.contains(it)) {
             self.note_old_error(&both(reason.clone()));
         }
@@ -80,7 +76,7 @@ impl Suite {
             }
             self.compare_unrendered(&before, unit);
             let is_plain = unit.sources.iter().all(|it| !it.is_rendered);
-            if is_same(&before.sources, &unit.sources) {
+            if before.has_texts_of(unit) {
                 tally.unchanged_units += 1;
                 let input = Input::load(unit.sources.clone(), &unit.options(&self.options));
                 self.names.extend(input.iter().flat_map(|it| Name::all(it, &unit.name)));
@@ -104,23 +100,25 @@ impl Suite {
             let is_fixed = files.any(|it| new.below_root(&it.name) == old.below_root(&unit.name));
             if !is_fixed && !is_unread(unit, old, new) {
                 tally.gone_units.push(unit.name.clone());
-                let is_readable =
-                    || Input::load(unit.sources.clone(), &unit.options(&self.options)).is_ok();
-                if unit.is_deleted && is_readable() {
-                    let mut gone = Unit {
-                        name: unit.name.clone(),
-                        namespace: unit.namespace.clone(),
-                        ..Unit::default()
-                    };
-                    gone.surroundings
-                        .storage_classes
-                        .clone_from(&unit.surroundings.storage_classes);
-                    self.compare_unrendered(unit, &gone);
-                    self.add_changed(gone, unit.sources.clone(), false);
-                }
+                self.add_deleted(unit);
             }
         }
         self.tally = Some(tally);
+    }
+
+    /// Tests the removal of an old unit, if its files are gone.
+    fn add_deleted(&mut self, old: &Unit) {
+        if !old.is_deleted {
+            return;
+        }
+        let mut gone =
+            Unit { name: old.name.clone(), namespace: old.namespace.clone(), ..Unit::default() };
+        gone.surroundings.storage_classes.clone_from(&old.surroundings.storage_classes);
+        self.compare_unrendered(old, &gone);
+        // A file that is no YAML was never deployed.
+        if old.sources.iter().all(|it| orrery_manifest::read(&it.text).1.is_none()) {
+            self.add_changed(gone, old.sources.clone(), false);
+        }
     }
 
     /// Names the changes of a unit that its manifests do not show.

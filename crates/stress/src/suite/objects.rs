@@ -89,6 +89,13 @@ fn refusals(sources: &[Source], mut options: Options) -> Vec<Refusal> {
         driver.wait(BOOT);
         all.extend(admission::refusals(&input, &mut driver));
     }
+    // A patch that Orrery does not follow may complete an object.
+    for refusal in all
+        .iter_mut()
+        .filter(|it| options.surroundings.has_unknown_objects && it.is_of_empty_value())
+    {
+        refusal.ground = Ground::Doubtful;
+    }
     if let Some(recipe) = sources.iter().flat_map(|it| &it.recipe).find(|it| it.is_release_assumed)
     {
         let is_too_long = |it: &&mut Refusal| {

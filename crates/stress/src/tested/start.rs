@@ -152,6 +152,9 @@ impl TestedWorkload {
             }
             let before = self.census_of(driver, self.workload());
             driver.wait(times.startup + times.lag + MARGIN);
+            if !self.workload().kept_ports.is_empty() {
+                driver.wait(self.liveness_time());
+            }
             // A container that a probe has condemned can be ready for its whole grace period.
             if self.events(driver).any(|it| it.reason == "Killing" && it.message.contains("probe"))
             {
@@ -164,6 +167,19 @@ impl TestedWorkload {
             }
         }
         false
+    }
+
+    /// Returns the longest time that a liveness probe takes to condemn a container.
+    fn liveness_time(&self) -> Duration {
+        let seconds = |container: &Value| {
+            let probe = container.at("livenessProbe");
+            let field =
+                |name: &str, default: i64| probe.at(name).as_int().unwrap_or(default).clamp(0, 600);
+            field("initialDelaySeconds", 0)
+                + field("periodSeconds", 10) * (field("failureThreshold", 3) + 1)
+        };
+        let longest = self.workload().containers().iter().map(seconds).max().unwrap_or(0);
+        Duration::from_secs(longest.unsigned_abs()).min(PATIENCE / 2)
     }
 
     /// Returns the present fault of the workload; empty if it has none.

@@ -34,6 +34,8 @@ pub struct Recipe {
     pub warnings: Vec<String>,
     /// The files of bases that other tested kustomizations include too.
     pub shared_files: Vec<String>,
+    /// The fields that Argo CD or Flux adds to the kustomization, as YAML.
+    pub overrides: String,
 }
 
 impl Recipe {

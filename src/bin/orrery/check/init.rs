@@ -67,7 +67,8 @@ pub(crate) fn init(flags: &Flags) -> crate::CommandResult {
     create(FILE, &settings(&survey.units))?;
     if create(WORKFLOW, &workflow(&flags.action))? && flags.action.starts_with(UNKNOWN_REPOSITORY) {
         println!(
-            "In it, replace {UNKNOWN_REPOSITORY} with the repository that you got Orrery from."
+            "In it, replace {} with your source of Orrery, at a tag or a commit.",
+            flags.action
         );
     }
     let needs = needs(survey, check.options(&matches));
@@ -75,9 +76,7 @@ pub(crate) fn init(flags: &Flags) -> crate::CommandResult {
         println!("\nEvery unit renders. `orrery check` tests them all.");
         return Ok(true);
     }
-    println!(
-        "\nA change to these is not tested until you edit {FILE}, or list them under exclude:"
-    );
+    println!("\nThese parts cannot be tested yet. To leave one out, list it under exclude:");
     for need in needs {
         println!("- {}", printable(need).replace('`', "").replace('\n', "\n  "));
     }

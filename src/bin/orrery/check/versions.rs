@@ -16,7 +16,7 @@ pub(super) struct OldFlags {
     #[arg(long, value_name = "OLD", group = "old_version")]
     #[arg(conflicts_with_all = ["fix", "diff"])]
     pub from: Vec<PathBuf>,
-    /// Test the change from this commit to the work tree
+    /// Test the change from this commit, or from its merge base with HEAD, to the work tree
     #[arg(long, value_name = "GIT_REF", value_parser = text(), group = "old_version")]
     #[arg(conflicts_with_all = ["fix", "diff"])]
     pub since: Option<String>,

@@ -4,6 +4,7 @@
 use crate::input::{Input, Item};
 use orrery_api::{Resource, Value};
 use orrery_i18n::stress::since as texts;
+use orrery_images::conventions::HOST_KEYS;
 use orrery_rules::Severity;
 
 /// The ports of a name server, in most clusters and in OpenShift.
@@ -33,6 +34,18 @@ fn can_allow_dns(rule: &Value) -> bool {
         && (peers.is_empty() || peers.iter().any(is_elsewhere))
 }
 
+fn reads_secret(workload: &Item) -> bool {
+    workload.references().iter().any(|it| it.resource == Resource::SECRETS)
+}
+
+/// Returns whether a variable that is named like an address comes from a Secret.
+fn has_hidden_address(workload: &Item) -> bool {
+    let mut variables = workload.containers().iter().flat_map(|it| it.at("env").items());
+    variables.any(|it| {
+        !it.at("valueFrom").at("secretKeyRef").is_null() && HOST_KEYS.ends(it.at("name").text())
+    })
+}
+
 impl Input {
     /// Returns a policy that isolates a workload's egress, if none can allow DNS.
     fn policy_without_dns(&self, workload: &Item) -> Option<&Item> {
@@ -47,12 +60,14 @@ impl Input {
         let policy =
             self.policy_without_dns(workload).filter(|_| old.policy_without_dns(before).is_none());
         let Some(place) = policy.and_then(|it| it.place.clone()) else { return };
-        // A pod without a Secret in its variables may well call nothing.
-        let references = workload.references();
-        let may_call = references
-            .iter()
-            .any(|it| it.resource == Resource::SECRETS && it.field.contains(".env"));
-        let severity = if may_call { Severity::Error } else { Severity::Warning };
+        // To deny all egress suits a pod that calls nothing, and policies add up.
+        let makes_calls = policy.is_some_and(|it| !it.spec().at("egress").is_empty())
+            && reads_secret(workload)
+            || has_hidden_address(workload);
+        let mut neighbors = self.surroundings.objects.iter();
+        let has_others =
+            neighbors.any(|it| it[0] == "NetworkPolicy" && it[1] == workload.namespace());
+        let severity = if makes_calls && !has_others { Severity::Error } else { Severity::Warning };
         let headline = texts::loses_dns(&workload.label());
         let found = super::finding("policy-blocks", severity, "spec.egress", headline);
         self.report(found, place, workload.place.clone());

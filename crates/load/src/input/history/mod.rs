@@ -90,10 +90,16 @@ impl Input {
             let mut workloads =
                 service.targets.iter().filter_map(|it| self.item(it.resource, &it.key));
             let meant = workloads.find_map(|it| it.place.clone());
-            let is_certain = !self.surroundings.has_unknown_objects;
-            let severity = if is_certain { Severity::Error } else { Severity::Warning };
             self.notes.withdraw_guess(&evidence);
-            self.report(Finding { severity, detail: Some(detail.into()), ..found }, place, meant);
+            if self.surroundings.has_unknown_objects {
+                self.notes.not_tested_words(evidence);
+                continue;
+            }
+            self.report(
+                Finding { severity: Severity::Error, detail: Some(detail.into()), ..found },
+                place,
+                meant,
+            );
         }
     }
 
@@ -158,12 +164,19 @@ impl Input {
         }
         let before = old.item(item.resource, &item.key())?.references();
         let names = || before.iter().filter(|it| it.resource == resource).map(|it| it.name);
-        let meant =
-            names().find(|it| is_slip(name, it)).filter(|_| names().all(|it| it != name))?;
+        let is_defined = |name: &str| {
+            self.referred(item, resource, name).is_some()
+                || is_secret && self.is_generated(namespace, name)
+        };
+        let is_abandoned = |name: &&str| {
+            is_defined(name)
+                && self.items.iter().flat_map(Item::references).all(|it| it.name != *name)
+        };
+        let meant = names().find(|it| is_slip(name, it)).or_else(|| names().find(is_abandoned));
+        let meant = meant.filter(|_| names().all(|it| it != name))?;
         found.detail = Some(texts::was_named(meant));
-        // If the manifests have neither name, the change may as well correct a typo.
-        match self.referred(item, resource, meant).is_some() || self.is_generated(namespace, meant)
-        {
+        // Otherwise the change may as well correct a typo, or turn to an object of another team.
+        match is_defined(meant) && is_slip(name, meant) {
             true => found.lack = Some(Breakage::MissingObject(id)),
             false => found.severity = Severity::Warning,
         }

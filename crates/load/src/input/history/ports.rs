@@ -76,7 +76,13 @@ impl Input {
             let settings = self.settings(&workload, container);
             let key = format!("ports.{name}");
             let is_guessed = behavior.is_assumed() && behavior.stated("ports").is_none();
-            if !is_guessed || settings != old.settings(before, previous) || key.len() > NAME_MAX {
+            // Other settings can move a port, but hardly to one that the container does not
+            // declare.
+            let may_be_told = settings != old.settings(before, previous)
+                && (container.at("image") != previous.at("image")
+                    || declared(container) != declared(previous)
+                    || declared(container).is_empty());
+            if !is_guessed || may_be_told || key.len() > NAME_MAX {
                 continue;
             }
             let mut open: BTreeSet<i64> = known.ports().iter().map(|it| it.0.into()).collect();

@@ -2,6 +2,7 @@
 //! Secrets that it cannot generate.
 
 use super::{Gap, documents_of, file_from, is_index, local_chart, parse, path_from, retain};
+use crate::KUSTOMIZATIONS;
 use crate::input::fingerprint;
 use orrery_api::Value;
 use orrery_i18n::{Message, stress as texts};
@@ -28,6 +29,9 @@ pub(in crate::render) fn reduce(recipe: &mut Recipe) -> Vec<Gap> {
             continue;
         }
         let mut reduced = written.clone();
+        if KUSTOMIZATIONS.iter().any(|it| original.path(it) == index.name) {
+            add_overrides(&mut reduced, &original.overrides);
+        }
         reducer.reduce(index, &mut reduced);
         if reduced != written {
             // kustomize refuses a file without any field.
@@ -37,6 +41,21 @@ pub(in crate::render) fn reduce(recipe: &mut Recipe) -> Vec<Gap> {
     }
     recipe.files.extend(reducer.outputs);
     reducer.gaps
+}
+
+/// Adds fields as `kustomize edit` does. An item of a list replaces its namesake.
+fn add_overrides(fields: &mut Value, overrides: &str) {
+    let documents = super::documents(overrides);
+    for (key, value) in documents.iter().filter_map(Value::as_map).flat_map(|it| it.iter()) {
+        let Value::List(items) = value else {
+            *fields.entry(key) = value.clone();
+            continue;
+        };
+        let is_replaced =
+            |name: &Value| !name.is_null() && items.iter().any(|it| it.at("name") == name);
+        retain(fields, key, |it| !is_replaced(it.at("name")));
+        fields.entry(key).make_list().extend(items.iter().cloned());
+    }
 }
 
 fn is_remote(name: &str) -> bool {

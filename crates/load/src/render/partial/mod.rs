@@ -16,7 +16,7 @@ use orrery_manifest::read;
 use orrery_view::stress::{Recipe, Source};
 
 /// A part of a unit that was not rendered.
-#[derive(Clone)]
+#[derive(Clone, PartialEq)]
 pub struct Gap {
     pub reason: Message,
     /// All that decides the part, so that two versions can be compared.

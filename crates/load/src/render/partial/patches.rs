@@ -1,6 +1,6 @@
 //! The patches of a kustomization whose targets may be in a part that was not rendered.
 
-use super::{Gap, documents, documents_of, file_from, is_index, parse, path_from, retain};
+use super::{Gap, documents, documents_of, file_from, is_index, parse, retain};
 use orrery_api::Value;
 use orrery_manifest::to_yaml;
 use orrery_view::stress::{Recipe, Source};
@@ -34,32 +34,44 @@ fn all(recipe: &Recipe, index: &Source) -> Option<Vec<Value>> {
     Some(patches)
 }
 
+/// Returns whether a file among the resources has an object of this name and of one of the kinds.
+fn is_defined(recipe: &Recipe, kinds: &[&str], name: &Value) -> bool {
+    recipe.files.iter().filter(|it| is_index(it)).any(|index| {
+        let fields = parse(index);
+        let files = fields
+            .at("resources")
+            .items()
+            .iter()
+            .filter_map(|it| file_from(recipe, index, it.text()));
+        let mut objects =
+            files.filter(|it| it.text.contains(name.text())).flat_map(|it| documents(&it.text));
+        objects
+            .any(|it| kinds.contains(&it.at("kind").text()) && it.at("metadata").at("name") == name)
+    })
+}
+
 /// Returns whether a generator merges into an object that no file defines.
 fn lacks_base(recipe: &Recipe, generator: &Value) -> bool {
     let merges = |it: &Value| matches!(it.at("behavior").text(), "merge" | "replace");
     let name = generator.at("name");
-    let defines = |object: Value| {
-        let mut generators = GENERATORS.iter().flat_map(|it| object.at(it).items());
-        let is_plain = matches!(object.at("kind").text(), "ConfigMap" | "Secret");
-        is_plain && object.at("metadata").at("name") == name
-            || generators.any(|it| it.at("name") == name && !merges(it))
+    let generates = |fields: Value| {
+        GENERATORS
+            .iter()
+            .flat_map(|it| fields.at(it).items())
+            .any(|it| it.at("name") == name && !merges(it))
     };
-    let is_resource = |file: &Source| {
-        recipe.files.iter().filter(|it| is_index(it)).any(|index| {
-            parse(index)
-                .at("resources")
-                .items()
-                .iter()
-                .any(|it| path_from(index, it.text()) == file.name)
-        })
-    };
-    let files = recipe.files.iter().filter(|it| it.text.contains(name.text()));
-    let files = files.filter(|it| is_index(it) || is_resource(it));
-    merges(generator) && !files.flat_map(|it| documents(&it.text)).any(defines)
+    merges(generator)
+        && !is_defined(recipe, &["ConfigMap", "Secret"], name)
+        && !recipe.files.iter().filter(|it| is_index(it)).map(parse).any(generates)
+}
+
+/// Returns whether an entry of `replicas` is for a workload that no file defines.
+fn lacks_workload(recipe: &Recipe, entry: &Value) -> bool {
+    !is_defined(recipe, &["Deployment", "StatefulSet"], entry.at("name"))
 }
 
 /// Gives each patch a target, with which kustomize does not demand a match, and removes the
-/// generators that have nothing to merge into.
+/// generators and the counts of replicas that have nothing to apply to.
 pub(in crate::render) fn make_optional(recipe: &mut Recipe) {
     let original = recipe.clone();
     for index in recipe.files.iter_mut().filter(|it| is_index(it)) {
@@ -70,6 +82,7 @@ pub(in crate::render) fn make_optional(recipe: &mut Recipe) {
             GENERATORS
                 .iter()
                 .for_each(|list| retain(&mut fields, list, |it| !lacks_base(&original, it)));
+            retain(&mut fields, "replicas", |it| !lacks_workload(&original, it));
             index.text = to_yaml(&fields);
         }
     }
@@ -99,6 +112,9 @@ pub(in crate::render) fn add_unused(recipe: &Recipe, output: &str, gaps: &mut [G
                 paths.filter_map(|it| file_from(recipe, index, it.text().rsplit('=').next()?));
             unused.extend(files.map(|it| it.text.as_str().into()).chain([generator.clone()]));
         }
+        unused.extend(
+            fields.at("replicas").items().iter().filter(|it| lacks_workload(recipe, it)).cloned(),
+        );
         let is_shown = |it: &&Value| {
             output.contains(it.at("newName").as_str().unwrap_or(it.at("name").text()))
         };
