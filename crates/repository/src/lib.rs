@@ -8,7 +8,8 @@
 //! `renderer` of the user's. `surroundings` tells each unit what the others deploy. `survey` lists
 //! the units for `orrery init`, and `author_files` what `orrery tutorial check` may read.
 //!
-//! `dependents` joins the units between which a change alters a dependency.
+//! `dependents` joins the units between which a change alters a dependency. `pipeline` finds the
+//! values that a team's CI passes.
 //!
 //! Invariant: it writes only below a `scratch` folder of its own.
 
@@ -24,6 +25,7 @@ mod gitignore;
 mod gitops;
 mod kustomization;
 mod part;
+mod pipeline;
 pub mod platform;
 mod reader;
 mod renderer;

@@ -16,6 +16,8 @@ pub struct Survey {
     pub unused_values: Vec<String>,
     /// The manifests that the kustomization around them does not include.
     pub unincluded: Vec<String>,
+    /// The keys of the values that a pipeline passes to Helm, and no unit sets.
+    pub unset_values: Vec<String>,
     pub repository: Repository,
 }
 
@@ -37,6 +39,7 @@ pub fn survey(request: &Request, helm: &Recipe) -> Result<Survey, String> {
     }
     units.shared_sort_by_key(|it| it.path.clone());
     Ok(Survey {
+        unset_values: crate::pipeline::unset_values(&units, &request.settings.units),
         units,
         unused_values: reader.unused_values(),
         unincluded: reader.unincluded(),

@@ -49,3 +49,54 @@ fn stored_units_are_read() {
     let reason = "Orrery cannot render `real`: a command runs only with --allow-commands";
     assert_eq!((code, report.at("notTested").items()[0].text()), (2, reason));
 }
+
+#[test]
+fn init_asks_for_the_values_that_the_pipeline_passes() {
+    let script = "run: helm upgrade a chart --set-string \"tag=$TAG\" --set unused=1\n";
+    let files = [
+        ("chart/Chart.yaml", CHART),
+        ("chart/templates/web.yaml", &spoiled(&[("web:1", "web:1{{ .Values.tag }}")])),
+        (".github/workflows/deploy.yml", script),
+    ];
+    let dir = directory("init-pipeline", &files);
+    assert!(init(&dir).contains("set:\n  tag\n"));
+    fs::write(dir.join("orrery.yaml"), "units: [{path: chart, set: {tag: a}}]\n").unwrap();
+    assert!(!init(&dir).contains("Your CI"));
+}
+
+#[test]
+fn a_chart_goes_to_the_namespace_of_its_workloads_and_a_local_volume_has_its_path() {
+    let template = "\
+apiVersion: apps/v1
+kind: Deployment
+metadata: {name: web, namespace: shop}
+spec:
+  selector: {matchLabels: {app: web}}
+  template:
+    metadata: {labels: {app: web}}
+    spec:
+      containers: [{name: web, image: nginx, volumeMounts: [{name: data, mountPath: /data}]}]
+      volumes: [{name: data, persistentVolumeClaim: {claimName: data}}]
+---
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata: {name: data}
+spec: {accessModes: [ReadWriteOnce], volumeName: data, resources: {requests: {storage: 1Gi}}}
+---
+apiVersion: v1
+kind: PersistentVolume
+metadata: {name: data}
+spec:
+  accessModes: [ReadWriteOnce]
+  capacity: {storage: 1Gi}
+  local: {path: /srv/data}
+  nodeAffinity:
+    required:
+      nodeSelectorTerms: [{matchExpressions: [{key: kubernetes.io/os, operator: Exists}]}]
+";
+    let dir = directory("local-volume", &[("Chart.yaml", CHART), ("templates/a.yaml", template)]);
+    let (code, report) = quick(&dir, ". --fail-on broken");
+    assert_eq!(code, 0, "{}", report.to_json());
+    let added = report.at("added").to_json();
+    assert!(added.contains("/srv/data") && !added.contains("PersistentVolumeClaim"), "{added}");
+}

@@ -13,8 +13,8 @@ crate::texts! {
     skipped(count: &str) = "Orrery skipped {count} that the change does not touch.",
         "이번 변경과 무관한 {count}{은} 건너뛰었습니다.";
     reaches_nothing(objects: &str) =
-        "The change to {objects} reaches no workload, so only the API server and the rules checked it, as far as they know its kind.",
-        "다음 변경은 워크로드에 영향을 주지 않아, API 서버와 규칙이 아는 kind에 한해 유효성만 검사했습니다: {objects}.";
+        "No run covers the change to {objects}, so only the API server and the rules checked it, as far as they know its kind.",
+        "다음 변경은 실행해 보지 않고, API 서버와 규칙이 아는 kind에 한해 유효성만 검사했습니다: {objects}.";
     findings(count: usize) = "{count} finding", "문제 {count}건";
     units(count: usize) = "{count} unit", "배포 단위 {count}개";
     both_counts(units: &str, workloads: &str) = "{units} and {workloads}", "{units}와 {workloads}";

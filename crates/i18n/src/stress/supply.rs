@@ -8,8 +8,8 @@ crate::texts! {
     MASKED_VARIABLES = "Placeholders for values that may be passwords.",
         "비밀번호일 수 있는 값을 더미로 바꿨습니다.";
     implied_namespace(namespace: &str) =
-        "The namespace `{namespace}` for objects that name none, because an Ingress or a route is there. Its rules work only if you deploy to that namespace, as with `-n {namespace}`.",
-        "인그레스나 라우트가 `{namespace}` 네임스페이스에 있어, 네임스페이스를 지정하지 않은 오브젝트도 그곳에 배포했습니다. 실제로도 `-n {namespace}` 옵션 등으로 같은 곳에 배포해야 규칙이 동작합니다.";
+        "The namespace `{namespace}` for objects that name none, because a route or a workload is there. They work together only if you deploy to that namespace, as with `-n {namespace}`.",
+        "라우트나 워크로드가 `{namespace}` 네임스페이스에 있어, 네임스페이스를 지정하지 않은 오브젝트도 그곳에 배포했습니다. 실제로도 `-n {namespace}` 옵션 등으로 같은 곳에 배포해야 함께 동작합니다.";
     cheaper_requests(workload: &str, micros: u32) =
         "A request to `{workload}` takes only {micros} µs of CPU, so that the traffic fits its small CPU limit. `--request-cpu` sets your own time.",
         "`{workload}`의 CPU 제한이 작아 요청당 CPU 시간을 {micros}µs로 낮췄습니다. 실제 값은 `--request-cpu`로 지정하세요.";

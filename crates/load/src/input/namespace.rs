@@ -1,8 +1,8 @@
-//! The namespace of manifests that are written for `kubectl apply -n`.
+//! The namespace of manifests that are written for `kubectl apply -n` or `helm install -n`.
 
 use super::Place;
 use orrery_api::Value;
-use orrery_view::stress::Source;
+use orrery_view::stress::{Source, Tool};
 
 fn namespace_of(object: &Value) -> &str {
     object.at("metadata").at("namespace").text()
@@ -13,9 +13,34 @@ fn is_route(object: &Value) -> bool {
     kind == "Ingress" || kind.ends_with("Route")
 }
 
-/// Returns the namespace to which plain manifests are evidently applied: that of their routes, if
-/// it is named after one of their workloads, and they neither create it nor name another.
+fn is_workload(object: &Value) -> bool {
+    !object.at("spec").at("template").at("spec").is_null()
+}
+
+/// Returns the namespace to which manifests are evidently applied.
 pub(super) fn implied(sources: &[Source], objects: &[(Place, Value)]) -> Option<String> {
+    match sources.iter().find_map(|it| it.recipe.as_ref()).map(|it| it.tool) {
+        None => of_routes(objects),
+        Some(Tool::Helm) => of_workloads(objects),
+        Some(Tool::Kustomize) => None,
+    }
+}
+
+/// Returns the namespace that every workload of a chart names, if its other objects name that one
+/// or none.
+fn of_workloads(objects: &[(Place, Value)]) -> Option<String> {
+    let objects = || objects.iter().map(|(_, it)| it);
+    let namespace = namespace_of(objects().find(|it| is_workload(it))?);
+    let is_unplaced = |it: &Value| namespace_of(it).is_empty() && !is_workload(it);
+    let is_implied = !namespace.is_empty()
+        && objects().any(is_unplaced)
+        && objects().all(|it| is_unplaced(it) || namespace_of(it) == namespace);
+    is_implied.then(|| namespace.to_owned())
+}
+
+/// Returns the namespace of the routes, if it is named after a workload, and the manifests neither
+/// create it nor name another.
+fn of_routes(objects: &[(Place, Value)]) -> Option<String> {
     let objects = || objects.iter().map(|(_, it)| it);
     let namespace =
         objects().filter(|it| is_route(it)).map(namespace_of).find(|it| !it.is_empty())?;
@@ -27,9 +52,8 @@ pub(super) fn implied(sources: &[Source], objects: &[(Place, Value)]) -> Option<
         name.split('-').next() == namespace.split('-').next()
             || format!("-{namespace}-").contains(&format!("-{name}-"))
     };
-    let workloads = || objects().filter(|it| !it.at("spec").at("template").at("spec").is_null());
-    let is_implied = sources.iter().all(|it| it.recipe.is_none())
-        && objects().all(fits)
+    let workloads = || objects().filter(|it| is_workload(it));
+    let is_implied = objects().all(fits)
         && workloads().all(|it| namespace_of(it).is_empty())
         && workloads().any(is_namesake);
     is_implied.then(|| namespace.to_owned())

@@ -154,6 +154,13 @@ fn nfs_share(name: &str) -> Value {
 
 /// Makes a volume mount that needs a path of real nodes, or a server outside the cluster.
 fn replace_source(volume: &mut Value, name: &str, notes: &mut Notes) {
+    // The node affinity still ties the volume to its node.
+    if !volume.at("nodeAffinity").is_null()
+        && let Some(local) = volume.make_map().remove("local")
+    {
+        *volume.entry("hostPath") =
+            Value::map([("path", local.at("path").clone()), ("type", "Directory".into())]);
+    }
     let host = volume.at("hostPath");
     let kind = host.at("type").text();
     if matches!(kind, "Directory" | "File" | "Socket" | "CharDevice" | "BlockDevice") {

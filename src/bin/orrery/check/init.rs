@@ -71,6 +71,10 @@ pub(crate) fn init(flags: &Flags) -> crate::CommandResult {
             flags.action
         );
     }
+    if !survey.unset_values.is_empty() {
+        println!("\nYour CI passes these values to Helm. Give each a sample in its unit's set:");
+        println!("  {}", survey.unset_values.join(", "));
+    }
     let needs = needs(survey, check.options(&matches));
     if needs.is_empty() {
         println!("\nEvery unit renders. `orrery check` tests them all.");
