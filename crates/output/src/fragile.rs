@@ -1,5 +1,7 @@
 //! The table of the workloads that work, with the fields that would protect them.
 
+use std::collections::BTreeSet;
+
 use super::{open_findings, workload};
 use orrery_i18n::Texts;
 use orrery_i18n::stress::output;
@@ -32,14 +34,13 @@ pub(super) fn rows(report: &Report) -> Vec<FragileRow<'_>> {
     for (_, finding) in open_findings(report).filter(|(_, it)| is_fragile(it)) {
         let name = workload(report, finding);
         let (workload, unit) = name.split_once('@').unwrap_or((name, ""));
-        let mut units: Vec<&str> = finding.environments.iter().map(String::as_str).collect();
-        units.sort_unstable();
+        let mut units: BTreeSet<&str> = finding.environments.iter().map(String::as_str).collect();
         if units.is_empty() && !finding.file.trim_start_matches("./").starts_with(unit) {
-            units.push(unit);
+            units.insert(unit);
         }
         let place = match units.is_empty() {
             true => finding.file.clone(),
-            false => format!("{} ({})", finding.file, units.join(", ")),
+            false => format!("{} ({})", finding.file, Vec::from_iter(units).join(", ")),
         };
         match rows.iter_mut().find(|it| it.workload == workload && it.place == place) {
             Some(row) => push_new(&mut row.missing, &finding.missing),

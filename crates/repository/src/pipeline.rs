@@ -5,8 +5,8 @@ use std::path::{Path, PathBuf};
 
 use crate::{Declared, files};
 
-const WORKFLOWS: &str = ".github/workflows";
-const OTHER_PIPELINES: [&str; 3] = [".gitlab-ci.yml", ".circleci/config.yml", "Jenkinsfile"];
+const FOLDERS: [&str; 3] = [".github/workflows", "bin", "scripts"];
+const FILES: [&str; 3] = [".gitlab-ci.yml", ".circleci/config.yml", "Jenkinsfile"];
 const FLAGS: [&str; 5] = ["--set", "--set-string", "--set-json", "--set-file", "--set-literal"];
 
 /// Returns the first key of each of Helm's flags in a script.
@@ -21,8 +21,9 @@ fn keys(script: &str) -> impl Iterator<Item = &str> {
 
 /// Returns the keys that a pipeline sets and a chart's template names, and that no unit sets.
 pub(crate) fn unset_values(found: &[Declared], declared: &[Declared]) -> Vec<String> {
-    let mut paths = files::list(Path::new(WORKFLOWS)).unwrap_or_default();
-    paths.extend(OTHER_PIPELINES.map(PathBuf::from));
+    let mut paths: Vec<PathBuf> =
+        FOLDERS.iter().flat_map(|it| files::list(Path::new(it))).flatten().collect();
+    paths.extend(FILES.map(PathBuf::from));
     let scripts: Vec<String> = paths.iter().flat_map(|it| files::text(it)).collect();
     let mut unset: BTreeSet<&str> = scripts.iter().flat_map(|it| keys(it)).collect();
     for key in declared.iter().flat_map(|it| &it.flags).flat_map(|it| keys(it)) {

@@ -129,7 +129,9 @@ impl Refusal {
     /// Returns whether a field is empty, as it is if only a pipeline gives a chart its value.
     fn is_of_empty_value(&self) -> bool {
         self.ground == Ground::Invalid
-            && ["value: \"\"", "Required value"].iter().any(|it| self.output[Lang::En].contains(it))
+            && ["value: \"\"", "Invalid value: null", "Required value"]
+                .iter()
+                .any(|it| self.output[Lang::En].contains(it))
     }
 
     /// Returns the unknown fields, without the indexes that an edit can shift.
