@@ -263,3 +263,13 @@ fn better_settings_are_no_change_and_a_new_exclusion_is_named_with_git() {
             .ends_with("files: new.yaml.")
     );
 }
+
+#[test]
+fn a_filter_of_argo_counts_only_when_it_changes_with_git() {
+    let app = "apiVersion: argoproj.io/v1alpha1\nkind: Application\nmetadata: {name: a}\n\
+        spec: {source: {path: web, directory: {include: all.yaml}}}\n";
+    let dir = committed("argo-filter", &[("app.yaml", app), ("web/all.yaml", STURDY)]);
+    assert_eq!(quick(&dir, ".").0, 0);
+    fs::write(dir.join("app.yaml"), app.replace("all.yaml", "none.yaml")).unwrap();
+    assert!(untested(&dir, "--since HEAD").contains("`directory.include`"));
+}

@@ -12,17 +12,16 @@ use orrery_manifest::to_yaml;
 
 /// The fields that both tools write into the kustomization.
 const OVERRIDES: [&str; 5] = ["images", "patches", "replicas", "namePrefix", "nameSuffix"];
-/// The fields that fill in values, for which the test has placeholders or the chart has defaults.
-const VARIABLES: [&str; 3] = ["postBuild", "valuesFrom", "helm.fileParameters"];
-const NOT_FOLLOWED: [&str; 11] = [
+/// The fields without which the test still has every object, so that only a change to them counts.
+const DISPENSABLE: [&str; 5] =
+    ["postBuild", "valuesFrom", "helm.fileParameters", "directory.exclude", "directory.include"];
+const NOT_FOLLOWED: [&str; 9] = [
     "components",
     "commonMetadata",
     "postRenderers",
     "patchesStrategicMerge",
     "patchesJson6902",
     "plugin",
-    "directory.exclude",
-    "directory.include",
     "kustomize.components",
     "kustomize.commonLabels",
     "kustomize.commonAnnotations",
@@ -33,9 +32,9 @@ pub(super) fn add(mut unit: Declared, spec: &Value, file: &Path) -> Declared {
     let gap = |field: &str, value: &Value| Gap {
         reason: texts::unsimulated_part(field, &name(file)),
         inputs: format!("{field} {}", value.to_json()),
-        is_supplied: VARIABLES.contains(&field),
+        is_supplied: DISPENSABLE.contains(&field),
     };
-    for field in VARIABLES.into_iter().chain(NOT_FOLLOWED) {
+    for field in DISPENSABLE.into_iter().chain(NOT_FOLLOWED) {
         let value = spec.at_path(&Vec::from_iter(field.split('.')));
         unit.gaps.extend((!value.is_empty()).then(|| gap(field, value)));
     }
