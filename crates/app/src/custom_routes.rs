@@ -1,4 +1,4 @@
-//! The Services to which the routes of Traefik, Contour and Istio lead.
+//! The Services to which the routes of Traefik, Contour, Istio and OpenShift lead.
 
 use orrery_api::{Key, Value};
 
@@ -6,6 +6,8 @@ pub struct Backend<'a> {
     pub service: Key,
     /// A number or a name; null if the route names none.
     pub port: &'a Value,
+    /// Whether a number is that of the pods' port, and not of the Service's.
+    pub is_target_port: bool,
     /// The requests that it gets, as the route describes them.
     pub matcher: &'a str,
     /// The part of the Service's pods that a DestinationRule of Istio defines.
@@ -17,7 +19,13 @@ pub struct Backend<'a> {
 impl Backend<'_> {
     /// Returns the port that it means, among those of its Service.
     pub fn port_among<'a>(&self, ports: &'a [Value]) -> Option<&'a Value> {
-        let is_named = |it: &&Value| [it.at("port"), it.at("name")].contains(&self.port);
+        let is_named = |it: &&Value| match it.at("targetPort") {
+            _ if it.at("name") == self.port => true,
+            // Only the pods tell the number of a named one.
+            Value::Str(_) if self.is_target_port => self.port.as_int().is_some(),
+            target if self.is_target_port && !target.is_null() => target == self.port,
+            _ => it.at("port") == self.port,
+        };
         if self.port.is_null() { ports.first() } else { ports.iter().find(is_named) }
     }
 }
@@ -40,6 +48,7 @@ pub fn backends(object: &Value) -> Vec<Backend<'_>> {
             of_traefik(object.at("spec"), namespace)
         }
         ("networking.istio.io", "VirtualService") => of_istio(object.at("spec"), namespace),
+        ("route.openshift.io", "Route") => of_openshift(object.at("spec"), namespace),
         _ => Vec::new(),
     }
 }
@@ -59,6 +68,7 @@ fn of_traefik<'a>(spec: &'a Value, namespace: &str) -> Vec<Backend<'a>> {
                 all.push(Backend {
                     service: Key::new(backend.at("namespace").as_str().unwrap_or(namespace), name),
                     port: backend.at("port"),
+                    is_target_port: false,
                     matcher: route
                         .at("match")
                         .as_str()
@@ -89,6 +99,7 @@ fn of_istio<'a>(spec: &'a Value, namespace: &str) -> Vec<Backend<'a>> {
             all.push(Backend {
                 service,
                 port: destination.at("port").at("number"),
+                is_target_port: false,
                 subset: destination.at("subset").as_str(),
                 matcher: spec.at("hosts").items().first().map_or("", Value::text),
                 name_field: format!("{field}.destination.host"),
@@ -97,4 +108,20 @@ fn of_istio<'a>(spec: &'a Value, namespace: &str) -> Vec<Backend<'a>> {
         }
     }
     all
+}
+
+fn of_openshift<'a>(spec: &'a Value, namespace: &str) -> Vec<Backend<'a>> {
+    let mut targets = vec![("spec.to".to_owned(), spec.at("to"))];
+    targets.extend(items(spec.at("alternateBackends"), "spec.alternateBackends"));
+    targets.retain(|(_, it)| gets_requests(it) && !it.at("name").is_empty());
+    let backend = |(field, target): (String, &Value)| Backend {
+        service: Key::new(namespace, target.at("name").text()),
+        port: spec.at("port").at("targetPort"),
+        is_target_port: true,
+        matcher: spec.at("host").text(),
+        subset: None,
+        name_field: format!("{field}.name"),
+        port_field: "spec.port.targetPort".to_owned(),
+    };
+    targets.into_iter().map(backend).collect()
 }

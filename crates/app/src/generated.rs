@@ -44,7 +44,13 @@ pub fn secrets<'a>(object: &'a Value) -> Vec<GeneratedSecret<'a>> {
         "VaultStaticSecret" | "VaultDynamicSecret" | "VaultPKISecret" => {
             vec![named(spec.at("destination").at("name"))]
         }
-        "Certificate" => vec![GeneratedSecret { is_owned: false, ..named(spec.at("secretName")) }],
+        "Certificate" => {
+            let mut secret = GeneratedSecret { is_owned: false, ..named(spec.at("secretName")) };
+            if spec.at("keystores").is_empty() && spec.at("additionalOutputFormats").is_empty() {
+                secret.keys = vec!["tls.crt", "tls.key", "ca.crt"];
+            }
+            vec![secret]
+        }
         "OnePasswordItem" => vec![named(Value::null())],
         "SecretProviderClass" => listed("secretObjects", "secretName"),
         "SopsSecret" => listed("secretTemplates", "name"),

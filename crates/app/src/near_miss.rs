@@ -34,7 +34,7 @@ pub fn is_slip(one: &str, other: &str) -> bool {
 }
 
 /// Returns a name without an ending such as `-svc`, or a hash.
-fn stem(name: &str) -> &str {
+pub fn stem(name: &str) -> &str {
     let is_hash = |it: &str| it.len() == HASH_LENGTH && !it.contains(['a', 'e', 'i', 'o', 'u']);
     match name.rsplit_once('-') {
         Some((stem, end)) if is_hash(end) || conventions::NAME_FILLERS.contains(end) => stem,

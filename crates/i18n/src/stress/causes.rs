@@ -116,8 +116,8 @@ crate::texts! {
         "`{workload}`{이} 호출하는 호스트나 포트가 파일에 정의된 서비스와 달라 연결할 수 없습니다.";
     NEAR_MISS = "A reference misses its object", "참조가 오브젝트와 일치하지 않음";
     near_miss(workload: &str) =
-        "A pod that belongs with `{workload}` needs an object that these files define with another name, in another namespace or without the needed key.",
-        "`{workload}` 관련 파드에 필요한 오브젝트가 파일에는 다른 이름이나 네임스페이스로 정의되어 있거나, 필요한 키가 빠져 있습니다.";
+        "A pod that belongs with `{workload}` names an object or a key that these files do not have under that name, or in that namespace.",
+        "`{workload}` 관련 파드가 참조하는 오브젝트나 키가 파일에 그 이름과 네임스페이스로 정의되어 있지 않습니다.";
     IDLE_AUTOSCALER = "The autoscaler cannot act", "오토스케일러가 동작할 수 없음";
     idle_autoscaler(workload: &str) =
         "The autoscaler cannot find or measure its target, so the replicas of `{workload}` do not follow the load.",

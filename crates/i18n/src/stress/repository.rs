@@ -30,6 +30,14 @@ crate::texts! {
     unsimulated_part(part: &str, file: &str) =
         "`{part}` in `{file}` is not simulated, so Orrery left it out. A `command` in orrery.yaml can render the whole unit.",
         "`{file}`의 `{part}`{은} 시뮬레이션하지 않아 제외했습니다. orrery.yaml에 `command`를 지정하면 배포 단위 전체를 렌더링할 수 있습니다.";
+    unknown_replacements(file: &str) =
+        "Some `replacements` in `{file}` copy from a part that Orrery left out, so it did not apply them.",
+        "`{file}`의 일부 `replacements`는 제외된 부분에서 값을 가져오므로 적용하지 않았습니다.";
+    FILLED_VARIABLES = "The manifests have variables that the API server would refuse. Orrery assumes that your pipeline or Flux fills them in, and gives each its default, or else its own name.",
+        "매니페스트에 API 서버가 거부할 변수가 있습니다. 파이프라인이나 Flux가 값을 채운다고 가정하고, 기본값이 있으면 기본값을, 없으면 변수 이름을 넣었습니다.";
+    unfilled_variable(object: &str, value: &str) =
+        "{object} has a variable in `{value}`, with which the API server refuses it. If your pipeline fills that in, give the unit a `command` in orrery.yaml that does so too.",
+        "{object}의 `{value}`에 변수가 있어 API 서버가 거부합니다. 파이프라인이 이 변수를 채운다면 같은 일을 하는 `command`를 orrery.yaml의 배포 단위에 지정하세요.";
     missing_subchart(name: &str, chart: &str) =
         "The subchart `{name}` is missing in charts/, so Orrery left it out. Run `helm dependency build {chart}` first.",
         "서브차트 `{name}`{이} charts/에 없어 제외했습니다. 먼저 `helm dependency build {chart}`{을} 실행하세요.";

@@ -21,6 +21,11 @@ crate::texts! {
     new_units(names: &str) =
         "The old version does not have {names}, so every finding there is new.",
         "이전 버전에 없는 배포 단위의 문제는 모두 새 문제로 집계합니다: {names}.";
+    ALL_NEW = "The old version has none of these manifests, so every finding is new.",
+        "이전 버전에는 이 매니페스트가 없으므로 모든 문제를 새 문제로 집계합니다.";
+    undeployed(paths: &str) =
+        "The change takes {paths} out of its kustomization, Argo CD or Flux, so the test prunes those objects.",
+        "이번 변경으로 kustomization, Argo CD 또는 Flux의 배포 대상에서 빠지는 경로가 있어 해당 오브젝트를 프루닝합니다: {paths}.";
     gone_units(names: &str) =
         "The new version no longer has {names} as a unit.",
         "새 버전에서 사라진 배포 단위가 있습니다: {names}.";
@@ -67,8 +72,8 @@ crate::texts! {
         "No kustomization includes these changed manifests: {paths}. Include them, or add them to `units` or `exclude` in orrery.yaml.",
         "변경된 다음 매니페스트를 포함하는 kustomization이 없습니다: {paths}. kustomization에 포함하거나 orrery.yaml의 `units`나 `exclude`에 추가하세요.";
     unread_values(paths: &str) =
-        "No unit uses these changed values: {paths}. Add them to a unit's `values` or to `exclude` in orrery.yaml.",
-        "변경된 다음 값 파일을 사용하는 배포 단위가 없습니다: {paths}. orrery.yaml에서 배포 단위의 `values`나 `exclude`에 추가하세요.";
+        "No unit uses these changed values: {paths}. In orrery.yaml, add them to a unit's `values`, to the arguments of its `command`, or to `exclude`.",
+        "변경된 다음 값 파일을 사용하는 배포 단위가 없습니다: {paths}. orrery.yaml에서 배포 단위의 `values`나 `command` 인자, 또는 `exclude`에 추가하세요.";
     unread_submodules(paths: &str) =
         "These submodules have changed, and the clone lacks one of their versions: {paths}. Check them out with their history.",
         "다음 서브모듈이 변경되었지만 클론에 한쪽 버전이 없습니다: {paths}. 히스토리와 함께 체크아웃하세요.";
@@ -96,6 +101,9 @@ crate::texts! {
     unjudged_custom(object: &str, target: &str) =
         "The change to {object} is not tested: it refers to {target}, and its controller is not simulated.",
         "{object}의 변경은 테스트하지 못했습니다. {target}{을} 참조하지만 컨트롤러는 시뮬레이션하지 않습니다.";
+    new_duplicate(kind: &str, name: &str, first: &str, second: &str) =
+        "{kind} {name} is now defined in both `{first}` and `{second}`, so one replaces the other. Rename one. If they are alternatives, list each file under `units` in orrery.yaml.",
+        "이번 변경으로 {kind} {name}{이} `{first}`{과} `{second}`에 중복 정의되어 한쪽이 다른 쪽을 덮어씁니다. 한쪽의 이름을 바꾸세요. 둘 중 하나만 배포한다면 각 파일을 orrery.yaml의 `units`에 지정하세요.";
     after_refusal(unit: &str) =
         "The rest of the change to `{unit}` was not tested, because the API server refuses a part of it.",
         "API 서버가 일부를 거부하므로 `{unit}`의 나머지 변경은 테스트하지 못했습니다.";
@@ -108,10 +116,21 @@ crate::texts! {
     HAD_PODS = "In the old version, it selected pods of these manifests.",
         "이전 버전에서는 이 매니페스트에 있는 파드를 선택했습니다.";
     was_made_by(object: &str) = "In the old version, {object} provided it.", "이전 버전에서는 {object}{이} 제공했습니다.";
+    no_longer_made(name: &str, maker: &str) =
+        "{maker} no longer provides Secret `{name}`. Your cluster keeps it, but nothing renews it, and a new cluster lacks it",
+        "{maker}{이} 더 이상 `{name}` 시크릿을 제공하지 않습니다. 기존 클러스터에는 남아 있지만 갱신되지 않고, 새 클러스터에는 만들어지지 않습니다";
     was_named(name: &str) = "The old version names `{name}`. Check which of the two your cluster has.",
         "이전 버전은 `{name}`{을} 참조합니다. 클러스터에 어느 쪽이 있는지 확인하세요.";
+    of_other_environment(name: &str) = "These files define `{name}`, which is named after another environment.",
+        "이 파일에는 환경 이름만 다른 `{name}`{이} 정의되어 있습니다.";
+    expects_file(container: &str, path: &str, files: &str) =
+        "The container `{container}` expects the file `{path}`, but that volume has only {files}.",
+        "`{container}` 컨테이너는 `{path}` 파일을 사용하지만 해당 볼륨에는 다음 파일만 있습니다: {files}.";
     loses_dns(workload: &str) = "No egress rule lets the pods of {workload} reach DNS, which they could in the old version",
         "{workload}의 파드가 이전 버전과 달리 DNS에 접근할 수 없습니다. 이를 허용하는 egress 규칙이 없습니다";
+    follows_option(container: &str, workload: &str, option: &str, ports: &str) =
+        "In the old version, `{option}` named the port of the container `{container}` of {workload}, so Orrery assumes that it now listens on {ports}. If it does not, set `ports` in its profile.",
+        "이전 버전에서 {workload}의 `{container}` 컨테이너 포트는 `{option}` 값과 같았으므로 이제 {ports} 포트를 연다고 가정합니다. 그렇지 않다면 프로필에 `ports`를 지정하세요.";
     keeps_ports(container: &str, workload: &str, ports: &str) =
         "The container `{container}` of {workload} keeps its image, and no setting names the new port, so Orrery assumes that it still listens on {ports}. If it does not, set `ports` in its profile.",
         "{workload}의 `{container}` 컨테이너는 이미지가 그대로이고 새 포트를 지정하는 설정도 없으므로 계속 {ports} 포트를 연다고 가정합니다. 그렇지 않다면 프로필에 `ports`를 지정하세요.";

@@ -1,4 +1,4 @@
-//! An Ingress or a route of the Gateway API, Traefik or Istio whose requests reach no Service.
+//! An Ingress or a route of any controller whose requests reach no Service.
 //!
 //! Only what every controller refuses is a fault, or the controller that the Ingress names.
 
