@@ -9,13 +9,14 @@
 //! Invariant: nothing here reads a file or starts a process, so the page can link it.
 
 pub mod driver;
+pub mod environment;
 pub mod input;
 mod render;
 mod unit;
 pub mod words;
 
 pub use render::{
-    Gap, KUSTOMIZATIONS, Rendered, default_values, render, render_chart, render_kustomization,
-    render_partly, sources_of_output, split_large,
+    Gap, GapKind, KUSTOMIZATIONS, Rendered, default_values, render, render_chart,
+    render_kustomization, render_partly, sources_of_output, split_large,
 };
-pub use unit::{Repository, Unit, WORKLOADS_MAX};
+pub use unit::{Duplicate, Repository, Unit, WORKLOADS_MAX};

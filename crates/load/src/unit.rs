@@ -24,6 +24,15 @@ pub struct Unit {
     pub surroundings: Surroundings,
     /// Whether it belongs to the old version, and the new one lacks its files.
     pub is_deleted: bool,
+    /// What makes it one of several alternatives in its folder.
+    pub duplicate: Option<Duplicate>,
+}
+
+/// An object that two files of one folder define differently.
+#[derive(Clone)]
+pub struct Duplicate {
+    pub folder: String,
+    pub sentence: Message,
 }
 
 impl Unit {
@@ -41,6 +50,8 @@ impl Unit {
         self.is_deleted &= other.is_deleted;
         self.surroundings.objects.extend(other.surroundings.objects);
         self.surroundings.has_unknown_objects |= other.surroundings.has_unknown_objects;
+        self.surroundings.has_substitutions |= other.surroundings.has_substitutions;
+        self.surroundings.has_unknown_edits |= other.surroundings.has_unknown_edits;
         self
     }
 

@@ -31,6 +31,10 @@ pub struct Declared {
     pub is_unrestricted: bool,
     /// Whether Argo CD or Flux deploys it.
     pub is_synced: bool,
+    /// Whether its objects are deleted with its Application or Flux's object.
+    pub is_pruned: bool,
+    /// Whether Flux substitutes its variables.
+    pub has_substitutions: bool,
     /// Whether its Application deploys further sources.
     pub has_other_sources: bool,
 }

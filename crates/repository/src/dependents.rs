@@ -5,6 +5,7 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::path::Path;
 
+use crate::files::name;
 use crate::units::{environment_of, words};
 use orrery_load::input::{Input, Links, ObjectId};
 use orrery_load::{Repository, Unit};
@@ -141,6 +142,10 @@ fn join_units(version: &mut Repository, group: &[&Member]) {
         Some(version.units.remove(at))
     };
     let Some(mut joined) = group.iter().filter_map(take).reduce(Unit::join) else { return };
+    // The versions are paired by this name, although one may lack the unit that gives it.
+    if version.below_root(&joined.name) != group[0].name {
+        joined.name = name(&Path::new(&version.root).join(&group[0].name));
+    }
     joined.namespace = group.iter().find_map(|it| it.namespace.clone());
     joined.surroundings.objects.retain(|id| group.iter().all(|it| !it.offers(id)));
     version.units.push(joined);

@@ -37,3 +37,10 @@ impl Rules {
         verdicts.find(|it| !it.is_none()).is_some_and(|it| it.is_ignore())
     }
 }
+
+/// Returns whether Git ignores a file or a folder around it. Neither has to exist.
+pub(super) fn is_ignored(file: &Path) -> bool {
+    let file = absolute(file);
+    let mut paths = file.ancestors().take_while(|it| !it.join(".git").exists());
+    paths.any(|it| Rules::above(it).ignores(it, it != file))
+}

@@ -4,11 +4,11 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 use super::files::{self, Collected, identity, name};
-use crate::chart;
 use crate::failure::{Failure, FailureKind};
 use crate::platform::shell_word;
+use crate::{chart, gitignore};
 use orrery_api::Value;
-use orrery_load::{KUSTOMIZATIONS, Rendered};
+use orrery_load::{GapKind, KUSTOMIZATIONS, Rendered};
 use orrery_manifest as manifest;
 use orrery_view::stress::{Recipe, Tool};
 
@@ -47,7 +47,7 @@ pub(super) fn collect(folder: &Path) -> Result<Collected, String> {
 
 pub(super) fn render(folder: &Path, given: Recipe) -> Result<Rendered, Failure> {
     let recipe = collect(folder).map(|it| it.recipe(Tool::Kustomize, folder, given));
-    recipe.and_then(files::render).map_err(|reason| {
+    recipe.and_then(files::render).map(with_ignored_files).map_err(|reason| {
         let is_restricted = reason.contains("security; file");
         let flag = if is_restricted { " --load-restrictor LoadRestrictionsNone" } else { "" };
         let line =
@@ -55,6 +55,15 @@ pub(super) fn render(folder: &Path, given: Recipe) -> Result<Rendered, Failure> 
         let cause = cause(reason.trim_start_matches("error: ")).to_owned();
         Failure { unit: name(folder), cause, kind: FailureKind::Unrendered(line) }
     })
+}
+
+fn with_ignored_files(mut rendered: Rendered) -> Rendered {
+    for gap in &mut rendered.gaps {
+        if matches!(&gap.kind, GapKind::MissingFile(path) if gitignore::is_ignored(path.as_ref())) {
+            gap.kind = GapKind::IgnoredFile;
+        }
+    }
+    rendered
 }
 
 /// Returns kustomize's error without the chain of bases that leads to it.

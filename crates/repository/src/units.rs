@@ -12,23 +12,11 @@ use std::path::Path;
 use super::files::name;
 use super::part::Part;
 use crate::Declared;
-use orrery_load::{Unit, WORKLOADS_MAX};
+use orrery_i18n::stress::since as texts;
+use orrery_load::environment::ENVIRONMENTS;
+use orrery_load::{Duplicate, GapKind, Unit, WORKLOADS_MAX};
 use orrery_sim::SharedSort;
 
-/// The words for each environment in a path.
-const ENVIRONMENTS: [&str; 10] = [
-    "dev develop development",
-    "local minikube",
-    "test testing",
-    "qa",
-    "uat",
-    "sandbox",
-    "preview",
-    "stage staging stg",
-    "preprod",
-    PRODUCTION,
-];
-pub(super) const PRODUCTION: &str = "live prd prod production";
 /// The longest chain of shared files, as from a Gateway over a route and a Service to a workload.
 const LINKS_MAX: usize = 3;
 
@@ -94,7 +82,13 @@ pub(super) fn group(mut parts: Vec<Part>) -> (Vec<Unit>, Vec<String>) {
         // The order of the command line decides between image profiles.
         let own: Vec<&Part> = parts.iter().filter(|it| group.has(it)).collect();
         let unit = unit_of(&own, &neighbors);
-        units.push(Unit { name: group.name, companions: group.companions, refused, ..unit });
+        units.push(Unit {
+            name: group.name,
+            companions: group.companions,
+            duplicate: group.duplicate,
+            refused,
+            ..unit
+        });
     }
     for source in rest.iter().flat_map(|it| &it.sources) {
         if Unit::share_argo_apps(&mut units, source) {
@@ -116,8 +110,11 @@ fn unit_of(parts: &[&Part], neighbors: &[Vec<&Part>]) -> Unit {
     }
     unit.surroundings.objects = crate::surroundings::objects(parts, neighbors);
     unit.surroundings.is_synced = parts.iter().flat_map(|it| &it.declared).any(|it| it.is_synced);
-    unit.surroundings.has_unknown_objects = unit.gaps.iter().any(|it| !it.is_supplied)
+    unit.surroundings.has_substitutions =
+        parts.iter().flat_map(|it| &it.declared).any(|it| it.has_substitutions);
+    unit.surroundings.has_unknown_objects = unit.gaps.iter().any(|it| !it.is_supplied())
         || parts.iter().flat_map(|it| &it.declared).any(|it| it.has_other_sources);
+    unit.surroundings.has_unknown_edits = unit.gaps.iter().any(|it| it.kind == GapKind::Edits);
     unit
 }
 
@@ -159,6 +156,7 @@ struct Group<'a> {
     objects: BTreeMap<&'a [String; 3], u64>,
     environment: Option<&'static str>,
     companions: Vec<String>,
+    duplicate: Option<Duplicate>,
 }
 
 impl<'a> Group<'a> {
@@ -273,6 +271,7 @@ fn cover<'a>(own: &[&'a Part], shared: &[&'a Part], groups: &mut Vec<Group<'a>>)
     let mut variants: Vec<&Part> =
         all.iter().copied().filter(|part| all.iter().any(|it| are_rivals(it, part))).collect();
     variants.shared_sort_by_key(|it| it.workloads == 0);
+    let duplicate = find_duplicate(&variants);
     let mut covered = BTreeSet::new();
     for variant in variants {
         if covered.contains(variant.name.as_str()) {
@@ -294,8 +293,26 @@ fn cover<'a>(own: &[&'a Part], shared: &[&'a Part], groups: &mut Vec<Group<'a>>)
                 tested.flat_map(|it| &it.sources).map(|it| it.name.clone()).collect();
         }
         covered.extend(group.parts.keys().copied());
+        group.duplicate.clone_from(&duplicate);
         groups.push(group);
     }
+}
+
+/// Finds an object that two files of one folder define, unless their names tell environments apart.
+fn find_duplicate(variants: &[&Part]) -> Option<Duplicate> {
+    let home = |part: &Part| {
+        (name(&Path::new(&part.name).join("..")), environment_of(Path::new(&part.name)))
+    };
+    variants.iter().enumerate().find_map(|(at, first)| {
+        variants[at + 1..].iter().filter(|it| home(it) == home(first)).find_map(|second| {
+            let differs = |(id, hash): &(&[String; 3], &u64)| {
+                second.objects.get(*id).is_some_and(|it| it != *hash)
+            };
+            let ([kind, _, object], _) = first.objects.iter().find(differs)?;
+            let sentence = texts::new_duplicate(kind, object, &first.name, &second.name);
+            Some(Duplicate { folder: home(first).0, sentence })
+        })
+    })
 }
 
 pub(super) fn words(path: &str) -> BTreeSet<&str> {

@@ -55,16 +55,25 @@ fn with_old(
         };
         Repository { old, ..new.finish()? }
     };
-    mark_deleted(&mut repository);
+    let dropped = new.dropped_paths();
+    if !dropped.is_empty() {
+        let paths: Vec<&str> = dropped.iter().map(String::as_str).collect();
+        repository.caveats.push(texts::undeployed(&some_of(&paths, reader::PATHS_MAX)));
+    }
+    mark_deleted(&mut repository, &dropped);
     reader::add_profiles(&mut repository, request)?;
     Ok(repository)
 }
 
-/// Marks the old units whose files are gone. Any other may have become a part of a new one.
-fn mark_deleted(new: &mut Repository) {
+/// Marks the old units whose files are gone or `dropped`. Any other may have become a part of a new
+/// one.
+fn mark_deleted(new: &mut Repository, dropped: &[String]) {
     let Some(old) = &mut new.old else { return };
     let mut units = std::mem::take(&mut old.units);
-    let is_gone = |path: &str| !Path::new(&new.root).join(old.below_root(path)).exists();
+    let is_gone = |path: &str| {
+        let path = PathBuf::from(name(&Path::new(&new.root).join(old.below_root(path))));
+        !path.exists() || dropped.iter().any(|it| path.starts_with(it))
+    };
     for unit in &mut units {
         unit.is_deleted = is_gone(&unit.name) || unit.sources.iter().all(|it| is_gone(&it.name));
     }

@@ -5,7 +5,6 @@ use orrery_i18n::stress as texts;
 use orrery_load::driver::Driver;
 use orrery_load::input::{Input, Item, Line, Notes, make_room};
 use orrery_load::words::{Error, Words, in_each};
-use orrery_rules::references::has_field;
 
 /// The most lines of kubectl's output that an error repeats.
 const LINES_MAX: usize = 12;
@@ -49,6 +48,8 @@ pub(crate) struct Refusal {
     pub output: Words,
     /// The same, with the place.
     pub error: Error,
+    /// A shorter error, if the cause is a variable that a pipeline may fill in.
+    pub unfilled: Option<Error>,
 }
 
 /// Returns each object that a cluster refuses.
@@ -82,24 +83,39 @@ pub(crate) fn refusals(input: &Input, driver: &mut Driver) -> Vec<Refusal> {
     all
 }
 
+fn is_undecodable(output: &str) -> bool {
+    output.contains("(BadRequest)") || output.contains("unable to decode")
+}
+
+/// Returns the value for which an object is refused, if it has a pipeline's variable.
+fn unfilled<'a>(object: &'a Value, output: &'a str) -> Option<&'a str> {
+    if is_undecodable(output) {
+        // The message lacks the value.
+        return first_variable(object);
+    }
+    let mut values = output.split(" value: \"").skip(1).filter_map(|it| it.split('"').next());
+    values.find(|it| it.contains("{{") || it.contains("${") || is_variable(it))
+}
+
+fn first_variable(value: &Value) -> Option<&str> {
+    let fields = value.as_map().into_iter().flat_map(|it| it.iter());
+    // The `value` of an environment variable is always a string, and so never undecodable.
+    let mut fields = fields.filter(|(key, _)| *key != "value").map(|(_, it)| it);
+    let inner =
+        |it| Some(Value::text(it)).filter(|it| is_variable(it)).or_else(|| first_variable(it));
+    fields.find_map(inner).or_else(|| value.items().iter().find_map(first_variable))
+}
+
 /// Returns whether any cluster refuses an object, and no pipeline plainly completes it first.
 fn is_plainly_invalid(item: &Item, output: &str) -> bool {
-    let has_variable = |text: &str| text.contains("{{") || text.contains("${") || is_variable(text);
-    let mut values = output.split(" value: \"").skip(1).filter_map(|it| it.split('"').next());
-    let is_undecodable = output.contains("(BadRequest)") || output.contains("unable to decode");
-    let is_filled_in = match is_undecodable {
-        // The message lacks the value. A variable of a container is always a string.
-        true => has_field(&item.value, &|key, it| key != "value" && is_variable(it.text())),
-        false => values.any(has_variable),
-    };
     let is_patch =
         item.is_workload() && item.spec().at("selector").is_null() && item.pod_labels().is_empty();
     // The range of node ports is a setting of the cluster.
     let is_invalid = output.contains(" is invalid") && !output.contains("range of valid ports");
-    (is_invalid || is_undecodable)
+    (is_invalid || is_undecodable(output))
         && item.place.is_some()
         && item.stands_for.is_none()
-        && !is_filled_in
+        && unfilled(&item.value, output).is_none()
         && !is_patch
 }
 
@@ -123,12 +139,17 @@ fn refusal(input: &Input, item: &Item, output: &str, ground: Ground) -> Refusal 
         object: item.value.clone(),
         line: Line::written("", 1),
         ground,
+        unfilled: None,
         output: in_each(|_| output.clone()),
         error: Error(in_each(|lang| {
             format!("{} {output}", texts::refused(&item.label()).text(lang))
         })),
     };
+    if let Some(value) = unfilled(&item.value, &output).filter(|_| ground == Ground::Doubtful) {
+        refusal.unfilled = Some(Error::new(texts::unfilled_variable(&item.label(), value)));
+    }
     if let Some(place) = &item.place {
+        refusal.unfilled = refusal.unfilled.map(|it| it.at(&input.locate(place, field)));
         refusal.object = input.written(place).clone();
         refusal.line = input.written_at(place, field);
         refusal.error = refusal.error.at(&input.locate(place, field));

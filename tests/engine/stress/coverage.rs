@@ -273,3 +273,51 @@ fn a_filter_of_argo_counts_only_when_it_changes_with_git() {
     fs::write(dir.join("app.yaml"), app.replace("all.yaml", "none.yaml")).unwrap();
     assert!(untested(&dir, "--since HEAD").contains("`directory.include`"));
 }
+
+#[test]
+fn a_folder_that_newly_defines_an_object_twice_is_named_with_git() {
+    let dir =
+        committed("twice", &[("web.yaml", STURDY), ("cart.yaml", &STURDY.replace("web", "cart"))]);
+    fs::write(dir.join("shop.yaml"), spoiled(&[BUMP])).unwrap();
+    let said = untested(&dir, "--since HEAD");
+    assert!(said.contains("Deployment web is now defined in both"), "{said}");
+    ["add .", "commit -m twice"].into_iter().for_each(|it| git(&dir, it));
+    fs::write(dir.join("shop.yaml"), spoiled(&[BUMP, ONE])).unwrap();
+    assert_eq!(quick(&dir, "--since HEAD").1.at("notTested").to_json(), "[]");
+}
+
+#[test]
+fn what_nothing_deploys_any_longer_is_pruned_with_git() {
+    let route = "apiVersion: networking.k8s.io/v1\nkind: Ingress\nmetadata: {name: web}\n\
+        spec: {defaultBackend: {service: {name: web, port: {number: 80}}}}\n";
+    let flux = |name: &str, prunes: bool| {
+        format!(
+            "---\napiVersion: kustomize.toolkit.fluxcd.io/v1\nkind: Kustomization\n\
+             metadata: {{name: {name}}}\nspec: {{path: apps/{name}, prune: {prunes}}}\n"
+        )
+    };
+    let both = |prunes: bool| flux("edge", prunes) + &flux("web", prunes);
+    for (file, old, new, code) in [
+        (
+            "apps/kustomization.yaml",
+            "resources: [edge, web]\n".into(),
+            "resources: [edge]\n".into(),
+            1,
+        ),
+        ("flux.yaml", both(true), flux("edge", true), 1),
+        ("flux.yaml", both(true), both(true).replace("name: web}", "name: web"), 2),
+        ("flux.yaml", both(false), flux("edge", false), 0),
+    ] {
+        let files = [
+            ("apps/web/kustomization.yaml", "resources: [all.yaml]\n"),
+            ("apps/web/all.yaml", STURDY),
+            ("apps/edge/kustomization.yaml", "resources: [all.yaml]\n"),
+            ("apps/edge/all.yaml", route),
+            (file, &old),
+        ];
+        let dir = committed("dropped", &files);
+        fs::write(dir.join(file), new).unwrap();
+        let (actual, report) = quick(&dir, "--since HEAD --fail-on broken");
+        assert_eq!(actual, code, "{old}: {}", report.to_json());
+    }
+}

@@ -155,3 +155,76 @@ fn a_subset_needs_its_rule_and_a_load_balancer_its_pods() {
     let exposed = spoiled(&[("  selector: {app", "  type: LoadBalancer\n  selector: {app")]);
     assert!(breaks(&exposed, &exposed.replace("replicas: 3", "replicas: 0")));
 }
+
+fn with_files(fields: &str, source: &str) -> String {
+    let volumes = format!("      volumes: [{{name: files, {source}}}]\n{CONTAINERS}");
+    spoiled(&[(PRE_STOP, &format!("{PRE_STOP}        {fields}\n")), (CONTAINERS, &volumes)])
+}
+
+#[test]
+fn a_container_must_keep_the_files_that_it_names() {
+    let map = "---\napiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\ndata: {app.yaml: x}\n";
+    let folder = "volumeMounts: [{name: files, mountPath: /etc/app/}]";
+    for (fields, is_named) in [
+        (format!("{folder}\n        args: [--config=/etc/app/app.yaml]"), true),
+        (format!("{folder}\n        env: [{{name: A, value: /etc/app/app.yaml}}]"), true),
+        ("volumeMounts: [{name: files, mountPath: /app.conf, subPath: app.yaml}]".to_owned(), true),
+        (format!("{folder}\n        args: [/etc/app, '/etc/app/*.yaml', /etc/apps/a]"), false),
+        (format!("{folder}\n        args: [/etc/app/optional.yaml]"), false),
+    ] {
+        let old = with_files(&fields, "configMap: {name: a}") + map;
+        assert_eq!(breaks(&old, &old.replace("app.yaml: x", "app.yml: x")), is_named, "{fields}");
+    }
+}
+
+#[test]
+fn a_certificate_has_its_own_keys_and_its_secret_outlives_it() {
+    let certificate = "---\napiVersion: cert-manager.io/v1\nkind: Certificate\nmetadata: {name: a}\n\
+        spec: {secretName: keys}\n";
+    let fields = "volumeMounts: [{name: files, mountPath: /tls}]\n        args: [/tls/cert]";
+    let old = with_files(fields, "secret: {secretName: keys}");
+    assert!(breaks(&old, &(old.clone() + certificate)));
+    let right = old.replace("/tls/cert", "/tls/tls.crt");
+    assert!(!breaks(&old, &(right.clone() + certificate)));
+    let report = compare(&(right.clone() + certificate), &right, Disruption::Crash, 1);
+    assert!(!report.is_broken() && report.findings[0].evidence.contains("nothing renews it"));
+}
+
+#[test]
+fn a_program_follows_the_option_that_named_its_port() {
+    let with = |field: &str| spoiled(&[(PRE_STOP, &format!("{PRE_STOP}        {field}\n"))]);
+    for option in ["env: [{name: PORT, value: 'N'}]", "args: [--http-port, 'N']"] {
+        let [old, told] = ["'8080'", "'9090'"].map(|it| with(&option.replace("'N'", it)));
+        assert!(breaks(&old, &told), "{option}");
+    }
+    let old = with("env: [{name: PORT, value: '8080'}, {name: LOG, value: info}]")
+        .replace("containerPort: 8080", "containerPort: 8080, name: http")
+        .replace("targetPort: 8080", "targetPort: http")
+        .replace("port: 8080", "port: http");
+    assert!(breaks(&old, &old.replace("Port: 8080", "Port: 9090").replace("info", "debug")));
+    assert!(!breaks(&old, &old.replace("8080", "9090")));
+    let caller =
+        with("env: [{name: PAY_HOST, value: pay.example.com}, {name: PAY_PORT, value: '8080'}]");
+    assert!(!breaks(&caller, &caller.replace("'8080'", "'9090'")));
+}
+
+#[test]
+fn production_must_not_turn_to_the_secret_of_another_environment() {
+    let version = |own: &str, named: &str| {
+        with_secret(&format!("app-{named}"), "a")
+            + &format!("---\napiVersion: v1\nkind: Secret\nmetadata: {{name: app-{own}}}\n")
+    };
+    assert!(breaks(&version("prod", "prod"), &version("prod", "uat")));
+    assert!(!breaks(&version("uat", "uat"), &version("uat", "prod")));
+}
+
+#[test]
+fn a_route_of_openshift_names_a_port_of_the_pods() {
+    let route = "---\napiVersion: route.openshift.io/v1\nkind: Route\nmetadata: {name: shop}\n\
+        spec: {host: a.example.com, to: {name: web}, port: {targetPort: 8080}}\n";
+    let with = |from: &str, to: &str| STURDY.to_owned() + &route.replace(from, to);
+    let old = STURDY.to_owned() + route;
+    assert!(breaks(&old, &with("8080", "80")));
+    assert!(breaks(&old, &with("name: web", "name: pay")));
+    assert!(!breaks(&old, &with("a.example", "b.example")));
+}

@@ -23,6 +23,7 @@ mod init;
 mod input;
 mod lessons;
 mod manual;
+mod partial;
 mod pool;
 mod profiles;
 mod properties;

@@ -169,3 +169,14 @@ fn a_failing_command_costs_only_its_unit() {
         assert!(!dir.join("ran").exists());
     }
 }
+
+#[test]
+#[cfg(unix)]
+fn a_random_word_of_a_command_is_no_change_with_git() {
+    let script = "cat web.yaml; echo ---; echo '{apiVersion: v1, kind: Secret, immutable: true,'
+echo \"metadata: {name: a}, stringData: {a: p$$}}\"\n";
+    let settings = "units: [{path: ., command: [sh, render.sh]}]\n";
+    let files = [("web.yaml", STURDY), ("render.sh", script), ("orrery.yaml", settings)];
+    let (code, report) = quick(&committed("random", &files), "--since HEAD --allow-commands");
+    assert_eq!((code, report.at("rows").items().len()), (0, 0), "{}", report.to_json());
+}

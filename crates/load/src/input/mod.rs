@@ -8,7 +8,7 @@
 //! `storage` and `install` supply another. `assumed` replaces commands, and `secrets` passwords.
 //! `profiles` gives each container its behavior. `jobs` and `argo` say what a release does.
 //! `namespace` finds the one that `-n` would name. `history` adds what an old version tells.
-//! `links` lists what ties it to other units.
+//! `links` lists what ties it to other units. `variables` fills in those of a pipeline.
 //!
 //! Invariant: no item holds the value of a Secret, so neither does a run, a link or a message.
 
@@ -32,6 +32,7 @@ mod relations;
 mod secrets;
 mod stand_ins;
 mod storage;
+pub mod variables;
 
 use std::sync::Arc;
 
@@ -124,7 +125,10 @@ impl Input {
         placeholders: Placeholders,
     ) -> Result<Self, Error> {
         let namespace = options.namespace.as_str();
-        let documents = sources.iter().map(parse).collect::<Result<Vec<_>, _>>()?;
+        let mut documents = sources.iter().map(parse).collect::<Result<Vec<_>, _>>()?;
+        if options.surroundings.fills_variables {
+            documents.iter_mut().flatten().for_each(|it| variables::fill(&mut it.value));
+        }
         let written = profiles::load(&sources)?;
         let profiles = profiles::without_dependencies(&written)?;
         let objects = objects(&documents);
@@ -143,6 +147,9 @@ impl Input {
         let mut input =
             Self { sources, documents, workers, placeholders, profiles, ..Self::default() };
         input.surroundings.clone_from(&options.surroundings);
+        if input.surroundings.fills_variables {
+            input.notes.guess(texts::FILLED_VARIABLES);
+        }
         let implied = namespace::implied(&input.sources, &objects);
         let implied = implied.filter(|it| namespace == "default" && it != namespace);
         implied.iter().for_each(|it| input.notes.add(texts::supply::implied_namespace(it)));

@@ -17,7 +17,7 @@ pub struct Application {
     pub routes: Vec<Route>,
 }
 
-/// An Ingress, or a route of the Gateway API, Traefik or Istio.
+/// An Ingress, or a route of the Gateway API or of another controller.
 #[derive(Clone)]
 pub struct Route {
     pub place: Option<Place>,
@@ -116,7 +116,7 @@ pub(super) fn add(items: &mut [Item], custom: &[Custom], profiles: &Profiles) ->
     Application { graph, routes }
 }
 
-/// Returns a route of Traefik or Istio, with a rule for each backend.
+/// Returns a route such as Traefik's or Istio's, with a rule for each backend.
 fn custom_route(custom: &Custom, items: &[Item]) -> Option<Route> {
     let mut rules = Vec::new();
     for backend in orrery_app::custom_routes::backends(&custom.value) {

@@ -11,14 +11,14 @@ mod workstation;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use super::words::Error;
+use super::words::{Error, Words, both};
 use orrery_api::discovery;
 use orrery_manifest::read;
 use orrery_view::stress::{Recipe, Source, Tool};
 use workstation::Workstation;
 
 pub use large::split_large;
-pub use partial::Gap;
+pub use partial::{Gap, GapKind};
 
 /// The names that the file of a kustomization can have.
 pub const KUSTOMIZATIONS: [&str; 3] = ["kustomization.yaml", "kustomization.yml", "Kustomization"];
@@ -91,18 +91,22 @@ pub fn render_partly(recipe: Recipe) -> Result<Rendered, Error> {
     let sources = match recipe.tool {
         Tool::Helm => {
             gaps = partial::chart::reduce(&mut reduced);
-            match chart(recipe.clone(), &reduced) {
-                // The templates may need the subchart, and Helm's own error names it.
-                Err(_) if !gaps.is_empty() => chart(recipe.clone(), &recipe)?,
-                sources => sources?,
-            }
+            // The templates may need a missing subchart, or have an error of their own.
+            let with_gaps = |error: Error| {
+                let reasons: Vec<Words> = gaps.iter().map(|it| both(it.reason.clone())).collect();
+                Error::lines([&error.0].into_iter().chain(&reasons))
+            };
+            chart(recipe, &reduced).map_err(with_gaps)?
         }
         Tool::Kustomize => {
             gaps = partial::kustomization::reduce(&mut reduced);
             let text = match kustomize(&reduced) {
-                Err(_) if gaps.iter().any(|it| !it.is_supplied) => {
+                Err(_) if gaps.iter().any(|it| !it.is_supplied()) => {
                     partial::patches::make_optional(&mut reduced);
-                    kustomize(&reduced)?
+                    kustomize(&reduced).or_else(|_| {
+                        gaps.extend(partial::patches::drop_replacements(&mut reduced));
+                        kustomize(&reduced)
+                    })?
                 }
                 text => text?,
             };

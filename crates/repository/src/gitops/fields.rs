@@ -7,7 +7,7 @@ use crate::files::name;
 use crate::{Declared, kustomization};
 use orrery_api::Value;
 use orrery_i18n::stress as texts;
-use orrery_load::Gap;
+use orrery_load::{Gap, GapKind};
 use orrery_manifest::to_yaml;
 
 /// The fields that both tools write into the kustomization.
@@ -32,7 +32,7 @@ pub(super) fn add(mut unit: Declared, spec: &Value, file: &Path) -> Declared {
     let gap = |field: &str, value: &Value| Gap {
         reason: texts::unsimulated_part(field, &name(file)),
         inputs: format!("{field} {}", value.to_json()),
-        is_supplied: DISPENSABLE.contains(&field),
+        kind: if DISPENSABLE.contains(&field) { GapKind::Data } else { GapKind::Edits },
     };
     for field in DISPENSABLE.into_iter().chain(NOT_FOLLOWED) {
         let value = spec.at_path(&Vec::from_iter(field.split('.')));

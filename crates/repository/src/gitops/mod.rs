@@ -15,6 +15,8 @@ use orrery_i18n::{Message, stress as texts};
 use orrery_manifest::to_yaml;
 use orrery_view::stress::Source;
 
+const ARGO_FINALIZER: &str = "resources-finalizer.argocd.argoproj.io";
+
 /// Returns whether a text may have such an object.
 pub(crate) fn is_mentioned(text: &str) -> bool {
     text.contains("argoproj.io/v") && text.contains("Application") || text.contains(".fluxcd.io/v")
@@ -35,10 +37,22 @@ pub(crate) fn units(object: &Value, file: &Path) -> Vec<Declared> {
     };
     for unit in &mut units {
         unit.is_synced = true;
+        unit.is_pruned = prunes(object);
         // Two Applications of one kustomization differ only in what Helm would read.
         unit.release.take_if(|_| !crate::chart::is_chart(&unit.path));
     }
     units
+}
+
+/// Returns whether an object takes what it has deployed with it. An ApplicationSet does not count,
+/// because a generator that Orrery does not know may keep its Applications.
+fn prunes(object: &Value) -> bool {
+    let mut finalizers = object.at("metadata").at("finalizers").items().iter();
+    match object.at("kind").text() {
+        "Application" => finalizers.any(|it| it.text().starts_with(ARGO_FINALIZER)),
+        "Kustomization" => object.at("spec").at("prune").as_bool() == Some(true),
+        kind => kind == "HelmRelease",
+    }
 }
 
 /// A folder or a file of values that Argo CD or Flux reads from a Git repository.
@@ -190,6 +204,7 @@ fn of_flux(kustomization: &Value, file: &Path) -> Option<Declared> {
     Some(Declared {
         namespace: literal(spec.at("targetNamespace")),
         is_unrestricted: true,
+        has_substitutions: !spec.at("postBuild").is_null(),
         ..fields::add(Declared::at(&find(spec.at("path").as_str()?, file)?), spec, file)
     })
 }

@@ -62,7 +62,8 @@ impl Reader<'_> {
         self.read_cluster_objects();
         let mut deployed = self.deployed.clone();
         if let Some(new) = new {
-            deployed.retain(|unit| new.undeclared.iter().all(|it| !unit.is_at(it)));
+            deployed
+                .retain(|unit| unit.is_pruned || new.undeclared.iter().all(|it| !unit.is_at(it)));
             deployed = declared::with_fallback(deployed, new.deployed);
         }
         self.walk_hidden(&deployed)?;
@@ -126,9 +127,15 @@ impl Reader<'_> {
                 Kind::Chart
                     if chart::templates(path).iter().any(|it| gitops::is_mentioned(&it.text)) =>
                 {
-                    sources.extend(
-                        chart::render(path, self.helm).into_iter().flat_map(|it| it.sources),
-                    );
+                    match chart::render(path, self.helm) {
+                        Ok(rendered) => sources.extend(rendered.sources),
+                        Err(_) => self.unreadable_deployers += 1,
+                    }
+                }
+                Kind::Kustomization => {
+                    let texts = crate::kustomization::indexes(path).flat_map(|it| files::text(&it));
+                    let errors = texts.filter_map(|it| orrery_manifest::read(&it).1);
+                    self.unreadable_deployers += errors.count();
                 }
                 _ => {}
             }
@@ -138,7 +145,9 @@ impl Reader<'_> {
         };
         self.is_unrestricted = sources.iter().any(lifts_restrictions);
         for source in self.with_overlays(sources) {
-            for document in orrery_manifest::read(&source.text).0 {
+            let (documents, error) = orrery_manifest::read(&source.text);
+            self.unreadable_deployers += usize::from(error.is_some());
+            for document in documents {
                 let units = gitops::units(&document.value, source.name.as_ref());
                 units.into_iter().for_each(|it| push_new(&mut self.deployed, it));
                 self.source_paths

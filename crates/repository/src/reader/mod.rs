@@ -1,10 +1,12 @@
 //! Reads what is deployed below the paths of `orrery check`, and lists the rest.
 //!
 //! It first has to `declare` the units that the settings, Argo CD and Flux name. It does not
-//! `render` the `unchanged` ones. `coverage` names the changed files that nothing has read.
+//! `render` the `unchanged` ones, nor those that a change has `dropped`. `coverage` names the
+//! changed files that nothing has read.
 
 mod coverage;
 mod declare;
+mod dropped;
 mod render;
 mod unchanged;
 
@@ -18,6 +20,7 @@ use super::walk::{Found, Kind, Walk};
 use super::{Declared, Values, chart, kustomization, units};
 use crate::failure::{self, Failure};
 use crate::gitops::{self, SourcePath};
+use dropped::Deployer;
 use orrery_i18n::{Message, stress as texts};
 use orrery_load::{Repository, split_large};
 use orrery_manifest::BYTES_MAX;
@@ -126,13 +129,18 @@ pub(super) struct Reader<'a> {
     is_unrestricted: bool,
     /// Whether the units that a change does not reach are rendered too.
     pub reads_unchanged: bool,
+    /// The number of files and charts of Argo CD and Flux, and of kustomizations, that have errors.
+    unreadable_deployers: usize,
     source_paths: Vec<SourcePath>,
     old_source_paths: Vec<SourcePath>,
     failures: Vec<Failure>,
     found: Vec<Found>,
     kustomizations: Vec<Kustomization>,
     excluded_paths: Vec<String>,
-    /// These three go by [`Self::key`].
+    /// These five go by [`Self::key`].
+    deployers: BTreeMap<PathBuf, Deployer>,
+    /// What the old version deploys, and this one only has the files of.
+    dropped: BTreeSet<PathBuf>,
     fingerprints: BTreeMap<PathBuf, Fingerprint>,
     /// What has the same files in both versions, and whether it must be read nonetheless.
     same: BTreeMap<PathBuf, bool>,
@@ -175,12 +183,15 @@ impl<'a> Reader<'a> {
             storage_classes: Vec::new(),
             is_unrestricted: false,
             reads_unchanged: false,
+            unreadable_deployers: 0,
             source_paths: Vec::new(),
             old_source_paths: Vec::new(),
             failures: Vec::new(),
             kustomizations: kustomizations.map(Kustomization::new).collect(),
             excluded_paths: excluded.iter().filter(is_path).cloned().collect(),
             found: walk.found,
+            deployers: BTreeMap::new(),
+            dropped: BTreeSet::new(),
             fingerprints: BTreeMap::new(),
             same: BTreeMap::new(),
             others: BTreeSet::new(),
@@ -209,6 +220,10 @@ impl<'a> Reader<'a> {
         let mut unread_paths = Vec::new();
         for found in self.found.clone() {
             let key = self.key(&found);
+            if self.dropped.contains(&key) {
+                self.note_inputs(&found);
+                continue;
+            }
             if self.others.contains(&key) {
                 continue;
             }

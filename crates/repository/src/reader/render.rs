@@ -7,7 +7,8 @@ use crate::failure::{Failure, FailureKind};
 use crate::files::{self, identity, name};
 use crate::part::Part;
 use crate::walk::{Found, Kind};
-use crate::{Declared, Renderer, chart, kustomization, units};
+use crate::{Declared, Renderer, chart, kustomization};
+use orrery_load::environment::PRODUCTION;
 use orrery_load::{Rendered, sources_of_output};
 use orrery_view::stress::{Recipe, Tool};
 
@@ -72,7 +73,7 @@ impl Reader<'_> {
             self.rendered.push(unit);
         }
         // Unless production has a file of its own, it may run with the defaults.
-        if environments.iter().any(|it| chart::environment(path, it) == Some(units::PRODUCTION)) {
+        if environments.iter().any(|it| chart::environment(path, it) == Some(PRODUCTION)) {
             self.skip(Skip::Defaults, path);
             return Ok(());
         }
@@ -129,7 +130,9 @@ impl Reader<'_> {
         let words = renderer.words.iter().filter_map(|it| it.rsplit('=').next());
         let named = words.map(|it| renderer.folder.join(it)).filter(|it| it.is_file());
         self.inputs.extend(named.map(|it| identity(&it)));
+        let is_compared = self.request.since.is_some() || !self.request.from.is_empty();
         let output = match self.request.allows_commands {
+            true if is_compared && found.kind != Kind::Kustomization => renderer.run_twice(),
             true => renderer.run(),
             false => Err("a command runs only with --allow-commands".to_owned()),
         };

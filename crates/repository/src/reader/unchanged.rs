@@ -60,15 +60,19 @@ impl Reader<'_> {
     pub(crate) fn take_fingerprints(&mut self) {
         let all = self.found.iter().filter_map(|it| Some((self.key(it), self.fingerprint(it)?)));
         self.fingerprints = all.collect();
+        self.deployers = self.found.iter().map(|it| (self.key(it), self.deployer(it))).collect();
     }
 
     /// Marks what is the same in this old version and in the new one, whose fingerprints are taken.
     pub(crate) fn compare(&mut self, new: &mut Reader<'_>, options: &Options) {
         self.take_fingerprints();
+        new.find_dropped(self);
         let versions = [&self.fingerprints, &new.fingerprints];
         let all = versions.into_iter().flatten();
         let (same, changed): (Vec<_>, Vec<_>) = all.partition(|(key, own)| {
-            own.hash.is_some() && versions.iter().all(|it| it.get(*key) == Some(*own))
+            own.hash.is_some()
+                && !new.dropped.contains(*key)
+                && versions.iter().all(|it| it.get(*key) == Some(*own))
         });
         let reached: Vec<&PathBuf> = changed.iter().flat_map(|(_, it)| &it.reach).collect();
         for (key, own) in same {

@@ -62,7 +62,10 @@ impl Tally {
         list(&self.old, &|names| texts::old_findings(&findings(&self.old), names));
         list(&self.fixed, &|names| texts::fixed_findings(&findings(&self.fixed), names));
         list(&self.removed, &texts::shuts_down);
-        list(&self.new_units, &texts::new_units);
+        list(&self.new_units, &|names| match names {
+            "." => texts::ALL_NEW.into(),
+            _ => texts::new_units(names),
+        });
         list(&self.gone_units, &texts::gone_units);
         list(&self.idle_objects, &texts::reaches_nothing);
         let units = count(lang, self.unchanged_units as usize, texts::units);

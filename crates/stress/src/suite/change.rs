@@ -10,9 +10,9 @@ use crate::change::{Versions, is_chart};
 use crate::names::Name;
 use crate::report::Tally;
 use orrery_i18n::stress::{self, since as texts};
-use orrery_load::Gap;
 use orrery_load::input::Input;
 use orrery_load::words::{Error, Words, both, in_each, push_new, say};
+use orrery_load::{Duplicate, Gap, GapKind};
 use orrery_view::stress::Source;
 
 /// A unit whose files differ. Either version may have none.
@@ -21,6 +21,16 @@ pub(super) struct Changed {
     pub new: Unit,
     /// Whether other units have the same old version.
     is_shared: bool,
+}
+
+/// Returns the object that splits a folder into alternatives, if the old version has it as a whole.
+fn new_duplicate<'a>(unit: &'a Unit, new: &Repository, old: &Repository) -> Option<&'a Duplicate> {
+    let duplicate = unit.duplicate.as_ref()?;
+    let folder = Path::new(new.below_root(&duplicate.folder));
+    let is_inside = |file: &Source| Path::new(old.below_root(&file.name)).parent() == Some(folder);
+    let mut before = old.units.iter().filter(|it| it.sources.iter().any(is_inside)).peekable();
+    before.peek()?;
+    before.all(|it| it.duplicate.is_none()).then_some(duplicate)
 }
 
 /// Returns a file that has an error only in `own`.
@@ -76,7 +86,9 @@ impl Suite {
             }
             self.compare_unrendered(&before, unit);
             let is_plain = unit.sources.iter().all(|it| !it.is_rendered);
-            if before.has_texts_of(unit) {
+            if let Some(duplicate) = new_duplicate(unit, new, old) {
+                push_new(&mut self.not_tested, both(duplicate.sentence.clone()));
+            } else if before.has_texts_of(unit) {
                 tally.unchanged_units += 1;
                 let input = Input::load(unit.sources.clone(), &unit.options(&self.options));
                 self.names.extend(input.iter().flat_map(|it| Name::all(it, &unit.name)));
@@ -125,11 +137,12 @@ impl Suite {
     fn compare_unrendered(&mut self, old: &Unit, new: &Unit) {
         let lacks = |unit: &Unit, gap: &Gap| unit.gaps.iter().all(|it| it.inputs != gap.inputs);
         for gap in &new.gaps {
-            let is_harmless = gap.is_supplied && old.sources.is_empty();
+            let is_harmless =
+                gap.kind == GapKind::IgnoredFile || gap.is_supplied() && old.sources.is_empty();
             self.note_gap(&new.name, gap, lacks(old, gap) && !is_harmless);
         }
         if old.gaps.len() > new.gaps.len() {
-            for gap in old.gaps.iter().filter(|it| !it.is_supplied && lacks(new, it)) {
+            for gap in old.gaps.iter().filter(|it| !it.is_supplied() && lacks(new, it)) {
                 self.note_old_error(&Error::new(gap.reason.clone()).at(&new.name).0);
             }
         }

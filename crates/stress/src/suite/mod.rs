@@ -120,7 +120,7 @@ impl Suite {
     fn add_all(&mut self, units: Vec<Unit>) -> bool {
         let mut has_objects = false;
         for unit in units {
-            unit.gaps.iter().for_each(|it| self.note_gap(&unit.name, it, !it.is_supplied));
+            unit.gaps.iter().for_each(|it| self.note_gap(&unit.name, it, !it.is_supplied()));
             has_objects |= self.add(unit);
         }
         has_objects

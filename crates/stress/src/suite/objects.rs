@@ -15,7 +15,7 @@ use orrery_cluster::Config;
 use orrery_i18n::stress::{self as texts, at_rest, since};
 use orrery_i18n::{Lang, Message, Texts};
 use orrery_load::driver::Driver;
-use orrery_load::input::{Input, Line, fingerprint, identity_error};
+use orrery_load::input::{Input, Line, fingerprint, identity_error, variables};
 use orrery_load::words::{Error, Words, both, push_new};
 use orrery_manifest::{read, to_yaml};
 use orrery_view::stress::{Finding, Options, Severity, Source, Tool};
@@ -54,13 +54,16 @@ impl ObjectFinding {
     }
 }
 
-fn unidentified(source: &Source) -> Vec<Refusal> {
+fn unidentified(source: &Source, options: &Options) -> Vec<Refusal> {
     let (documents, None) = read(&source.text) else { return Vec::new() };
     let objects =
         documents.into_iter().filter(|it| !it.is_profile() && it.value.at("items").is_null());
     let refusal = |document: orrery_manifest::Document| {
         let number = document.spot.key_span(&[]).from.line;
-        let object = document.value;
+        let mut object = document.value;
+        if options.surroundings.fills_variables {
+            variables::fill(&mut object);
+        }
         let output = identity_error(&object)?.0;
         let place = if source.is_rendered {
             source.name.clone()
@@ -75,14 +78,14 @@ fn unidentified(source: &Source) -> Vec<Refusal> {
         let is_object = ["apiVersion", "kind"].iter().any(|it| !object.at(it).is_null());
         let ground =
             if is_object && !is_template { Ground::Unidentified } else { Ground::Doubtful };
-        Some(Refusal { object, line, ground, output, error })
+        Some(Refusal { object, line, ground, output, error, unfilled: None })
     };
     objects.filter_map(refusal).collect()
 }
 
 /// Returns the objects of one version that are refused.
 fn refusals(sources: &[Source], mut options: Options) -> Vec<Refusal> {
-    let mut all: Vec<Refusal> = sources.iter().flat_map(unidentified).collect();
+    let mut all: Vec<Refusal> = sources.iter().flat_map(|it| unidentified(it, &options)).collect();
     options.surroundings.refused.extend(all.iter().map(|it| fingerprint(&it.object)));
     if let Ok(input) = Input::load(sources.to_vec(), &options) {
         let mut driver = Driver::new(Config::bare(1, 0));
@@ -90,9 +93,8 @@ fn refusals(sources: &[Source], mut options: Options) -> Vec<Refusal> {
         all.extend(admission::refusals(&input, &mut driver));
     }
     // A patch that Orrery does not follow may complete an object.
-    for refusal in all
-        .iter_mut()
-        .filter(|it| options.surroundings.has_unknown_objects && it.is_of_empty_value())
+    for refusal in
+        all.iter_mut().filter(|it| options.surroundings.has_unknown_edits && it.is_of_empty_value())
     {
         refusal.ground = Ground::Doubtful;
     }
@@ -154,11 +156,49 @@ impl Refusal {
 }
 
 impl Suite {
+    /// Returns what is refused of each version of a unit, the oldest first. The unit's variables
+    /// are filled in, if fewer objects are refused that way.
+    fn refusals_of<const N: usize>(
+        &self,
+        unit: &mut Unit,
+        versions: [&[Source]; N],
+    ) -> [Vec<Refusal>; N] {
+        let mut options = unit.options(&self.options);
+        let as_written = versions.map(|it| refusals(it, options.clone()));
+        let has_variables = |all: &Vec<Refusal>| all.iter().any(|it| it.unfilled.is_some());
+        // A first variable may be a mistake, since the pipeline has never had to fill one in.
+        let is_usual = has_variables(&as_written[0]) || unit.surroundings.has_substitutions;
+        if !is_usual || !as_written.iter().any(has_variables) {
+            return as_written;
+        }
+        options.surroundings.fills_variables = true;
+        let mut filled = versions.map(|it| refusals(it, options.clone()));
+        if filled.iter().flatten().count() >= as_written.iter().flatten().count() {
+            return as_written;
+        }
+        // A name does not do for a number or a quantity.
+        for refusal in filled.iter_mut().flatten() {
+            let mut earlier = as_written.iter().flatten().filter(|it| it.unfilled.is_some());
+            let is_same = |it: &&Refusal| {
+                let mut object = it.object.clone();
+                variables::fill(&mut object);
+                object == refusal.object
+            };
+            if let Some(earlier) = earlier.find(is_same) {
+                refusal.ground = Ground::Doubtful;
+                refusal.unfilled.clone_from(&earlier.unfilled);
+            }
+        }
+        unit.surroundings.fills_variables = true;
+        filled
+    }
+
     /// Reports what is refused of a unit that has no old version.
     pub(super) fn admit(&mut self, unit: &mut Unit) {
         let is_chart =
             unit.sources.iter().flat_map(|it| &it.recipe).any(|it| it.tool == Tool::Helm);
-        for mut refusal in refusals(&unit.sources, unit.options(&self.options)) {
+        let [all] = self.refusals_of(unit, [&unit.sources.clone()]);
+        for mut refusal in all {
             if is_chart && refusal.is_of_empty_value() {
                 refusal.doubt(texts::MAY_LACK_VALUE.into());
             }
@@ -173,16 +213,15 @@ impl Suite {
     /// Reports what is newly refused of a unit. Returns whether the rest of its change can be
     /// tested.
     pub(super) fn admit_change(&mut self, unit: &mut Unit, old: &[Source]) -> bool {
-        let options = unit.options(&self.options);
-        let before = refusals(old, options.clone());
+        let [before, after] = self.refusals_of(unit, [old, &unit.sources.clone()]);
         before.iter().for_each(|it| it.work_around(unit));
         let mut is_testable = true;
-        for refusal in refusals(&unit.sources, options) {
+        for refusal in after {
             refusal.work_around(unit);
             let is_tolerated = refusal.ground == Ground::UnknownField;
             let is_old = before.iter().any(|it| refusal.repeats(it));
             if is_old && (is_tolerated || before.iter().any(|it| it.object == refusal.object)) {
-                push_new(&mut self.skipped, refusal.error.0);
+                push_new(&mut self.skipped, refusal.unfilled.unwrap_or(refusal.error).0);
             } else if is_old {
                 self.report_refusal(unit, Refusal { ground: Ground::Doubtful, ..refusal });
             } else {
@@ -218,7 +257,9 @@ impl Suite {
             Ground::Invalid => at_rest::object_refused(&label),
             Ground::Unidentified if is_new => at_rest::object_refused(&label),
             Ground::UnknownField => at_rest::unknown_field(&label),
-            _ => return push_new(&mut self.not_tested, refusal.error.0),
+            _ => {
+                return push_new(&mut self.not_tested, refusal.unfilled.unwrap_or(refusal.error).0);
+            }
         };
         self.objects.push(ObjectFinding {
             name,

@@ -225,10 +225,16 @@ pub struct Surroundings {
     pub storage_classes: Vec<[String; 2]>,
     /// Whether objects that Orrery cannot see are deployed with the unit.
     pub has_unknown_objects: bool,
+    /// Whether something that Orrery does not follow edits the unit's objects.
+    pub has_unknown_edits: bool,
     /// Whether Argo CD or Flux applies every file of the unit.
     pub is_synced: bool,
     /// Whether the unit is applied without strict field validation.
     pub ignores_unknown_fields: bool,
+    /// Whether Flux substitutes the unit's variables.
+    pub has_substitutions: bool,
+    /// Whether the test fills in the unit's variables.
+    pub fills_variables: bool,
     /// The fingerprint of each object that the API server refuses, which the test leaves out.
     pub refused: Vec<u64>,
 }

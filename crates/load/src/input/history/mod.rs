@@ -1,14 +1,16 @@
 //! What the old version of an input tells about the new one: which objects are kept elsewhere,
-//! on which `ports` an unchanged program listens, and which pods had `dns`.
+//! on which `ports` an unchanged program listens, and which pods had `dns` or their `files`.
 //!
 //! Invariant: the old version is taken to work.
 
 mod dns;
+mod files;
 mod ports;
 
 use super::{Input, Item, Place, RuleFinding};
+use crate::environment::{self, PRODUCTION};
 use orrery_api::{Key, Path, Resource};
-use orrery_app::near_miss::is_slip;
+use orrery_app::near_miss::{is_slip, stem};
 use orrery_app::references::Reference;
 use orrery_app::{Breakage, ObjectRef, generated};
 use orrery_i18n::stress::{at_rest, since as texts};
@@ -45,6 +47,7 @@ impl Input {
                     self.report(found, place.clone(), None);
                 }
             }
+            self.report_lost_files(&item, old, before);
             if let Some(before) = before.filter(|it| it.is_workload() && item.is_workload()) {
                 self.items[at].had_replicas = old.replicas(before) > 1;
                 self.keep_ports(at, old, before);
@@ -127,6 +130,22 @@ impl Input {
         before.targets.iter().any(|it| self.item(it.resource, &it.key).is_some()).then_some(before)
     }
 
+    /// Returns the name and the environment of an object whose name differs only in that word.
+    fn in_other_environment(&self, id: &ObjectRef) -> Option<(&str, &'static str)> {
+        let wanted: Vec<&str> = stem(id.key.name()).split('-').collect();
+        let mut beside = self.all_of(id.resource).filter(|it| it.namespace() == id.key.namespace());
+        beside.find_map(|item| {
+            let words: Vec<&str> = stem(item.name()).split('-').collect();
+            let mut different = words.iter().zip(&wanted).filter(|(own, its)| own != its);
+            let (own, its) = different.next()?;
+            let own = environment::named(own)?;
+            let is_twin = words.len() == wanted.len()
+                && different.next().is_none()
+                && environment::named(its)? != own;
+            is_twin.then_some((item.name(), own))
+        })
+    }
+
     /// Judges a reference to an object that the new version would take to be kept elsewhere.
     fn lost_reference(
         &self,
@@ -150,10 +169,15 @@ impl Input {
         let headline = diagnosis::missing(kind, name, namespace).cause;
         let mut found = finding("near-miss", Severity::Error, &field, headline);
         let mut makers = old.custom.iter().filter(|it| is_secret && it.namespace() == namespace);
-        let maker = makers.find(|it| {
-            generated::secrets(&it.value).iter().any(|it| it.name == name && it.is_owned)
+        let made = makers.find_map(|maker| {
+            let secret = generated::secrets(&maker.value).into_iter().find(|it| it.name == name)?;
+            Some((format!("{} {}", maker.kind(), maker.name()), secret.is_owned))
         });
-        let maker = maker.map(|it| format!("{} {}", it.kind(), it.name()));
+        if let Some((maker, false)) = &made {
+            let headline = texts::no_longer_made(name, maker);
+            return Some(Finding { severity: Severity::Warning, headline, ..found });
+        }
+        let maker = made.map(|(maker, _)| maker);
         // The runs of a workload show the removal of a built-in object.
         let has_runs = old.items.iter().any(Item::is_workload);
         let removed = old.referred(item, resource, name).filter(|_| !has_runs).map(Item::label);
@@ -164,6 +188,17 @@ impl Input {
         }
         let before = old.item(item.resource, &item.key())?.references();
         let names = || before.iter().filter(|it| it.resource == resource).map(|it| it.name);
+        if names().all(|it| it != name)
+            && let Some((twin, environment)) = self.in_other_environment(&id)
+        {
+            found.detail = Some(texts::of_other_environment(twin));
+            // Another environment may well read from production, as it does to copy a database.
+            match environment == PRODUCTION {
+                true => found.lack = Some(Breakage::MissingObject(id)),
+                false => found.severity = Severity::Warning,
+            }
+            return Some(found);
+        }
         let is_defined = |name: &str| {
             self.referred(item, resource, name).is_some()
                 || is_secret && self.is_generated(namespace, name)

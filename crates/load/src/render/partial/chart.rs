@@ -1,6 +1,6 @@
 //! A chart without the subcharts that `helm dependency build` would fetch.
 
-use super::{Gap, parse, retain};
+use super::{Gap, GapKind, parse, retain};
 use orrery_api::Value;
 use orrery_i18n::stress as texts;
 use orrery_manifest::to_yaml;
@@ -58,6 +58,6 @@ fn gap_of(recipe: &Recipe, dependency: &Value) -> Option<Gap> {
     Some(Gap {
         reason: texts::missing_subchart(name, &recipe.directory),
         inputs,
-        is_supplied: false,
+        kind: GapKind::Objects,
     })
 }

@@ -1,7 +1,9 @@
 //! A kustomization without its remote resources, charts and plugins, and with placeholders for the
 //! Secrets that it cannot generate.
 
-use super::{Gap, documents_of, file_from, is_index, local_chart, parse, path_from, retain};
+use super::{
+    Gap, GapKind, documents_of, file_from, is_index, local_chart, parse, path_from, retain,
+};
 use crate::KUSTOMIZATIONS;
 use crate::input::fingerprint;
 use orrery_api::Value;
@@ -71,7 +73,7 @@ fn shown(address: &str) -> &str {
 struct Reducer<'a> {
     recipe: &'a Recipe,
     gaps: Vec<Gap>,
-    /// The generated Secrets of which a file is missing. No layer may merge into them.
+    /// The generated Secrets of which a file is missing, so that not all of their keys are known.
     unknown_secrets: Vec<Value>,
     /// The manifests of the local charts.
     outputs: Vec<Source>,
@@ -85,8 +87,10 @@ impl Reducer<'_> {
             let mut paths = entries.filter_map(|it| it.rsplit('=').next());
             if let Some(path) = paths.find(|it| file_from(self.recipe, index, it).is_none()) {
                 let secret = format!("Secret {}", generator.at("name").text());
-                let reason = texts::supplied_file(&path_from(index, shown(path)), &secret);
-                self.gaps.push(Gap { reason, inputs: path.to_owned(), is_supplied: true });
+                let file = path_from(index, shown(path));
+                let reason = texts::supplied_file(&file, &secret);
+                let kind = GapKind::MissingFile(file);
+                self.gaps.push(Gap { reason, inputs: path.to_owned(), kind });
                 self.unknown_secrets.push(generator.at("name").clone());
             }
         }
@@ -97,7 +101,9 @@ impl Reducer<'_> {
             retain(fields, list, |entry| {
                 let is_local = !is_remote(entry.text());
                 if !is_local {
-                    self.leave_out(texts::remote_part(shown(entry.text())), entry.to_json());
+                    let reason = texts::remote_part(shown(entry.text()));
+                    let kind = if list == "components" { GapKind::Edits } else { GapKind::Objects };
+                    self.gaps.push(Gap { reason, inputs: entry.to_json(), kind });
                 }
                 is_local
             });
@@ -124,11 +130,16 @@ impl Reducer<'_> {
             retain(fields, list, |entry| self.reduce_plugins(index, entry, &mut secrets));
         }
         secrets.into_iter().for_each(|it| fields.entry("secretGenerator").make_list().push(it));
-        retain(fields, "secretGenerator", |it| !self.unknown_secrets.contains(it.at("name")));
+        retain(fields, "secretGenerator", |generator| {
+            if self.unknown_secrets.contains(generator.at("name")) {
+                remove_data(generator);
+            }
+            true
+        });
     }
 
     fn leave_out(&mut self, reason: Message, inputs: String) {
-        self.gaps.push(Gap { reason, inputs, is_supplied: false });
+        self.gaps.push(Gap { reason, inputs, kind: GapKind::Objects });
     }
 
     fn leave_out_chart(&mut self, index: &Source, chart: &Value, home: &Value) {
@@ -162,7 +173,7 @@ impl Reducer<'_> {
             retain(generator, "files", |it| it != entry);
             generator.entry("literals").make_list().push(literal(key, entry));
             let reason = texts::supplied_file(shown(address), &map);
-            self.gaps.push(Gap { reason, inputs: key.to_owned(), is_supplied: true });
+            self.gaps.push(Gap { reason, inputs: key.to_owned(), kind: GapKind::Data });
         }
     }
 
@@ -188,7 +199,7 @@ impl Reducer<'_> {
                 kind => self.gaps.push(Gap {
                     reason: texts::unsimulated_part(kind, &index.name),
                     inputs: plugin.to_json(),
-                    is_supplied: kind.contains("Secret"),
+                    kind: if kind.contains("Secret") { GapKind::Data } else { GapKind::Edits },
                 }),
             }
         }
@@ -207,13 +218,23 @@ impl Reducer<'_> {
                     generators.push(generator_of(&object));
                 } else if is_encrypted || kind.is_empty() {
                     let reason = texts::supplied_file(&path_from(index, path), "Secret");
-                    self.gaps.push(Gap { reason, inputs: path.to_owned(), is_supplied: true });
+                    self.gaps.push(Gap { reason, inputs: path.to_owned(), kind: GapKind::Data });
                 } else {
                     self.leave_out(texts::unsimulated_part(path, &index.name), object.to_json());
                 }
             }
         }
         generators
+    }
+}
+
+/// Makes a generator give an empty Secret, to which the test adds whichever keys the pods need.
+fn remove_data(generator: &mut Value) {
+    generator
+        .make_map()
+        .retain(|key, _| !["env", "envs", "files", "literals", "type"].contains(&key));
+    if generator.at("behavior").text() == "merge" {
+        *generator.entry("behavior") = "replace".into();
     }
 }
 

@@ -21,8 +21,28 @@ pub struct Gap {
     pub reason: Message,
     /// All that decides the part, so that two versions can be compared.
     pub inputs: String,
-    /// Whether it only holds data, for which the test has a placeholder.
-    pub is_supplied: bool,
+    pub kind: GapKind,
+}
+
+/// What the test lacks because of a [`Gap`].
+#[derive(Clone, PartialEq)]
+pub enum GapKind {
+    /// Data, for which the test has a placeholder.
+    Data,
+    /// The data of the file at this path, which does not exist.
+    MissingFile(String),
+    /// The data of a file that Git ignores, and so is absent on purpose.
+    IgnoredFile,
+    Objects,
+    /// Edits to the objects that were rendered, and maybe further objects.
+    Edits,
+}
+
+impl Gap {
+    /// Returns whether the test has a placeholder for it.
+    pub fn is_supplied(&self) -> bool {
+        !matches!(self.kind, GapKind::Objects | GapKind::Edits)
+    }
 }
 
 fn documents(text: &str) -> Vec<Value> {

@@ -1,7 +1,8 @@
 //! The patches of a kustomization whose targets may be in a part that was not rendered.
 
-use super::{Gap, documents, documents_of, file_from, is_index, parse, retain};
+use super::{Gap, GapKind, documents, documents_of, file_from, is_index, parse, retain};
 use orrery_api::Value;
+use orrery_i18n::stress as texts;
 use orrery_manifest::to_yaml;
 use orrery_view::stress::{Recipe, Source};
 
@@ -88,6 +89,37 @@ pub(in crate::render) fn make_optional(recipe: &mut Recipe) {
     }
 }
 
+/// Removes the replacements that copy a field from an object that no file defines.
+pub(in crate::render) fn drop_replacements(recipe: &mut Recipe) -> Vec<Gap> {
+    let original = recipe.clone();
+    let lacks_source = |replacement: &Value| {
+        let source = replacement.at("source");
+        let is_named = !source.at("kind").is_null() && !source.at("name").is_null();
+        is_named && !is_defined(&original, &[source.at("kind").text()], source.at("name"))
+    };
+    let mut gaps = Vec::new();
+    for index in recipe.files.iter_mut().filter(|it| is_index(it)) {
+        let mut fields = parse(index);
+        let mut all = Vec::new();
+        for entry in fields.at("replacements").items() {
+            let file = file_from(&original, index, entry.at("path").text());
+            match file.map_or_else(|| entry.clone(), parse) {
+                Value::List(listed) => all.extend(listed.iter().cloned()),
+                single => all.push(single),
+            }
+        }
+        let (dropped, kept): (Vec<Value>, Vec<Value>) = all.into_iter().partition(lacks_source);
+        if dropped.is_empty() {
+            continue;
+        }
+        let reason = texts::unknown_replacements(&index.name);
+        gaps.push(Gap { reason, inputs: Value::from(dropped).to_json(), kind: GapKind::Edits });
+        *fields.entry("replacements") = kept.into();
+        index.text = to_yaml(&fields);
+    }
+    gaps
+}
+
 /// Adds what may apply to the missing parts to their inputs.
 pub(in crate::render) fn add_unused(recipe: &Recipe, output: &str, gaps: &mut [Gap]) {
     if gaps.is_empty() {
@@ -122,7 +154,7 @@ pub(in crate::render) fn add_unused(recipe: &Recipe, output: &str, gaps: &mut [G
         unused
             .extend(TRANSFORMERS.iter().map(|it| fields.at(it).clone()).filter(|it| !it.is_null()));
     }
-    for gap in gaps.iter_mut().filter(|it| !it.is_supplied) {
+    for gap in gaps.iter_mut().filter(|it| !it.is_supplied()) {
         gap.inputs.extend(unused.iter().map(Value::to_json));
     }
 }
