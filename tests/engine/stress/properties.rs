@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::report;
 use crate::tidy::walk;
 use orrery::stress::Disruption::{Crash, RollingUpdate};
-use orrery::stress::{Lang, Report, Source};
+use orrery::stress::{Lang, Report, Source, StressTest};
 use orrery_api::{Resource, Value, decode};
 use orrery_images::conventions::{self as words, Convention};
 use orrery_load::input::Input;
@@ -190,6 +190,14 @@ fn renaming_changes_no_cause_and_no_severity_without_a_guess() {
         // The stride reaches every case before it repeats one.
         let Case { path, text } = &cases[seed as usize * 997 % cases.len()];
         let renamed = renamed(text, seed);
+        // The API server refuses an object of some cases, which leaves them without runs.
+        let is_refused = |text: &str| {
+            StressTest::new(vec![Source::new("web.yaml", text)], Default::default()).is_err()
+        };
+        if is_refused(text) {
+            assert!(is_refused(&renamed), "{path}, seed {seed}\n{renamed}");
+            continue;
+        }
         let [before, after] = [text, &renamed].map(|it| report(it, &[RollingUpdate], 1));
         assert_eq!(causes(&after), causes(&before), "{path}, seed {seed}\n{renamed}");
         let worst = |report: &Report| report.findings.iter().map(|it| it.severity).max();
