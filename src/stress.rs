@@ -6,21 +6,26 @@
 //! let manifest = "
 //! apiVersion: apps/v1
 //! kind: Deployment
-//! metadata: {name: worker}
+//! metadata: {name: web}
 //! spec:
-//!   selector: {matchLabels: {app: worker}}
+//!   selector: {matchLabels: {app: web}}
 //!   template:
-//!     metadata: {labels: {app: worker}}
-//!     spec: {containers: [{name: worker, image: acme/worker:1}]}
+//!     metadata: {labels: {app: web}}
+//!     spec: {containers: [{name: web, image: nginx}]}
+//! ---
+//! apiVersion: v1
+//! kind: Service
+//! metadata: {name: web}
+//! spec: {selector: {app: web}, ports: [{port: 80}]}
 //! ";
 //! let mut options = Options::default();
 //! (options.disruptions, options.seeds) = (vec![Disruption::NodeLoss], 2);
-//! let mut test = StressTest::new(vec![Source::new("worker.yaml", manifest)], options)?;
+//! let mut test = StressTest::new(vec![Source::new("web.yaml", manifest)], options)?;
 //! test.finish();
 //!
 //! let report = test.report(Lang::En);
 //! assert_eq!(report.findings[0].cause, "single-replica");
-//! let proposal = report.findings[0].proposal.as_ref().expect("a second replica helps");
+//! let proposal = report.findings[0].proposal.as_ref().expect("nginx allows a second replica");
 //! assert!(proposal.edited.contains("replicas: 2"));
 //! # Ok::<(), orrery::stress::Error>(())
 //! ```
