@@ -103,6 +103,9 @@ const SITES = [
   },
 ];
 
+/** The button that leads to each status. A manifest has Run only until the cluster has loaded. */
+const MAIN_BUTTONS = { Done: "Run", Saved: /^(Run|Save)$/, Applied: "Apply" };
+
 const button = (panel, name) => panel.getByRole("button", { name, exact: true });
 
 /** Returns the text of the article as the generator wrote it, before any script ran. */
@@ -119,7 +122,7 @@ async function followTutorial(page, site) {
   await expect(panels).toHaveCount(BLOCKS.length);
   for (const [index, { status, file, output = "" }] of BLOCKS.entries()) {
     const panel = panels.nth(index);
-    await button(panel, "Run").click();
+    await button(panel, MAIN_BUTTONS[status]).click();
     await expect(panel.getByRole("status")).toHaveText(status);
     await expect(panel.locator("pre")).toHaveText(output);
     if (file) await expect(panel.locator(".name")).toHaveText(file);

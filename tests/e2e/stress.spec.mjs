@@ -252,7 +252,8 @@ test("the test of a change includes a Service from another applied file", () =>
     await apply(page, service);
     await printed(page, "service/shop created");
     await chooseFromFile(page, /^deployment.yaml$/);
-    await paste(page, withMovedPort(deployment));
+    // With the same image, the program would stay on its old port.
+    await paste(page, withMovedPort(deployment).replace("shop:v1", "shop:v2"));
     await page.locator("#test-change").click();
     await rerunWith(page, 1);
     await see(page, ".stress__setup", "Both versions run with untitled.yaml");
