@@ -33,6 +33,8 @@ pub enum CallError {
     Lagging(Str, Str),
     /// The Service lacks the requested port: name, requested port, actual ports.
     NoPort(Str, u16, Vec<Str>),
+    /// The Service has no port with the name that an Ingress uses: Service, port name.
+    NoPortNamed(Str, Str),
     /// No Service has this address.
     NoServiceAt(Ipv4Addr),
     /// No pod has this address.
@@ -143,6 +145,7 @@ impl fmt::Display for CallError {
             Self::NoPort(name, port, ports) => {
                 write!(f, "Service {name} has no port {port}; it has {}", ports.join(", "))
             }
+            Self::NoPortNamed(name, port) => write!(f, "Service {name} has no port named {port}"),
             Self::NoServiceAt(ip) => write!(f, "no Service has the address {ip}"),
             Self::NoPodAt(ip) => write!(f, "no pod has the address {ip}"),
             Self::NoMachineAt(ip) => write!(f, "no machine has the address {ip}"),

@@ -89,6 +89,7 @@ impl Call {
             | CallError::Lagging(_, name)
             | CallError::NoLocalPod(_, name)
             | CallError::Unannounced(name, _)
+            | CallError::NoPortNamed(name, _)
             | CallError::NoPort(name, ..) => self.service(name, self.namespace()),
             CallError::Elsewhere(name, ..)
             | CallError::ContainerDown(name)

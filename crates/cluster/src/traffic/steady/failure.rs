@@ -139,6 +139,7 @@ impl Cause {
             E::NoService(..)
             | E::Elsewhere(..)
             | E::NoPort(..)
+            | E::NoPortNamed(..)
             | E::NoServiceAt(_)
             | E::NoMachineAt(_)
             | E::Unresolved(_)

@@ -10,10 +10,22 @@ use crate::traffic::{CallError, DataPlane, View};
 use orrery_api::labels::Selector;
 use orrery_api::types::{Pod, Service};
 use orrery_api::{Key, Object, Resource};
+use orrery_app::{Breakage, broken_backends};
 use orrery_sim::HostId;
 use orrery_userland::net::NetResult;
 
 impl View<'_> {
+    /// Returns the error of a rule that refers to a port of a Service by a name that no port has.
+    fn missing_port_name(&self, plan: &Plan, service: &Key) -> Option<CallError> {
+        let entry = self.collection(plan.entry.resource)?.get(&plan.entry.key)?;
+        broken_backends(self, entry).into_iter().find_map(|it| match it.breakage {
+            Breakage::MissingPort(key, port) if key == *service && port.parse::<u16>().is_err() => {
+                Some(CallError::NoPortNamed(key.name().into(), port))
+            }
+            _ => None,
+        })
+    }
+
     /// Names the Service of each request that an ingress controller forwarded. If it forwarded
     /// none because it has no backend, adds the span that says so.
     fn describe_backends(&self, plan: &Plan, spans: &mut Vec<Span>) {
@@ -44,7 +56,7 @@ impl View<'_> {
                 true => CallError::Lagging(plan.controller_name().into(), name),
                 false => CallError::NoPort(name, plan.port, listed),
             };
-            (&plan.backends[0], error)
+            (&plan.backends[0], self.missing_port_name(plan, &plan.service).unwrap_or(error))
         });
         let controller = own.backend.as_ref().and_then(|backend| self.pod_at(backend.ip));
         spans.push(Span {

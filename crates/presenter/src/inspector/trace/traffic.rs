@@ -169,6 +169,9 @@ fn korean(error: &CallError) -> SmolStr {
             let ports = ports.join(", ");
             format_smolstr!("서비스 {name}에 {port}번 포트가 없습니다. 있는 포트: {ports}")
         }
+        CallError::NoPortNamed(name, port) => {
+            format_smolstr!("서비스 {name}에 이름이 {port}인 포트가 없습니다")
+        }
         CallError::NoServiceAt(ip) => format_smolstr!("주소가 {ip}인 서비스가 없습니다"),
         CallError::NoPodAt(ip) => format_smolstr!("주소가 {ip}인 파드가 없습니다"),
         CallError::NoMachineAt(ip) => format_smolstr!("주소가 {ip}인 머신이 없습니다"),
