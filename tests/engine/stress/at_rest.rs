@@ -326,3 +326,37 @@ fn an_api_service_and_a_node_agent_serve_no_users() {
         assert_eq!(found.findings[0].severity, Severity::Info);
     }
 }
+
+#[test]
+fn an_exporter_gets_requests_unless_its_port_or_a_scraper_confirms_its_name() {
+    let exporter = spoiled(&[(PRE_STOP, "")]).replace(": web", ": web-exporter");
+    let found = report(&exporter, &[RollingUpdate], 1);
+    assert_eq!(causes(&found), ["stops-early"]);
+    assert_eq!(found.findings[0].severity, Severity::Info);
+    assert!(found.guesses.concat().contains("only info"), "{:?}", found.guesses);
+
+    let labels = "      labels:";
+    let annotated = format!("      annotations: {{prometheus.io/scrape: 'true'}}\n{labels}");
+    for scraped in [exporter.replace("8080", "9187"), exporter.replace(labels, &annotated)] {
+        let found = report(&scraped, &[RollingUpdate], 1);
+        assert!(found.findings.is_empty(), "{scraped}");
+        assert!(found.guesses.concat().contains("for monitoring"), "{:?}", found.guesses);
+    }
+}
+
+#[test]
+fn the_report_names_the_guess_that_a_program_needs_its_database() {
+    let database = STURDY.replace("web", "postgres").replace("port: 80,", "port: 6432,");
+    let with_host = |host: &str| {
+        let web = with_lines(&format!("        env: [{{name: DB_HOST, value: '{host}'}}]"));
+        format!("{web}---\n{database}")
+    };
+    for host in ["postgress", "postgres:5432"] {
+        let found = expect(&with_host(host), "wrong-address", "");
+        assert!(found.is_broken(), "{host}");
+        assert!(found.guesses.concat().contains("address of a database"), "{host}");
+    }
+    let labels = "      labels: {app: web}";
+    let declared = format!("      annotations: {{orrery.sim/calls: postgress none}}\n{labels}");
+    expect(&with_host("postgress").replace(labels, &declared), "", "");
+}

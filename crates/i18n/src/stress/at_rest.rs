@@ -68,6 +68,9 @@ crate::texts! {
     only_scraped(workload: &str) =
         "The ports of `{workload}` look like ports for monitoring, so only its ready pods were counted. If users call one, add its route, or declare the call with `orrery.sim/calls`.",
         "`{workload}`: 모니터링용으로 보이는 포트만 있어 준비된 파드 수로만 판정했습니다. 사용자가 호출하는 포트라면 라우트를 추가하거나 `orrery.sim/calls`로 호출을 선언하세요.";
+    needs_database(workload: &str, address: &str) =
+        "`{address}` looks like the address of a database, so Orrery assumes that `{workload}` needs it. If the program ignores that setting, remove it, or mark the call as `none` in `orrery.sim/calls`.",
+        "`{workload}`: `{address}` 주소가 데이터베이스로 보여 꼭 필요한 호출이라고 가정했습니다. 프로그램이 쓰지 않는 설정이라면 지우거나 `orrery.sim/calls`에서 `none`으로 선언하세요.";
     no_users(workload: &str) =
         "`{workload}` is named or set up like a background program, so its outages are only info. If users depend on it, add its route, or set `serves-users: true` in its image profile.",
         "`{workload}`: 이름이나 구성이 백그라운드 프로그램처럼 보여 중단을 정보 수준으로만 보고합니다. 사용자가 의존한다면 라우트를 추가하거나 이미지 프로필에 `serves-users: true`를 지정하세요.";

@@ -49,7 +49,7 @@ impl Notes {
         push_new(&mut self.not_covered, words);
     }
 
-    /// Notes a guess that leaves out a check or lowers a severity. It names its override.
+    /// Notes a guess that leaves out a check or decides a severity. It names its override.
     pub fn guess(&mut self, message: impl Into<Message>) {
         self.guess_words(both(message));
     }

@@ -249,8 +249,17 @@ impl TestedWorkload {
         let holder = input.item(location.object.resource, &location.object.key);
         let place = holder.and_then(|it| it.place_of(&location.path.0));
         let is_fault = place.is_some_and(|it| input.finding_at(it, &location.path).is_some());
-        if !is_fault && (call.is_required || call.near_miss().is_some()) {
+        if is_fault {
+            self.note_assumed_need(call);
+        } else if call.is_required || call.near_miss().is_some() {
             self.add_gap(texts::call_outside(self.workload().name(), &call.label()));
+        }
+    }
+
+    /// Notes that a failing call is an error only because its address seems to be a database's.
+    fn note_assumed_need(&mut self, call: &Call) {
+        if call.is_required && call.is_assumed() && !call.is_made_by_program {
+            self.add_guess(texts::needs_database(self.workload().name(), &call.label()));
         }
     }
 
@@ -263,6 +272,7 @@ impl TestedWorkload {
 
     pub(super) fn add_call_fault(&mut self, call: &Call, fault: Fault) {
         let severity = if call.is_required { Severity::Error } else { Severity::Warning };
+        self.note_assumed_need(call);
         self.add_observed(Fault { severity, ..fault });
     }
 }

@@ -214,8 +214,9 @@ impl Port {
         // An application's only port often has its metrics too.
         let is_controller = CONTROLLER_NAMES.is_in(workload.name());
         let is_usual = self.target.is_some_and(|it| matches!(it, 9090..=9199 | 9201..=10259));
+        let is_of_exporter = !is_exposed && MONITORING_SERVICES.ends(service_name);
         let is_named_so = MONITORING_PORTS.is_in(name) && !self.misses_other_pods(input, workload)
-            || !is_exposed && MONITORING_SERVICES.ends(service_name);
+            || is_of_exporter && (is_usual || self.has_scraper(input, workload));
         let is_scraped = is_named_so && !self.misses_server(input, workload)
             || !is_exposed
                 && (is_controller || is_usual && !is_for_users)
@@ -225,7 +226,7 @@ impl Port {
         let is_webhook = [name, service_name].iter().any(|it| WEBHOOK_NAMES.is_in(it))
             && [443, 8443, 9443].contains(&self.number())
             || is_registered;
-        let is_internal = INTERNAL_PORTS.is_in(name);
+        let is_internal = INTERNAL_PORTS.is_in(name) || is_of_exporter;
         let is_placeholder = self.is_headless
             && workload.resource == Resource::DEPLOYMENTS
             && declared_ports(workload).next().is_none()
