@@ -27,6 +27,7 @@ mod kustomization;
 mod part;
 mod pipeline;
 pub mod platform;
+mod random_words;
 mod reader;
 mod renderer;
 pub mod scratch;

@@ -11,8 +11,6 @@ use std::time::Duration;
 use crate::files::{BYTES_MAX, absolute};
 
 const POLL: Duration = Duration::from_millis(5);
-/// What stands for a random word. It is a valid name, a valid label and valid base64.
-const STABLE_WORD: &str = "random00";
 /// The most characters of a command's error that a report repeats.
 const ERROR_MAX: usize = 500;
 
@@ -48,12 +46,6 @@ impl Renderer {
         output.map_err(|reason| format!("{program} {reason}"))
     }
 
-    /// Runs the command twice, and replaces the words that differ, such as a chart's random
-    /// password. Otherwise every commit would seem to change them.
-    pub(crate) fn run_twice(&self) -> Result<String, String> {
-        Ok(without_differences(self.run()?, &self.run()?))
-    }
-
     fn wait(&self, child: &mut Child) -> Result<String, String> {
         let pipes = [capture(child.stdout.take()), capture(child.stderr.take())];
         let mut waited = Duration::ZERO;
@@ -82,26 +74,6 @@ impl Renderer {
     }
 }
 
-/// Returns the first text, with one fixed word wherever the second has another.
-fn without_differences(first: String, second: &str) -> String {
-    let is_separator = |c: char| !c.is_ascii_alphanumeric() && !"+/=".contains(c);
-    if !first.matches(is_separator).eq(second.matches(is_separator)) {
-        return first;
-    }
-    let mut stable = String::new();
-    for (own, other) in
-        first.split_inclusive(is_separator).zip(second.split_inclusive(is_separator))
-    {
-        let word = own.trim_end_matches(is_separator);
-        // A number and the seconds of a timestamp must stay valid.
-        let is_random =
-            own != other && !word.trim_end_matches('Z').bytes().all(|it| it.is_ascii_digit());
-        stable += if is_random { STABLE_WORD } else { word };
-        stable += &own[word.len()..];
-    }
-    stable
-}
-
 /// Reads a pipe, and closes it beyond the limit.
 #[expect(clippy::disallowed_methods, reason = "a child of the command may never close the pipe")]
 fn capture(pipe: Option<impl Read + Send + 'static>) -> JoinHandle<Vec<u8>> {
@@ -117,24 +89,4 @@ fn cause(errors: &str) -> String {
     let error = errors.split_once("Error: ").or(errors.split_once("error: "));
     let cause = crate::kustomization::cause(error.map_or(errors, |it| it.1).trim());
     orrery_i18n::shorten(cause, ERROR_MAX).to_string()
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn only_a_random_word_is_replaced() {
-        for (first, second, expected) in [
-            (
-                "a: \"x+1/Q==\"\nname: job-k3x\n",
-                "a: \"y2b3A==\"\nname: job-p9z\n",
-                "a: \"random00\"\nname: job-random00\n",
-            ),
-            ("at: 10:15:07Z\nn: 1", "at: 10:15:08Z\nn: 2", "at: 10:15:07Z\nn: 1"),
-            ("a: b", "a: c d", "a: b"),
-        ] {
-            assert_eq!(without_differences(first.to_owned(), second), expected);
-        }
-    }
 }

@@ -59,6 +59,18 @@ fn a_secret_may_lack_only_a_file_that_git_ignores_with_git() {
 }
 
 #[test]
+fn an_edit_to_the_literals_of_a_placeholder_does_not_pass_with_git() {
+    let index = "resources: [web.yaml]
+secretGenerator: [{name: login, envs: [local/a.env], literals: [host=db]}]\n";
+    let files = [("kustomization.yaml", index), ("web.yaml", STURDY), (".gitignore", "local/\n")];
+    let dir = committed("unused-literals", &files);
+    fs::write(dir.join("web.yaml"), STURDY.replace(BUMP.0, BUMP.1)).unwrap();
+    assert_eq!(untested(&dir, "--since HEAD"), "[]");
+    fs::write(dir.join("kustomization.yaml"), index.replace("=db", "=bd")).unwrap();
+    assert!(untested(&dir, "--since HEAD").contains("does not use its `literals`"));
+}
+
+#[test]
 fn a_replacement_from_a_remote_base_costs_only_itself() {
     let index = "resources: [web.yaml, 'https://example.com/base']
 replacements:

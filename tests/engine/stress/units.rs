@@ -179,4 +179,5 @@ echo \"metadata: {name: a}, stringData: {a: p$$}}\"\n";
     let files = [("web.yaml", STURDY), ("render.sh", script), ("orrery.yaml", settings)];
     let (code, report) = quick(&committed("random", &files), "--since HEAD --allow-commands");
     assert_eq!((code, report.at("rows").items().len()), (0, 0), "{}", report.to_json());
+    assert!(report.to_json().contains("replaced them with fixed ones"), "{}", report.to_json());
 }

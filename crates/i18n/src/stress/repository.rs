@@ -44,6 +44,11 @@ crate::texts! {
     supplied_file(file: &str, object: &str) =
         "Orrery cannot read `{file}`, so {object} gets a placeholder.",
         "`{file}`{을} 읽을 수 없어 {object}에는 더미 값을 사용합니다.";
+    unused_literals(object: &str) =
+        "{object} is a placeholder, so the test does not use its `literals`.",
+        "{object}에 더미 값을 사용하므로 `literals`는 테스트에 반영되지 않았습니다.";
+    RANDOM_WORDS = "The command prints some values differently on each run, such as a random password. Orrery replaced them with fixed ones, so they are no change.",
+        "임의의 비밀번호처럼 명령을 실행할 때마다 달라지는 값이 있습니다. 이런 값은 고정된 값으로 바꿨으므로 변경으로 보지 않습니다.";
     needs_refused_file(workload: &str, kind: &str, path: &str) =
         "`{workload}` was not tested, because its {kind} is in `{path}`, which has an error.",
         "`{workload}`의 {kind}{이} 있는 `{path}`에 오류가 있어 이 워크로드는 테스트하지 못했습니다.";

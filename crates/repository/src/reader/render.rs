@@ -7,7 +7,7 @@ use crate::failure::{Failure, FailureKind};
 use crate::files::{self, identity, name};
 use crate::part::Part;
 use crate::walk::{Found, Kind};
-use crate::{Declared, Renderer, chart, kustomization};
+use crate::{Declared, Renderer, chart, kustomization, random_words};
 use orrery_load::environment::PRODUCTION;
 use orrery_load::{Rendered, sources_of_output};
 use orrery_view::stress::{Recipe, Tool};
@@ -132,8 +132,10 @@ impl Reader<'_> {
         self.inputs.extend(named.map(|it| identity(&it)));
         let is_compared = self.request.since.is_some() || !self.request.from.is_empty();
         let output = match self.request.allows_commands {
-            true if is_compared && found.kind != Kind::Kustomization => renderer.run_twice(),
-            true => renderer.run(),
+            true if is_compared && found.kind != Kind::Kustomization => {
+                renderer.run().and_then(|first| Ok(random_words::replace(first, &renderer.run()?)))
+            }
+            true => renderer.run().map(|text| (text, None)),
             false => Err("a command runs only with --allow-commands".to_owned()),
         };
         let (tool, files) = match found.kind {
@@ -143,7 +145,9 @@ impl Reader<'_> {
         };
         let recipe = files.unwrap_or_default().recipe(tool, path, Recipe::default());
         let rendered = match output {
-            Ok(text) => Ok(Rendered { sources: sources_of_output(text, recipe), gaps: Vec::new() }),
+            Ok((text, gap)) => {
+                Ok(Rendered { sources: sources_of_output(text, recipe), gaps: Vec::from_iter(gap) })
+            }
             Err(cause) => Err(Failure { unit: unit.clone(), cause, kind: FailureKind::Command }),
         };
         self.push_rendered(found, unit, rendered)

@@ -137,8 +137,8 @@ impl Suite {
     fn compare_unrendered(&mut self, old: &Unit, new: &Unit) {
         let lacks = |unit: &Unit, gap: &Gap| unit.gaps.iter().all(|it| it.inputs != gap.inputs);
         for gap in &new.gaps {
-            let is_harmless =
-                gap.kind == GapKind::IgnoredFile || gap.is_supplied() && old.sources.is_empty();
+            let is_harmless = matches!(gap.kind, GapKind::IgnoredFile | GapKind::RandomWords)
+                || gap.is_supplied() && old.sources.is_empty();
             self.note_gap(&new.name, gap, lacks(old, gap) && !is_harmless);
         }
         if old.gaps.len() > new.gaps.len() {

@@ -132,10 +132,21 @@ impl Reducer<'_> {
         secrets.into_iter().for_each(|it| fields.entry("secretGenerator").make_list().push(it));
         retain(fields, "secretGenerator", |generator| {
             if self.unknown_secrets.contains(generator.at("name")) {
+                self.note_literals(generator);
                 remove_data(generator);
             }
             true
         });
+    }
+
+    fn note_literals(&mut self, generator: &Value) {
+        let literals = generator.at("literals");
+        if !literals.is_empty() {
+            let secret = format!("Secret {}", generator.at("name").text());
+            let inputs = format!("{secret} {:x}", fingerprint(literals));
+            let reason = texts::unused_literals(&secret);
+            self.gaps.push(Gap { reason, inputs, kind: GapKind::Data });
+        }
     }
 
     fn leave_out(&mut self, reason: Message, inputs: String) {

@@ -33,6 +33,8 @@ pub enum GapKind {
     MissingFile(String),
     /// The data of a file that Git ignores, and so is absent on purpose.
     IgnoredFile,
+    /// The words that differ between two runs of the unit's command.
+    RandomWords,
     Objects,
     /// Edits to the objects that were rendered, and maybe further objects.
     Edits,
