@@ -17,12 +17,18 @@ pub struct Backend<'a> {
 }
 
 impl Backend<'_> {
-    /// Returns the port that it means, among those of its Service.
-    pub fn port_among<'a>(&self, ports: &'a [Value]) -> Option<&'a Value> {
+    /// Returns the port that it means, among those of its Service. `declared` are the ports of the
+    /// pods behind that Service.
+    pub fn port_among<'a>(&self, ports: &'a [Value], declared: &[&Value]) -> Option<&'a Value> {
+        let may_have_number = |name: &Value| {
+            let mut named = declared.iter().filter(|it| it.at("name") == name).peekable();
+            named.peek().is_none() || named.any(|it| it.at("containerPort") == self.port)
+        };
         let is_named = |it: &&Value| match it.at("targetPort") {
             _ if it.at("name") == self.port => true,
-            // Only the pods tell the number of a named one.
-            Value::Str(_) if self.is_target_port => self.port.as_int().is_some(),
+            name @ Value::Str(_) if self.is_target_port => {
+                self.port.as_int().is_some() && may_have_number(name)
+            }
             target if self.is_target_port && !target.is_null() => target == self.port,
             _ => it.at("port") == self.port,
         };

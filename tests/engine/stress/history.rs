@@ -178,6 +178,17 @@ fn a_container_must_keep_the_files_that_it_names() {
 }
 
 #[test]
+fn a_file_that_items_lacks_is_no_missing_key() {
+    let map = "---\napiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\ndata: {app.yaml: x}\n";
+    let fields = "volumeMounts: [{name: files, mountPath: /app.conf, subPath: app.yaml}]";
+    let source = "configMap: {name: a, items: [{key: app.yaml, path: app.yaml}]}";
+    let old = with_files(fields, source) + map;
+    let new = old.replace("path: app.yaml", "path: other.yaml");
+    let evidence = &compare(&old, &new, Disruption::Crash, 1).findings[0].evidence;
+    assert!(evidence.contains("has no path `app.yaml` in its `items`"), "{evidence}");
+}
+
+#[test]
 fn a_certificate_has_its_own_keys_and_its_secret_outlives_it() {
     let certificate = "---\napiVersion: cert-manager.io/v1\nkind: Certificate\nmetadata: {name: a}\n\
         spec: {secretName: keys}\n";
@@ -227,4 +238,22 @@ fn a_route_of_openshift_names_a_port_of_the_pods() {
     assert!(breaks(&old, &with("8080", "80")));
     assert!(breaks(&old, &with("name: web", "name: pay")));
     assert!(!breaks(&old, &with("a.example", "b.example")));
+    let by_name = |text: &str| {
+        let named = text.replace("{containerPort", "{name: http, containerPort");
+        named.replace("80, targetPort: 8080", "80, targetPort: http")
+    };
+    assert!(breaks(&by_name(&old), &by_name(&with("8080", "8081"))));
+    assert!(!breaks(&by_name(&old), &by_name(&with("a.example", "b.example"))));
+}
+
+#[test]
+fn a_renamed_port_is_why_the_requests_of_an_ingress_fail() {
+    let ingress = "---\napiVersion: networking.k8s.io/v1\nkind: Ingress\nmetadata: {name: shop}\n\
+        spec: {defaultBackend: {service: {name: web, port: {name: http}}}}\n";
+    let old = spoiled(&[("{port: 80,", "{name: http, port: 80,")]) + ingress;
+    let new = old.replace("name: http, port", "name: web, port");
+    let report = compare(&old, &new, Disruption::Crash, 1);
+    let seen: String = report.findings.iter().map(|it| it.evidence.as_str()).collect();
+    assert!(seen.contains("Service web has no port named http"), "{seen}");
+    assert!(!seen.contains("not synced"), "{seen}");
 }

@@ -15,14 +15,14 @@ crate::texts! {
     reaches_nothing(objects: &str) =
         "No run covers the change to {objects}, so only the API server and the rules checked it, as far as they know its kind.",
         "다음 변경은 실행해 보지 않고, API 서버와 규칙이 아는 kind에 한해 유효성만 검사했습니다: {objects}.";
-    findings(count: usize) = "{count} finding", "문제 {count}건";
+    findings(count: usize) = "{count} finding", "발견 사항 {count}건";
     units(count: usize) = "{count} unit", "배포 단위 {count}개";
     both_counts(units: &str, workloads: &str) = "{units} and {workloads}", "{units}와 {workloads}";
     new_units(names: &str) =
         "The old version does not have {names}, so every finding there is new.",
-        "이전 버전에 없는 배포 단위의 문제는 모두 새 문제로 집계합니다: {names}.";
+        "이전 버전에 없는 배포 단위의 발견 사항은 모두 새로 생긴 것으로 집계합니다: {names}.";
     ALL_NEW = "The old version has none of these manifests, so every finding is new.",
-        "이전 버전에는 이 매니페스트가 없으므로 모든 문제를 새 문제로 집계합니다.";
+        "이전 버전에는 이 매니페스트가 없으므로 모든 발견 사항을 새로 생긴 것으로 집계합니다.";
     undeployed(paths: &str) =
         "The change takes {paths} out of its kustomization, Argo CD or Flux, so the test prunes those objects.",
         "이번 변경으로 kustomization, Argo CD 또는 Flux의 배포 대상에서 빠지는 경로가 있어 해당 오브젝트를 프루닝합니다: {paths}.";
@@ -54,7 +54,7 @@ crate::texts! {
         "`{unit}`{은} 새로 추가되어, 이전 버전이 필요한 장애만으로는 테스트할 수 없습니다.";
     not_compared(workload: &str) =
         "Orrery cannot run the old version of `{workload}`, so each of its findings counts as new.",
-        "`{workload}`의 이전 버전을 실행할 수 없어 이 워크로드의 문제는 모두 새 문제로 집계합니다.";
+        "`{workload}`의 이전 버전을 실행할 수 없어 이 워크로드의 발견 사항은 모두 새로 생긴 것으로 집계합니다.";
     not_pruned(unit: &str) =
         "The old version of `{unit}` also has the objects of other units, so the test prunes nothing there.",
         "`{unit}`의 이전 버전에는 다른 배포 단위의 오브젝트도 있어 프루닝 없이 테스트합니다.";
@@ -123,6 +123,9 @@ crate::texts! {
         "이전 버전은 `{name}`{을} 참조합니다. 클러스터에 어느 쪽이 있는지 확인하세요.";
     of_other_environment(name: &str) = "These files define `{name}`, which is named after another environment.",
         "이 파일에는 환경 이름만 다른 `{name}`{이} 정의되어 있습니다.";
+    not_among_items(kind: &str, name: &str, file: &str) =
+        "The volume of {kind} `{name}` has no path `{file}` in its `items`",
+        "{kind} `{name}` 볼륨의 `items`에 `{file}` 경로가 없습니다";
     expects_file(container: &str, path: &str, files: &str) =
         "The container `{container}` expects the file `{path}`, but that volume has only {files}.",
         "`{container}` 컨테이너는 `{path}` 파일을 사용하지만 해당 볼륨에는 다음 파일만 있습니다: {files}.";

@@ -123,7 +123,12 @@ fn custom_route(custom: &Custom, items: &[Item]) -> Option<Route> {
         let service = items
             .iter()
             .find(|it| it.resource == Resource::SERVICES && it.key() == backend.service);
-        let port = service.and_then(|it| backend.port_among(it.spec().at("ports").items()));
+        let port = service.and_then(|service| {
+            let behind = items.iter().filter(|it| it.is_workload() && service.targets(it));
+            let containers = behind.flat_map(Item::containers);
+            let declared: Vec<&Value> = containers.flat_map(|it| it.at("ports").items()).collect();
+            backend.port_among(service.spec().at("ports").items(), &declared)
+        });
         let number = port.map_or(backend.port, |it| it.at("port")).as_int();
         let number = number.and_then(|it| u16::try_from(it).ok()).unwrap_or(0);
         let host = backend.matcher.replace('`', "").into();

@@ -15,6 +15,8 @@ const FREE_TEXT: [&str; 9] = [
     "subPathExpr",
     "value",
 ];
+/// The fields in which every value is a text, even if it has only digits.
+const TEXT_MAPS: [&str; 4] = ["labels", "matchLabels", "nodeSelector", "selector"];
 /// The most bytes of a variable with its default, which bounds the search for its end.
 const VARIABLE_MAX: usize = 256;
 /// What opens a variable, and what closes it.
@@ -56,18 +58,24 @@ fn filled(mut text: &str) -> String {
 }
 
 /// Gives each variable its default, or else its own name in lower case.
-pub fn fill(value: &mut Value) {
+pub fn fill(object: &mut Value) {
+    fill_fields(object, false);
+}
+
+fn fill_fields(value: &mut Value, is_text: bool) {
     match value {
         Value::Map(_) => {
-            let fields = value.make_map().iter_mut();
-            fields
-                .filter(|(key, _)| !FREE_TEXT.contains(&key.as_str()))
-                .for_each(|(_, it)| fill(it));
+            for (key, field) in value.make_map().iter_mut() {
+                if !FREE_TEXT.contains(&key.as_str()) {
+                    fill_fields(field, is_text || TEXT_MAPS.contains(&key.as_str()));
+                }
+            }
         }
-        Value::List(_) => value.make_list().iter_mut().for_each(fill),
+        Value::List(_) => value.make_list().iter_mut().for_each(|it| fill_fields(it, is_text)),
         Value::Str(text) if text.contains(['$', '{']) => {
             let text = filled(text);
-            *value = text.parse::<i64>().map_or_else(|_| text.as_str().into(), Value::from);
+            let number = text.parse::<i64>().ok().filter(|_| !is_text);
+            *value = number.map_or_else(|| text.as_str().into(), Value::from);
         }
         _ => {}
     }
@@ -89,5 +97,13 @@ mod tests {
         ] {
             assert_eq!(filled(text), expected);
         }
+    }
+
+    #[test]
+    fn digits_become_a_number_except_in_a_label() {
+        let labels = Value::map([("version", "${V:=2}".into())]);
+        let mut object = Value::map([("labels", labels), ("replicas", "${N:=2}".into())]);
+        fill(&mut object);
+        assert_eq!(object.to_json(), r#"{"labels":{"version":"2"},"replicas":2}"#);
     }
 }

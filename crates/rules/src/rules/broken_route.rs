@@ -124,7 +124,9 @@ fn custom_backend(
     };
     let ports = service.spec().at("ports").items();
     let is_alias = service.spec().at("type").text() == "ExternalName";
-    if is_alias || ports.is_empty() || backend.port_among(ports).is_some() {
+    let behind = app.behind(service);
+    let declared: Vec<&Value> = behind.iter().flat_map(|it| it.declared_ports()).collect();
+    if is_alias || ports.is_empty() || backend.port_among(ports, &declared).is_some() {
         return missing_subset(app, route, backend).map(|it| it.meant(service));
     }
     let port = backend.port.as_str().map_or_else(|| backend.port.to_json(), str::to_owned);

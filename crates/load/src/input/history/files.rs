@@ -12,11 +12,12 @@ use orrery_rules::Severity;
 const LISTED_MAX: usize = 8;
 
 /// A ConfigMap or a Secret of which all files are known.
-#[derive(Clone)]
 struct Volume<'a> {
     resource: Resource,
     name: &'a str,
     files: Vec<&'a str>,
+    /// Whether `items` chooses the files, which otherwise are the object's keys.
+    has_items: bool,
 }
 
 /// A file that a container expects in such a volume.
@@ -93,8 +94,9 @@ impl Input {
                     chosen.iter().map(|it| it.at("path").text().trim_start_matches("./")).collect()
                 }
             };
+        let has_items = !source.at("items").is_empty();
         // A program fills an object that is deployed empty.
-        (!files.is_empty()).then_some(Volume { resource, name, files })
+        (!files.is_empty()).then_some(Volume { resource, name, files, has_items })
     }
 
     fn expected_files<'a>(&'a self, item: &'a Item) -> Vec<Expected<'a>> {
@@ -102,7 +104,7 @@ impl Input {
         for group in ["initContainers", "containers"] {
             for (at, container) in item.pod_spec().at(group).items().iter().enumerate() {
                 let mut add = |mount: &Value, path: &'a str, file: &'a str, field: &str| {
-                    let volume = self.volume_of(item, mount).filter(|_| is_literal(file));
+                    let volume = is_literal(file).then(|| self.volume_of(item, mount)).flatten();
                     all.extend(volume.map(|volume| Expected {
                         container: container.at("name").text(),
                         path,
@@ -147,8 +149,12 @@ impl Input {
             // A variable or a mount may be for a file that the program can do without.
             let is_needed = lost.is_argument || same.is_some();
             let severity = if is_needed { Severity::Error } else { Severity::Warning };
-            let Volume { resource, name, files } = &lost.volume;
-            let headline = diagnosis::missing_key(resource.info().kind, name, lost.file).cause;
+            let Volume { resource, name, files, has_items } = &lost.volume;
+            let kind = resource.info().kind;
+            let headline = match has_items {
+                true => texts::not_among_items(kind, name, lost.file),
+                false => diagnosis::missing_key(kind, name, lost.file).cause,
+            };
             let field = item.template_field() + &lost.field;
             let mut found = super::finding("near-miss", severity, &field, headline);
             let files = some_of(files, LISTED_MAX);
