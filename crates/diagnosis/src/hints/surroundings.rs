@@ -7,7 +7,7 @@ use orrery_rules::near_miss::is_slip;
 use orrery_terminal::Run;
 use orrery_terminal::results::Cause;
 
-use super::{Role, RunHint, nodes};
+use super::{HintKind, Role, RunHint, nodes};
 use crate::{Context, shell};
 
 /// Maximum number of objects among which a missing one is sought.
@@ -99,7 +99,8 @@ fn meant_object(ctx: Context<'_>, line: &str, error: &str) -> Option<RunHint> {
     let meant = only(ctx.list(resource, namespace).take(OBJECTS_MAX).filter(is_similar))?.name();
     let text = texts::similar_object(kind, name, meant);
     let line = nodes::replace_name(line, name, meant);
-    Some(RunHint::new(&text, &texts::run_with(meant), line).in_role(Role::Corrects))
+    let hint = RunHint::new(&text, &texts::run_with(meant), line).in_role(Role::Corrects);
+    Some(RunHint { kind: HintKind::Slip, ..hint })
 }
 
 /// Offers this cluster to the current context, which names a cluster that the kubeconfig lacks.

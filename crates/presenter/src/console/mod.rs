@@ -11,7 +11,7 @@ use std::collections::VecDeque;
 use smol_str::SmolStr;
 
 use orrery_cluster::{Cluster, Command, Session};
-use orrery_diagnosis::hints::{HintKind, Role, RunHint, of_node_tool, unprinted};
+use orrery_diagnosis::hints::{HintKind, RunHint, of_node_tool, unprinted};
 use orrery_i18n::{Lang, in_each};
 use orrery_protocol::host::Change;
 use orrery_terminal::{
@@ -288,7 +288,6 @@ impl ShellScreen {
             hints.extend(of_node_tool(run));
             hints.retain(|hint| match hint.kind {
                 HintKind::Slip => true,
-                _ if hint.button.as_ref().is_some_and(|it| it.role == Role::Corrects) => true,
                 HintKind::Assumption | HintKind::Elsewhere => wanted != Hints::Slips,
                 // The list is about to show what an applied file needs.
                 HintKind::Need => wanted == Hints::All && applied_file(&run.line).is_none(),

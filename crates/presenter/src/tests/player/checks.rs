@@ -207,6 +207,17 @@ fn a_lesson_corrects_a_near_name_and_a_command_for_a_machine() {
 }
 
 #[test]
+fn a_lesson_does_not_tell_in_which_namespace_an_object_is() {
+    let mut page = Page::opened(
+        "cluster teaching\n$ kubectl create deployment cache --image=nginx -n kube-public\n\
+         action A\n$ kubectl create ns a\ngoal namespace/a\n",
+    );
+    page.enter("kubectl get deployment cache");
+    assert!(page.output.iter().any(|it| it.contains("not found")), "{:?}", page.output);
+    assert!(page.output.iter().all(|it| !it.contains("the command looked in")));
+}
+
+#[test]
 fn a_slow_check_does_not_keep_another_behind_the_cluster() {
     let mut page = Page::opened(
         "cluster teaching\ntask A\n$ kubectl create ns a\ngoal namespace/a\ngoal $ sleep 110; false\n",
