@@ -129,6 +129,8 @@ test("a report says what was refused, untested or canceled, and a run opens by k
     await see(page, "#dialog-title", "2 findings, but not everything was tested");
     await see(page, ".stress__untested:first-child", "needs 201 pods");
     assert.deepEqual(await page.locator(".findings .stress__severity").allInnerTexts(), ["Error", "Warning"]);
+    await see(page, "#stress-finding-0", "Broken · Before any disruption");
+    await see(page, "#stress-finding-1", "Fragile · In 1 run");
     await page.locator("#stress-finding-1").click();
     await see(page, ".results__row--on", "Down until rolled back");
     await page.locator("#stress-finding-0").click();

@@ -20,10 +20,6 @@ pub fn is_folded(workloads: usize, is_of_change: bool) -> bool {
     workloads > 1 || is_of_change
 }
 
-pub(super) fn is_fragile(finding: &Finding) -> bool {
-    !finding.missing.is_empty()
-}
-
 /// Returns the heading under which a finding stands that is not in the table.
 pub(super) fn heading(finding: &Finding) -> Texts {
     if finding.is_broken { output::BROKEN } else { output::DOUBTFUL }
@@ -31,7 +27,7 @@ pub(super) fn heading(finding: &Finding) -> Texts {
 
 pub(super) fn rows(report: &Report) -> Vec<FragileRow<'_>> {
     let mut rows: Vec<FragileRow<'_>> = Vec::new();
-    for (_, finding) in open_findings(report).filter(|(_, it)| is_fragile(it)) {
+    for (_, finding) in open_findings(report).filter(|(_, it)| it.is_fragile()) {
         let name = workload(report, finding);
         let (workload, unit) = name.split_once('@').unwrap_or((name, ""));
         let mut units: BTreeSet<&str> = finding.environments.iter().map(String::as_str).collect();

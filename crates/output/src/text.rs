@@ -1,6 +1,6 @@
 //! A report as plain text: the verdict, the findings, and then the runs.
 
-use super::fragile::{self, is_fragile};
+use super::fragile;
 use super::parts::{Part, Parts};
 use super::summary::{self, List};
 use super::{Watch, marks, name, open_findings, place, printable, title, word};
@@ -104,7 +104,7 @@ fn not_tested(page: &mut Page, report: &Report, lang: Lang) {
 
 fn findings(page: &mut Page, report: &Report, lang: Lang, watch: Watch<'_>, style: TextStyle) {
     let (folded, others): (Vec<_>, Vec<_>) =
-        open_findings(report).partition(|(_, it)| is_fragile(it));
+        open_findings(report).partition(|(_, it)| it.is_fragile());
     for group in others.chunk_by(|a, b| a.1.is_broken == b.1.is_broken) {
         page.line("");
         page.line(word(lang, fragile::heading(group[0].1)));

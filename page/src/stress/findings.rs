@@ -6,6 +6,7 @@ use super::selection::{Position, select};
 use super::{edits, with_report, word};
 use crate::derived::memo;
 use crate::page::{Page, page};
+use orrery_i18n::Texts;
 use orrery_i18n::stress as texts;
 use orrery_i18n::stress::actions as labels;
 use orrery_view::stress::{Finding, Severity};
@@ -22,7 +23,18 @@ pub(super) fn severity(finding: &Finding) -> AnyView {
         .into_any()
 }
 
-/// Says where a finding shows, and how often.
+/// Returns the group under which `orrery check` lists a finding.
+fn group(finding: &Finding) -> Texts {
+    if finding.is_broken {
+        texts::output::BROKEN
+    } else if finding.is_fragile() {
+        texts::output::FRAGILE_LABEL
+    } else {
+        texts::output::DOUBTFUL
+    }
+}
+
+/// Says to which group a finding belongs, where it shows, and how often.
 fn extent(page: Page, finding: &Finding) -> String {
     let lang = page.lang.get();
     if edits::has_edit(page, finding) {
@@ -31,10 +43,11 @@ fn extent(page: Page, finding: &Finding) -> String {
     let names: Vec<&str> =
         finding.disruptions.iter().map(|it| texts::disruption(*it)[0][lang]).collect();
     let runs = texts::count(lang, finding.runs as usize, texts::runs);
-    match finding.runs {
+    let place = match finding.runs {
         0 => texts::BEFORE_DISRUPTIONS[lang].to_owned(),
         _ => labels::seen_in(&runs, &names.join(", ")).text(lang),
-    }
+    };
+    format!("{} · {place}", group(finding)[lang])
 }
 
 #[component]

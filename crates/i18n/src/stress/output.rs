@@ -72,6 +72,7 @@ crate::texts! {
     NOTHING_BROKEN = "none broken", "고장 없음";
     BROKEN = "Broken", "고장";
     DOUBTFUL = "Worth a look", "확인이 필요한 항목";
+    FRAGILE_LABEL = "Fragile", "취약";
     FRAGILE = "Fragile: it works, and a disruption would hurt", "취약: 동작하지만 장애가 나면 영향을 받음";
     MISSING = "Missing or too weak", "없거나 부족한 설정";
     PLACE = "Where", "위치";

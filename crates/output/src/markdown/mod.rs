@@ -7,7 +7,7 @@ mod escape;
 
 use std::fmt::Write;
 
-use super::fragile::{self, is_fragile};
+use super::fragile;
 use super::parts::{Part, Parts};
 use super::summary::{self, List};
 use super::{Watch, link_notice, marks, name, open_findings, place, run_name, title, word};
@@ -81,7 +81,7 @@ fn findings(
 ) {
     let mut parts = Parts::new(report, lang, false);
     let mut has_room = true;
-    for (at, finding) in open_findings(report).filter(|(_, it)| is_fragile(it) == are_fragile) {
+    for (at, finding) in open_findings(report).filter(|(_, it)| it.is_fragile() == are_fragile) {
         let headline = headline(finding, lang);
         let place = format!("{} · {}", code(&place(finding, lang)), code(&name(report, finding)));
         if has_room {
@@ -113,7 +113,7 @@ fn fragile_table(comment: &mut Comment, report: &Report, lang: Lang) {
 fn comment(report: &Report, lang: Lang, watch: Watch<'_>) -> Comment {
     let mut comment = opening(report, lang);
     findings(&mut comment, report, lang, watch, false);
-    if open_findings(report).any(|(_, it)| is_fragile(it)) {
+    if open_findings(report).any(|(_, it)| it.is_fragile()) {
         fragile_table(&mut comment, report, lang);
         let start = format!("\n<details><summary>{}</summary>\n", output::FRAGILE_DETAILS[lang]);
         if comment.add(&start, BODY_END) {

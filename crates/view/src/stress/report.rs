@@ -207,6 +207,13 @@ pub struct Finding {
     pub advice: String,
 }
 
+impl Finding {
+    /// Returns whether its workload works, and only lacks what would protect it in a disruption.
+    pub fn is_fragile(&self) -> bool {
+        !self.missing.is_empty()
+    }
+}
+
 /// New text for whole lines of a file.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 #[non_exhaustive]
