@@ -84,7 +84,7 @@ function article({ tokens, lang, sections, url }) {
 }
 
 /**
- * Renders the groups. The last one is the maintainers', which is closed on the users' pages.
+ * Renders the groups. Only the first and the page's own are open, so that the page's link is in view.
  * @param {Group[]} groups
  * @param {string} current
  */
@@ -94,7 +94,7 @@ function navigation(groups, current) {
       const state = url === current ? ' aria-current="page"' : "";
       return `<a href="${url}"${state}>${escapeHtml(title)}</a>`;
     });
-    const isOpen = group !== groups.at(-1) || group.links.some(({ url }) => url === current);
+    const isOpen = group === groups[0] || group.links.some(({ url }) => url === current);
     const summary = `<summary>${escapeHtml(group.title)}</summary>`;
     return `<details${isOpen ? " open" : ""}>${summary}${links.join("")}</details>`;
   });
