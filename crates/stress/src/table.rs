@@ -205,8 +205,12 @@ impl RunTable {
         let is_error = self.severity(cause) == Severity::Error;
         let mut runs = self.outcomes().filter(|(.., it)| it.incident(cause).is_some());
         let is_of_change = self.change.is_some();
+        let at_rest = self.tested.fault_at_rest(cause);
+        let is_guessed = !is_of_change && at_rest.is_some_and(|it| it.is_guessed);
         match cause {
             Cause::DataLost => true,
+            // Without an old version, nothing shows that the address has ever mattered.
+            Cause::WrongAddress if is_guessed && !self.tested.input.has_old_version => false,
             // A pod that is only too slow with the assumed start-up time may well work.
             Cause::RolloutStuck | Cause::BreaksLater if is_of_change => {
                 self.change.as_ref().is_some_and(Change::ends_down)
@@ -215,7 +219,7 @@ impl RunTable {
             }
             Cause::BudgetBlocks | Cause::DrainStuck | Cause::RolloutStuck | Cause::JobStuck => true,
             Cause::RecreatedByTool => runs.any(|(.., it)| it.run.mark == Mark::Stuck),
-            _ if is_of_change || self.tested.fault_at_rest(cause).is_some() => is_error,
+            _ if is_of_change || at_rest.is_some() => is_error,
             _ => is_error && !self.tested.can_work(),
         }
     }

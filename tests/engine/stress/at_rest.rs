@@ -1,5 +1,6 @@
 //! What fails before any disruption, where the requests go, and what runs with a workload.
 
+use super::since::compare;
 use super::{PRE_STOP, STURDY, causes, options, play, report, spoiled};
 use orrery::stress::Disruption::{Crash, Drain, RollingUpdate, Spike};
 use orrery::stress::{Lang, Report, RowState, RunId, Severity};
@@ -353,10 +354,13 @@ fn the_report_names_the_guess_that_a_program_needs_its_database() {
     };
     for host in ["postgress", "postgres:5432"] {
         let found = expect(&with_host(host), "wrong-address", "");
-        assert!(found.is_broken(), "{host}");
+        assert!(!found.is_broken(), "the program may ignore {host}");
+        assert!(compare(&with_host("postgres:6432"), &with_host(host), Crash, 1).is_broken());
         assert!(found.guesses.concat().contains("address of a database"), "{host}");
     }
     let labels = "      labels: {app: web}";
     let declared = format!("      annotations: {{orrery.sim/calls: postgress none}}\n{labels}");
     expect(&with_host("postgress").replace(labels, &declared), "", "");
+    let needed = declared.replace(" none", ":6432");
+    assert!(report(&with_host("postgress").replace(labels, &needed), &[Crash], 1).is_broken());
 }

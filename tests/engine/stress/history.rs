@@ -225,7 +225,9 @@ fn production_must_not_turn_to_the_secret_of_another_environment() {
         with_secret(&format!("app-{named}"), "a")
             + &format!("---\napiVersion: v1\nkind: Secret\nmetadata: {{name: app-{own}}}\n")
     };
-    assert!(breaks(&version("prod", "prod"), &version("prod", "uat")));
+    let report = compare(&version("prod", "prod"), &version("prod", "uat"), Disruption::Crash, 1);
+    assert!(report.is_broken());
+    assert!(report.guesses.concat().contains("production lacks it"), "{:?}", report.guesses);
     assert!(!breaks(&version("uat", "uat"), &version("uat", "prod")));
 }
 

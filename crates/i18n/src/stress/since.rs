@@ -123,6 +123,9 @@ crate::texts! {
         "이전 버전은 `{name}`{을} 참조합니다. 클러스터에 어느 쪽이 있는지 확인하세요.";
     of_other_environment(name: &str) = "These files define `{name}`, which is named after another environment.",
         "이 파일에는 환경 이름만 다른 `{name}`{이} 정의되어 있습니다.";
+    not_in_production(name: &str, twin: &str) =
+        "`{name}` differs from `{twin}` only in the name of an environment, so Orrery assumes that production lacks it. If it exists there, add its manifest.",
+        "`{name}`: `{twin}`에서 환경 이름만 다르므로 프로덕션에는 없다고 가정했습니다. 실제로 있다면 매니페스트를 추가하세요.";
     not_among_items(kind: &str, name: &str, file: &str) =
         "The volume of {kind} `{name}` has no path `{file}` in its `items`",
         "{kind} `{name}` 볼륨의 `items`에 `{file}` 경로가 없습니다";

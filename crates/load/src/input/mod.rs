@@ -101,6 +101,8 @@ pub struct Input {
     pub webhooks: Vec<(Key, i64)>,
     /// The workers that the input lists.
     pub workers: Vec<Machine>,
+    /// Whether it is the new version of a change.
+    pub has_old_version: bool,
     /// Whether some objects come from a real cluster.
     is_dump: bool,
     /// The lines of each Secret and password.

@@ -28,6 +28,11 @@ pub(crate) fn is_shared(input: &Input, call: &Call) -> bool {
     call.is_assumed() && input.app.graph.workloads.iter().filter(has_it).count() > 1
 }
 
+/// Returns whether a call is required only because its address seems to be a database's.
+pub(super) fn is_need_guessed(call: &Call) -> bool {
+    call.is_required && call.is_assumed() && !call.is_made_by_program
+}
+
 /// Returns the rules of the policies that have refused a connection.
 fn rules_of<'a>(input: &'a Input, refusal: &'a Refusal) -> impl Iterator<Item = &'a Value> {
     let policies =
@@ -256,9 +261,9 @@ impl TestedWorkload {
         }
     }
 
-    /// Notes that a failing call is an error only because its address seems to be a database's.
+    /// Notes the guess that makes a failing call an error.
     fn note_assumed_need(&mut self, call: &Call) {
-        if call.is_required && call.is_assumed() && !call.is_made_by_program {
+        if is_need_guessed(call) {
             self.add_guess(texts::needs_database(self.workload().name(), &call.label()));
         }
     }
@@ -273,6 +278,7 @@ impl TestedWorkload {
     pub(super) fn add_call_fault(&mut self, call: &Call, fault: Fault) {
         let severity = if call.is_required { Severity::Error } else { Severity::Warning };
         self.note_assumed_need(call);
-        self.add_observed(Fault { severity, ..fault });
+        let is_guessed = fault.cause == Cause::WrongAddress && is_need_guessed(call);
+        self.add_observed(Fault { severity, is_guessed, ..fault });
     }
 }

@@ -1,6 +1,6 @@
 //! A fault that shows before any disruption.
 
-use super::TestedWorkload;
+use super::{TestedWorkload, calls};
 use crate::cause::Cause;
 use orrery_api::{Path, Value};
 use orrery_app::Breakage;
@@ -16,6 +16,8 @@ const EVIDENCE_MAX: usize = 1000;
 pub(crate) struct Fault {
     pub cause: Cause,
     pub severity: Severity,
+    /// Whether its severity rests on the guess that a program uses one of its settings.
+    pub is_guessed: bool,
     pub evidence: Words,
     /// The object to blame.
     pub place: Option<Place>,
@@ -32,6 +34,7 @@ impl Fault {
         Self {
             cause,
             severity: Severity::Error,
+            is_guessed: false,
             evidence: both(evidence),
             place: place.clone(),
             field: field.to_owned(),
@@ -69,9 +72,12 @@ impl TestedWorkload {
                 [only] if only.field == found.field => Some(only.value.clone()),
                 _ => None,
             };
+            let mut own = input.calls_of(workload).iter();
+            let call = own.find(|it| it.source.location.path == found.field);
             self.add_fault(Fault {
                 cause,
                 severity,
+                is_guessed: call.is_some_and(calls::is_need_guessed),
                 evidence: evidence.clone(),
                 place: Some(place.clone()),
                 field: found.field.to_string(),
@@ -105,7 +111,7 @@ impl TestedWorkload {
         let Some(known) = self.faults.iter_mut().find(|it| it.cause == fault.cause) else {
             return self.faults.push(fault);
         };
-        if fault.severity > known.severity {
+        if (fault.severity, !fault.is_guessed) > (known.severity, !known.is_guessed) {
             std::mem::swap(known, &mut fault);
         }
         let is_repeated = known.evidence[0].contains(&fault.evidence[0]);

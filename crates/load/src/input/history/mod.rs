@@ -35,13 +35,15 @@ fn finding(rule: &'static str, severity: Severity, field: &str, headline: Messag
 impl Input {
     /// Corrects the guesses of both versions by what the other shows.
     pub fn follow(&mut self, old: &mut Self) {
+        self.has_old_version = true;
         self.assume_old_lacks(old);
         self.report_lost_targets(old);
+        let mut guesses = Vec::new();
         for at in 0..self.items.len() {
             let item = self.items[at].clone();
             let before = old.item(item.resource, &item.key());
             for reference in item.references() {
-                if let Some(found) = self.lost_reference(old, &item, &reference)
+                if let Some(found) = self.lost_reference(old, &item, &reference, &mut guesses)
                     && let Some(place) = item.place_of(&found.field.0)
                 {
                     self.report(found, place.clone(), None);
@@ -54,6 +56,7 @@ impl Input {
                 self.report_lost_dns(&item, old, before);
             }
         }
+        guesses.into_iter().for_each(|it| self.notes.guess(it));
     }
 
     fn report(&mut self, found: Finding, place: Place, meant: Option<Place>) {
@@ -152,6 +155,7 @@ impl Input {
         old: &Self,
         item: &Item,
         reference: &Reference<'_>,
+        guesses: &mut Vec<Message>,
     ) -> Option<Finding> {
         let Reference { resource, name, .. } = *reference;
         let kind = resource.info().kind;
@@ -193,9 +197,11 @@ impl Input {
         {
             found.detail = Some(texts::of_other_environment(twin));
             // Another environment may well read from production, as it does to copy a database.
-            match environment == PRODUCTION {
-                true => found.lack = Some(Breakage::MissingObject(id)),
-                false => found.severity = Severity::Warning,
+            if environment == PRODUCTION {
+                found.lack = Some(Breakage::MissingObject(id));
+                guesses.push(texts::not_in_production(name, twin));
+            } else {
+                found.severity = Severity::Warning;
             }
             return Some(found);
         }
