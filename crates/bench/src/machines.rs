@@ -5,7 +5,8 @@ use orrery_cluster::{LogStore, Search, Time};
 use orrery_scenario::{self as scenario, Script};
 
 const SCRIPT: &str = "cluster empty
-$ ssh master 'kubeadm init; mkdir .kube; cp /etc/kubernetes/admin.conf .kube/config'
+$ ssh master kubeadm init --pod-network-cidr=10.244.0.0/16
+$ ssh master 'mkdir .kube; cp /etc/kubernetes/admin.conf .kube/config'
 $ for n in 1 2; do ssh node-$n $(ssh master kubeadm token create --print-join-command); done
 addon flannel
 $ kubectl wait --for=condition=Available -n kube-system deployment/coredns --timeout=5m
@@ -30,4 +31,15 @@ pub(crate) fn search_ms(meter: Meter) -> f64 {
     let (found, seconds) = meter.time(|| store.search(&mut Search::new("items/0000000"), 100));
     assert_eq!(found.len(), 1);
     seconds * 1000.0
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_installed_cluster_comes_up() {
+        let transcript = scenario::run(&Script::parse(SCRIPT).0);
+        assert_eq!(transcript.differences().count(), 0);
+    }
 }
