@@ -155,6 +155,8 @@ impl BenchRun {
         }
         if name == KEYSTROKE {
             let page = self.page;
+            // The Raft view, in which the frame benchmarks end, has no editor.
+            page.show_view(Centre::Cluster);
             return keystrokes::measure(page, self.engine.benchmarks(), move |samples| {
                 let p95 = match samples {
                     [] => f64::INFINITY,
