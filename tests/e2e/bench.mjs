@@ -63,7 +63,7 @@ if (requested.includes("offline-pod")) {
 if (!requested.length || inPage.length) {
   const query = { bench: inPage.join(",") };
   await open(new Playground(), (playground) =>
-    playground.visit({ query, motion: "no-preference" }, printResults),
+    playground.visit({ query, motion: "no-preference", prepare: exitOnPanic }, printResults),
   );
 }
 
@@ -140,6 +140,15 @@ function untilShown({ selector, text }) {
     const observer = new MutationObserver(check);
     observer.observe(document, { subtree: true, childList: true, attributes: true, characterData: true });
     check();
+  });
+}
+
+/** Ends the run if the engine panics, after which the page would write no further line. */
+function exitOnPanic(page) {
+  page.on("console", (message) => {
+    if (!message.text().includes("panicked at")) return;
+    console.error(message.text());
+    process.exit(1);
   });
 }
 

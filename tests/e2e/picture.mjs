@@ -201,6 +201,12 @@ async function traceFigure(name, lang) {
 }
 
 const requested = process.argv.slice(2);
+const names = [...Object.keys(PICTURES).map((name) => basename(name)), "figures"];
+const unknown = requested.find((name) => !names.includes(name));
+if (unknown) {
+  console.error(`No picture is named ${unknown}. The names are: ${names.join(", ")}`);
+  process.exit(1);
+}
 const { executablePath, args } = launchOptions({ testing: true });
 // Text with colored fringes would use up the palette.
 const browser = await chromium.launch({ executablePath, args: [...args, "--disable-lcd-text"] });
