@@ -69,6 +69,17 @@ pub fn listen<E: JsCast>(name: &str, handler: impl Fn(E) + 'static) {
     on_cleanup(move || listener.remove());
 }
 
+/// Returns a handler that ignores events once the calling component is disposed. Its elements are
+/// removed only afterwards, and Chromium fires `change` and `blur` at a field as it is removed.
+pub fn while_mounted<E: 'static>(mut handler: impl FnMut(E) + 'static) -> impl FnMut(E) + 'static {
+    let mounted = StoredValue::new(());
+    move |event: E| {
+        if mounted.try_get_value().is_some() {
+            handler(event);
+        }
+    }
+}
+
 /// Returns a key handler that calls `close` on Escape, which then closes nothing else.
 pub fn on_escape(close: impl Fn() + Copy) -> impl Fn(KeyboardEvent) + Copy {
     move |event| {

@@ -47,6 +47,12 @@ fn Log(filter: RwSignal<StreamFilter>) -> impl IntoView {
         viewport.update(|viewport| viewport.height_px = height);
     });
     follow_current_row(page, list, viewport);
+    let on_scroll = move |_| {
+        if let Some(list) = list.get_untracked() {
+            let scroll_px = f64::from(list.scroll_top());
+            viewport.update(|viewport| viewport.scroll_px = scroll_px);
+        }
+    };
     view! {
         <div class="record">
             <Filters filter=filter/>
@@ -56,12 +62,7 @@ fn Log(filter: RwSignal<StreamFilter>) -> impl IntoView {
                 tabindex="0"
                 role="group"
                 aria-label=t(&panels::RECORD)
-                on:scroll=move |_| {
-                    if let Some(list) = list.get_untracked() {
-                        let scroll_px = f64::from(list.scroll_top());
-                        viewport.update(|viewport| viewport.scroll_px = scroll_px);
-                    }
-                }
+                on:scroll=dom::while_mounted(on_scroll)
             >
                 <Rows total=total filter=filter/>
             </div>

@@ -13,6 +13,7 @@ use web_sys::KeyboardEvent;
 
 use super::input_line::{edit, on_paste, set_input, submit};
 use super::shells::intent;
+use crate::dom;
 use crate::icons::Icon;
 use crate::page::{Page, page};
 use crate::store::Shell;
@@ -80,7 +81,7 @@ pub fn Terminal(shell: Shell, history: StoredValue<History>) -> impl IntoView {
                 aria-live="off"
                 aria-label=t(&panels::TERMINAL_OUTPUT)
                 tabindex="0"
-                on:scroll=on_scroll
+                on:scroll=dom::while_mounted(on_scroll)
             >
                 <div class="terminal__lines">
                     <For
@@ -222,7 +223,7 @@ fn name_link(page: Page, name: AnyView, subject: Subject) -> AnyView {
         if matches!(event.key().as_str(), "Enter" | " ") {
             event.prevent_default();
             inspect.run(());
-            crate::dom::focus_soon("details-back");
+            dom::focus_soon("details-back");
         }
     };
     view! {
@@ -325,7 +326,7 @@ fn Prompt(
                 aria-label=t(&panels::TERMINAL_INPUT)
                 placeholder=move || hint(page, shell)
                 autocomplete="off"
-                {..crate::dom::no_autocorrect()}
+                {..dom::no_autocorrect()}
                 enterkeyhint="send"
                 on:keydown=on_key
                 on:paste=move |event| on_paste(page, number, history, node, &event)

@@ -35,7 +35,8 @@ impl CodeMirror {
         applied: Callback<()>,
         suggest: impl Fn(&str, Caret) -> Option<Suggestions> + 'static,
     ) -> Option<Self> {
-        let changed = Closure::<dyn Fn(String)>::new(move |text| changed.run(text));
+        // An editor that is being destroyed can still report a change.
+        let changed = Closure::<dyn Fn(String)>::new(move |text| _ = changed.try_run(text));
         let applied = Closure::<dyn Fn()>::new(move || applied.run(()));
         let options = object(&[
             ("doc", text.into()),

@@ -4,6 +4,7 @@ use leptos::prelude::*;
 use web_sys::KeyboardEvent;
 
 use super::undo::FixHistory;
+use crate::dom;
 use crate::page::Page;
 use crate::panel::prose;
 use crate::widgets::{Button, Modal, diff};
@@ -104,7 +105,7 @@ fn question(problem: &Diagnostic, request: RwSignal<FixRequest>, lang: Lang) -> 
                     name="fix"
                     checked=is_first
                     autofocus=is_first
-                    on:change=choose
+                    on:change=dom::while_mounted(choose)
                 />
                 <span>{label}</span>
             </label>
@@ -126,7 +127,7 @@ fn question(problem: &Diagnostic, request: RwSignal<FixRequest>, lang: Lang) -> 
                 <code>{name}</code>
                 <input
                     type="text"
-                    {..crate::dom::no_autocorrect()}
+                    {..dom::no_autocorrect()}
                     autocomplete="off"
                     autofocus={index == 0}
                     prop:value=value

@@ -69,7 +69,7 @@ fn OpenFull(workspace: Workspace) -> impl IntoView {
                     readonly
                     value=address
                     on:focus=dom::select_text
-                    on:blur=move |_| blocked_link.set(None)
+                    on:blur=dom::while_mounted(move |_| blocked_link.set(None))
                 />
             </label>
         }

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use leptos::html;
 use leptos::prelude::*;
-use web_sys::{Event, HtmlInputElement};
+use web_sys::{Event, HtmlInputElement, KeyboardEvent};
 
 use crate::derived::memo;
 use crate::dom;
@@ -44,6 +44,10 @@ impl Draft {
 
     /// Scales after a delay, unless another number is chosen first. Details may be closed by then.
     fn commit(self, page: Page, id: &ObjectId, count: u32, delay: Duration) {
+        // The field of a deleted workload fires `change` as it is removed.
+        if page.store.objects.cell(id).is_none() {
+            return;
+        }
         self.set(count);
         let line = scale_command(id, count);
         self.after(delay, move || {
@@ -91,13 +95,21 @@ pub fn Replicas(id: ObjectId) -> impl IntoView {
             draft.count.set(None);
         }
     };
+    let restore =
+        move |field: HtmlInputElement| field.set_value(&count.get_untracked().to_string());
+    // Escape goes on to close Details, or to leave an embed, which would commit the number.
+    let on_key = move |event: KeyboardEvent| {
+        if event.key() == "Escape" {
+            restore(event_target(&event));
+        }
+    };
     let on_typed = move |event: Event| {
         let field: HtmlInputElement = event_target(&event);
         let max = REPLICAS_MAX.max(wanted.get_untracked());
         match parse_grouped(&field.value()).filter(|it| *it <= max) {
             Some(typed) => draft.commit(page, &id.get_value(), typed, Duration::ZERO),
             None => {
-                field.set_value(&count.get_untracked().to_string());
+                restore(field);
                 page.toasts
                     .offer(&operations::whole_number(0, max).text(page.lang.get_untracked()), None);
             }
@@ -115,7 +127,8 @@ pub fn Replicas(id: ObjectId) -> impl IntoView {
                     aria-label=t(&texts::REPLICAS_FIELD)
                     prop:value=move || count.get().to_string()
                     on:focus=dom::select_text
-                    on:change=on_typed
+                    on:keydown=on_key
+                    on:change=dom::while_mounted(on_typed)
                 />
             </header>
             <input
@@ -129,7 +142,7 @@ pub fn Replicas(id: ObjectId) -> impl IntoView {
                 on:pointerup=on_release
                 on:keydown=move |_| delay.set_value(KEY_PAUSE)
                 on:input=move |event: Event| draft.set(slid(&event))
-                on:change=on_change
+                on:change=dom::while_mounted(on_change)
             />
             <div class="replicas__scale" aria-hidden="true">
                 <span>"0"</span>

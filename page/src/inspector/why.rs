@@ -5,6 +5,7 @@ use std::sync::Arc;
 use leptos::prelude::*;
 
 use crate::derived::distinct;
+use crate::dom;
 use crate::page::{Page, page};
 use crate::panel::{TopicPanel, blocks, panel_memo};
 use crate::text::{RichText, t};
@@ -63,7 +64,11 @@ pub fn folded_decision(state: WhyState) -> impl IntoView {
     };
     view! {
         <Show when=move || is_shown.get()>
-            <details class="fold" open=state.is_unfolded.get_untracked() on:toggle=toggle>
+            <details
+                class="fold"
+                open=state.is_unfolded.get_untracked()
+                on:toggle=dom::while_mounted(toggle)
+            >
                 <summary>{t(&panels::SCHEDULING)}</summary>
                 {move || inspected.get().map(|it| explanation(page, &it))}
             </details>

@@ -110,7 +110,7 @@ pub fn ServiceChoice() -> impl IntoView {
         page.network.chosen.set(all.get_untracked().into_iter().find(|id| name(id) == value));
     };
     view! {
-        <select aria-label=t(&texts::SERVICE) on:change=choose>
+        <select aria-label=t(&texts::SERVICE) on:change=dom::while_mounted(choose)>
             <option value="" hidden=true prop:selected=move || shown.with(Option::is_none)>
                 {t(&texts::CHOOSE)}
             </option>

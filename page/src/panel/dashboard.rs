@@ -4,6 +4,7 @@ use leptos::prelude::*;
 
 use super::{blocks, panel_memo};
 use crate::derived::memo;
+use crate::dom;
 use crate::objects::Objects;
 use crate::page::page;
 use crate::text::{label, t};
@@ -66,7 +67,7 @@ pub fn Dashboard() -> impl IntoView {
                 {dropdowns}
                 <input
                     type="search"
-                    {..crate::dom::no_autocorrect()}
+                    {..dom::no_autocorrect()}
                     hidden=move || matches!(topic(), None | Some(Topic::Cloud))
                     aria-label=t(&dashboards::FILTER)
                     placeholder=t(&dashboards::FILTER)
@@ -101,5 +102,9 @@ fn dropdown(
     });
     let choose =
         move |event| filter.update(|it| it.selected[at] = event_target_value(&event).into());
-    view! { <select aria-label=label on:change=choose>{options.collect_view()}</select> }
+    view! {
+        <select aria-label=label on:change=dom::while_mounted(choose)>
+            {options.collect_view()}
+        </select>
+    }
 }

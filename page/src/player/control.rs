@@ -4,6 +4,7 @@ use leptos::prelude::*;
 
 use super::part;
 use crate::derived::memo;
+use crate::dom;
 use crate::page::{LayoutPanel, Page};
 use orrery_ui_model::intent::Intent;
 
@@ -42,7 +43,7 @@ fn slider(page: Page, name: String, stops: Vec<(String, String)>, value: Memo<St
                 max=last
                 aria-valuetext=value
                 prop:value=move || position().unwrap_or(0)
-                on:change=set
+                on:change=dom::while_mounted(set)
             />
             <div class="player__stops" aria-hidden="true">
                 {stops.get_value().into_iter().map(mark).collect_view()}

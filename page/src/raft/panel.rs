@@ -89,7 +89,7 @@ fn fold(page: Page, title: Message, content: fn(Page) -> AnyView) -> AnyView {
         }
     };
     view! {
-        <details class="raft__fold" on:toggle=follow>
+        <details class="raft__fold" on:toggle=dom::while_mounted(follow)>
             <summary>{t(title)}</summary>
             {move || is_open.get().then(|| content(page))}
         </details>
@@ -135,7 +135,10 @@ fn Members() -> impl IntoView {
     };
     view! {
         <div class="raft__members">
-            <label>{t(&raft::MEMBERS)}<select on:change=choose>{options}</select></label>
+            <label>
+                {t(&raft::MEMBERS)}
+                <select on:change=dom::while_mounted(choose)>{options}</select>
+            </label>
             <span class="raft__hint">{majority}</span>
         </div>
     }

@@ -3,6 +3,7 @@
 use leptos::prelude::*;
 
 use crate::derived::distinct;
+use crate::dom;
 use crate::page::{Page, page};
 use crate::text::{Message, t};
 use crate::widgets::Slider;
@@ -198,7 +199,7 @@ fn checkbox(Switch { label, applies, read, write }: Switch) -> AnyView {
     let toggle = move |_| write(page, !is_on.get_untracked());
     view! {
         <label class="dials__switch" hidden=move || !applies(page)>
-            <input type="checkbox" prop:checked=is_on on:change=toggle/>
+            <input type="checkbox" prop:checked=is_on on:change=dom::while_mounted(toggle)/>
             {t(label)}
         </label>
     }

@@ -379,7 +379,7 @@ fn Panes(options: ShareOptions) -> impl IntoView {
                 <input
                     type="checkbox"
                     prop:checked=move || options.panes.with(|panes| panes.contains(&pane))
-                    on:change=toggle
+                    on:change=dom::while_mounted(toggle)
                 />
                 {t(message)}
             </label>

@@ -6,6 +6,7 @@ use leptos::prelude::*;
 
 use super::dialog::FORM;
 use super::{run_again, word};
+use crate::dom;
 use crate::page::page;
 use crate::text::t;
 use orrery_i18n::stress::actions as labels;
@@ -122,8 +123,13 @@ fn checkbox(label: &'static Texts, of: fn(&mut Options) -> &mut bool) -> AnyView
     let options = page().stress.options;
     let toggle = move |event| options.update(|it| *of(it) = event_target_checked(&event));
     let is_on = *of(&mut options.get_untracked());
-    view! { <label><input type="checkbox" checked=is_on on:change=toggle/>{t(label)}</label> }
-        .into_any()
+    view! {
+        <label>
+            <input type="checkbox" checked=is_on on:change=dom::while_mounted(toggle)/>
+            {t(label)}
+        </label>
+    }
+    .into_any()
 }
 
 fn behavior(behavior: Sigterm) -> AnyView {
@@ -136,7 +142,10 @@ fn behavior(behavior: Sigterm) -> AnyView {
     };
     let is_on = options.with_untracked(|it| it.sigterm.contains(&behavior));
     view! {
-        <label><input type="checkbox" checked=is_on on:change=toggle/>{word(texts::sigterm(behavior))}</label>
+        <label>
+            <input type="checkbox" checked=is_on on:change=dom::while_mounted(toggle)/>
+            {word(texts::sigterm(behavior))}
+        </label>
     }
     .into_any()
 }

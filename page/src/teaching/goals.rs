@@ -3,6 +3,7 @@
 use leptos::prelude::*;
 
 use super::modal;
+use crate::dom;
 use crate::page::{Dialog, Page};
 use crate::player::{button, label};
 use orrery_i18n::teaching as texts;
@@ -30,7 +31,12 @@ pub fn goals_dialog(page: Page) -> Option<AnyView> {
         let toggle = move |event| ticked.update(|all| all[at] = event_target_checked(&event));
         view! {
             <label class="teaching__goal">
-                <input type="checkbox" checked disabled=is_last on:change=toggle/>
+                <input
+                    type="checkbox"
+                    checked
+                    disabled=is_last
+                    on:change=dom::while_mounted(toggle)
+                />
                 <span>{label(sentence)}</span>
             </label>
         }

@@ -76,7 +76,8 @@ fn group(
         let toggle = move |_| chosen.update(|all| _ = all.remove(&key) || all.insert(key.clone()));
         view! {
             <label class="teaching__choice">
-                <input type="checkbox" checked=is_chosen on:change=toggle/><span>{label(&title)}</span>
+                <input type="checkbox" checked=is_chosen on:change=dom::while_mounted(toggle)/>
+                <span>{label(&title)}</span>
             </label>
         }
     };

@@ -128,7 +128,8 @@ fn lessons(page: Page, lang: Lang) -> AnyView {
         grades.choose(event_target_value(&event).into());
         grade(page);
     };
-    view! { <select id="grades-lesson" on:change=choose>{groups}</select> }.into_any()
+    view! { <select id="grades-lesson" on:change=dom::while_mounted(choose)>{groups}</select> }
+        .into_any()
 }
 
 fn table(page: Page, lesson: &GradedLesson, lang: Lang) -> AnyView {

@@ -3,6 +3,7 @@
 use leptos::html;
 use leptos::prelude::*;
 
+use crate::dom;
 use crate::page::page;
 use crate::text::label;
 use orrery_i18n::chrome;
@@ -32,7 +33,7 @@ pub fn Modal(
     on_cleanup(move || {
         request_animation_frame(move || {
             if document().active_element() == document().body().map(Into::into) {
-                crate::dom::focus(&opener);
+                dom::focus(&opener);
             }
         });
     });
@@ -41,7 +42,7 @@ pub fn Modal(
             class="dialog"
             node_ref=node
             aria-labelledby="dialog-title"
-            on:close=move |_| close()
+            on:close=dom::while_mounted(move |_| close())
             on:click=move |event| {
                 // A click on the backdrop targets the dialog element itself.
                 let outside = event.target() == event.current_target();

@@ -1,4 +1,5 @@
-//! Plain-text lints: module headers, file length, literal colors, slow selectors and to-do markers.
+//! Plain-text lints: module headers, file length, literal colors, slow selectors, unguarded
+//! event handlers and to-do markers.
 //!
 //! Invariant: these rules read lines and never interpret code.
 
@@ -20,6 +21,9 @@ const COLOR_NAMES: [&str; 20] = [
     "navy", "orange", "pink", "purple", "red", "silver", "teal", "white", "yellow",
 ];
 
+/// The events that a browser can fire at an element while or after the page removes it.
+const LATE_EVENTS: [&str; 6] = ["blur", "change", "close", "focusout", "scroll", "toggle"];
+
 /// The header of generated files, which are exempt from the length limit.
 const GENERATED: &str = "//! @generated";
 
@@ -34,6 +38,9 @@ pub(super) fn check(path: &str, text: &str) -> Vec<Finding> {
     if path.ends_with(".rs") {
         header(text, &mut report);
         length(text, &mut report);
+    }
+    if path.starts_with("page/src/") {
+        late_events(text, &mut report);
     }
     if path.ends_with(".css") && path != TOKENS {
         colors(text, &mut report);
@@ -75,6 +82,18 @@ fn length(text: &str, report: &mut impl FnMut(usize, String)) {
     let lines = text.lines().take_while(|line| *line != "#[cfg(test)]").count();
     if lines > LINES_MAX && !text.starts_with(GENERATED) {
         report(LINES_MAX + 1, format!("{lines} lines before the tests; split the file by concept"));
+    }
+}
+
+/// Reports handlers that could read the values of a disposed component, which panics.
+fn late_events(text: &str, report: &mut impl FnMut(usize, String)) {
+    for event in LATE_EVENTS {
+        let attribute = format!("on:{event}=");
+        for (at, line) in text.lines().enumerate() {
+            if line.split(&attribute).skip(1).any(|it| !it.starts_with("dom::while_mounted(")) {
+                report(at + 1, format!("`{attribute}`: wrap the handler in `dom::while_mounted`"));
+            }
+        }
     }
 }
 
@@ -194,6 +213,14 @@ mod tests {
         expect("style/a.css", note, &[(1, "do it now")]);
         expect("style/a.css", "/* A todo list and XXXL shirts. */", &[]);
         expect("tests/cases/a.case", note, &[]);
+    }
+
+    #[test]
+    fn an_unguarded_handler_of_a_late_event_is_reported() {
+        let path = "page/src/a.rs";
+        expect(path, "//! x\nview! { <input on:change=set/> }", &[(2, "wrap the handler")]);
+        expect(path, "//! x\nview! { <input on:change=dom::while_mounted(set)/> }", &[]);
+        expect(path, "//! x\nview! { <input on:click=set/> }", &[]);
     }
 
     #[test]

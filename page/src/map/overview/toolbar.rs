@@ -5,6 +5,7 @@ use web_sys::KeyboardEvent;
 
 use super::MapState;
 use crate::derived::memo;
+use crate::dom;
 use crate::icons::Icon;
 use crate::text::t;
 use orrery_i18n::overview;
@@ -84,7 +85,7 @@ fn ColorSelect(map: MapState) -> impl IntoView {
     view! {
         <label class="large__color">
             <span>{t(&overview::COLOR_BY)}</span>
-            <select id="map-color" on:change=choose>
+            <select id="map-color" on:change=dom::while_mounted(choose)>
                 {options}
                 <option disabled hidden=move || !has_more.get()>
                     {t(&overview::MORE_WORKLOADS)}

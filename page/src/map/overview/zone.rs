@@ -195,7 +195,7 @@ fn Cells(block: Block, palette: Memo<Palette>, label: Signal<String>) -> impl In
                 aria-description=t(&overview::CELL_KEYS)
                 on:mousemove=move |event| block.point_at(&event)
                 on:mouseleave=move |_| cursor.set(None)
-                on:blur=move |_| _ = cursor.try_set(None)
+                on:blur=dom::while_mounted(move |_| cursor.set(None))
                 on:click=move |event| {
                     block.point_at(&event);
                     block.zoom_in();
