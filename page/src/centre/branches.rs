@@ -1,5 +1,7 @@
 //! The branch menu, which switches between and compares timeline branches.
 
+use std::sync::Arc;
+
 use leptos::prelude::*;
 
 use crate::derived::distinct;
@@ -62,7 +64,7 @@ pub fn menu(page: Page) -> Vec<Group> {
     };
     let compare = |branch: &BranchView| {
         let id = branch.id;
-        let on_choose = Callback::new(move |()| {
+        let on_choose = Arc::new(move || {
             page.show_view(Centre::Cluster);
             page.send(Intent::Compare(Some(id)));
         });

@@ -1,5 +1,7 @@
 //! The controls of steady traffic and its counters. Each control runs a `traffic` command.
 
+use std::sync::Arc;
+
 use leptos::prelude::*;
 use web_sys::MouseEvent;
 
@@ -24,7 +26,7 @@ fn run(page: Page, line: String) {
 
 fn command_item(page: Page, label: String, line: String, checked: bool) -> Item {
     let detail = line.clone();
-    let on_choose = Callback::new(move |()| run(page, line.clone()));
+    let on_choose = Arc::new(move || run(page, line.clone()));
     Item { label, detail, harmful: false, checked, on_choose }
 }
 

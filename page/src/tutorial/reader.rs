@@ -46,6 +46,8 @@ pub fn Reader(workspace: Workspace) -> impl IntoView {
     let has_failed = RwSignal::new(false);
     start_script(tutorial, host, has_failed);
     follow_editing(page);
+    // The items of the menu of blocks read `tutorial`, which is disposed with the reader.
+    on_cleanup(move || page.menu.close());
     let shows_editor = page.layout.wants_editor;
     let tab = move |name, is_editor: bool| {
         view! {

@@ -1,5 +1,7 @@
 //! Popup menus for pointer and keyboard. At most one is open at a time.
 
+use std::sync::Arc;
+
 use leptos::html;
 use leptos::prelude::*;
 use wasm_bindgen::JsCast;
@@ -17,6 +19,9 @@ use orrery_view::geometry::Rect;
 const UNSEARCHED_MAX: usize = 24;
 const SEARCH: &str = "menu-search";
 
+/// Not a `Callback`, which would be disposed with what opened the menu, such as a deleted pod.
+pub type OnChoose = Arc<dyn Fn() + Send + Sync>;
+
 /// A menu item.
 #[derive(Clone)]
 pub struct Item {
@@ -27,17 +32,16 @@ pub struct Item {
     pub harmful: bool,
     /// Whether this is the selected item of its group.
     pub checked: bool,
-    pub on_choose: Callback<()>,
+    pub on_choose: OnChoose,
 }
 
 impl Item {
     /// Creates a plain item.
     pub fn new(label: &str, choose: impl Fn() + Send + Sync + 'static) -> Self {
-        Self::boxed(label, Box::new(choose))
+        Self::erased(label, Arc::new(choose))
     }
 
-    fn boxed(label: &str, choose: Box<dyn Fn() + Send + Sync>) -> Self {
-        let on_choose = Callback::new(move |()| choose());
+    fn erased(label: &str, on_choose: OnChoose) -> Self {
         Self {
             label: label.into(),
             detail: String::new(),
@@ -116,6 +120,10 @@ impl MenuState {
             self.0.set(Some(OpenMenu { anchor, groups, label, opener }));
         }
     }
+
+    pub fn close(self) {
+        self.0.set(None);
+    }
 }
 
 /// A quiet button that opens a menu.
@@ -180,7 +188,7 @@ fn Menu(menu: OpenMenu) -> impl IntoView {
     });
     let close = StoredValue::new(opener);
     let close = move |restore_focus: bool| {
-        page.menu.0.set(None);
+        page.menu.close();
         if restore_focus {
             close.with_value(|opener| dom::focus(opener));
         }
@@ -200,9 +208,9 @@ fn Menu(menu: OpenMenu) -> impl IntoView {
         }
         event.prevent_default();
     };
-    let choose = Callback::new(move |item: Callback<()>| {
+    let choose = Callback::new(move |on_choose: OnChoose| {
         close(true);
-        item.run(());
+        on_choose();
     });
     let found = move || {
         matching(&groups, &search.get())
@@ -256,7 +264,7 @@ fn navigate(menu: &HtmlElement, key: &str, has_search: bool) -> bool {
 fn MenuGroup(
     group: Group,
     /// Called with the chosen item's callback.
-    choose: Callback<Callback<()>>,
+    choose: Callback<OnChoose>,
 ) -> impl IntoView {
     let is_radio = group.items.iter().any(|item| item.checked);
     let items = group.items.into_iter().map(move |item| {
@@ -269,7 +277,7 @@ fn MenuGroup(
                 tabindex="-1"
                 class="menu__item"
                 class:menu__item--harmful=item.harmful
-                on:click=move |_| choose.run(on_choose)
+                on:click=move |_| choose.run(on_choose.clone())
             >
                 <span class="menu__text">
                     <span class="menu__label">{item.label}</span>
