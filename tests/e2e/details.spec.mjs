@@ -5,7 +5,7 @@ import { readFileSync } from "node:fs";
 import { assertAccessible } from "./lib/accessibility.mjs";
 import { link } from "./lib/link.mjs";
 import { sizes } from "./lib/playground.mjs";
-import { apply, button, chooseFrom, openDetails, output, pause, pods, press, printed, run, see, setSpeed } from "./lib/screen.mjs";
+import { apply, button, chooseFrom, openDetails, output, pause, pods, press, printed, run, see, setSpeed, toast } from "./lib/screen.mjs";
 import { playground, test } from "./lib/test.mjs";
 import { ready } from "./lib/wait.mjs";
 
@@ -28,10 +28,45 @@ function visit(script, body) {
   });
 }
 
-test("the slider scales once for a drag or a burst of keys, follows the cluster, and stays in place above a problem", () =>
+/**
+ * Deletes an object, which the page shows only after `begin` has started to use it.
+ * @param {Page} page
+ * @param {string} object
+ * @param {() => Promise<void>} begin
+ */
+async function deleteDuring(page, object, begin) {
+  await page.evaluate("testClock.stop()");
+  await run(page, `sleep 10; kubectl delete ${object} --wait=false`);
+  await begin();
+  await page.evaluate("testClock.start()");
+}
+
+test("Replicas scales once for a drag or a burst of keys, follows the cluster, stays in place, and drops an unfinished edit", () =>
   visit(WEB, async (page, details) => {
-    await page.locator("#show-details").click();
     const slider = page.locator("#replicas");
+    const field = details.getByLabel("Number of replicas");
+    const escapeAndReopen = async () => {
+      assert.notEqual(await field.inputValue(), "4");
+      await page.keyboard.press("Escape");
+      await details.waitFor({ state: "detached" });
+      await page.mouse.up();
+      await page.locator("#show-details").click();
+      await see(details, ".inspector__ready", "4 of 4 ready");
+      assert.equal(await field.inputValue(), "4");
+    };
+    await page.locator("#show-details").click();
+    for (const key of ["5", "Backspace"]) {
+      await field.click();
+      await field.press("End");
+      await field.press(key);
+      await escapeAndReopen();
+    }
+    await slider.hover({ position: { x: 24, y: 13 } });
+    await page.mouse.down();
+    await slider.hover({ position: { x: 38, y: 13 } });
+    await escapeAndReopen();
+    assert.equal(await toast(page, "from 0 to 1000").count(), 0);
+
     await slider.dragTo(slider, { sourcePosition: { x: 24, y: 13 }, targetPosition: { x: 38, y: 13 } });
     await see(details, ".inspector__ready", "of 8 ready");
     await Promise.all([1, 2, 3].map(() => page.keyboard.press("ArrowLeft")));
@@ -47,7 +82,6 @@ test("the slider scales once for a drag or a burst of keys, follows the cluster,
 
     await run(page, "kubectl autoscale deployment web --min=2 --max=5", "autoscaled");
     await see(details, ".replicas__note", "keeps it within 2–5");
-    const field = details.getByLabel("Number of replicas");
     await field.fill("many");
     await field.press("Enter");
     await see(page, ".toasts", "from 0 to 1000");
@@ -62,6 +96,19 @@ test("the slider scales once for a drag or a burst of keys, follows the cluster,
     await run(page, "sleep 5; kubectl scale deployment/web --replicas=9");
     await see(details, ".application__problem", "small");
     assert.equal((await slider.boundingBox())?.y, before?.y);
+
+    // A menu outlives the pod that opened it.
+    const name = await pods(page, "ready").first().getAttribute("data-pod");
+    const pod = page.locator(`.pod-card[data-pod="${name}"] .pod__face`);
+    await deleteDuring(page, `pod ${name}`, () => pod.click({ button: "right" }));
+    await pod.waitFor({ state: "detached" });
+    await page.locator(".menu__item", { hasText: "kubectl delete pod" }).click();
+    await printed(page, `"${name}" not found`);
+
+    await deleteDuring(page, "deployment web", () => field.fill("3"));
+    await field.waitFor({ state: "detached" });
+    await run(page, "echo settled", /^settled$/);
+    assert.equal(await page.locator(".terminal__line--prompt", { hasText: "--replicas=3" }).count(), 0);
   }));
 
 test("a bad update and then a crash are explained and repaired while time goes on", () =>
