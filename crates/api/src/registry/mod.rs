@@ -85,6 +85,19 @@ impl Resource {
         Self::served().find(|r| r.info().kind == kind && r.api_version_is(api_version))
     }
 
+    /// Returns the kind that an autoscaler's `scaleTargetRef` means. The REST mapper also knows
+    /// each kind in lower case, but in no other spelling. Models restmapper/discovery.go.
+    #[doc(hidden)]
+    pub fn mapped_kind(kind: &str) -> &str {
+        if kind.bytes().any(|byte| byte.is_ascii_uppercase()) {
+            return kind;
+        }
+        match Self::all().find(|it| it.info().kind.eq_ignore_ascii_case(kind)) {
+            Some(resource) => resource.info().kind,
+            None => kind,
+        }
+    }
+
     /// Looks up a built-in resource by plural, singular or short name, with an optional group
     /// (`deploy`, `deployments.apps`, `deployment.v1.apps`). Models the REST mapper of kubectl.
     pub fn named(name: &str) -> Option<Self> {

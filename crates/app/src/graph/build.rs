@@ -258,7 +258,8 @@ impl<'a> Builder<'a> {
     fn add_autoscalers(&mut self) {
         for autoscaler in self.list(Resource::HORIZONTALPODAUTOSCALERS) {
             let target = autoscaler.part("spec").at("scaleTargetRef");
-            let kind = KINDS.iter().find(|it| it.info().kind == target.at("kind").text());
+            let kind = Resource::mapped_kind(target.at("kind").text());
+            let kind = KINDS.iter().find(|it| it.info().kind == kind);
             let Some(kind) = kind else { continue };
             let id = ObjectRef::new(*kind, autoscaler.namespace(), target.at("name").text());
             let location = Location::new(autoscaler, "spec.scaleTargetRef.name");

@@ -88,9 +88,11 @@ fn is_cpu_sample_usable(pod: &Pod, sample: &PodMetric, now: Time) -> bool {
     };
     let since = ready.last_transition_time.map(|at| at.time()).unwrap_or_default();
     let started = started.time();
+    // A readiness of `Unknown` does not discard the sample.
+    let is_unready = ready.status == "False";
     match started + CPU_INITIALIZATION_PERIOD > now {
-        true => ready.status == "True" && sample.at >= since + sample.window,
-        false => ready.status == "True" || started + INITIAL_READINESS_DELAY <= since,
+        true => !is_unready && sample.at >= since + sample.window,
+        false => !is_unready || started + INITIAL_READINESS_DELAY <= since,
     }
 }
 
@@ -252,12 +254,16 @@ mod tests {
     use orrery_manifest as manifest;
 
     /// Checks the replica count for pods that request 100m each and have the given usage. `-` is a
-    /// pod without metrics and `y` an unready pod.
+    /// pod without metrics, `y` an unready pod, and `?` an idle pod of unknown readiness.
     #[track_caller]
     fn check(usage: &[&str], target: MetricTarget, expected: i64) {
         let now = Time::from_secs(10_000);
         let pod = |(at, usage): (usize, &&str)| {
-            let ready = if *usage == "y" { "False" } else { "True" };
+            let ready = match *usage {
+                "y" => "False",
+                "?" => "Unknown",
+                _ => "True",
+            };
             let text = format!(
                 "{{metadata: {{name: p{at}}}, spec: {{containers: [{{name: c, resources: {{requests:
                 {{cpu: 100m}}}}}}]}}, status: {{phase: Running, startTime: '1970-01-01T01:00:00Z',
@@ -269,7 +275,7 @@ mod tests {
         };
         let pods: Vec<Object> = usage.iter().enumerate().map(pod).collect();
         let samples = usage.iter().enumerate().filter_map(|(at, usage)| {
-            let value = if *usage == "y" { 0 } else { usage.parse().ok()? };
+            let value = if matches!(*usage, "y" | "?") { 0 } else { usage.parse().ok()? };
             let sample = PodMetric { value, at: now, window: Duration::from_secs(15) };
             Some((Str::from(format!("p{at}")), sample))
         });
@@ -291,6 +297,8 @@ mod tests {
         check(&["100", "-"], half, 2);
         check(&["10", "-"], half, 2);
         check(&["150", "y"], half, 3);
+        check(&["50", "y"], half, 2);
+        check(&["50", "?"], half, 1);
         check(&["300", "300"], MetricTarget::Average(200), 3);
     }
 }

@@ -321,7 +321,9 @@ impl Autoscalers {
             let unable = ("False", "FailedUpdateScale", message.as_str());
             return update_status(&hpa, with_condition(&status, "AbleToScale", unable, ctx));
         }
-        if let Some(state) = self.states.get_mut(&hpa.key()) {
+        // Scaling from before an HPA had `behavior` does not count against its policies.
+        let has_behavior = !hpa.to_value().at_path(&["spec", "behavior"]).is_null();
+        if has_behavior && let Some(state) = self.states.get_mut(&hpa.key()) {
             state.history.record_scale_event(to - from, ctx.now);
         }
         ctx.normal(&hpa, "SuccessfulRescale", format!("New size: {to}; reason: {cause}"));
@@ -395,7 +397,8 @@ fn evaluate_metrics(
         match metrics::propose(hpa, metric, pod_metrics, (pods, current, ctx.now)) {
             Ok(proposal) => {
                 metric_statuses.push(proposal.status.clone());
-                if best.as_ref().is_none_or(|best| proposal.replicas > best.replicas) {
+                let most = best.as_ref().map_or(0, |best| best.replicas);
+                if most == 0 || proposal.replicas > most {
                     best = Some(proposal);
                 }
             }

@@ -25,7 +25,8 @@ fn unsimulated_kind(target: &Value) -> Option<String> {
 /// Returns the resource of a `scaleTargetRef`, or the error message. Models RESTMappings.
 pub(super) fn resource_of(target: &Value) -> Result<Resource, String> {
     let (group, kind) = group_kind(target);
-    let is_named = |it: &Resource| (it.info().group, it.info().kind) == (group, kind);
+    let mapped = Resource::mapped_kind(kind);
+    let is_named = |it: &Resource| (it.info().group, it.info().kind) == (group, mapped);
     WORKLOADS.into_iter().find(is_named).ok_or_else(|| match unsimulated_kind(target) {
         Some(option) => format!("{option} is not simulated"),
         None if Resource::all().any(|it| is_named(&it)) => {

@@ -60,7 +60,7 @@ fn targets(object: &Object) -> Vec<ObjectId> {
     match object.resource() {
         Resource::HORIZONTALPODAUTOSCALERS => {
             let target = object.part("spec").at("scaleTargetRef");
-            vec![id(target.at("kind").text(), target)]
+            vec![id(Resource::mapped_kind(target.at("kind").text()), target)]
         }
         Resource::INGRESSES => {
             let spec = object.part("spec");

@@ -31,8 +31,8 @@ pub(super) fn all(cluster: &Cluster, stream: &Stream) -> Vec<AutoscalerView> {
 
 fn workload<'a>(cluster: &'a Cluster, autoscaler: &Object) -> Option<Template<'a>> {
     let target = autoscaler.part("spec").at("scaleTargetRef");
-    let id =
-        ObjectId::new(target.at("kind").text(), autoscaler.namespace(), target.at("name").text());
+    let kind = Resource::mapped_kind(target.at("kind").text());
+    let id = ObjectId::new(kind, autoscaler.namespace(), target.at("name").text());
     Template::of(served(cluster, &id)?)
 }
 

@@ -42,7 +42,8 @@ fn is_autoscaler(object: &Manifest) -> bool {
 }
 
 fn target_kind(autoscaler: &Manifest) -> &str {
-    autoscaler.spec().at("scaleTargetRef").at("kind").as_str().unwrap_or("Deployment")
+    let kind = autoscaler.spec().at("scaleTargetRef").at("kind").as_str();
+    Resource::mapped_kind(kind.unwrap_or("Deployment"))
 }
 
 fn target_name(autoscaler: &Manifest) -> &str {
@@ -212,6 +213,8 @@ mod tests {
         let defaulted = unlimited.clone() + &object("v1", "LimitRange", limits);
         for (text, target, most, expected) in [
             (WEB, "apps/v1, kind: Deployment, name: web", 5, None),
+            (WEB, "apps/v1, kind: deployment, name: web", 5, None),
+            (WEB, "apps/v1, kind: DEPLOYMENT, name: web", 5, Some(Error)),
             (&unlimited, "apps/v1, kind: Deployment, name: web", 5, Some(Error)),
             (&defaulted, "apps/v1, kind: Deployment, name: web", 5, None),
             (WEB, "apps/v1, kind: Deployment, name: web-app", 5, Some(Error)),
