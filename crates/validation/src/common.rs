@@ -101,7 +101,7 @@ pub(crate) fn require_immutable_struct(
 pub(crate) fn csi_driver_name(field: &Field, errors: &mut Errors) {
     const BYTES_MAX: usize = 63;
     if field.is_empty() {
-        errors.required(field, "");
+        return errors.required(field, "");
     }
     if field.text().len() > BYTES_MAX {
         errors.too_long(field, BYTES_MAX);
