@@ -200,7 +200,7 @@ impl PodWorker {
             let waits = host.config.restarts;
             Some(BackOffReport { is_pull: false, waits, since: exit.at, wait, retry_at })
         });
-        let pull = cache.pull.as_ref().filter(|it| it.image == spec.image).and_then(|pull| {
+        let pull = self.failed_pulls(&spec.image).find_map(|pull| {
             let (since, wait) = pull.backoff.last_failure(now)?;
             let retry_at = since + wait;
             Some(BackOffReport { is_pull: true, waits: Waits::USUAL, since, wait, retry_at })

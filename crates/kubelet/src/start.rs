@@ -270,13 +270,22 @@ impl PodWorker {
         }
     }
 
+    /// Returns the pod's failed pulls of an image. Containers with one image share its back-off.
+    pub(super) fn failed_pulls<'a>(
+        &'a self,
+        image: &'a str,
+    ) -> impl Iterator<Item = &'a FailedPull> {
+        let failed = self.caches.iter().filter_map(|cache| cache.pull.as_ref());
+        failed.filter(move |pull| pull.image.as_str() == image)
+    }
+
     fn pull(&mut self, at: usize, reference: Reference, host: &mut NodeContext, out: &mut Out) {
         let image = container_at(&self.pod.spec, at).image.clone();
         let quoted = quote(&image);
-        let failed = self.caches[at].pull.as_ref().filter(|pull| pull.image == image);
-        if let Some(failed) =
-            failed.filter(|pull| pull.backoff.in_backoff_until(out.now()).is_some())
-        {
+        let now = out.now();
+        let failed =
+            self.failed_pulls(&image).find(|pull| pull.backoff.in_backoff_until(now).is_some());
+        if let Some(failed) = failed {
             let message = format!("Back-off pulling image {quoted}");
             let in_full = format!("{message}: {}", failed.error).into();
             host.normal(out, &self.container_reference(at), "BackOff", message);

@@ -210,7 +210,7 @@ fn container_status(
     let mut status = ContainerStatus {
         name: spec.name.clone(),
         container_id: latest.url.clone(),
-        image: latest.image.name.clone(),
+        image: latest.image.status_name(),
         image_id: latest.image.id.clone(),
         restart_count: latest.attempt as i32,
         state: state(latest),

@@ -15,7 +15,7 @@ const LISTED_MAX: usize = 50;
 /// The images on a node, and their layers.
 #[derive(Clone, Default, Debug)]
 pub struct ImageStore {
-    /// The images by full name, such as `docker.io/library/nginx:latest`.
+    /// The images by full name, such as `docker.io/library/nginx:latest`. No two have the same ID.
     images: Map<Str, Arc<StoredImage>>,
     layers: Set<u64>,
     /// A counter that increases with each change.
@@ -25,7 +25,7 @@ pub struct ImageStore {
 /// An image on a node.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct StoredImage {
-    /// The full name.
+    /// The full name; the same as `id` for an image that has no tag.
     pub name: Str,
     /// The repository and digest, as in `imageID`.
     pub id: Str,
@@ -41,9 +41,29 @@ pub struct Pull {
     pub result: Result<Arc<Image>, PullError>,
 }
 
+impl StoredImage {
+    /// Returns the `image` of a container's status: the name with the tag, or else the bare digest.
+    pub(crate) fn status_name(&self) -> Str {
+        match self.name == self.id {
+            true => self.id.rsplit('@').next().unwrap_or_default().into(),
+            false => self.name.clone(),
+        }
+    }
+}
+
 impl ImageStore {
+    /// Returns the image with the reference's digest or, if it has none, with its tag.
     pub fn get(&self, reference: &Reference) -> Option<&Arc<StoredImage>> {
-        self.images.get(reference.full().as_str())
+        let name = registry::pulled_name(reference);
+        match reference.digest.is_some() {
+            true => self.images.values().find(|image| image.id.as_str() == name.as_str()),
+            false => self.images.get(name.as_str()),
+        }
+    }
+
+    /// Returns the image that a reference pins by its digest, whatever name it was pulled by.
+    fn pinned(&self, reference: &Reference) -> Option<&Arc<StoredImage>> {
+        reference.digest.as_ref().and_then(|_| self.get(reference))
     }
 
     /// Plans a pull: `latency` to fetch the manifest, then the missing layers at
@@ -61,7 +81,8 @@ impl ImageStore {
         bytes_per_second: u64,
     ) -> Pull {
         let result = registry::resolve_with(reference, exists).map(Arc::new);
-        let is_missing = |digest: &u64| !self.layers.contains_key(digest);
+        let is_present = self.pinned(reference).is_some();
+        let is_missing = |digest: &u64| !is_present && !self.layers.contains_key(digest);
         let layers = result.iter().flat_map(|image| image.layers.iter());
         let missing: u64 =
             layers.filter(|layer| is_missing(&layer.digest)).map(|layer| layer.bytes).sum();
@@ -77,16 +98,22 @@ impl ImageStore {
 
     /// Stores a pulled image.
     pub fn store(&mut self, reference: &Reference, image: &Image) -> Arc<StoredImage> {
+        if let Some(stored) = self.pinned(reference) {
+            return stored.clone();
+        }
         for layer in &image.layers {
             self.layers.add(layer.digest);
         }
-        let digest = registry::digest_text(image.digest);
-        let name = Str::from(reference.full());
-        let stored = Arc::new(StoredImage {
-            name: name.clone(),
-            id: format!("{}@{digest}", reference.repository()).into(),
-            bytes: image.bytes(),
-        });
+        let name = Str::from(registry::pulled_name(reference));
+        let id: Str = if reference.digest.is_some() {
+            name.clone()
+        } else {
+            let digest = registry::digest_text(image.digest);
+            format!("{}@{digest}", reference.repository()).into()
+        };
+        // An image that was pulled by its digest before now gains its tag.
+        self.images.remove(id.as_str());
+        let stored = Arc::new(StoredImage { name: name.clone(), id, bytes: image.bytes() });
         if self.images.insert(name, stored.clone()).as_deref() != Some(&*stored) {
             self.version += 1;
         }
@@ -125,7 +152,10 @@ impl ImageStore {
         let mut images: Vec<_> = self.images.values().collect();
         images.shared_sort_by(|a, b| b.bytes.cmp(&a.bytes).then_with(|| a.name.cmp(&b.name)));
         let listed = |image: &Arc<StoredImage>| ContainerImage {
-            names: [image.id.clone(), image.name.clone()].into(),
+            names: match image.name == image.id {
+                true => [image.id.clone()].into(),
+                false => [image.id.clone(), image.name.clone()].into(),
+            },
             size_bytes: image.bytes as i64,
             ..ContainerImage::default()
         };
@@ -153,6 +183,26 @@ mod tests {
         assert_eq!((first, again), (7_723, 500));
         assert_eq!(sibling, first - 2_823, "the base layer is cached");
         assert_eq!(store.list().len(), 2);
+    }
+
+    #[test]
+    fn a_digest_identifies_an_image() {
+        let mut tagged = ImageStore::default();
+        tagged.preload("nginx:1.25");
+        let id = tagged.list()[0].names[0].clone();
+        let by_digest = Reference::parse(&id).unwrap();
+        assert_eq!(tagged.get(&by_digest).unwrap().name, "docker.io/library/nginx:1.25");
+        assert_eq!(tagged.plan(&by_digest, Duration::ZERO, 1).takes, Duration::ZERO);
+        tagged.preload(&id);
+        assert_eq!(tagged.list().len(), 1);
+
+        let mut pinned = ImageStore::default();
+        pinned.preload(&id.replace('@', ":1.26@"));
+        assert_eq!(pinned.get(&by_digest).unwrap().id, id);
+        assert_eq!(pinned.list()[0].names.len(), 1);
+        assert!(pinned.get(&Reference::parse("nginx:1.26").unwrap()).is_none());
+        pinned.preload("nginx:1.25");
+        assert_eq!(pinned.list(), tagged.list());
     }
 
     #[test]

@@ -1,7 +1,8 @@
 //! Simulated image registries: resolves an image reference to layers or to a pull error.
 //!
 //! Docker Hub's official images exist in their released versions; every other repository is assumed
-//! to exist with every tag. Pull errors use the wording of containerd and the registry.
+//! to exist with every tag. A repository that exists is assumed to have every digest. Pull errors
+//! use the wording of containerd and the registry.
 
 use super::Reference;
 use std::fmt::Write as _;
@@ -14,7 +15,7 @@ use orrery_sim::Fingerprint;
 /// An image manifest.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Image {
-    /// The seed of the digest; equal for equal images.
+    /// The seed of the digest, unless the reference has one; equal for equal images.
     pub digest: u64,
     /// The layers, base first.
     pub layers: Vec<Layer>,
@@ -46,14 +47,15 @@ impl std::error::Error for PullError {}
 /// Resolves an image reference against its registry.
 pub fn resolve(reference: &Reference) -> Result<Image, PullError> {
     let entry = catalog::entry(reference);
+    let tag = effective_tag(reference);
     if let Some(name) = reference.official() {
         if !catalog::is_official(name) {
             return Err(access_denied(reference));
         }
-        if reference.tag.as_deref().is_some_and(|tag| !catalog::has_tag(entry, tag)) {
+        if tag.is_some_and(|tag| !catalog::has_tag(entry, tag)) {
             return Err(not_found(reference));
         }
-    } else if reference.tag.as_deref().is_some_and(|tag| catalog::lacks_version(entry, tag))
+    } else if tag.is_some_and(|tag| catalog::lacks_version(entry, tag))
         || catalog::is_misspelled_component(reference)
     {
         return Err(not_found(reference));
@@ -81,6 +83,20 @@ pub(super) fn resolve_with(
         None => resolve(reference),
         Some(true) => Ok(build_image(reference, catalog::entry(reference))),
         Some(false) => Err(not_found(reference)),
+    }
+}
+
+/// Returns the tag that is pulled. One that stands before a digest is only a comment.
+fn effective_tag(reference: &Reference) -> Option<&str> {
+    reference.tag.as_deref().filter(|_| reference.digest.is_none())
+}
+
+/// Returns the name under which the runtime pulls and stores an image: the repository with the
+/// digest, or else with the tag. Models distribution/reference ParseDockerRef.
+pub(super) fn pulled_name(reference: &Reference) -> String {
+    match &reference.digest {
+        Some(digest) => format!("{}@{digest}", reference.repository()),
+        None => reference.full(),
     }
 }
 
@@ -112,7 +128,7 @@ fn build_image(reference: &Reference, entry: Option<images::Image>) -> Image {
         false if total > 2 * u64::from(DEBIAN_KILOBYTES) => ("debian", DEBIAN_KILOBYTES),
         false => ("scratch", 0),
     };
-    let digest = Fingerprint::of_str(&reference.full());
+    let digest = Fingerprint::of_str(&pulled_name(reference));
     // The last digits of the size vary by tag, as real sizes do.
     let bytes = total * 1000 + digest % 1000;
     let base_bytes = u64::from(base_size) * 1000;
@@ -142,7 +158,7 @@ pub(super) fn is_unresolvable(host: &str) -> bool {
 
 fn no_connection(reference: &Reference, reason: &str) -> PullError {
     let Reference { domain, path, tag, digest } = reference;
-    let version = tag.as_deref().or(digest.as_deref()).unwrap_or("latest");
+    let version = digest.as_deref().or(tag.as_deref()).unwrap_or("latest");
     unresolved(
         reference,
         &format!(
@@ -162,13 +178,13 @@ fn access_denied(reference: &Reference) -> PullError {
 }
 
 fn not_found(reference: &Reference) -> PullError {
-    let full = reference.full();
+    let full = pulled_name(reference);
     let PullError(reason) = unresolved(reference, &format!("{full}: not found"));
     PullError(format!("rpc error: code = NotFound desc = {reason}").into())
 }
 
 fn unresolved(reference: &Reference, reason: &str) -> PullError {
-    let full = reference.full();
+    let full = pulled_name(reference);
     let text =
         format!("failed to pull and unpack image \"{full}\": failed to resolve image: {reason}");
     PullError(text.into())
@@ -199,6 +215,13 @@ mod tests {
         assert!(image("example.com/team/app:v1").is_ok());
         let error = image("registry.example.com/shop/api:2").unwrap_err().0;
         assert!(error.ends_with("lookup registry.example.com on 192.168.1.1:53: no such host"));
+    }
+
+    #[test]
+    fn a_tag_before_a_digest_is_ignored() {
+        let digest = digest_text(1);
+        let pinned = image(&format!("nginx@{digest}")).unwrap();
+        assert_eq!(image(&format!("nginx:1.161@{digest}")), Ok(pinned));
     }
 
     #[test]

@@ -111,8 +111,8 @@ pub(super) fn find_container(
 pub(super) fn resolve_image(image: &str) -> Result<(Str, String), String> {
     let reference = Reference::parse(image)?;
     let found = resolve(&reference).map_err(|error| error.0.to_string())?;
-    let digest = digest_text(found.digest);
-    Ok((reference.full().into(), format!("sha256:{}", super::crictl::digest(&digest))))
+    let pinned = reference.digest.as_deref().map(str::to_owned);
+    Ok((reference.full().into(), pinned.unwrap_or_else(|| digest_text(found.digest))))
 }
 
 /// Creates and starts a container. An empty name is derived from the image and the ID.

@@ -185,6 +185,14 @@ pub(super) fn digest(image: &str) -> &str {
     image.rsplit_once("sha256:").map_or(image, |(_, digest)| digest)
 }
 
+/// Splits the name of a stored image into the repository and the tag, as tables show them.
+pub(super) fn repository_and_tag(name: &str) -> (&str, &str) {
+    match name.split_once('@') {
+        Some((repository, _)) => (repository, "<none>"),
+        None => name.rsplit_once(':').unwrap_or((name, "latest")),
+    }
+}
+
 fn ps(args: &Args<'_>, kubelet: &Kubelet, ctx: &MachineContext<'_>) -> ToolResult {
     let now = ctx.now;
     let flag = |name| args.value(name).unwrap_or_default();
@@ -289,7 +297,7 @@ fn images(args: &Args<'_>, kubelet: &Kubelet) -> ToolResult {
         .iter()
         .map(|image| {
             let name = image.names.last().map_or("", |name| name.as_str());
-            let (name, tag) = name.rsplit_once(':').unwrap_or((name, "latest"));
+            let (name, tag) = repository_and_tag(name);
             let bytes = u64::try_from(image.size_bytes).unwrap_or_default();
             let id = id(&image.names);
             let id = if args.has("no-trunc") { format!("sha256:{id}") } else { short_id(id) };

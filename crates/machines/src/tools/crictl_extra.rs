@@ -61,12 +61,15 @@ pub(super) fn inspect_image(args: &Args<'_>, kubelet: &Kubelet, now: Time) -> To
             return error_result(&format!("no such image {} present", quote(wanted)), now);
         };
         let id = found.names.first().map(|id| digest(id)).unwrap_or_default();
-        let tags = found.names.last().map(|name| Value::Str(name.clone()));
+        let names = |is_digest: bool| {
+            let names = found.names.iter().filter(|name| name.contains('@') == is_digest);
+            Value::from(names.map(|name| Value::Str(name.clone())).collect::<Vec<_>>())
+        };
         let status = Value::map([
             ("id", format!("sha256:{id}").into()),
             ("pinned", wanted.contains("/pause:").into()),
-            ("repoDigests", Vec::<Value>::new().into()),
-            ("repoTags", tags.into_iter().collect::<Vec<_>>().into()),
+            ("repoDigests", names(true)),
+            ("repoTags", names(false)),
             ("size", found.size_bytes.to_string().into()),
             ("username", "".into()),
         ]);
@@ -152,8 +155,9 @@ pub(super) fn remove_images(
     }
     for image in &all {
         let Some(name) = image.names.last() else { continue };
+        let id = image.names.first();
         let is_used = name.contains("/pause:")
-            || kubelet.containers_called("").any(|(_, run)| run.image.name == *name);
+            || kubelet.containers_called("").any(|(_, run)| Some(&run.image.id) == id);
         let is_named = args.operands.iter().any(|wanted| is_called(image, wanted));
         if is_named || args.has("a") || args.has("q") && !is_used {
             result.output.push((Stream::Out, format!("Deleted: {name}\n")));

@@ -183,7 +183,7 @@ fn images(is_pod_namespace: bool, ctx: &MachineContext<'_>) -> ToolResult {
     for image in all.unwrap_or_default() {
         let name =
             image.names.last().map_or("", |name| name.trim_start_matches("docker.io/library/"));
-        let (name, tag) = name.rsplit_once(':').unwrap_or((name, "latest"));
+        let (name, tag) = crictl::repository_and_tag(name);
         let id = image.names.first().map_or("", |id| crictl::digest(id));
         rows.push(table_row([
             name,
