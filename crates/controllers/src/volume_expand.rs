@@ -5,7 +5,7 @@
 use super::controller::{Controller, Ctx, Keys, Next, Profile, Replies};
 use super::record::Subject;
 use super::{Caches, Config};
-use orrery_api::{Key, Object, Quantity, Resource, Value, volumes};
+use orrery_api::{Key, Object, Quantity, Resource, volumes};
 use orrery_client::Delta;
 use orrery_sim::Rng;
 
@@ -15,11 +15,12 @@ const CLAIMS: Resource = Resource::PERSISTENTVOLUMECLAIMS;
 #[derive(Clone, Debug)]
 pub(crate) struct VolumeExpand;
 
-/// Returns whether a bound claim requests more than its current capacity.
-fn needs_expansion(claim: &Object, value: &Value) -> bool {
-    let capacity = Quantity::parse(value.at_path(&["status", "capacity", "storage"]).text());
-    value.at_path(&["status", "phase"]).text() == "Bound"
-        && capacity.is_some_and(|capacity| volumes::request(claim).value() > capacity.value())
+/// Returns a claim's request and capacity, if it is bound and requests more than it has.
+fn shortfall(claim: &Object) -> Option<(Quantity, Quantity)> {
+    let status = claim.part("status");
+    let capacity = Quantity::parse(status.at_path(&["capacity", "storage"]).text())?;
+    let request = volumes::request(claim);
+    (status.at("phase").text() == "Bound" && request > capacity).then_some((request, capacity))
 }
 
 impl Controller for VolumeExpand {
@@ -41,8 +42,8 @@ impl Controller for VolumeExpand {
 
     fn on_change(&mut self, delta: &Delta, _caches: &Caches, queue: &mut Keys<'_, Key>) {
         let (Some(before), Some(after)) = (&delta.before, &delta.after) else { return };
-        if needs_expansion(after, &after.to_value()) && !needs_expansion(before, &before.to_value())
-        {
+        let Some((request, capacity)) = shortfall(after) else { return };
+        if shortfall(before).is_none_or(|old| request > old.0 || capacity > old.1) {
             queue.add(after.key());
         }
     }

@@ -119,6 +119,10 @@ impl PodWorker {
                 self.mounted_objects = has_refs.then(|| host.objects.snapshot(&self.object_refs));
                 self.needs_mount = false;
                 self.trace(out, PodRecord::Mounted);
+                if !self.locations.is_empty() {
+                    // `resolve_volumes` has just looked up the claims, so any age will do.
+                    self.expand_volumes(Time::from_micros(0), host, out);
+                }
             }
         }
     }

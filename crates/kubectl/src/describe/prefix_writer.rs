@@ -125,9 +125,12 @@ fn shorten(line: &str) -> String {
     }
 }
 
-/// Formats a timestamp in RFC 1123 format.
+/// Formats a timestamp in RFC 1123 format. A missing one is Go's zero time.
 pub(crate) fn format_time(value: &Value) -> String {
-    Timestamp::load(value).rfc1123()
+    match value {
+        Value::Null => "Mon, 01 Jan 0001 00:00:00 +0000".to_owned(),
+        value => Timestamp::load(value).rfc1123(),
+    }
 }
 
 /// Returns `Terminating (lasts <age>)` if the object has a deletion timestamp.

@@ -4,11 +4,11 @@
 //! Models kubectl/pkg/describe describePersistentVolume, describePersistentVolumeClaim and
 //! describeStorageClass.
 
-use super::prefix_writer::{PrefixWriter, format_labels, joined, scalar, terminating};
+use super::prefix_writer::{PrefixWriter, format_labels, format_time, joined, scalar, terminating};
 use super::volumes;
 use crate::step::{Ctx, Flow};
 use orrery_api::rpc::Selection;
-use orrery_api::volumes::short_modes;
+use orrery_api::volumes::{class_of, short_modes};
 use orrery_api::{Fields, Object, Resource, Value};
 
 fn status(object: &Value, ctx: &Ctx<'_>) -> String {
@@ -30,7 +30,7 @@ pub(super) fn describe_claim(
     let spec = value.at("spec");
     let status = value.at("status");
     writer.heading(&value);
-    writer.field(0, "StorageClass", spec.at("storageClassName").text());
+    writer.field(0, "StorageClass", class_of(&value));
     writer.field(0, "Status", self::status(&value, ctx));
     let bound = !spec.at("volumeName").text().is_empty();
     writer.field(0, "Volume", spec.at("volumeName").text());
@@ -42,6 +42,13 @@ pub(super) fn describe_claim(
     let access_modes = short_modes(status.at("accessModes"));
     writer.field(0, "Access Modes", if bound { access_modes } else { String::new() });
     writer.field_if_set(0, "VolumeMode", spec.at("volumeMode").text());
+    let source = spec.at("dataSource");
+    if !source.is_null() {
+        writer.line(0, "DataSource:");
+        writer.field_if_set(1, "APIGroup", source.at("apiGroup").text());
+        writer.field(1, "Kind", source.at("kind").text());
+        writer.field(1, "Name", source.at("name").text());
+    }
     let selection =
         Selection { namespace: object.namespace().into(), ..Selection::all(Resource::PODS) };
     let pods = ctx.list(selection)?.map(|(pods, _)| pods).unwrap_or_default();
@@ -58,7 +65,26 @@ pub(super) fn describe_claim(
     let users: Vec<String> =
         pods.iter().filter(uses_claim).map(|pod| pod.name().to_owned()).collect();
     writer.lines("Used By", &users);
+    claim_conditions(status.at("conditions").items(), writer);
     Ok(())
+}
+
+/// Writes the table of a claim's conditions, if it has any.
+fn claim_conditions(conditions: &[Value], writer: &mut PrefixWriter) {
+    if conditions.is_empty() {
+        return;
+    }
+    writer.line(0, "Conditions:");
+    writer.line(1, "Type\tStatus\tLastProbeTime\tLastTransitionTime\tReason\tMessage");
+    writer.line(1, "----\t------\t-----------------\t------------------\t------\t-------");
+    for condition in conditions {
+        let [kind, status, reason, message] =
+            ["type", "status", "reason", "message"].map(|field| condition.at(field).text());
+        let [probed, changed] =
+            ["lastProbeTime", "lastTransitionTime"].map(|field| format_time(condition.at(field)));
+        let row = format!("{kind} \t{status} \t{probed} \t{changed} \t{reason} \t{message}");
+        writer.line(1, row);
+    }
 }
 
 /// Describes a PersistentVolume.
@@ -73,7 +99,7 @@ pub(super) fn describe_volume(
     writer.field(0, "Name", object.name());
     writer.labels_and_annotations(&value);
     writer.field(0, "Finalizers", finalizers(&value));
-    writer.field(0, "StorageClass", spec.at("storageClassName").text());
+    writer.field(0, "StorageClass", class_of(&value));
     writer.field(0, "Status", self::status(&value, ctx));
     let claim = spec.at("claimRef");
     let claim = match claim.at("name").text() {
@@ -121,8 +147,10 @@ fn node_affinity(affinity: &Value, writer: &mut PrefixWriter) {
         let expression = |expression: &Value| {
             let key = expression.at("key").text();
             let operator = expression.at("operator").text();
-            let values = joined(expression.at("values"), ", ");
-            format!("{key} {} [{values}]", operator.to_lowercase())
+            match expression.at("values") {
+                values if values.is_empty() => format!("{key} {}", operator.to_lowercase()),
+                values => format!("{key} {} [{}]", operator.to_lowercase(), joined(values, ", ")),
+            }
         };
         let all: Vec<String> = term.at("matchExpressions").items().iter().map(expression).collect();
         writer.field(2, &format!("Term {at}"), all.join("\n                   "));
