@@ -143,6 +143,29 @@ fn a_volume_without_a_recycler_plugin_fails() {
 }
 
 #[test]
+fn deleting_a_failed_volume_is_tried_again() {
+    let mut world = World::new();
+    world.run(5000);
+    let key = Key::new("", "one");
+    let set_path = |world: &mut World, path: &str| {
+        edit(world, VOLUMES, key.clone(), |value| {
+            *value.entry_path(&["spec", "hostPath", "path"]) = path.into();
+        });
+        world.run(2000);
+    };
+    world.create(volume("one", r#","persistentVolumeReclaimPolicy":"Delete""#));
+    world.create(claim("data", ""));
+    world.run(2000);
+    set_path(&mut world, "/mnt/data");
+    let claim = Key::new("default", "data");
+    world.remove(CLAIMS, &claim, &DeleteOptions::default()).expect("the claim can be deleted");
+    world.run(2000);
+    assert_eq!(at(&world, VOLUMES, key.clone(), &["status", "phase"]), "Failed");
+    set_path(&mut world, "/var/tmp/data");
+    assert_eq!(at(&world, VOLUMES, key.clone(), &["status", "phase"]), "gone");
+}
+
+#[test]
 fn a_misbound_claim_is_lost() {
     let mut world = World::new();
     world.run(5000);

@@ -81,11 +81,13 @@ fn reclaim(ctx: &mut Ctx<'_, Work>, volume: &Object, value: &Value) -> Next<Pend
     // An external provisioner deletes its own volumes.
     let is_external =
         volume.meta().annotation(PROVISIONED_BY).is_some() || !value.at("spec").at("csi").is_null();
-    if phase == "Failed" || volume.meta().is_deleting() {
+    if volume.meta().is_deleting() {
         return Next::Done;
     }
+    let has_failed = phase == "Failed";
     let (reason, error) = match policy(value) {
-        "Recycle" => match recycle(ctx, volume, value) {
+        // Departure: upstream also recycles a failed volume, with a new pod every 15 s.
+        "Recycle" if !has_failed => match recycle(ctx, volume, value) {
             Ok(next) => return next,
             Err(error) => ("VolumeFailedRecycle", error),
         },
@@ -103,6 +105,10 @@ fn reclaim(ctx: &mut Ctx<'_, Work>, volume: &Object, value: &Value) -> Next<Pend
         },
         _ => return Next::Done,
     };
+    // The first failure keeps its event and its message.
+    if has_failed {
+        return Next::Done;
+    }
     ctx.warning(volume, reason, error.clone());
     write_phase(volume, "Failed", &error).unwrap_or(Next::Done)
 }
@@ -146,7 +152,8 @@ fn deletion_error(volume: &Object, value: &Value) -> Option<String> {
              matched",
             volume.name()
         )),
-        path if path.text().strip_prefix("/tmp/").is_some_and(|rest| !rest.is_empty()) => None,
+        // Upstream's pattern is not anchored, so `/var/tmp/data` matches too.
+        path if path.text().split_once("/tmp/").is_some_and(|(_, rest)| !rest.is_empty()) => None,
         path => Some(format!(
             "host_path deleter only supports /tmp/.+ but received provided {}",
             path.text()
