@@ -20,8 +20,8 @@ use std::sync::Arc;
 
 use self::adapter::{ReplicaSetKind, Replicated, ReplicationControllerKind};
 use self::counts::{Counts, PodCounts};
-pub(super) use self::ranking::pods_to_delete;
-use self::ranking::{is_active, is_terminating};
+pub(super) use self::ranking::job_pods_to_delete;
+use self::ranking::{is_active, is_terminating, pods_to_delete};
 pub(super) use self::status::next_availability_check;
 use self::status::{StatusInput, calculate, with_failure};
 use super::controller::{Controller, Ctx, Keys, Next, Profile, Replies};

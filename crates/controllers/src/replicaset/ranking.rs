@@ -36,7 +36,7 @@ struct Age(i32);
 
 /// Returns the first `count` of `pods` in deletion order. `related` holds the pods of all sets with
 /// the same controller, and is used to prefer crowded nodes.
-pub(crate) fn pods_to_delete<'a>(
+pub(super) fn pods_to_delete<'a>(
     mut pods: Vec<Object>,
     related: impl Iterator<Item = &'a Object>,
     count: usize,
@@ -49,6 +49,24 @@ pub(crate) fn pods_to_delete<'a>(
             *on_node.entry(&pod.spec.node_name).or_default() += 1;
         }
         pods.shared_sort_by_cached_key(|object| rank(object, &on_node, now));
+    }
+    pods.truncate(count);
+    pods
+}
+
+/// Returns the first `count` of a Job's `pods` in deletion order. A Job ignores the deletion cost
+/// and compares exact times. Models ActivePods.
+pub(crate) fn job_pods_to_delete(mut pods: Vec<Object>, count: usize, now: Time) -> Vec<Object> {
+    if count > 0 && count < pods.len() {
+        let on_node = VecMap::new();
+        pods.shared_sort_by_cached_key(|object| {
+            let rank = rank(object, &on_node, now)?;
+            let ready = object.get::<Pod>()?.condition("Ready").filter(|_| rank.is_ready);
+            let ready_since = ready.and_then(|ready| ready.last_transition_time).map(Reverse);
+            let created = object.meta().creation_timestamp.map(Reverse);
+            let state = (rank.is_assigned, rank.phase, rank.is_ready);
+            Some((state, ready_since, rank.restarts, created, rank.uid))
+        });
     }
     pods.truncate(count);
     pods
@@ -188,6 +206,14 @@ mod tests {
             };
             assert_eq!(names(&chosen), names(&order[..count]));
         }
+    }
+
+    #[test]
+    fn a_job_deletes_its_newest_pod_whatever_the_cost() {
+        let cost = StrMap::from([(DELETION_COST, "-5")]);
+        let cheap = pod("a", |meta, _, _| meta.annotations = cost);
+        let newer = pod("b", |_, _, status| ready_since(status, true, 999_901));
+        assert_eq!(job_pods_to_delete(vec![cheap, newer], 1, NOW)[0].name(), "b");
     }
 
     #[test]

@@ -351,7 +351,9 @@ impl<'a> Job<'a> {
         if self.condition(first).is_none() {
             status.entry("conditions").make_list().push(new_condition(first));
         }
-        let is_counted = self.tally.uncounted.iter().all(Vec::is_empty);
+        // The sync after `FailureTarget` counts the pods that awaited a replacement.
+        let is_counted = self.tally.uncounted.iter().all(Vec::is_empty)
+            && (outcome.is_success || self.tally.awaiting == 0);
         let is_over = self.active.is_empty()
             && self.terminating.is_empty()
             && is_counted

@@ -7,7 +7,7 @@ use super::back_off::backoff_seconds;
 use super::policy::{FailurePolicyAction, match_failure_policy};
 use super::tracking::{self, FAILURES, INDEX, TRACKING_FINALIZER, failures_before, index_of};
 use crate::pod_owners::{Action, OwnerView, Plan, pod_from_template};
-use crate::replicaset::pods_to_delete;
+use crate::replicaset::job_pods_to_delete;
 use orrery_api::types::ObjectMeta;
 use orrery_api::{Object, Str, Timestamp, Value};
 use orrery_sim::{Duration, VecMap, VecSet};
@@ -65,7 +65,7 @@ impl Job<'_> {
     /// Selects at least `count` active pods to delete, starting with all that have an invalid or
     /// duplicate index. Models activePodsForRemoval.
     pub(super) fn pods_for_removal(&self, view: &OwnerView<'_>, count: usize) -> Vec<Object> {
-        let choose = |pods, count| pods_to_delete(pods, [].iter(), count, view.now);
+        let choose = |pods, count| job_pods_to_delete(pods, count, view.now);
         let mut remaining: Vec<Object> = self.active.iter().map(|pod| (*pod).clone()).collect();
         let mut surplus = Vec::new();
         if self.tally.indexes.is_some() {

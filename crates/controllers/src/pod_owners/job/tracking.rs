@@ -27,6 +27,8 @@ pub(super) struct Tally<'a> {
     /// The totals of succeeded and failed pods, including uncounted ones.
     pub succeeded: i64,
     pub failed: i64,
+    /// The failed pods that the status counts only once their replacement exists.
+    pub awaiting: i64,
     /// The counters for the status, which exclude uncounted pods.
     pub counted: [i64; 2],
     /// The UIDs for `status.uncountedTerminatedPods`.
@@ -116,7 +118,7 @@ impl<'a> Tally<'a> {
             tally.counted[0] = indexes.total();
         }
         let total = |at: usize| tally.counted[at] + tally.uncounted[at].len() as i64;
-        (tally.succeeded, tally.failed) = (total(0), total(1));
+        (tally.succeeded, tally.failed) = (total(0), total(1) + tally.awaiting);
         tally
     }
 
@@ -147,18 +149,17 @@ impl<'a> Tally<'a> {
             (None, _) if body(pod).status.phase == "Succeeded" => self.uncounted[0].push(uid()),
             _ if has_failed => {
                 let action = match_failure_policy(spec, pod);
-                if self.awaits_replacement(spec, pod, &action, is_active) {
-                    return;
+                if let FailurePolicyAction::FailJob(message) = &action {
+                    self.failure.get_or_insert_with(|| message.clone());
                 }
-                match action {
-                    FailurePolicyAction::Ignore => self.released.push(pod),
-                    FailurePolicyAction::FailJob(message) => {
-                        self.failure.get_or_insert(message);
-                        self.uncounted[1].push(uid());
-                    }
-                    FailurePolicyAction::Count | FailurePolicyAction::FailIndex => {
-                        self.uncounted[1].push(uid())
-                    }
+                let is_ignored = action == FailurePolicyAction::Ignore;
+                // A failing Job replaces no pod, and the pods that it deletes fail no index.
+                if !self.is_failing && self.awaits_replacement(spec, pod, &action, is_active) {
+                    self.awaiting += i64::from(!is_ignored);
+                } else if is_ignored {
+                    self.released.push(pod);
+                } else {
+                    self.uncounted[1].push(uid());
                 }
             }
             _ => {}
@@ -192,9 +193,20 @@ impl<'a> Tally<'a> {
 /// Estimates when a pod finished. Models getFinishedTime.
 pub(super) fn finished_at(pod: &Object) -> Option<Timestamp> {
     let value = pod.to_value();
+    let is_sidecar = |status: &&Value| {
+        let mut inits = value.at_path(&["spec", "initContainers"]).items().iter();
+        let container = inits.find(|container| container.at("name") == status.at("name"));
+        container.is_some_and(|container| container.at("restartPolicy").text() == "Always")
+    };
+    let inits = value.at_path(&["status", "initContainerStatuses"]).items().iter();
     let containers = value.at_path(&["status", "containerStatuses"]).items().iter();
-    let ends = containers.map(|status| status.at_path(&["state", "terminated", "finishedAt"]));
-    let last = ends.filter(|end| !end.is_null()).map(Timestamp::load).max();
+    let ends = containers.chain(inits.filter(is_sidecar)).map(|status| {
+        let end = status.at_path(&["state", "terminated", "finishedAt"]);
+        (!end.is_null()).then(|| Timestamp::load(end))
+    });
+    // The containers tell the time only once all of them have ended.
+    let ends: Option<Vec<Timestamp>> = ends.collect();
+    let last = ends.and_then(|ends| ends.into_iter().max());
     let unready =
         |condition: &&PodCondition| condition.kind == "Ready" && condition.status == "False";
     let unready = body(pod).status.conditions.iter().find(unready);
