@@ -8,7 +8,7 @@ use crate::record::Subject;
 use crate::taint_eviction::{disruption_target, status_patch};
 use crate::{Caches, Config};
 use orrery_api::rpc::{Call, Part, Payload};
-use orrery_api::types::{Deployment, Pod, ReplicaSet, ReplicationController, Uid};
+use orrery_api::types::{Deployment, OwnerReference, Pod, ReplicaSet, ReplicationController, Uid};
 use orrery_api::{Codec, Fields, IntOrString, Key, Object, Resource, Timestamp, Value, budget};
 use orrery_client::Delta;
 use orrery_sim::{Duration, Rng, Time};
@@ -29,6 +29,9 @@ pub(crate) enum DisruptionKey {
 }
 
 const BUDGETS: Resource = Resource::PODDISRUPTIONBUDGETS;
+/// The built-in resources that own pods directly and have a scale.
+const SCALED: [Resource; 3] =
+    [Resource::REPLICASETS, Resource::REPLICATIONCONTROLLERS, Resource::STATEFULSETS];
 /// Time after an approved eviction, or after `DisruptionTarget` was set, at which a pod that still
 /// exists is assumed to stay. Models DeletionTimeout and stalePodDisruptionTimeout.
 const DELETION_TIMEOUT: Duration = Duration::from_secs(120);
@@ -322,8 +325,6 @@ fn pod_counts(caches: &Caches, spec: &Value, pods: &[&Object]) -> Result<PodCoun
 /// Returns the summed scale of the pods' workloads, and whether any pod is unmanaged. Models
 /// getExpectedScale.
 fn expected_scale(caches: &Caches, pods: &[&Object]) -> Result<(i64, bool), String> {
-    const SCALED: [Resource; 3] =
-        [Resource::REPLICASETS, Resource::REPLICATIONCONTROLLERS, Resource::STATEFULSETS];
     let mut owners: Vec<(Uid, i64)> = Vec::new();
     let mut unmanaged: bool = false;
     for pod in pods {
@@ -333,19 +334,10 @@ fn expected_scale(caches: &Caches, pods: &[&Object]) -> Result<(i64, bool), Stri
         };
         let find = |resource| caches.owner(resource, pod.namespace(), owner).cloned();
         let Some(mut found) = SCALED.into_iter().find_map(find) else {
-            let resource = Resource::of_kind(&owner.api_version, &owner.kind);
-            let other = resource.filter(|resource| !SCALED.contains(resource));
-            return Err(match (resource, other) {
-                (_, Some(other)) => {
-                    format!("{} does not implement the scale subresource", other.qualified())
-                }
-                (Some(_), None) => format!("found no controllers for pod \"{}\"", pod.name()),
-                (None, None) => {
-                    let kind = &owner.kind;
-                    let version = &owner.api_version;
-                    format!("no matches for kind \"{kind}\" in version \"{version}\"")
-                }
-            });
+            if !owners.iter().any(|(uid, _)| *uid == owner.uid) {
+                owners.push((owner.uid, subresource_scale(caches, pod, owner)?));
+            }
+            continue;
         };
         if let Some(parent) = found.meta().controller()
             && let Some(deployment) = caches.owner(Resource::DEPLOYMENTS, pod.namespace(), parent)
@@ -357,6 +349,36 @@ fn expected_scale(caches: &Caches, pods: &[&Object]) -> Result<(i64, bool), Stri
         }
     }
     Ok((owners.iter().map(|(_, desired_scale)| desired_scale).sum(), unmanaged))
+}
+
+/// Returns the replicas that the `scale` subresource of a pod's owner shows, which may be a custom
+/// resource. Models getScaleController.
+fn subresource_scale(caches: &Caches, pod: &Object, owner: &OwnerReference) -> Result<i64, String> {
+    let kind = &owner.kind;
+    let version = &owner.api_version;
+    let Some(resource) = caches.resource_of(version, kind) else {
+        return Err(format!("no matches for kind \"{kind}\" in version \"{version}\""));
+    };
+    let Some(path) = replicas_path(caches, resource) else {
+        return Err(format!("{} does not implement the scale subresource", resource.qualified()));
+    };
+    let Some(found) = caches.owner(resource, pod.namespace(), owner) else {
+        return Err(format!("found no controllers for pod \"{}\"", pod.name()));
+    };
+    let steps: Vec<&str> = path.split('.').skip(1).collect();
+    Ok(found.to_value().at_path(&steps).as_int().unwrap_or(0))
+}
+
+/// Returns the field that backs a resource's `scale` subresource, if it has one.
+fn replicas_path(caches: &Caches, resource: Resource) -> Option<String> {
+    if resource == Resource::DEPLOYMENTS || SCALED.contains(&resource) {
+        return Some(".spec.replicas".to_owned());
+    }
+    let definitions = caches.find(Resource::CUSTOMRESOURCEDEFINITIONS)?;
+    let definition = definitions.get(&Key::new("", &resource.qualified()))?.to_value();
+    let versions = definition.at_path(&["spec", "versions"]).items();
+    let stored = versions.iter().find(|version| version.at("storage").as_bool() == Some(true))?;
+    stored.at_path(&["subresources", "scale", "specReplicasPath"]).as_str().map(str::to_owned)
 }
 
 /// Returns a workload's `spec.replicas` (default 1).
