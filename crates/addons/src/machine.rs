@@ -6,6 +6,7 @@
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
+use super::cloud::{self, Candidate};
 use super::installed::Installed;
 use super::program::{Handshake, HttpReply, ProgramContext, Upstream, WorkItem};
 use super::record::Record;
@@ -14,7 +15,7 @@ use super::runner::ProgramRunner;
 use orrery_api::rpc::{FromNode, Message, ToClient, ToNode};
 use orrery_api::types::Uid;
 use orrery_api::{Connect, HttpRequest, HttpResponse, Key, ProxyOptions, Str, volumes};
-use orrery_client::Client;
+use orrery_client::{Client, ElectorStep};
 use orrery_cloud::{CloudReply, CloudRequest};
 use orrery_sim::{Address, Outbox, RecordId, Rng, VecMap};
 use orrery_userland::net::NetResult;
@@ -55,7 +56,7 @@ pub enum Timer {
 pub enum Wake {
     /// The informer at this index.
     Cache(usize),
-    /// The work queue.
+    /// The work queue, or a candidate's next attempt at its Lease.
     Tasks,
 }
 
@@ -107,6 +108,8 @@ pub struct Addons {
     rng: Rng,
     /// Programs by ID, which also distinguishes their API requests.
     running: VecMap<u8, ProgramRunner>,
+    /// The containers whose programs run only while they hold a Lease, by an ID of the same range.
+    candidates: VecMap<u8, Candidate>,
     next: u8,
     /// Proxied requests in flight, by number.
     proxied: VecMap<u32, Exchange>,
@@ -125,6 +128,7 @@ impl Addons {
             server,
             rng,
             running: VecMap::new(),
+            candidates: VecMap::new(),
             next: 0,
             proxied: VecMap::new(),
             next_fetch: 0,
@@ -132,6 +136,14 @@ impl Addons {
             next_cloud_result: 0,
             effects: Vec::new(),
         }
+    }
+
+    /// Returns whether a cloud-controller-manager runs, whether or not it leads.
+    #[doc(hidden)]
+    pub fn has_cloud_manager(&self) -> bool {
+        let running = self.running.values().map(|runner| &runner.ctx);
+        let waiting = self.candidates.values().map(|candidate| &candidate.ctx);
+        running.chain(waiting).any(|ctx| cloud::is_manager(ctx))
     }
 
     /// Returns whether a program serves a port of a pod.
@@ -186,9 +198,15 @@ impl Addons {
             Input::ContainerStopped(pod, container) => self.stop_container(pod, &container, out),
             Input::Message(message) => {
                 let id = Client::<()>::space_of(&message);
-                self.run(id, |runner| runner.receive(message, out));
+                match self.candidates.contains_key(&id) {
+                    true => self.elect(id, out, |candidate, out| candidate.receive(message, out)),
+                    false => self.run(id, |runner| runner.receive(message, out)),
+                }
             }
             Input::Disconnected => {
+                for candidate in self.candidates.values_mut() {
+                    candidate.disconnected(out.now());
+                }
                 for id in self.running.keys().copied().collect::<Vec<_>>() {
                     self.run(id, |runner| runner.disconnected(out));
                 }
@@ -199,6 +217,9 @@ impl Addons {
                 }
             }
             Input::Request(..) => {}
+            Input::Timer(Timer::Wake(id, _)) if self.candidates.contains_key(&id) => {
+                self.elect(id, out, Candidate::attempt);
+            }
             Input::Timer(Timer::Wake(id, wake)) => {
                 self.run(id, |runner| runner.wake(wake, out));
             }
@@ -212,17 +233,47 @@ impl Addons {
     }
 
     fn start_container(&mut self, ctx: ProgramContext, out: &mut Out) {
-        let rng = self.rng.split(&format!("{} {}", ctx.pod.uid(), ctx.container));
         let ctx = Arc::new(ctx);
-        for program in Installed::begin(&ctx, &rng) {
-            // IDs are assigned round-robin, so an ID is free long before it is reused.
-            let Some(id) = (0..=u8::MAX)
-                .map(|n| self.next.wrapping_add(n))
-                .find(|id| !self.running.contains_key(id))
-            else {
-                return;
-            };
-            self.next = id.wrapping_add(1);
+        self.effects.extend(cloud::flag_warning(&ctx, out.now()));
+        if !cloud::needs_lease(&ctx) {
+            return self.start_programs(&ctx, out);
+        }
+        let Some(id) = self.take_id() else { return };
+        let candidate = Candidate::new(ctx, (self.server, id), &self.rng, out.now());
+        self.candidates.insert(id, candidate);
+        self.elect(id, out, Candidate::start);
+    }
+
+    /// Returns a free ID. They are assigned round-robin, so one is free long before it is reused.
+    fn take_id(&mut self) -> Option<u8> {
+        let is_free = |id: &u8| !self.running.contains_key(id) && !self.candidates.contains_key(id);
+        let id = (0..=u8::MAX).map(|n| self.next.wrapping_add(n)).find(is_free)?;
+        self.next = id.wrapping_add(1);
+        Some(id)
+    }
+
+    /// Runs `act` on a candidate, and starts or stops its programs if it has won or lost.
+    fn elect(
+        &mut self,
+        id: u8,
+        out: &mut Out,
+        act: impl FnOnce(&mut Candidate, &mut Out) -> ElectorStep,
+    ) {
+        let Some(candidate) = self.candidates.get_mut(&id) else { return };
+        let step = act(candidate, out);
+        self.effects.append(&mut candidate.effects);
+        let ctx = candidate.ctx.clone();
+        match step {
+            ElectorStep::Won => self.start_programs(&ctx, out),
+            ElectorStep::Lost => self.stop_programs(ctx.pod.uid(), &ctx.container, out),
+            ElectorStep::Unchanged => {}
+        }
+    }
+
+    fn start_programs(&mut self, ctx: &Arc<ProgramContext>, out: &mut Out) {
+        let rng = self.rng.split(&format!("{} {}", ctx.pod.uid(), ctx.container));
+        for program in Installed::begin(ctx, &rng) {
+            let Some(id) = self.take_id() else { return };
             let server = (self.server, id);
             self.running.insert(id, ProgramRunner::new(program, ctx.clone(), server, rng.clone()));
             self.run(id, |runner| runner.start(out));
@@ -238,6 +289,11 @@ impl Addons {
     }
 
     fn stop_container(&mut self, pod: Uid, container: &str, out: &mut Out) {
+        self.candidates.retain(|_, candidate| !candidate.ctx.is(pod, container));
+        self.stop_programs(pod, container, out);
+    }
+
+    fn stop_programs(&mut self, pod: Uid, container: &str, out: &mut Out) {
         let is_match = |runner: &ProgramRunner| runner.ctx.is(pod, container);
         while let Some((&number, _)) = self.running.iter().find(|(_, runner)| is_match(runner))
             && let Some(runner) = self.running.remove(&number)

@@ -7,6 +7,7 @@ use orrery_api::types::ObjectReference;
 use orrery_api::{Key, MicroTime, Resource, Str, Value};
 use orrery_client::EventSpec;
 use orrery_sim::{Fingerprint, Time};
+use orrery_telemetry::klog;
 
 /// A timeline record of an add-on program.
 #[derive(Clone, PartialEq, Debug)]
@@ -60,13 +61,23 @@ impl Record {
 }
 
 impl RecordKind {
-    /// Formats the record as a log line: klog for ingress-nginx, JSON for the others.
-    pub fn log_line(&self, source: &str, now: Time) -> Str {
-        let is_error = match self {
+    fn is_error(&self) -> bool {
+        match self {
             Self::Failed(..) => true,
             Self::Event(event) => event.is_warning,
             _ => false,
-        };
+        }
+    }
+
+    /// Formats the record as a log line of one of Kubernetes' own controllers.
+    pub(crate) fn klog_line(&self, source: &str, now: Time) -> Str {
+        let level = if self.is_error() { 'E' } else { 'I' };
+        klog::line(level, now, 1, source, &self.to_string()).into()
+    }
+
+    /// Formats the record as a log line: klog for ingress-nginx, JSON for the others.
+    pub fn log_line(&self, source: &str, now: Time) -> Str {
+        let is_error = self.is_error();
         let time = MicroTime::at(now).to_string();
         if source == "nginx-ingress-controller" {
             let letter = if is_error { 'E' } else { 'I' };

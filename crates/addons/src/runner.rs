@@ -15,7 +15,7 @@ use super::program::{
 use super::record::{Record, RecordKind};
 use super::response::ResponseFilter;
 use super::verdict::RoutingVerdict;
-use super::{gateway, metallb, unsimulated};
+use super::{cloud, gateway, metallb, unsimulated};
 use orrery_api::rpc::{Response, ToClient};
 use orrery_api::{HttpRequest, Status, Str, volumes};
 use orrery_client::{
@@ -242,7 +242,11 @@ impl ProgramRunner {
 
     /// Emits a record and also prints it to the container's log.
     fn log(&mut self, kind: RecordKind, out: &mut Out) -> RecordId {
-        let line = kind.log_line(&self.program.program().source(), out.now());
+        let source = self.program().source();
+        let line = match cloud::is_manager(&self.ctx) {
+            true => kind.klog_line(&source, out.now()),
+            false => kind.log_line(&source, out.now()),
+        };
         self.effects.push(AddonEffect::Print(self.ctx.clone(), line));
         out.record(self.to_record(kind))
     }

@@ -5,6 +5,7 @@
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
+use super::addons::cloud_manager;
 use super::balancer::LoadBalancer;
 use super::cloud::CloudState;
 use super::config::{Config, Ground, Machine, Style};
@@ -121,7 +122,7 @@ impl Cluster {
         if config.style == Style::Bare {
             schedule(Component::StandIns, jittered(500));
         }
-        if config.ground == Ground::Managed {
+        if config.ground == Ground::Managed && !cloud_manager::runs_in_pods(&config) {
             schedule(Component::Addons(topology.master(0)), jittered(1600));
         }
         for host in topology.hosts().filter(|host| is_spare(&config, &topology, *host)) {
@@ -264,7 +265,7 @@ pub(crate) fn apiserver(
         neighbors.map(|(name, component)| (Str::new_static(name), topology.address(component)));
     let own = apiserver::Settings::new(etcd, advertised);
     let master = || machine_info(config, topology, topology.master(0));
-    let addons = if config.has_dns { addons.all(&master()) } else { List::default() };
+    let addons = if config.has_dns { addons.all(config, &master()) } else { List::default() };
     apiserver::Settings { host, costs, nodes, neighbours: neighbors.into(), addons, ..own }
 }
 
@@ -369,6 +370,9 @@ pub(crate) fn runtime(config: &kubelet::Config, cluster: &Config) -> Runtime {
     if !config.static_pods.is_empty() {
         let needed = machines::images(&config.version, "registry.k8s.io");
         needed.iter().for_each(|image| runtime.images.preload(image));
+        if cloud_manager::runs_in_pods(cluster) {
+            runtime.images.preload(cloud_manager::IMAGE);
+        }
     }
     cluster.images.iter().for_each(|image| runtime.images.preload(image));
     if !cluster.has_network {

@@ -5,6 +5,7 @@
 
 use std::sync::Arc;
 
+use super::addons::cloud_manager;
 use super::config::{Config, Ground};
 use super::event::{Event, Process};
 use super::hosts::Hosts;
@@ -48,7 +49,9 @@ impl CloudState {
             .map(|host| (topology.name(host).clone(), instance_spec(config, topology, host)));
         let min_size = config.workers.iter().filter(|worker| !worker.is_spare).count();
         let mut state = Self { cloud: Cloud::new(workers.collect(), min_size), ..Self::default() };
-        state.managed_programs.extend((config.ground == Ground::Managed).then_some(MANAGER));
+        if config.ground == Ground::Managed && !cloud_manager::runs_in_pods(config) {
+            state.managed_programs.insert(MANAGER);
+        }
         for host in topology.hosts().filter(|host| bootstrap::has_kubelet(config, topology, *host))
         {
             match bootstrap::is_spare(config, topology, host) {
@@ -123,9 +126,13 @@ impl Cluster {
         self.is_there(host) || has_node().is_some()
     }
 
-    /// Returns whether the provider runs this program alongside the control plane.
+    /// Returns whether one of the provider's programs runs alongside the control plane.
     #[doc(hidden)]
     pub fn is_managed(&self, program: &str) -> bool {
+        if program == MANAGER && cloud_manager::runs_in_pods(&self.config) {
+            let mut all = self.topology.hosts().filter_map(|host| self.hosts[host].addons.get());
+            return all.any(addons::Addons::has_cloud_manager);
+        }
         self.cloud_state
             .as_ref()
             .is_some_and(|cloud_state| cloud_state.managed_programs.contains(program))
@@ -252,6 +259,11 @@ impl Cluster {
             CommandResult::Table(rows) => done(columns(&rows, 0)),
             CommandResult::Done => done(String::new()),
             CommandResult::Failed(reason) => failed(&reason),
+            CommandResult::Effect(MachineEffect::Manage(MANAGER, on))
+                if cloud_manager::runs_in_pods(&self.config) =>
+            {
+                (cloud_manager::switch(on), COMMAND_DURATION)
+            }
             CommandResult::Effect(effect) => match self.apply_cloud_effect(effect, record, sink) {
                 Ok(()) => done(String::new()),
                 Err(reason) => failed(&reason),
@@ -392,8 +404,10 @@ impl Cluster {
 
 /// Returns the context of a provider-managed program, which runs outside any pod of the cluster.
 fn managed_context(program: &str) -> ProgramContext {
+    // There is only one instance, so it needs no election.
+    let args = ["--allocate-node-cidrs=true", "--leader-elect=false"];
     let container = Value::map([
-        ("args", vec!["--allocate-node-cidrs=true".into()].into()),
+        ("args", args.into_iter().map(Value::from).collect()),
         ("image", program.into()),
         ("name", program.into()),
     ]);

@@ -86,8 +86,8 @@ pub enum Ground {
     Own,
     /// Cloud instances.
     Cloud,
-    /// Cloud instances, with cloud-controller-manager run by the provider alongside the control
-    /// plane.
+    /// Cloud instances, with cloud-controller-manager: in pods on the masters if they are nodes,
+    /// and otherwise run by the provider.
     Managed,
 }
 

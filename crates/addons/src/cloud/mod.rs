@@ -2,10 +2,12 @@
 //! cloud provider.
 //!
 //! Models staging/src/k8s.io/cloud-provider/controllers. Upstream's four controllers share one
-//! process; here each is a separate program, with its own name, in the same container.
+//! process; here each is a separate program, with its own name, in the same container. They
+//! start when its `manager` wins the election.
 
 mod autoscaler;
 mod lifecycle;
+mod manager;
 mod nodes;
 mod options;
 mod routes;
@@ -15,6 +17,7 @@ mod status;
 
 pub(crate) use autoscaler::Autoscaler;
 pub(crate) use lifecycle::CloudNodeLifecycleController;
+pub(crate) use manager::{Candidate, flag_warning, is_manager, needs_lease};
 pub(crate) use nodes::CloudNodeController;
 pub(crate) use routes::RouteController;
 pub(crate) use service::ServiceController;

@@ -12,7 +12,7 @@ mod docker;
 mod image_load;
 pub(crate) mod kind;
 mod minikube;
-mod script;
+pub(crate) mod script;
 mod ssh;
 
 use std::sync::Arc;

@@ -1,4 +1,4 @@
-//! Shell scripts that `kind`, `minikube` and `docker` continue as, and their other outcomes.
+//! Shell scripts that tools such as `kind` and `minikube` continue as, and their other outcomes.
 
 use orrery_machines::tools::ToolResult;
 use orrery_terminal::HostResult;
@@ -23,7 +23,7 @@ pub(super) fn exec(command: &[&str], args: &[&str]) -> HostResult {
 }
 
 /// Continues as a shell script, which ends at its first failure.
-pub(super) fn run_script(script: &str) -> HostResult {
+pub(crate) fn run_script(script: &str) -> HostResult {
     exec(&["bash", "-c"], &[&format!("set -e\n{script}")])
 }
 
@@ -38,6 +38,6 @@ pub(super) fn note(text: &str) -> String {
 }
 
 /// Returns the lines of a script that give a manifest to kubectl.
-pub(super) fn kubectl(verb: &str, manifest: &str) -> String {
+pub(crate) fn kubectl(verb: &str, manifest: &str) -> String {
     format!("kubectl {verb} -f - >/dev/null <<'MANIFEST'\n{manifest}MANIFEST\n")
 }

@@ -90,7 +90,9 @@ pub fn manifests(info: &MachineInfo) -> Vec<(&'static str, String)> {
     let member = |(name, ip): &(Str, Str)| format!("{name}=https://{ip}:2380");
     let members: Vec<String> = info.masters.iter().take(member_count).map(member).collect();
     let joins = if member_count > 1 { "\n    - --initial-cluster-state=existing" } else { "" };
+    let cloud = if info.is_cloud_instance { "\n    - --cloud-provider=external" } else { "" };
     let values = [
+        ("$CLOUD", cloud.to_owned()),
         ("$NAME", info.name.to_string()),
         ("$IP", info.ip.to_string()),
         ("$MEMBERS", members.join(",") + joins),
