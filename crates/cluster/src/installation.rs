@@ -73,5 +73,6 @@ impl Cluster {
         let Some(machine) = self.terminal.host(host) else { return };
         let result = ToolResult { effects: kernel::boot(&machine.files), ..ToolResult::default() };
         self.apply_tool_effects(result, host, record, sink);
+        self.sync_files_of(host, record, sink);
     }
 }

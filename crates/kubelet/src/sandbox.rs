@@ -2,6 +2,7 @@
 //!
 //! Models pkg/kubelet/kuberuntime/kuberuntime_sandbox.go and containerd's RunPodSandbox.
 
+use super::Kubelet;
 use super::cgroups;
 use super::container_env::Hostname;
 use super::cri::{ContainerId, start_error};
@@ -12,6 +13,20 @@ use super::start::CACHE_POLL_INTERVAL;
 use super::sync::RETRY_TRANSIENT;
 use super::worker::{PodWorker, WorkerStep};
 use orrery_api::{Key, Resource, Str, Value, quote};
+
+impl Kubelet {
+    /// Returns whether the runtime has called the CNI plugin for a new sandbox since the last call.
+    #[doc(hidden)]
+    pub fn take_plugin_call(&mut self) -> bool {
+        std::mem::take(&mut self.host.runtime.calls_plugin)
+    }
+
+    /// Sets the result of the CNI plugin's call to the API. An error fails the sandbox.
+    #[doc(hidden)]
+    pub fn set_plugin_error(&mut self, error: Option<Str>) {
+        self.host.runtime.plugin_error = error;
+    }
+}
 
 impl PodWorker {
     pub(super) fn on_sandbox(&mut self, host: &mut NodeContext, out: &mut Out) {

@@ -174,7 +174,10 @@ impl PodWorker {
         self.sync_state.has_acted |= !matches!(task, SyncTask::Volumes | SyncTask::Plan);
         match task {
             SyncTask::Volumes => self.begin_step(WorkerStep::Volumes, costs.volumes, out),
-            SyncTask::Sandbox => self.begin_step(WorkerStep::Sandbox, costs.sandbox, out),
+            SyncTask::Sandbox => {
+                host.runtime.calls_plugin |= !self.pod.spec.host_network;
+                self.begin_step(WorkerStep::Sandbox, costs.sandbox, out)
+            }
             SyncTask::StopSandbox => {
                 self.begin_step(WorkerStep::StopSandbox, costs.stop_sandbox, out)
             }

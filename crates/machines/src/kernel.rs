@@ -164,7 +164,8 @@ fn initial_state(has_swap: bool, modules: &str, settings: &str) -> Vec<Effect> {
     effects
 }
 
-/// Returns the writes that reset the kernel's state to what the machine's files configure.
+/// Returns the writes that reset the kernel's state to what the machine's files configure, and
+/// drop what the pod network keeps in memory.
 pub fn boot(files: &dyn Files) -> Vec<Effect> {
     let lists = manifest::read_text_files("/etc/modules-load.d", files).into_iter();
     let lists = lists.filter(|(name, ..)| name.ends_with(".conf")).map(|(_, text, _)| text);
@@ -172,7 +173,10 @@ pub fn boot(files: &dyn Files) -> Vec<Effect> {
         lists.chain(read_text("/etc/modules", files)).map(|text| format!("{text}\n")).collect();
     let settings: String =
         parameter_files(files).iter().map(|(_, text)| format!("{text}\n")).collect();
-    initial_state(has_swap_entry(files), &modules, &settings)
+    let mut effects = initial_state(has_swap_entry(files), &modules, &settings);
+    // /run is a tmpfs.
+    effects.push(Effect::Remove(super::network::FLANNEL_SUBNET_FILE.into()));
+    effects
 }
 
 /// Writes a new machine's kernel configuration and state.

@@ -68,6 +68,7 @@ fn scripts_install_every_addon_as_it_is_in_the_library() {
         "gateway",
         "ingress",
         "pod-network-installed",
+        "calico-installed",
         "storage-installed",
         "autoscaler-follows-load",
         "addons-installed",

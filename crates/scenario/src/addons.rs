@@ -38,6 +38,7 @@ const ADDONS: &[(&str, &[(&str, &str)])] = &[
     ),
     ("gateway-api", &[("gateway-api.yaml", include_str!("../../../examples/gateway-api.yaml"))]),
     ("logging", &[("logging.yaml", include_str!("../../../examples/logging.yaml"))]),
+    ("calico", &[("calico.yaml", include_str!("../../../examples/calico.yaml"))]),
     ("flannel", &[("flannel.yaml", include_str!("../../../examples/flannel.yaml"))]),
     (
         "website-operator",

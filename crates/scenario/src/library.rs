@@ -6,7 +6,8 @@
 use orrery_bundle::escape;
 use orrery_sim::Fingerprint;
 
-pub(crate) const MANIFESTS: [&str; 15] = [
+pub(crate) const MANIFESTS: [&str; 16] = [
+    include_str!("../../../examples/calico.yaml"),
     include_str!("../../../examples/class.yaml"),
     include_str!("../../../examples/csi-disk.yaml"),
     include_str!("../../../examples/csi-hostpath.yaml"),
@@ -48,7 +49,7 @@ mod tests {
     /// Every hash that a release has written. This list only grows.
     const RELEASED: &str = "b57ef717 645ee6ce 6d3ec559 66d3aa33 e15ab4fe 9f499f65 \
                             103c1d75 b16c219b 7a0346ce 327ebde2 9c98f6c0 b4246ae0 ea067de3 \
-                            a7d249f3 b50e9c21";
+                            a7d249f3 b50e9c21 04a8f055";
 
     #[test]
     fn released_hashes_still_resolve() {

@@ -5,6 +5,7 @@
 //! kube-proxy, and `programs` runs the add-ons that the user installs later. `calico` is that CNI
 //! plugin's call to the API, and `cloud_manager` installs cloud-controller-manager.
 
+mod calico;
 pub(crate) mod cloud_manager;
 mod programs;
 mod proxies;

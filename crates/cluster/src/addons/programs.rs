@@ -11,10 +11,15 @@ use orrery_kubelet::{self as kubelet, ContainerEvent};
 use orrery_sim::{HostId, RecordId};
 
 impl Cluster {
-    /// Starts and stops the programs of the containers that have started or exited on a host.
+    /// Starts and stops the programs of the containers that have started or exited on a host, and
+    /// runs the CNI plugin for its new sandboxes.
     pub(crate) fn sync_addons(&mut self, host: HostId, record: RecordId, sink: &mut AnySink) {
         let Some(kubelet) = self.hosts[host].kubelet.get_mut() else { return };
-        for transition in kubelet.take_container_events() {
+        let transitions = kubelet.take_container_events();
+        if kubelet.take_plugin_call() {
+            self.call_network_plugin(host);
+        }
+        for transition in transitions {
             match transition {
                 ContainerEvent::Started(pod, container, record) => {
                     self.data_plane(sink).watch_dependencies(host, pod.uid(), pod.key());

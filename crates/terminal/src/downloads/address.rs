@@ -15,39 +15,53 @@ pub(super) struct LibraryManifest {
     pub file: &'static str,
     /// The GitHub repositories that publish it.
     repositories: &'static [&'static str],
+    /// The other hosts that publish it.
+    sites: &'static [&'static str],
     /// The ends of its addresses, whatever the version.
     paths: &'static [&'static str],
     text: &'static str,
 }
 
-static LIBRARY: [LibraryManifest; 5] = [
+static LIBRARY: [LibraryManifest; 6] = [
+    LibraryManifest {
+        file: "calico.yaml",
+        repositories: &["projectcalico/calico/"],
+        sites: &["docs.projectcalico.org", "projectcalico.docs.tigera.io", "docs.tigera.io"],
+        paths: &["manifests/calico.yaml"],
+        text: include_str!("../../../../examples/calico.yaml"),
+    },
     LibraryManifest {
         file: "flannel.yaml",
         repositories: &["flannel-io/flannel/", "coreos/flannel/"],
+        sites: &[],
         paths: &["/kube-flannel.yml"],
         text: include_str!("../../../../examples/flannel.yaml"),
     },
     LibraryManifest {
         file: "metallb.yaml",
         repositories: &["metallb/metallb/", "google/metallb/"],
+        sites: &[],
         paths: &["/metallb-native.yaml", "/metallb.yaml"],
         text: include_str!("../../../../examples/metallb.yaml"),
     },
     LibraryManifest {
         file: "metrics-server.yaml",
         repositories: &["kubernetes-sigs/metrics-server/"],
+        sites: &[],
         paths: &["/components.yaml"],
         text: include_str!("../../../../examples/metrics-server.yaml"),
     },
     LibraryManifest {
         file: "ingress-nginx.yaml",
         repositories: &["kubernetes/ingress-nginx/"],
+        sites: &[],
         paths: &["/deploy.yaml"],
         text: include_str!("../../../../examples/ingress-nginx.yaml"),
     },
     LibraryManifest {
         file: "gateway-api.yaml",
         repositories: &["kubernetes-sigs/gateway-api/"],
+        sites: &[],
         paths: &["/standard-install.yaml"],
         text: include_str!("../../../../examples/gateway-api.yaml"),
     },
@@ -59,8 +73,10 @@ impl LibraryManifest {
         let (host, path) = split(url)?;
         let path = path.split('?').next()?;
         let is_github = matches!(host.as_str(), "github.com" | "raw.githubusercontent.com");
-        LIBRARY.iter().filter(|_| is_github).find(|manifest| {
-            manifest.repositories.iter().any(|repository| path.starts_with(repository))
+        LIBRARY.iter().find(|manifest| {
+            let is_in_repository =
+                is_github && manifest.repositories.iter().any(|it| path.starts_with(it));
+            (is_in_repository || manifest.sites.contains(&host.as_str()))
                 && manifest.paths.iter().any(|end| path.ends_with(end))
         })
     }
@@ -196,6 +212,10 @@ mod tests {
         assert_eq!(at(flannel).unwrap().file, "flannel.yaml");
         assert_eq!(at(&flannel.replace("flannel-io", "someone")), None);
         assert_eq!(at(&flannel.replace("github.com", "example.org")), None);
+        for site in ["raw.githubusercontent.com/projectcalico/calico/v3.31.2", "docs.tigera.io"] {
+            assert_eq!(at(&format!("{site}/manifests/calico.yaml")).unwrap().file, "calico.yaml");
+            assert_eq!(at(&format!("{site}/manifests/tigera-operator.yaml")), None);
+        }
         let gateway = "github.com/kubernetes-sigs/gateway-api/releases/v1/standard-install.yaml";
         let text = at(gateway).unwrap().text();
         let kinds: Vec<&str> = text.lines().filter(|line| line.starts_with("kind:")).collect();

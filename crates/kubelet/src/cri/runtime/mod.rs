@@ -51,6 +51,10 @@ pub struct Runtime {
     pub awaits_pod_cidr_until: Option<Time>,
     /// The CNI configuration.
     pub plugins: Plugins,
+    /// True if a sandbox with its own network was begun since this was last taken.
+    pub(crate) calls_plugin: bool,
+    /// The error of the CNI plugin's latest call to the API.
+    pub(crate) plugin_error: Option<Str>,
     /// The time at which containerd stopped; `None` while it runs. Containers keep running without
     /// it.
     pub stopped_at: Option<Time>,
@@ -189,6 +193,8 @@ impl Runtime {
             lacks_pod_cidr: false,
             awaits_pod_cidr_until: None,
             plugins: Plugins::Work,
+            calls_plugin: false,
+            plugin_error: None,
             stopped_at: None,
             boots: 1,
             processes: Processes::default(),
@@ -247,8 +253,8 @@ impl Runtime {
 
     /// Allocates the last octet of a sandbox's IP, or returns the CNI plugin's error.
     fn allocate_ip(&mut self) -> Result<u8, String> {
-        match &self.plugins {
-            Plugins::Fail(error) => Err(error.to_string()),
+        match (&self.plugins, &self.plugin_error) {
+            (Plugins::Fail(error), _) | (_, Some(error)) => Err(error.to_string()),
             _ => self.network.allocate().ok_or_else(|| self.network.exhausted_error()),
         }
     }
