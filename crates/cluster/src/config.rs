@@ -43,6 +43,9 @@ pub struct Config {
     /// Whether steady traffic enters by the way that the manifest declares. Otherwise a node sends
     /// HTTP requests to the cluster IP, and to the first rule of an Ingress.
     pub has_outside_users: bool,
+    /// Whether etcd is as lenient as it was before version 0.10: it checks no certificate, and
+    /// takes that version's ways to restore a snapshot. Sessions from then rely on it.
+    pub lenient_etcd: bool,
     /// The Kubernetes version that kubeadm installed, such as `1.36.2`.
     pub version: Str,
     /// The infrastructure: on premises or in a cloud.
@@ -234,6 +237,7 @@ impl Config {
             is_prepared: true,
             assumes_calls: true,
             has_outside_users: true,
+            lenient_etcd: false,
             version: Str::new_static(machines::VERSION),
             ground: Ground::Own,
             installer: Installer::Kubeadm,

@@ -286,7 +286,7 @@ const DIRECTIVES: &str = "\
     isolate, partition, degrade, heal, finish, drill, etcd, timers, etcd-flags, restore, message, \
     cloud, http, send, hang-up, beat, >, show, goal, until, ask, task, action, keep, always, \
     hold, also, wrong, then, control, text, at, branch, here, context, beat-at, lesson, progress, \
-    select, draft, typing, stash, profile, assumed-calls or outside-users";
+    select, draft, typing, stash, profile, assumed-calls, outside-users or lenient-etcd";
 
 /// Returns the error for an unknown directive: the nearest name, or else all of them.
 fn unknown_directive(name: Token<'_>) -> ScriptError {

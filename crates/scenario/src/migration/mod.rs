@@ -14,10 +14,10 @@ mod outside;
 
 use std::time::Duration;
 
-use super::Action;
+use super::{Action, VERSION};
 use orrery_api::Str;
 use orrery_cluster::{
-    BranchId, Cluster, Command, Context, DrillAction, Moment, Session, Time, split_names,
+    BranchId, Cluster, Command, Config, Context, DrillAction, Moment, Session, Time, split_names,
 };
 
 /// The only version whose sessions have no `context` directives.
@@ -31,11 +31,21 @@ const GUESS_BEFORE_OTHER: Duration = Duration::from_millis(20);
 /// After a delayed command, the gap to the next one is preserved up to this length.
 const GAP_MAX: Duration = Duration::from_secs(1);
 
-/// Returns whether a script is a session of version 0.6 or earlier, which assumed no calls and
-/// sent traffic from inside the cluster.
-pub(super) fn predates_calls(script: &str) -> bool {
-    let minor = script.strip_prefix("# Orrery 0.").and_then(|rest| rest.split_once('.'));
-    minor.is_some_and(|(minor, _)| minor.parse::<u32>().is_ok_and(|minor| minor <= 6))
+/// Gives the set-up of an earlier version's session the behavior that its commands rely on. The
+/// script's own directives are read afterwards, and take precedence.
+pub(super) fn keep_old_behavior(script: &str, config: &mut Config) {
+    let Some(minor) = other_minor_version(script) else { return };
+    // Up to 0.6, no calls were assumed, and traffic came from inside the cluster.
+    config.assumes_calls = minor > 6;
+    config.has_outside_users = minor > 6;
+    config.lenient_etcd = minor < 10;
+}
+
+/// Returns `N` if a script is a session of a version `0.N` other than this one.
+fn other_minor_version(script: &str) -> Option<u32> {
+    let version = script.lines().next()?.strip_prefix("# Orrery ")?.trim_end();
+    let (minor, _) = version.strip_prefix("0.")?.split_once('.')?;
+    minor.parse().ok().filter(|_| version != VERSION)
 }
 
 /// What the runner must do before it offers the same step again.

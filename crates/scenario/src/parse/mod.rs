@@ -62,10 +62,7 @@ impl Reader {
     pub fn new(text: &str) -> Self {
         let text = text.strip_prefix('\u{feff}').unwrap_or(text);
         let mut setup = Setup::new();
-        if migration::predates_calls(text) {
-            setup.config.assumes_calls = false;
-            setup.config.has_outside_users = false;
-        }
+        migration::keep_old_behavior(text, &mut setup.config);
         Self {
             text: text.into(),
             at: 0,

@@ -101,6 +101,9 @@ impl Setup {
             "outside-users" => tokens.require("yes or no").and_then(is_yes).map(|is_on| {
                 self.config.has_outside_users = is_on;
             }),
+            "lenient-etcd" => tokens.require("yes or no").and_then(is_yes).map(|is_on| {
+                self.config.lenient_etcd = is_on;
+            }),
             "seed" => tokens.require("a number").and_then(|token| {
                 self.config.seed = token.number()?;
                 Ok(())
@@ -191,6 +194,7 @@ impl Setup {
                     workers: if self.named_workers { workers } else { preset.workers },
                     assumes_calls: self.config.assumes_calls,
                     has_outside_users: self.config.has_outside_users,
+                    lenient_etcd: self.config.lenient_etcd,
                     ..preset
                 };
             }
@@ -457,6 +461,8 @@ mod tests {
              image nginx:1.22\nimage redis:7\ndns\nseed 2\n",
         );
         check(&Config::etcd(1, 5, 4), "cluster etcd\nmasters 9\nspares 4\nseed 1\n");
+        let lenient = Config { lenient_etcd: true, ..Config::teaching(7) };
+        check(&lenient, "cluster teaching\nlenient-etcd yes\nseed 7\n");
         check(&Config::bare(3, 2), "cluster bare\nmasters 1\nnodes 2\nseed 3\n");
         let mut config = Config::new(1, 5, Style::Kubeadm);
         config.start = Time::from_micros(1_800_000_000_500_000);

@@ -62,6 +62,9 @@ pub fn written(config: &Config) -> String {
     if !config.has_outside_users {
         out += "outside-users no\n";
     }
+    if config.lenient_etcd {
+        out += "lenient-etcd yes\n";
+    }
     if *spares > 0 {
         out += &format!("spares {spares}\n");
     }
