@@ -171,30 +171,3 @@ fn lesson_files_are_read_as_people_save_them_or_refused_by_name() {
     let (code, report) = check(b"# Title\n## \xb0\xaa\n");
     assert!(code == Some(1) && report.contains("a.ko.md:2:1: this is not UTF-8"), "{report}");
 }
-
-#[test]
-fn each_frozen_copy_has_the_tasks_and_checks_of_its_lesson() {
-    let file = std::fs::read_to_string(checkout().join("examples/lessons/frozen.txt")).unwrap();
-    let checks = |text: &str| {
-        let (script, errors) = Script::parse(text);
-        assert_eq!(errors, []);
-        let tasks = script.beats.iter().filter(|step| step.is_graded()).flat_map(|step| &step.task);
-        tasks.map(|task| task.checks.len()).collect::<Vec<usize>>()
-    };
-    let library = built_in();
-    let names: Vec<&str> = file.lines().filter_map(|line| line.strip_prefix("=== ")).collect();
-    assert!(names.len() > 50);
-    let merged: Vec<&str> =
-        library.entries().flat_map(|it| &it.merged).map(|it| it.as_str()).collect();
-    assert!(!merged.is_empty() && merged.iter().all(|name| names.contains(name)), "{merged:?}");
-    for name in names {
-        let frozen = orrery_protocol::teaching::frozen_copy(&file, name).unwrap();
-        if merged.contains(&name) {
-            // Nothing else has this lesson's title and goals.
-            assert!(!checks(frozen).is_empty() && frozen.contains("\n### Goals\n"), "{name}");
-            assert!(orrery_player::Grader::new(&Script::parse(frozen).0).is_ok(), "{name}");
-            continue;
-        }
-        assert_eq!(checks(frozen), checks(&library.named(name).unwrap().text), "{name}");
-    }
-}

@@ -13,6 +13,7 @@ mod documents;
 mod drills;
 mod event_order;
 mod faults;
+mod frozen;
 mod fuzz;
 mod fuzz_parsers;
 mod grading;

@@ -4,7 +4,8 @@
 //! learner's commands for the task there, at their times, and then runs the copy's checks.
 //!
 //! Invariant: credit comes only from that replay. A hand-in's own set-up, checks and claims to have
-//! solved a task earn none.
+//! solved a task earn none. It only chooses among the teacher's scripts, and whether etcd is as
+//! lenient as in the version that made it.
 
 use std::sync::OnceLock;
 
@@ -13,7 +14,6 @@ use super::hand_in::{Attempt, Budget, Work};
 use orrery_cluster::IssuedCommand;
 use orrery_scenario::{Action, LessonStep, Script, ScriptRunner, Step, step_failure};
 use orrery_sim::Duration;
-use orrery_view::Bilingual;
 use orrery_view::grading::{
     Grade, GradeError, GradeRow, GradedLesson, GradedTask, HandIn, TaskState, clean_name, credit,
 };
@@ -24,17 +24,18 @@ const MARGIN: Duration = Duration::from_secs(60);
 
 /// A lesson that is ready to grade hand-ins.
 pub struct Grader {
-    titles: Bilingual,
-    tasks: Vec<TaskStart>,
-    /// The lesson's [`directives`].
-    directives: Vec<String>,
-    frozen: Option<Box<Frozen>>,
+    present: Edition,
+    /// The lesson's earlier scripts, oldest first.
+    frozen: Vec<Edition>,
 }
 
-/// An earlier version of a lesson. It is played only for a hand-in that needs it.
-struct Frozen {
+/// One script of a lesson.
+struct Edition {
     script: Script,
-    grader: OnceLock<Result<Grader, GradeError>>,
+    /// The script's [`directives`].
+    directives: Vec<String>,
+    /// Its tasks without and with a lenient etcd. Each is played when a hand-in first needs it.
+    tasks: [OnceLock<Result<Vec<TaskStart>, GradeError>>; 2],
 }
 
 /// The teacher's lesson at the start of a task.
@@ -51,44 +52,16 @@ struct TaskStart {
 impl Grader {
     /// Plays a lesson up to the end of its last task.
     pub fn new(script: &Script) -> Result<Self, GradeError> {
-        let count = graded_steps(script).count();
-        if count == 0 {
-            return Err(GradeError::NoTasks);
-        }
-        let mut runner = ScriptRunner::new(script);
-        let mut tasks = Vec::new();
-        let mut start: Option<ScriptRunner> = None;
-        for step in &script.steps {
-            let played = runner.play(step);
-            // Expected output may differ without harm to a grade.
-            let is_goal = !matches!(step.action, Action::Run { .. });
-            if let Some(error) = step_failure(step, &played.verdict).filter(|_| is_goal) {
-                return Err(GradeError::Lesson(format!("{}: {error}", step.line)));
-            }
-            match step.action {
-                Action::Beat(_) => {
-                    start = runner.task().filter(|task| !task.is_action).map(|_| runner.clone());
-                }
-                Action::Conclude => {
-                    tasks.extend(start.take().map(|it| TaskStart::new(it, &runner)))
-                }
-                _ => {}
-            }
-            if tasks.len() == count {
-                break;
-            }
-        }
-        let titles = script.titles.clone();
-        Ok(Self { titles, tasks, directives: directives(script), frozen: None })
+        let present = Edition::new(script.clone());
+        // A lesson that needs a lenient etcd still grades the hand-ins that had one.
+        present.tasks(false).or_else(|error| present.tasks(true).map_err(|_| error))?;
+        Ok(Self { present, frozen: Vec::new() })
     }
 
-    /// Lets the script of an earlier version grade the hand-ins that were not made with this one.
-    /// Both must have the same tasks, with the same number of checks.
-    pub fn with_frozen(mut self, frozen: Option<&str>) -> Self {
-        self.frozen = frozen.map(|text| {
-            let script = Script { titles: self.titles.clone(), ..Script::parse(text).0 };
-            Box::new(Frozen { script, grader: OnceLock::new() })
-        });
+    /// Lets the lesson's earlier scripts, oldest first, grade the hand-ins that were made with
+    /// them. All must have the same tasks, with the same number of checks.
+    pub fn with_frozen(mut self, scripts: &[String]) -> Self {
+        self.frozen = scripts.iter().map(|text| Edition::new(Script::parse(text).0)).collect();
         self
     }
 
@@ -112,21 +85,72 @@ impl Grader {
         budget: &mut Budget,
     ) -> Result<Vec<Grade>, GradeError> {
         let theirs = &work.player.script;
-        if !theirs.titles.iter().any(|title| self.titles.contains(title)) {
+        if !theirs.titles.iter().any(|title| self.present.script.titles.contains(title)) {
             return Err(GradeError::OtherLesson(theirs.titles.clone()));
         }
-        if let Some(frozen) = self.frozen.as_ref().filter(|_| directives(theirs) != self.directives)
-        {
-            let grader = frozen.grader.get_or_init(|| Self::new(&frozen.script));
-            return grader.as_ref().map_err(Clone::clone)?.grade_tasks(work, learner, budget);
-        }
+        let tasks = self.edition_for(theirs).tasks(work.has_lenient_etcd())?;
         let steps: Vec<usize> = graded_steps(theirs).map(|(at, _)| at).collect();
-        if steps.len() != self.tasks.len() {
+        if steps.len() != tasks.len() {
             return Err(GradeError::OtherTasks(steps.len()));
         }
-        let tasks = self.tasks.iter().zip(steps);
+        let tasks = tasks.iter().zip(steps);
         tasks.map(|(task, step)| task.grade(work, step, learner, budget)).collect()
     }
+
+    /// Returns the edition that has the directives of a hand-in's script. Every later release is
+    /// kept, so any other script is taken to precede the oldest edition.
+    fn edition_for(&self, theirs: &Script) -> &Edition {
+        let theirs = directives(theirs);
+        let mut editions = self.frozen.iter().chain([&self.present]);
+        let same = editions.rfind(|edition| edition.directives == theirs);
+        same.or(self.frozen.first()).unwrap_or(&self.present)
+    }
+}
+
+impl Edition {
+    fn new(script: Script) -> Self {
+        Self { directives: directives(&script), script, tasks: Default::default() }
+    }
+
+    /// Returns the start of each task, for a hand-in that was made with or without a lenient etcd.
+    fn tasks(&self, is_lenient: bool) -> Result<&[TaskStart], GradeError> {
+        let tasks = self.tasks[usize::from(is_lenient)].get_or_init(|| {
+            let mut script = self.script.clone();
+            script.config.lenient_etcd |= is_lenient;
+            play_tasks(&script)
+        });
+        tasks.as_deref().map_err(GradeError::clone)
+    }
+}
+
+/// Plays a lesson up to the end of its last task, and returns the start of each.
+fn play_tasks(script: &Script) -> Result<Vec<TaskStart>, GradeError> {
+    let count = graded_steps(script).count();
+    if count == 0 {
+        return Err(GradeError::NoTasks);
+    }
+    let mut runner = ScriptRunner::new(script);
+    let mut tasks = Vec::new();
+    let mut start: Option<ScriptRunner> = None;
+    for step in &script.steps {
+        let played = runner.play(step);
+        // Expected output may differ without harm to a grade.
+        let is_goal = !matches!(step.action, Action::Run { .. });
+        if let Some(error) = step_failure(step, &played.verdict).filter(|_| is_goal) {
+            return Err(GradeError::Lesson(format!("{}: {error}", step.line)));
+        }
+        match step.action {
+            Action::Beat(_) => {
+                start = runner.task().filter(|task| !task.is_action).map(|_| runner.clone());
+            }
+            Action::Conclude => tasks.extend(start.take().map(|it| TaskStart::new(it, &runner))),
+            _ => {}
+        }
+        if tasks.len() == count {
+            break;
+        }
+    }
+    Ok(tasks)
 }
 
 impl TaskStart {
@@ -228,7 +252,11 @@ fn holding(runner: &ScriptRunner) -> Vec<bool> {
 
 /// Returns what a lesson does and checks, without what it only says or shows.
 fn directives(script: &Script) -> Vec<String> {
-    let actions = script.steps.iter().filter(|step| step.action != Action::Tell);
+    // These have no action of their own, but change other steps.
+    let is_setting = |step: &Step| {
+        matches!(step.source.split(' ').next(), Some("addon" | "hold" | "on" | "terminal"))
+    };
+    let actions = script.steps.iter().filter(|it| it.action != Action::Tell || is_setting(it));
     let checks = script.beats.iter().flat_map(|step| &step.task).flat_map(|task| &task.checks);
     let sources = actions.map(|step| &step.source).chain(checks.map(|check| &check.source));
     sources.cloned().chain([orrery_scenario::cluster(&script.config)]).collect()

@@ -109,6 +109,10 @@ impl Work {
         Ok(Self { text, script, session, shown, player })
     }
 
+    pub(crate) fn has_lenient_etcd(&self) -> bool {
+        self.script.config.lenient_etcd
+    }
+
     /// Returns the attempt that solved the task of a step, or else the last one; `None` if the
     /// learner has not reached that step.
     pub(crate) fn attempt(&self, step: usize) -> Option<Attempt<'_>> {

@@ -10,8 +10,8 @@
 //! A lesson with predictions or tasks plays one step at a time, so the learner cannot seek ahead to
 //! an answer. A narrated one is played whole when it opens, and the time bar steps through it. The
 //! player returns `Effect`s for the presenter to apply. `losses` finds what the learner deleted or
-//! turned off by mistake. Grading uses the teacher's own copy of a lesson, or the frozen copy of a
-//! library lesson that has since changed.
+//! turned off by mistake. Grading uses the teacher's own copy of a lesson, or, if a library lesson
+//! has since changed, the frozen copy that the hand-in was made with.
 //!
 //! Invariant: a step plays from the end of the step before it, as the script wrote it. Whatever the
 //! learner changed in between remains on a branch of its own, except in a challenge.

@@ -23,18 +23,13 @@ impl Teaching {
             Request::Check(lesson) => encode(&check(&lesson)),
             Request::Describe(lesson) => encode(&description(&lesson)),
             Request::Grade(lesson, frozen, hand_in) => {
-                encode(&self.grade(lesson, frozen.as_deref(), &hand_in))
+                encode(&self.grade(lesson, &frozen, &hand_in))
             }
             Request::Identify(text) => encode(&lesson_of(&text)),
         }
     }
 
-    pub(crate) fn grade(
-        &mut self,
-        lesson: String,
-        frozen: Option<&str>,
-        hand_in: &HandIn,
-    ) -> Graded {
+    pub(crate) fn grade(&mut self, lesson: String, frozen: &[String], hand_in: &HandIn) -> Graded {
         let grader = match self.last.take() {
             Some((last, grader)) if last == lesson => grader,
             _ => Grader::new(&parse(&lesson)?)?.with_frozen(frozen),

@@ -17,8 +17,8 @@ pub enum Request {
     Check(String),
     /// Returns a [`Description`], without playing the lesson.
     Describe(String),
-    /// Returns [`Graded`]. The second script is the lesson's [`frozen_copy`].
-    Grade(String, Option<String>, HandIn),
+    /// Returns [`Graded`]. The other scripts are the lesson's [`frozen_copies`].
+    Grade(String, Vec<String>, HandIn),
     /// Returns the [`LessonName`] of a hand-in's text, if that can be read.
     Identify(String),
 }
@@ -43,8 +43,10 @@ pub struct LessonCheck {
 /// The file among the lessons that holds their earlier versions.
 pub const FROZEN_FILE: &str = "frozen.txt";
 
-/// Returns the earlier script of the library's lesson `name`, from the text of [`FROZEN_FILE`].
-pub fn frozen_copy<'a>(file: &'a str, name: &str) -> Option<&'a str> {
-    let mut sections = file.split("\n=== ").skip(1).filter_map(|it| it.split_once('\n'));
-    sections.find_map(|(heading, script)| (heading == name).then_some(script))
+/// Returns the earlier scripts of the library's lesson `name`, oldest first, from the text of
+/// [`FROZEN_FILE`]. Each follows a line `=== NAME`, which may go on with the script's version.
+pub fn frozen_copies(file: &str, name: &str) -> Vec<String> {
+    let sections = file.split("\n=== ").skip(1).filter_map(|it| it.split_once('\n'));
+    let own = sections.filter(|(heading, _)| heading.split_whitespace().next() == Some(name));
+    own.map(|(_, script)| script.to_owned()).collect()
 }

@@ -9,7 +9,7 @@ use super::{LearnState, entries};
 use crate::derived::memo;
 use crate::engine;
 use crate::page::Page;
-use orrery_protocol::teaching::{FROZEN_FILE, frozen_copy};
+use orrery_protocol::teaching::{FROZEN_FILE, frozen_copies};
 use orrery_ui_model::intent::Intent;
 use orrery_view::editor::ExampleView;
 use orrery_view::library::{LANGUAGES, SCRIPT, current_name, example_name, with_translations};
@@ -48,10 +48,10 @@ impl LearnState {
     }
 
     /// Returns the script of a lesson of the library, with both its texts. That of a merged
-    /// lesson is its frozen copy.
+    /// lesson is its last frozen copy.
     pub async fn library_script(self, name: &str) -> Option<String> {
         if self.current_name(name) != name {
-            return self.frozen_script(name).await;
+            return self.frozen_scripts(name).await.pop();
         }
         // A stored exam may name a challenge that this library lacks.
         untrack(|| self.path_of(name))?;
@@ -60,11 +60,12 @@ impl LearnState {
         self.lesson_script(&files)
     }
 
-    /// Returns the earlier script of a lesson of the library, if that lesson has changed.
-    pub async fn frozen_script(self, name: &str) -> Option<String> {
+    /// Returns the earlier scripts of a lesson of the library, oldest first.
+    pub async fn frozen_scripts(self, name: &str) -> Vec<String> {
         self.download_lesson(&[FROZEN_FILE.to_owned()]).await;
-        self.downloaded
-            .try_with_value(|all| Some(frozen_copy(all.get(FROZEN_FILE)?, name)?.into()))?
+        let copies =
+            self.downloaded.try_with_value(|all| Some(frozen_copies(all.get(FROZEN_FILE)?, name)));
+        copies.flatten().unwrap_or_default()
     }
 
     /// Downloads those of the files that are missing, side by side.

@@ -217,8 +217,10 @@ async fn grade_task(
     let task = background.describe(script.clone()).await.ok().and_then(|mut it| it.tasks.pop());
     let grade = match attempt.clone() {
         Some(text) => {
-            let row =
-                background.grade(script, None, HandIn { source: name.to_string(), text }).await;
+            // The exam may have begun in a version whose challenge was different.
+            let frozen = page.learn.frozen_scripts(&name).await;
+            let hand_in = HandIn { source: name.to_string(), text };
+            let row = background.grade(script, frozen, hand_in).await;
             let grade = row.and_then(|row| row.grades?.pop().ok_or(GradeError::NoTasks));
             grade.or_else(|error| was_solved.then(Grade::solved).ok_or(error))
         }

@@ -45,12 +45,7 @@ impl Background {
         response.and_then(|bytes| try_decode(&bytes)).unwrap_or(Err(GradeError::EngineFailed))
     }
 
-    pub async fn grade(
-        &mut self,
-        lesson: String,
-        frozen: Option<String>,
-        hand_in: HandIn,
-    ) -> Graded {
+    pub async fn grade(&mut self, lesson: String, frozen: Vec<String>, hand_in: HandIn) -> Graded {
         let failed = GradeRow::failed(&hand_in.source, GradeError::EngineFailed);
         let response = self.call(Request::Grade(lesson, frozen, hand_in), GRADE_TICKS).await;
         response.and_then(|bytes| try_decode(&bytes)).unwrap_or(Ok(failed))

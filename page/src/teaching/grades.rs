@@ -106,8 +106,8 @@ async fn fill_table(page: Page, mut background: Background) -> Option<()> {
         None => grades.own.get_untracked().into_iter().find(|it| it.file == key)?.script,
     };
     let frozen = match key.strip_prefix(LIBRARY) {
-        Some(name) => page.learn.frozen_script(name).await,
-        None => None,
+        Some(name) => page.learn.frozen_scripts(name).await,
+        None => Vec::new(),
     };
     let lesson = background.describe(script.clone()).await;
     let has_tasks = |it: GradedLesson| Some(it).filter(|it| !it.tasks.is_empty());

@@ -10,7 +10,7 @@ use orrery::sim::SharedSort;
 use orrery::view::library::{SCRIPT, built_in};
 use orrery_i18n::{Lang, teaching as texts};
 use orrery_player::{Grader, describe};
-use orrery_protocol::teaching::frozen_copy;
+use orrery_protocol::teaching::frozen_copies;
 use orrery_ui_model::grades;
 use orrery_view::grading::{
     GradeRow, GradedLesson, Submission, clean_name, has_link, legacy_encodings,
@@ -66,8 +66,8 @@ pub(crate) fn grade(flags: &Flags) -> CommandResult {
     let grader = Grader::new(&script).map_err(|error| {
         format!("{}: {}", flags.lesson.display(), texts::grade_error(&error, lang))
     })?;
-    let frozen = library_name(&flags.lesson).and_then(|name| frozen_copy(FROZEN, name));
-    let grader = grader.with_frozen(frozen);
+    let frozen = library_name(&flags.lesson).map(|name| frozen_copies(FROZEN, name));
+    let grader = grader.with_frozen(&frozen.unwrap_or_default());
     let rows = vec![OnceLock::new(); hand_ins.len()];
     let row = |it: &Submission| it.failed_row().unwrap_or_else(|| grader.grade(&it.hand_in));
     in_parallel(cores(), rows.len(), &|at| _ = rows[at].set(row(&hand_ins[at])));
@@ -88,8 +88,9 @@ fn library_name(lesson: &Path) -> Option<&str> {
 fn read_lesson(path: &Path) -> Result<Script, String> {
     let name = library_name(path);
     let is_merged = |name: &&str| current_name(&built_in().groups, name) != *name;
-    if let Some(script) = name.filter(is_merged).and_then(|name| frozen_copy(FROZEN, name)) {
-        return ScriptFile::generated(path, script.to_owned()).parse();
+    let last_copy = |name: &str| frozen_copies(FROZEN, name).pop();
+    if let Some(script) = name.filter(is_merged).and_then(last_copy) {
+        return ScriptFile::generated(path, script).parse();
     }
     match name.and_then(|name| built_in().named(name)).filter(|it| it.name.ends_with(SCRIPT)) {
         Some(lesson) => ScriptFile::generated(path, lesson.text).parse(),

@@ -38,7 +38,7 @@ pub(super) fn grades(
     text: &str,
 ) -> Result<Vec<Grade>, GradeError> {
     let hand_in = HandIn { source: "a.orrery".into(), text: text.into() };
-    teaching.grade(lesson.into(), None, &hand_in)?.grades
+    teaching.grade(lesson.into(), &[], &hand_in)?.grades
 }
 
 fn summary(grades: &[Grade]) -> Vec<(TaskState, u8)> {
@@ -74,11 +74,17 @@ fn a_hand_in_is_graded_against_the_version_that_it_was_made_with() {
     let changed = TWO_TASKS.replace("namespace/b", "namespace/c").replace("ns b", "ns c");
     let mut new = Page::opened(&changed);
     new.enter("kubectl create ns a; kubectl create ns c");
+    let second = TWO_TASKS.replace("namespace/b", "namespace/d").replace("ns b", "ns d");
+    let mut between = Page::opened(&second);
+    between.enter("kubectl create ns a; kubectl create ns d");
     let old = Page::after(&[BOTH]).hand_in();
+    // A script that is not kept gets the oldest copy.
+    let unknown = old.replace("namespace/b", "namespace/e");
+    let frozen = [TWO_TASKS.to_owned(), second];
     let mut teaching = Teaching::default();
-    for text in [old.clone(), new.hand_in()] {
+    for text in [old.clone(), between.hand_in(), new.hand_in(), unknown] {
         let hand_in = HandIn { source: "a.orrery".into(), text };
-        let row = teaching.grade(changed.clone(), Some(TWO_TASKS), &hand_in).unwrap();
+        let row = teaching.grade(changed.clone(), &frozen, &hand_in).unwrap();
         assert_eq!(row.grades.unwrap()[0].percent, 100);
     }
     assert_eq!(grades(&mut Teaching::default(), &changed, &old).unwrap()[0].percent, 50);
