@@ -52,6 +52,22 @@ fn a_merged_lesson_grades_its_hand_ins() {
 }
 
 #[test]
+fn hand_ins_and_exam_tasks_about_the_control_plane_keep_their_grades() {
+    let dir = samples().join("0.9.4");
+    let expected = fs::read_to_string(dir.join("grades.txt")).unwrap();
+    let mut lessons: Vec<&str> = expected.lines().filter_map(|it| it.split('/').next()).collect();
+    lessons.dedup();
+    let tables: String = lessons.into_iter().map(|name| grade(&dir, &[name, name]).1).collect();
+    let tables = tables.replace('\\', "/");
+    let is_lost = |expected: &&str| {
+        let (file, total) = expected.split_once(' ').unwrap();
+        !tables.lines().any(|row| row.split_whitespace().rev().take(2).eq([file, total]))
+    };
+    let lost: Vec<&str> = expected.lines().filter(is_lost).collect();
+    assert!(lost.is_empty(), "{lost:#?}\n{tables}");
+}
+
+#[test]
 fn a_lesson_of_the_course_is_named_and_another_lessons_hand_in_has_an_error() {
     let (code, table) = grade(&samples(), &["first-pod", "first-pod.orrery", "class/kim.orrery"]);
     let rows: Vec<&str> = table.lines().skip(1).take(2).collect();

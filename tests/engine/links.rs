@@ -228,6 +228,20 @@ fn a_session_from_before_calls_keeps_its_traffic_when_it_is_saved_again() {
 }
 
 #[test]
+fn a_session_from_before_strict_etcd_stays_lenient_when_it_is_saved_again() {
+    let is_lenient = |text: &str| Script::parse(text).0.config.lenient_etcd;
+    let old = "# Orrery 0.9.3\ncluster teaching\n";
+    let saved = save(&run_script(old));
+    assert!(saved.contains("\nlenient-etcd yes\n") && is_lenient(&saved), "{saved}");
+    assert!(is_lenient(&from_other_version(&saved)));
+    assert!(is_lenient("# Orrery 0.1.0\r\ncluster etcd\r\n"));
+    assert!(!is_lenient(&format!("{old}lenient-etcd no\n")));
+    for title in ["Orrery 0.10.0", "Orrery 0.11.2", "Orrery 1.0.0", "A lesson"] {
+        assert!(!is_lenient(&format!("# {title}\ncluster teaching\n")), "{title}");
+    }
+}
+
+#[test]
 fn valid_invalid_and_unloaded_profiles_are_saved() {
     let saved = save(&run_script(include_str!("../scenarios/session-with-profile.case")));
     assert_eq!(saved.matches(" profile shop.yaml ").count(), 3, "{saved}");
