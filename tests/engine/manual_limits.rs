@@ -201,6 +201,8 @@ crates/images/src/one_liners.rs PI_DIGITS_MAX count
 const FILES: &str = "\
 crates/machines/src/tools/journal.rs ENTRIES_MAX count
     Entries in a machine's journal | The oldest are dropped
+crates/machines/src/nfs/exports.rs EXPORTS_MAX count
+    NFS exports of a machine | `exportfs` fails
 crates/ui-model/src/console.rs LINES_MAX lines
     Terminal scrollback in the page | The oldest are dropped
 crates/cli-runtime/src/screen.rs LINES_MAX lines

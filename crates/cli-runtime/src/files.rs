@@ -118,6 +118,11 @@ impl Files {
         self.entries.iter().map(|(path, entry)| (path.clone(), entry.clone().joined()))
     }
 
+    /// Like [`Self::all`], without joining the pieces of files that have been appended to.
+    pub fn stored(&self) -> impl Iterator<Item = (Str, Entry)> + '_ {
+        self.entries.iter().map(|(path, entry)| (path.clone(), entry.clone()))
+    }
+
     /// Replaces all stored entries after an external change.
     pub fn replace(&mut self, all: Vec<(Str, Entry)>) {
         self.entries = all.into_iter().collect();

@@ -30,7 +30,7 @@
 //!   kubectl, ssh or a script, and keep no state. `host_config`, `services` and `flags` apply
 //!   edited files.
 //! - `host_path` volumes are directories of a machine. Network disks belong to the cluster, so data
-//!   follows its pod.
+//!   follows its pod. An `nfs` volume is a directory of the machine that serves it.
 //! - `zones` resolves `zone/NAME` to its workers, so that losing a zone is one command.
 //! - `external_clients` connects real clients. `portable` exports to real clusters, and imports.
 //! - `etcd_writes` follows each write of etcdctl to its outcome. A write is lost only when no
@@ -70,6 +70,7 @@ mod lifecycle;
 mod logins;
 mod logs;
 mod metrics;
+mod nfs;
 mod origin;
 mod pod_kubectl;
 pub mod portable;

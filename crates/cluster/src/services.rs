@@ -144,6 +144,7 @@ impl Cluster {
         }
         match (unit, component) {
             (Unit::Runtime(_), _) => self.set_daemon_running((host, unit), on, record, sink),
+            (Unit::Nfs, _) => self.set_nfs_running(host, on, record, sink),
             (Unit::Kubelet, _) if self.has_stand_in(host) => {
                 self.set_stand_in_running(host, on, record, sink)
             }
@@ -153,7 +154,7 @@ impl Cluster {
         }
     }
 
-    /// Starts the enabled services of the container runtime on a machine that boots.
+    /// Starts the enabled services of the container runtime and of NFS on a machine that boots.
     pub(super) fn boot_runtime(&mut self, host: HostId, record: RecordId, sink: &mut AnySink) {
         self.record_journal(host);
         let Some(state) = self.hosts.state_mut(host) else { return };
@@ -166,6 +167,10 @@ impl Cluster {
             self.set_daemon_running((host, unit), self.is_enabled(host, unit), record, sink);
             let started = self.hosts.state_or_default(host).last_start.get_mut(&unit);
             started.into_iter().filter(|at| **at == self.sim.now).for_each(|at| *at = booted);
+        }
+        if self.has_package(host, Unit::Nfs) {
+            let is_enabled = self.is_enabled(host, Unit::Nfs);
+            self.set_service_running(host, Unit::Nfs, is_enabled, record, sink);
         }
     }
 

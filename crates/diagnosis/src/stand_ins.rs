@@ -25,6 +25,9 @@ pub(crate) fn volume(
     let found = match (volumes::unsimulated_source(&source), source.at("nfs").at("server").as_str())
     {
         (Some(kind), _) => ctx.diagnosis(texts::unsimulated_volume(name, kind)).limit(),
+        (_, Some(server)) if ctx.cluster.machine_called(server).is_some() => {
+            ctx.diagnosis(texts::nfs_refused(name, server))
+        }
         (_, Some(server)) => ctx.diagnosis(texts::no_nfs_server(name, server)),
         _ => found,
     };

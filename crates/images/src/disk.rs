@@ -7,6 +7,7 @@ use std::fmt;
 use std::sync::Arc;
 
 use super::images::ResolvedImage;
+use super::nfs::NfsAccess;
 use orrery_api::Str;
 use orrery_sim::{Map, Time};
 use orrery_userland::files::{Entry, FileKind, FsError, check_limits, resolve_symlinks};
@@ -63,6 +64,8 @@ pub struct Disks {
     wanted: Vec<Str>,
     /// Incremented on every mutable access to a shared disk.
     shared_version: u64,
+    /// What the NFS servers allow this node, by disk.
+    nfs_access: Vec<(Str, NfsAccess)>,
 }
 
 impl Disks {
@@ -133,6 +136,16 @@ impl Disks {
             self.shared_version += 1;
             self.all.insert(id.clone(), disk.clone());
         }
+    }
+
+    /// Returns what its server allows this node, if a disk is an NFS server's folder.
+    pub fn nfs_access(&self, id: &str) -> Option<NfsAccess> {
+        self.nfs_access.iter().find(|(disk, _)| disk.as_str() == id).map(|(_, access)| *access)
+    }
+
+    pub fn set_nfs_access(&mut self, id: &Str, access: NfsAccess) {
+        self.nfs_access.retain(|(disk, _)| disk != id);
+        self.nfs_access.push((id.clone(), access));
     }
 
     /// Generates the node's file system on first access.
@@ -230,6 +243,23 @@ impl Disk {
     /// Returns all entries by absolute path.
     fn files(&self) -> impl Iterator<Item = (Str, Entry)> + '_ {
         self.entries.iter().map(|(path, entry)| (format!("/{path}").into(), entry.clone()))
+    }
+
+    /// Returns all entries by their paths on the disk.
+    pub fn entries(&self) -> impl Iterator<Item = (&Str, &Entry)> {
+        self.entries.iter()
+    }
+
+    /// Replaces all entries, given by their paths on the disk. Returns whether any has changed.
+    pub fn replace(&mut self, entries: Vec<(Str, Entry)>) -> bool {
+        let entries: Map<Str, Entry> = entries.into_iter().collect();
+        if entries == self.entries {
+            return false;
+        }
+        self.bytes = entries.values().map(occupied_bytes).fold(0, u64::saturating_add);
+        self.entries = entries;
+        self.version += 1;
+        true
     }
 
     /// Creates a ConfigMap or Secret volume as the kubelet writes it: a timestamped directory that

@@ -52,6 +52,7 @@ mod load;
 mod load_test;
 mod mounts;
 mod netcat;
+mod nfs;
 mod nginx;
 mod one_liners;
 pub mod overrides;
@@ -92,6 +93,7 @@ pub use images::{
     Image, ResolvedImage, base_name, directory, flavour, groups, server_images, user,
 };
 pub use listeners::{LOOPBACK, Protocol};
+pub use nfs::{NFS_PREFIX, NfsAccess};
 pub use orrery_userland::net::DATAGRAM;
 pub use pod_processes::{Ended, Foreseen, Outcome, PodProcesses, is_shell};
 pub use prediction::{Program, Serves};

@@ -122,7 +122,10 @@ impl View<'_> {
 
     fn backing(&self, path: &str) -> Backing<'_> {
         match self.mount_at(path) {
-            Some((mount, path)) => Backing::Disk(&mount.disk, path, mount.is_read_only),
+            Some((mount, path)) => {
+                let access = self.disks.nfs_access(&mount.disk).unwrap_or_default();
+                Backing::Disk(&mount.disk, path, mount.is_read_only || access.is_read_only)
+            }
             None => Backing::Rootfs,
         }
     }
@@ -189,6 +192,20 @@ impl View<'_> {
         entry.allows((*user, *group), groups, bit)
     }
 
+    /// Returns the UID and GID that the NFS server behind `path` uses in place of the user's.
+    fn squashed_user(&self, path: &str) -> Option<(u32, u32)> {
+        let (mount, _) = self.mount_at(path)?;
+        self.disks.nfs_access(&mount.disk)?.squash(self.container().config.place.uid)
+    }
+
+    /// Returns whether the user may write to an entry of the file system that has `path`.
+    fn may_write(&self, path: &str, entry: &Entry) -> bool {
+        match self.squashed_user(path) {
+            Some(ids) => entry.allows(ids, &[], 2),
+            None => self.is_permitted(entry, 2),
+        }
+    }
+
     /// Returns the entry at a path without following a final symlink, like `lstat`.
     fn lstat(&self, path: &str) -> Result<Entry, FsError> {
         let found = match self.backing(path) {
@@ -229,7 +246,7 @@ impl View<'_> {
             () if !entry.is_dir() => Err(FsError::NotDir),
             // Linux asks the mount before it looks at permissions.
             () if is_read_only() => Err(FsError::ReadOnly),
-            () if !self.is_permitted(&entry, 2) => Err(FsError::PermissionDenied),
+            () if !self.may_write(path, &entry) => Err(FsError::PermissionDenied),
             () => Ok(entry),
         }
     }
@@ -279,11 +296,12 @@ impl View<'_> {
         }
     }
 
-    fn new_entry(&self, kind: FileKind, mode: u16, dir: &Entry) -> Entry {
-        let ProcessEnv { uid: user, gid: group, .. } = &self.container().config.place;
+    fn new_entry(&self, path: &str, kind: FileKind, mode: u16, dir: &Entry) -> Entry {
+        let ProcessEnv { uid, gid, .. } = &self.container().config.place;
+        let (owner, group) = self.squashed_user(path).unwrap_or((*uid, *gid));
         // A new entry in a setgid directory inherits the directory's group.
-        let group = if dir.mode & 0o2000 != 0 { dir.group } else { *group };
-        Entry { kind, mode, owner: *user, group, modified: self.now }
+        let group = if dir.mode & 0o2000 != 0 { dir.group } else { group };
+        Entry { kind, mode, owner, group, modified: self.now }
     }
 }
 
@@ -364,11 +382,11 @@ impl Files for View<'_> {
         let path = &self.resolve(path)?;
         let entry = match self.stat(path) {
             Ok(entry) if entry.is_dir() => return Err(FsError::IsDir),
-            Ok(entry) if !self.is_permitted(&entry, 2) => return Err(FsError::PermissionDenied),
+            Ok(entry) if !self.may_write(path, &entry) => return Err(FsError::PermissionDenied),
             Ok(entry) => Entry { kind, modified: self.now, ..entry },
             Err(_) => {
                 let dir = self.writable_parent(path)?;
-                self.new_entry(kind, 0o644, &dir)
+                self.new_entry(path, kind, 0o644, &dir)
             }
         };
         self.put(path, Some(entry))
@@ -380,7 +398,7 @@ impl Files for View<'_> {
             return Err(FsError::Exists);
         }
         let dir = self.writable_parent(path)?;
-        let created = self.new_entry(FileKind::Dir, 0o755 | dir.mode & 0o2000, &dir);
+        let created = self.new_entry(path, FileKind::Dir, 0o755 | dir.mode & 0o2000, &dir);
         self.put(path, Some(created))
     }
 
@@ -402,17 +420,23 @@ impl Files for View<'_> {
         let path = &self.resolve(path)?;
         let entry = self.entry(path)?;
         let config = &self.container().config;
-        if !config.is_capable(FOWNER) && entry.owner != config.place.uid {
-            return Err(FsError::PermissionDenied);
+        match self.squashed_user(path) {
+            Some((user, _)) if user != 0 && entry.owner != user => Err(FsError::NotPermitted),
+            None if !config.is_capable(FOWNER) && entry.owner != config.place.uid => {
+                Err(FsError::PermissionDenied)
+            }
+            _ => self.put(path, Some(Entry { mode, ..entry })),
         }
-        self.put(path, Some(Entry { mode, ..entry }))
     }
 
     fn set_owner(&mut self, path: &str, owner: u32, group: u32) -> Result<(), FsError> {
         let path = &self.resolve(path)?;
         let entry = self.entry(path)?;
-        let user = self.container().config.place.uid;
-        if !self.container().config.is_capable(CHOWN) && (entry.owner, owner) != (user, user) {
+        let config = &self.container().config;
+        let squashed = self.squashed_user(path).map(|(user, _)| user);
+        let user = squashed.unwrap_or(config.place.uid);
+        let is_capable = squashed.map_or(config.is_capable(CHOWN), |user| user == 0);
+        if !is_capable && (entry.owner, owner) != (user, user) {
             return Err(FsError::NotPermitted);
         }
         self.put(path, Some(Entry { owner, group, ..entry }))

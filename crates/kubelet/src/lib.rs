@@ -107,6 +107,7 @@ pub use server::stats::Used;
 pub use standin::StandIns;
 pub use sync_loop::Kubelet;
 pub use timer::Timer;
+pub use volume_manager::{NfsAnswer, NfsRequest};
 
 #[cfg(test)]
 mod tests;

@@ -181,7 +181,10 @@ impl PodWorker {
         if let Some(program) = known_program {
             host.runtime.start(self.uid(), &container.name, program.into(), now);
             // Once one container of a pod is interpreted, all of them are.
-            if host.runtime.pod(self.uid()).is_some_and(|pod| pod.inside().is_some()) {
+            let is_mixed = host.runtime.pod(self.uid()).is_some_and(|pod| pod.inside().is_some());
+            // Only interpreting creates the directory of a `subPath`, which an NFS server shows.
+            if is_mixed || self.mounts_nfs_folder() && super::container_env::has_sub_path(container)
+            {
                 self.start_interpreting(host);
             }
         } else {

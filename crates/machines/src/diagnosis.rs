@@ -142,7 +142,9 @@ impl Diagnoser<'_, '_> {
         let is_root_cause = |it: &&Service| {
             it.unit != Unit::Kubelet || it.failure.is_none() || ctx.cri_error("").is_none()
         };
-        for service in ctx.services.iter().filter(|it| it.stopped.is_some()).filter(is_root_cause) {
+        // Kubernetes does not need the NFS server.
+        let is_down = |it: &&Service| it.stopped.is_some() && it.unit != Unit::Nfs;
+        for service in ctx.services.iter().filter(is_down).filter(is_root_cause) {
             let name = service.unit.name();
             match (&service.failure, service.unit) {
                 (None, _) => {
@@ -165,7 +167,7 @@ impl Diagnoser<'_, '_> {
                         &[configuration],
                     );
                 }
-                (Some(_), Unit::ControlPlane(_)) => {}
+                (Some(_), Unit::ControlPlane(_) | Unit::Nfs) => {}
             }
         }
     }

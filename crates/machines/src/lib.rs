@@ -27,6 +27,7 @@ pub mod launch;
 mod logs;
 pub mod manifest;
 pub mod network;
+pub mod nfs;
 pub mod packages;
 pub mod runtime;
 pub mod ssh;

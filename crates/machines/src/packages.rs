@@ -116,6 +116,7 @@ pub fn files_of(name: &str) -> Vec<(String, Entry)> {
         "containerd.io" => runtime(DOCKERS_CONTAINERD),
         "kubeadm" => vec![text(&format!("{UNIT}.d/10-kubeadm.conf"), system::DROP_IN)],
         "kubelet" => vec![text(UNIT, system::UNIT), (MANIFESTS.to_owned(), Entry::dir())],
+        crate::nfs::PACKAGE => crate::nfs::package_files(),
         "kubernetes-cni" => {
             let program = Entry { kind: FileKind::Bytes(4_500_000), ..Entry::text("") };
             let program = program.with_mode(0o755);
@@ -137,6 +138,7 @@ pub fn has_service(unit: Unit, files: &dyn Files) -> bool {
     match unit {
         Unit::Kubelet => status.contains("Package: kubelet\n"),
         Unit::CONTAINERD => status.contains("Package: containerd"),
+        Unit::Nfs => status.contains("Package: nfs-kernel-server\n"),
         _ => true,
     }
 }
@@ -203,7 +205,8 @@ pub fn available(name: &str, files: &dyn Files) -> Vec<(String, String)> {
     } else if name == "containerd.io" && has_list(DOCKER_URL) {
         all.push((containerd_version(), format!("{DOCKER_URL} bookworm/stable amd64")));
     }
-    let base = BASE.split(' ').filter_map(|it| it.strip_prefix(name)?.strip_prefix('='));
+    let base = BASE.split(' ').chain(crate::nfs::PACKAGES.split(' '));
+    let base = base.filter_map(|it| it.strip_prefix(name)?.strip_prefix('='));
     all.extend(base.map(|version| (version.to_owned(), debian())));
     all.shared_sort_by(|a, b| parse_version(&b.0).cmp(&parse_version(&a.0)));
     all

@@ -22,6 +22,8 @@ pub(crate) const DROP_IN: &str = "# Note: This dropin only works with kubeadm an
     EnvironmentFile=-/etc/default/kubelet\nExecStart=\n\
     ExecStart=/usr/bin/kubelet $KUBELET_KUBECONFIG_ARGS $KUBELET_CONFIG_ARGS \
     $KUBELET_KUBEADM_ARGS $KUBELET_EXTRA_ARGS\n";
+const USERS: &str = "root:x:0:0:root:/root:/bin/bash\n\
+    nobody:x:65534:65534:nobody:/nonexistent:/usr/sbin/nologin\n";
 const CRICTL: &str = "runtime-endpoint: unix:///run/containerd/containerd.sock\n\
     image-endpoint: unix:///run/containerd/containerd.sock\n";
 /// The directories of every machine, besides the parents of its files.
@@ -64,11 +66,11 @@ pub(crate) fn install(info: &MachineInfo, disk: &mut DiskBuilder) {
     packages::install(info, disk);
     let texts = [
         ("/etc/crictl.yaml", CRICTL.replace(Engine::Containerd.socket(), info.runtime.socket())),
-        ("/etc/group", "root:x:0:\n".to_owned()),
+        ("/etc/group", "root:x:0:\nnogroup:x:65534:\n".to_owned()),
         ("/etc/hostname", format!("{name}\n")),
         ("/etc/hosts", hosts),
         ("/etc/os-release", OS_RELEASE.to_owned()),
-        ("/etc/passwd", "root:x:0:0:root:/root:/bin/bash\n".to_owned()),
+        ("/etc/passwd", USERS.to_owned()),
         ("/etc/resolv.conf", orrery_kubelet::NODE_RESOLV_CONF.to_owned()),
     ];
     texts.into_iter().for_each(|(path, text)| disk.text(path, 0o644, text));

@@ -17,7 +17,7 @@ use orrery_userland::{ProcessEnv, Stream};
 /// Root's home directory.
 pub const HOME: &str = "/root";
 /// The programs that run as a [`HostRequest`].
-pub const HOST_TOOLS: [&str; 35] = [
+pub const HOST_TOOLS: [&str; 37] = [
     "add-apt-repository",
     "apt",
     "apt-cache",
@@ -29,6 +29,7 @@ pub const HOST_TOOLS: [&str; 35] = [
     "ctr",
     "docker",
     "dpkg",
+    "exportfs",
     "free",
     "gpg",
     "ip",
@@ -46,6 +47,7 @@ pub const HOST_TOOLS: [&str; 35] = [
     "ps",
     "reboot",
     "service",
+    "showmount",
     "ss",
     "swapoff",
     "swapon",

@@ -5,13 +5,15 @@ use super::host::RemoteMachine;
 use orrery_api::Str;
 
 /// Programs, and how the dpkg status entries of the packages that contain them begin.
-const PACKAGES: [(&str, &str); 6] = [
+const PACKAGES: [(&str, &str); 8] = [
     ("containerd", "containerd"),
     ("crictl", "cri-tools\n"),
     ("ctr", "containerd"),
+    ("exportfs", "nfs-kernel-server\n"),
     ("kubeadm", "kubeadm\n"),
     ("kubectl", "kubectl\n"),
     ("kubelet", "kubelet\n"),
+    ("showmount", "nfs-common\n"),
 ];
 
 impl RemoteMachine {

@@ -253,7 +253,8 @@ impl Cluster {
             (&unused, info, None, Vec::new())
         } else {
             let info = self.machine_info(host);
-            let services = self.services(host, &info);
+            let mut services = Vec::from_iter(self.nfs_service(host));
+            services.extend(self.services(host, &info));
             let Some(state) = self.hosts.state(host) else { return };
             (state, info, self.last_kubelet(host), services)
         };
@@ -271,6 +272,7 @@ impl Cluster {
         let memory =
             kubelet.and_then(|it| it.settings().capacity.get("memory").map(Quantity::value));
         let objects = |resource| self.list_from_host(host, resource);
+        let nfs_server = |name: &str| self.ask_nfs_server(host, name);
         let ctx = MachineContext {
             now: self.sim.now,
             installed_at: machine_info.installed_at,
@@ -292,6 +294,7 @@ impl Cluster {
             journal: &state.journal,
             removed_containers: &state.removed_containers,
             peers: &peers,
+            nfs_server: &nfs_server,
             static_pod_dir: state.manifest_dir(),
             units: &state.units,
             cwd,

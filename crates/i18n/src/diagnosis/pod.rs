@@ -245,8 +245,13 @@ crate::texts! {
     no_nfs_server(volume: &str, server: &str): Failed,
         "Volume `{volume}` needs an NFS server at `{server}`, and this cluster has none there",
         "볼륨 `{volume}`에 필요한 NFS 서버가 `{server}`에 없습니다",
-        "Orrery simulates one at the IP address of each master and each Service. An `emptyDir` can stand in, but its data ends with the pod.",
-        "Orrery는 마스터와 서비스의 IP 주소에서만 NFS 서버를 시뮬레이션합니다. `emptyDir`로 대체할 수 있지만 파드가 삭제되면 데이터도 사라집니다.";
+        "Orrery simulates one at the IP address of each machine and each Service. An `emptyDir` can stand in, but its data ends with the pod.",
+        "Orrery는 머신과 서비스의 IP 주소에서만 NFS 서버를 시뮬레이션합니다. `emptyDir`로 대체할 수 있지만 파드가 삭제되면 데이터도 사라집니다.";
+    nfs_refused(volume: &str, server: &str): Failed,
+        "Volume `{volume}` cannot be mounted from the NFS server at `{server}`",
+        "`{server}`의 NFS 서버에서 볼륨 `{volume}`{을} 마운트할 수 없습니다",
+        "On that machine, check that `nfs-server` is active, that the folder exists, and that `exportfs -v` lists it for this node. The kubelet keeps trying.",
+        "해당 머신에서 `nfs-server`가 실행 중인지, 폴더가 있는지, `exportfs -v`에 이 노드가 허용되어 있는지 확인하세요. kubelet이 계속 재시도합니다.";
     unsimulated_volume(volume: &str, source: &str): Failed,
         "Volume `{volume}` is of the type `{source}`, which is not simulated",
         "볼륨 `{volume}`의 유형 `{source}`{은} 시뮬레이션하지 않습니다",

@@ -162,6 +162,7 @@ impl ContainerEnvBuilder<'_> {
             let sources = ["persistentVolumeClaim", "csi", "nfs"];
             let is_read_only = is_written
                 || !image.is_empty()
+                || self.locations.iter().any(|it| it.is_read_only && it.volume == name)
                 || mount.at("readOnly").as_bool() == Some(true)
                 || sources
                     .iter()

@@ -5,12 +5,15 @@
 
 mod nfs;
 
+pub(crate) use self::nfs::NfsMounts;
+pub use self::nfs::{NfsAnswer, NfsRequest};
 use super::configmap_secret::ObjectRef;
 use super::node_context::{NodeContext, Out};
 use super::start::CACHE_POLL_INTERVAL;
 use super::worker::PodWorker;
+use orrery_api::types::Uid;
 use orrery_api::{Key, Object, Resource, Status, Str, Value, volumes};
-use orrery_images::MACHINE;
+use orrery_images::{MACHINE, NFS_PREFIX};
 use orrery_sim::{Duration, SharedSort, Time};
 
 /// The interval for polling whether a disk is attached.
@@ -50,12 +53,15 @@ pub(crate) struct VolumeLocation {
     pub sub_path: Str,
     /// Whether a pod's `fsGroup` applies to it.
     pub follows_fs_group: bool,
+    /// Whether it is an NFS PersistentVolume with the mount option `ro`.
+    pub is_read_only: bool,
 }
 
 /// Resolves the volumes of one pod.
 struct VolumeResolver<'a> {
     host: &'a mut NodeContext,
     out: &'a mut Out,
+    pod: Uid,
     /// Lookups older than this are stale.
     since: Time,
 }
@@ -70,20 +76,24 @@ impl PodWorker {
     ) -> Result<(), MountError> {
         let pod = self.pod.clone();
         let since = *self.resolving_since.get_or_insert(out.now());
-        let mut resolver = VolumeResolver { host, out, since };
+        let mut resolver = VolumeResolver { host, out, pod: self.uid(), since };
         let mut found = Vec::new();
         for volume in pod.spec.volumes.iter() {
             let name = Str::from(volume.at("name").text());
             let mut follows_fs_group = false;
+            let mut is_read_only = false;
             let mut mode = 0o777;
             let backing = match volumes::claim_of(&pod.meta().name, volume) {
                 Some(claim) => {
                     let found = resolver.bound_volume(&Key::new(pod.namespace(), &claim));
                     let found = found.map_err(|error| error.for_pod(&name, &pod.spec.volumes))?;
                     let backing = resolver.locate(&found, &mut self.disks)?;
-                    let is_read_only = volume.at_path(&["persistentVolumeClaim", "readOnly"]);
+                    let read_only = volume.at_path(&["persistentVolumeClaim", "readOnly"]);
                     follows_fs_group =
-                        is_read_only.is_empty() && resolver.follows_fs_group(found.part("spec"))?;
+                        read_only.is_empty() && resolver.follows_fs_group(found.part("spec"))?;
+                    let options = found.part("spec").at("mountOptions").items();
+                    is_read_only = !found.part("spec").at("nfs").is_null()
+                        && options.iter().any(|option| option.text() == "ro");
                     // The root of a newly formatted disk belongs to root.
                     if !found.part("spec").at_path(&["csi", "fsType"]).is_empty() {
                         mode = 0o755;
@@ -94,7 +104,7 @@ impl PodWorker {
             };
             if let Some((disk, sub_path)) = backing {
                 found.push((
-                    VolumeLocation { volume: name, disk, sub_path, follows_fs_group },
+                    VolumeLocation { volume: name, disk, sub_path, follows_fs_group, is_read_only },
                     mode,
                 ));
             }
@@ -105,6 +115,11 @@ impl PodWorker {
         let found: Vec<VolumeLocation> = found.into_iter().map(|(location, _)| location).collect();
         (self.locations, self.resolving_since) = (found.into(), None);
         Ok(())
+    }
+
+    /// Returns whether a volume of the pod is a machine's folder that it serves over NFS.
+    pub(super) fn mounts_nfs_folder(&self) -> bool {
+        self.locations.iter().any(|location| location.disk.starts_with(NFS_PREFIX))
     }
 
     /// Hands the persistent volumes that allow it to the pod's `fsGroup`. Models

@@ -149,7 +149,7 @@ fn is_shared(spec: &Value) -> bool {
 }
 
 fn nfs_share(name: &str) -> Value {
-    Value::map([("server", NFS_SERVER.into()), ("path", format!("/{name}").into())])
+    Value::map([("server", NFS_SERVER.into()), ("path", format!("/srv/nfs/{name}").into())])
 }
 
 /// Makes a volume mount that needs a path of real nodes, or a server outside the cluster.

@@ -20,6 +20,7 @@ mod kernel;
 mod kubeadm;
 mod links;
 mod network;
+mod nfs;
 mod openssl;
 mod packages;
 mod processes;
@@ -86,6 +87,8 @@ pub struct MachineContext<'a> {
     pub removed_containers: &'a [String],
     /// A lookup of the address and the pod prefix of every other node.
     pub peers: &'a dyn Fn() -> Vec<(std::net::Ipv4Addr, [u8; 3])>,
+    /// A lookup of the NFS server of a machine, by name or address. Yields `None` if none answers.
+    pub nfs_server: &'a dyn Fn(&str) -> Option<crate::nfs::Server>,
     /// The unit files as systemd last loaded them.
     pub units: &'a super::systemd::UnitFiles,
     /// The tool's working directory.
@@ -232,6 +235,7 @@ pub fn run(argv: &[Str], ctx: &MachineContext<'_>) -> ToolResult {
         "ctr" => ctr::ctr(&args, ctx),
         "docker" => docker::docker(&args, ctx),
         "reboot" => ToolResult::with_effect(Effect::Reboot),
+        "exportfs" => nfs::exportfs(&args, ctx).unwrap_or_else(identity),
         "free" => processes::free(&args, ctx),
         "ip" => ip::ip(&args, ctx).unwrap_or_else(identity),
         "iptables" => iptables::iptables(&args, ctx),
@@ -250,6 +254,7 @@ pub fn run(argv: &[Str], ctx: &MachineContext<'_>) -> ToolResult {
         "service" if args.len() == 2 => {
             systemctl::systemctl(&[args[1], args[0]], ctx).unwrap_or_else(identity)
         }
+        "showmount" => nfs::showmount(&args, ctx).unwrap_or_else(identity),
         "ss" => network::ss(&args, ctx).unwrap_or_else(identity),
         "ssh-keygen" => ssh_keygen::ssh_keygen(&args, ctx).unwrap_or_else(identity),
         "systemctl" => systemctl::systemctl(&args, ctx).unwrap_or_else(identity),

@@ -35,6 +35,8 @@ pub enum Unit {
     Runtime(usize),
     /// A control plane component.
     ControlPlane(&'static str),
+    /// The NFS server.
+    Nfs,
 }
 
 /// The state of a service.
@@ -80,6 +82,7 @@ impl Unit {
             Self::Kubelet => "kubelet",
             Self::Runtime(at) => DAEMONS[at][0],
             Self::ControlPlane(name) => name,
+            Self::Nfs => "nfs-server",
         }
     }
 
@@ -89,6 +92,7 @@ impl Unit {
             Self::Kubelet => ("kubelet: The Kubernetes Node Agent", "https://kubernetes.io/docs/"),
             Self::Runtime(at) => (DAEMONS[at][1], DAEMONS[at][2]),
             Self::ControlPlane(name) => (name, "https://kubernetes.io/docs/"),
+            Self::Nfs => ("NFS server and services", "man:rpc.nfsd(8)"),
         }
     }
 
@@ -114,6 +118,8 @@ impl Service {
         match (&self.failure, self.stopped) {
             (Some(_), _) => ("activating", "auto-restart"),
             (None, Some(_)) => ("inactive", "dead"),
+            // The NFS server's threads are the kernel's.
+            (None, None) if self.unit == Unit::Nfs => ("active", "exited"),
             (None, None) => ("active", "running"),
         }
     }

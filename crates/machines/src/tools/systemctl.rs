@@ -4,6 +4,7 @@
 
 use super::systemctl_status::{property, status};
 use super::{Effect, MachineContext, Service, ToolResult, Unit};
+use crate::nfs;
 use crate::systemd::{self, UnitFiles, unit_file_state};
 use orrery_sim::format_declined;
 use orrery_sim::support::{Support, Table};
@@ -13,11 +14,15 @@ use orrery_userland::getopt::{Args, Style};
 
 pub(super) const SUPPORT: &str = include_str!("systemd.support");
 /// The services of Debian that a real machine has besides the simulated ones.
-const SYSTEM_UNITS: [&str; 6] = ["cron", "dbus", "networking", "ssh", "sshd", "systemd-"];
+const SYSTEM_UNITS: [&str; 7] =
+    ["cron", "dbus", "networking", "rpcbind", "ssh", "sshd", "systemd-"];
 
 /// Returns whether a unit has this name, which may end in `*`.
 pub(super) fn matches_unit(name: &str, unit: Unit) -> bool {
     let name = name.trim_end_matches(".service");
+    if unit == Unit::Nfs && nfs::ALIASES.contains(&name) {
+        return true;
+    }
     name.strip_suffix('*').map_or(unit.name() == name, |start| unit.name().starts_with(start))
 }
 
@@ -206,6 +211,15 @@ fn change_state(command: &str, service: &Service, ctx: &MachineContext<'_>) -> T
     let (stops, starts) = match command {
         "reload" if matches!(name, "docker" | "crio") => {
             return ToolResult::not_simulated(&format!("systemctl reload {name}"));
+        }
+        "reload" if unit == Unit::Nfs && is_running => {
+            return ToolResult::with_effect(nfs::enforce(&nfs::configured(ctx.files).exports));
+        }
+        "reload" if unit == Unit::Nfs => {
+            return ToolResult::failed(
+                1,
+                format!("{name}.service is not active, cannot reload.\n"),
+            );
         }
         "reload" => {
             return refuse(

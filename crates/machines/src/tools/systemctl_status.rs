@@ -114,6 +114,14 @@ pub(super) fn status(service: &Service, count: usize, ctx: &MachineContext<'_>) 
                 out += &containerd_cgroup(None, ctx);
             }
         }
+        (None, None) if unit == Unit::Nfs => {
+            out += &format!(
+                "     Active: active (exited) since {}; {} ago\n   Main PID: {pid} (code=exited, \
+                 status=0/SUCCESS)\n",
+                date(started),
+                timespan(ctx.now.since(started)),
+            );
+        }
         (None, None) => {
             out += &format!(
                 "     Active: active (running) since {}; {} ago\n       Docs: {docs}\n   Main PID: \

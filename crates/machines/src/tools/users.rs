@@ -20,7 +20,7 @@ pub(super) fn useradd(args: &[&str], ctx: &MachineContext<'_>) -> ToolResult {
     if lookup_id(&users, name).is_some() {
         return ToolResult::failed(9, format!("useradd: user '{name}' already exists\n"));
     }
-    let uid = 999 + users.lines().count();
+    let uid = 999 + users.lines().filter(|line| !line.starts_with("nobody:")).count();
     let user = format!("{users}{name}:x:{uid}:{uid}::/home/{name}:/bin/sh\n");
     let effects = vec![
         Effect::Write("/etc/passwd".to_owned(), user.into()),

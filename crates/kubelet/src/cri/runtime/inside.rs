@@ -41,6 +41,8 @@ impl Runtime {
         let started = process_env.started;
         pod_runtime.has_shared_disks |=
             process_env.mounts.iter().any(|mount| Disks::is_shared(&mount.disk));
+        pod_runtime.has_nfs_disks |=
+            process_env.mounts.iter().any(|mount| disks.nfs_access(&mount.disk).is_some());
         let attempt = pod_runtime.latest(&name).map_or(0, |container| container.attempt);
         let inside = Arc::make_mut(pod_runtime.inside.get_or_insert_with(Arc::default));
         let launch = inside.begin(attempt, process_env, args, input, disks);
@@ -173,7 +175,7 @@ impl PodRuntime {
         inside.advance(now, disks);
         let result = act(inside, disks);
         let ended = inside.take_ended();
-        self.next_event = inside.foresee(disks, shares);
+        self.next_event = inside.foresee(disks, shares || self.has_nfs_disks);
         for ended in ended {
             let Some(container) = self.latest_mut(&ended.name) else { continue };
             if let Run::Running { ending, .. } = &mut container.run {

@@ -18,6 +18,7 @@ use self::network::PodIpAllocator;
 use super::images::{ImageStore, StoredImage};
 use super::processes::Processes;
 use super::start_inputs::StartInputs;
+use crate::volume_manager::NfsMounts;
 use crate::{Calls, ContainerEvent};
 use orrery_api::types::Uid;
 use orrery_api::{Str, volumes};
@@ -42,6 +43,7 @@ pub struct Runtime {
     pub images: ImageStore,
     /// The contents of the pods' volumes.
     pub disks: Disks,
+    pub(crate) nfs: NfsMounts,
     pods: Map<Uid, Arc<PodRuntime>>,
     network: PodIpAllocator,
     pub(crate) network_ready_at: Option<Time>,
@@ -105,6 +107,8 @@ pub struct PodRuntime {
     next_event: Option<Time>,
     /// True if the pod mounts a disk that other pods can see.
     has_shared_disks: bool,
+    /// True if it mounts a machine's folder over NFS, so that its writes are due when they happen.
+    has_nfs_disks: bool,
     /// The node's `/etc/resolv.conf` when the sandbox was created; `None` if it was untouched.
     pub(crate) node_resolv_conf: Option<Str>,
 }
@@ -187,6 +191,7 @@ impl Runtime {
             shutdown_began: None,
             images: ImageStore::default(),
             disks: Disks::default(),
+            nfs: NfsMounts::default(),
             pods: Map::new(),
             network: PodIpAllocator::new(prefix),
             network_ready_at: None,

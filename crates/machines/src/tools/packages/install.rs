@@ -14,11 +14,14 @@ const HELD_ERROR: &str =
 const DOWNGRADE_ERROR: &str =
     "E: Packages were downgraded and -y was used without --allow-downgrades.\n";
 /// Packages and what they depend on.
-const DEPENDENCIES: [(&str, &str); 4] = [
+const DEPENDENCIES: [(&str, &str); 7] = [
     ("docker-ce", "containerd.io"),
     ("docker.io", "containerd"),
     ("kubeadm", "cri-tools"),
     ("kubelet", "kubernetes-cni"),
+    ("nfs-kernel-server", "nfs-common"),
+    ("nfs-utils", "nfs-common"),
+    ("nfs-utils", "nfs-kernel-server"),
 ];
 /// The time to install one package.
 const INSTALL_TIME: Duration = Duration::from_secs(2);
@@ -160,7 +163,7 @@ fn unpack(
     ctx: &MachineContext<'_>,
 ) -> ToolResult {
     let mut effects = Vec::new();
-    let mut starts = Vec::new();
+    let mut starts = crate::nfs::after_install(&chosen);
     let mut setup = String::new();
     let duration = INSTALL_TIME * (chosen.len() as u32);
     for package in chosen {
@@ -211,6 +214,7 @@ pub(super) fn remove(patterns: &[&str], args: &Args<'_>, ctx: &MachineContext<'_
     let mut effects = vec![save(&kept)];
     for Package { name, version, .. } in &removed {
         out += &format!("Removing {name} ({version}) ...\n");
+        effects.extend((name == crate::nfs::PACKAGE).then_some(Effect::Stop(Unit::Nfs)));
         effects.extend((name == "kubelet").then_some(Effect::Stop(Unit::Kubelet)));
         effects.extend(name.starts_with("containerd").then_some(Effect::Stop(Unit::CONTAINERD)));
     }

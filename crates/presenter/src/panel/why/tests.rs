@@ -156,6 +156,7 @@ cases! {
     nodes_under_pressure: "pressure",
     a_cluster_without_a_pod_network: "network",
     drills_show_only_symptoms: "drills",
+    an_nfs_server_refuses_a_mount: "nfs",
     placeholders_bring_a_manifest_up: "placeholders",
     options_that_are_not_simulated_get_notes: "unsimulated",
 }
