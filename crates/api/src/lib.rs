@@ -27,8 +27,9 @@
 //! - `registry::custom` holds the group, version, kind, plural, scope and verbs of every custom or
 //!   aggregated resource ever seen, so that `Resource` is 4 bytes. It has no bound. Whether a
 //!   cluster serves a resource depends on its own CRDs and APIServices.
-//! - `schema::descriptions` is set once. The page downloads it separately, so `kubectl explain`
-//!   omits the descriptions if no input has spelled out `explain`, as with `ex''plain`.
+//! - `schema::descriptions` is set once. The page downloads it separately, so `kubectl explain` and
+//!   the OpenAPI documents omit the descriptions if no input has spelled out `explain` or
+//!   `openapi`, as with `ex''plain`.
 //!
 //! The first two derive each ID from a hash of its content, so insertion order does not matter. On
 //! a collision (120 bits for UIDs, 31 for resources), the later entry takes the next free ID, which

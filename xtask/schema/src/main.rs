@@ -12,6 +12,7 @@ use serde_json::Value;
 
 mod descriptions;
 mod go;
+mod supplement;
 
 use go::TypeCategory;
 
@@ -91,12 +92,15 @@ fn main() -> ExitCode {
 fn generate(root: &Path, openapi: &Path) -> Result<(), String> {
     let swagger = read(&openapi.join("swagger-v2.json"))?;
     let discovery = read(&openapi.join("discovery.json"))?;
-    let generator = Generator { definitions: swagger["definitions"].clone(), discovery };
+    let definitions = supplement::definitions_with_options(&swagger);
+    let generator = Generator { definitions, discovery };
     let resources = generator.resources();
     let types = generator.types(&resources)?;
     write(root, "crates/api/src/schema/table.txt", &generator.type_table(&types)?)?;
     write(root, "crates/api/src/schema/packages.txt", &packages(&types))?;
     write(root, "crates/api/src/schema/descriptions.txt", &generator.descriptions(&types))?;
+    let supplement = supplement::table(&generator.definitions, &types);
+    write(root, "crates/api/src/schema/supplement.json", &supplement)?;
     let table = "crates/api/src/registry/table.rs";
     write(root, table, &generator.resource_table(&resources, &types))?;
     format(root, table)
@@ -236,13 +240,16 @@ impl Generator {
         }
     }
 
-    /// Returns the descriptions of all types, including those that the table treats as scalars.
+    /// Returns the descriptions of the table's types, its scalars, and all other definitions.
     fn descriptions(&self, types: &Types) -> String {
         let named =
             types.iter().map(|(definition, (_, name))| (definition.as_str(), name.as_str()));
         let all = self.definitions.as_object().into_iter().flatten();
-        let scalars = all.map(|(name, _)| name.as_str()).filter(|name| scalar(name).is_some());
-        descriptions::table(&self.definitions, named.chain(scalars.map(|name| (name, short(name)))))
+        let rest = all.map(|(name, _)| name.as_str()).filter(|name| !types.contains_key(*name));
+        let (scalars, others): (Vec<&str>, Vec<&str>) = rest.partition(|it| scalar(it).is_some());
+        let scalars = scalars.into_iter().map(|name| (name, short(name)));
+        let others = others.into_iter().map(|name| (name, name));
+        descriptions::table(&self.definitions, named.chain(scalars).chain(others))
     }
 
     fn resource_table(&self, resources: &[Resource], types: &Types) -> String {

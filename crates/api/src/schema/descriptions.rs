@@ -1,16 +1,18 @@
-//! OpenAPI descriptions of types and fields, for `kubectl explain`.
+//! OpenAPI descriptions of types and fields, for `kubectl explain` and the OpenAPI documents.
 //!
 //! Generated with the field table. Each type is a line with its name and description, followed by
-//! one line per field, indented by a space. In a description, `\n` is a newline and `\\` a
-//! backslash; `=KEY` reuses the description of an earlier type or field. Native builds embed the
-//! file; the page fetches it after first paint and calls [`provide`].
+//! one line per field, indented by a space. Lists and the types of the supplement have the names of
+//! their definitions. In a description, `\n` is a newline and `\\` a backslash; `=KEY` reuses the
+//! description of an earlier type or field. Native builds embed the file; the page fetches it on
+//! demand and calls [`provide`].
 //!
-//! Invariant: the simulation never reads descriptions; only `explain` output and responses to real
-//! clients use them.
+//! Invariant: no component acts on descriptions; only `explain` and the OpenAPI documents print
+//! them.
 
 use std::sync::OnceLock;
 
-use super::{TYPES, Ty, Type};
+use super::{Ty, Type, defined_as};
+use crate::Value;
 use orrery_sim::VecMap;
 
 /// The descriptions by key: `PodSpec`, `PodSpec.containers`.
@@ -59,12 +61,40 @@ pub fn of_plain(ty: Ty, go_type: Option<&str>) -> String {
 
 /// Returns the descriptions of a type and its fields, given its OpenAPI definition name.
 pub fn of_definition(name: &str) -> (String, Vec<(&'static str, String)>) {
-    let (package, short) = name.rsplit_once('.').unwrap_or_default();
-    let Some(ty) = TYPES.iter().find(|ty| ty.name == short && ty.package == package) else {
-        return (text(short), Vec::new());
-    };
+    let Some(ty) = defined_as(name) else { return (text(key_of(name)), Vec::new()) };
     let fields = ty.fields.iter().map(|field| (field.name, of_field(ty, field.name)));
     (of_type(ty), fields.collect())
+}
+
+/// Returns the description of a property, given the name of its definition.
+pub fn of_property(definition: &str, property: &str) -> String {
+    text(&format!("{}.{property}", key_of(definition)))
+}
+
+/// Adds the descriptions to the OpenAPI schema of a built-in definition, and to its properties.
+pub fn describe(definition: &str, schema: &mut Value) {
+    let set = |schema: &mut Value, key: &str| {
+        let description = text(key);
+        if !description.is_empty() {
+            *schema.entry("description") = description.into();
+        }
+    };
+    let key = key_of(definition);
+    set(schema, key);
+    let Some(properties) = schema.make_map().get_mut("properties") else { return };
+    for (name, property) in properties.make_map().iter_mut() {
+        set(property, &format!("{key}.{name}"));
+    }
+}
+
+/// Returns the name under which the file lists a definition. Scalars such as `Time` have no package
+/// there.
+fn key_of(definition: &str) -> &str {
+    match defined_as(definition) {
+        Some(ty) => ty.key,
+        None if texts().is_some_and(|texts| texts.contains_key(definition)) => definition,
+        None => definition.rsplit('.').next().unwrap_or(definition),
+    }
 }
 
 fn text(key: &str) -> String {

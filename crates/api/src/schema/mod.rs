@@ -107,6 +107,11 @@ pub struct TypeId(pub(crate) u16);
 static TYPES: LazyLock<Vec<Type>> =
     LazyLock::new(|| parse::types(include_str!("table.txt"), include_str!("packages.txt")));
 
+/// What the OpenAPI documents say besides the field table, as JSON schemas by definition name and
+/// without descriptions: the types that no stored kind contains, the extensions and orders that the
+/// table omits, and the query parameters as the properties of names such as `ListOptions`.
+pub const SUPPLEMENT: &str = include_str!("supplement.json");
+
 /// The fields common to all custom resources; CRDs define the rest.
 static CUSTOM: LazyLock<Type> = LazyLock::new(|| {
     let mut ty = named("Namespace").expect("Namespace is in the table").clone();
@@ -129,6 +134,12 @@ impl TypeId {
 /// Looks up a type by its [`Type::key`].
 pub fn named(name: &str) -> Option<&'static Type> {
     TYPES.iter().find(|ty| ty.key == name)
+}
+
+/// Looks up a type by the name of its OpenAPI definition, such as `io.k8s.api.core.v1.Pod`.
+pub fn defined_as(definition: &str) -> Option<&'static Type> {
+    let (package, name) = definition.rsplit_once('.')?;
+    TYPES.iter().find(|ty| ty.name == name && ty.package == package)
 }
 
 impl Type {
