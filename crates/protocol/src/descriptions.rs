@@ -1,15 +1,17 @@
 //! When an engine needs the API's field descriptions, which are a download of their own.
 //!
-//! Only `kubectl explain` prints them, so they wait for an input that may run it.
+//! Only `kubectl explain` and the OpenAPI documents hold them, so they wait for an input that may
+//! ask for one of those.
 
 use crate::remote::encode;
 use orrery_ui_model::intent::Intent;
 
-const COMMAND: &[u8] = b"explain";
+/// The name of the command, and the first segment of the documents' paths.
+const WORDS: [&[u8]; 2] = [b"explain", b"openapi"];
 
-/// Returns whether an encoded request has the command's name in any of its texts.
+/// Returns whether an encoded request names the command or the documents in any of its texts.
 pub fn may_explain(request: &[u8]) -> bool {
-    request.windows(COMMAND.len()).any(|window| window == COMMAND)
+    WORDS.iter().any(|word| request.windows(word.len()).any(|window| window == *word))
 }
 
 /// Returns whether an intent must wait for the descriptions.
@@ -31,6 +33,8 @@ mod tests {
         for (intent, waits) in [
             (Intent::Type("kubectl get pods".into()), false),
             (Intent::Type("alias ke='kubectl explain'".into()), true),
+            (Intent::Type("curl localhost:8001/openapi/v2".into()), true),
+            (Intent::Save { file: "crd.yaml".into(), text: "openAPIV3Schema:".into() }, false),
             (Intent::Save { file: "a.sh".into(), text: "k explain pod".into() }, true),
             (Intent::Check { file: "a.sh".into(), text: "k explain pod".into() }, false),
             (Intent::Open("example=spread".into()), false),
