@@ -21,14 +21,13 @@ use tokio::time::timeout;
 
 use super::bridge::{BridgeMessage, CHUNKS_MAX, ResponseChunk};
 use super::listener::Line;
-use super::openapi;
 use super::protobuf::{self, swagger};
 use super::response::{self, ResponseBody};
 use super::spdy;
 use super::websocket;
 use super::write_timeout::TimeoutStream;
 use orrery_api::{HttpRequest, HttpResponse, Reason, Status, Str};
-use orrery_manifest::BYTES_MAX;
+use orrery_manifest::{BYTES_MAX, parse_json};
 
 /// The timeout for reading headers, which also limits the idle time between requests.
 const HEADER_TIMEOUT: Duration = Duration::from_secs(90);
@@ -94,7 +93,6 @@ async fn handle_request(
         Err(status) => return Ok(error_response(&status, chunks)),
     };
     let as_protobuf = swagger::rewrite_accept(&mut request);
-    let is_openapi = openapi::is_document_path(&request.path);
     if upgrade.as_ref().is_some_and(websocket::Upgrade::is_spdy_tunnel) {
         spdy::set_placeholder_port(&mut request);
     }
@@ -117,14 +115,9 @@ async fn handle_request(
             let text = "unable to upgrade: unable to negotiate protocol";
             Ok(error_response(&Status::bad_request(text), chunks))
         }
-        Ok(Some(ResponseChunk::Response(response)))
-            if is_openapi && response.code == 200 && response.media_type == "application/json" =>
-        {
-            let document = openapi::with_descriptions(&response.body);
-            let (media_type, bytes) = match as_protobuf {
-                true => swagger::encode(&document),
-                false => (response.media_type, document.to_json().into_bytes()),
-            };
+        Ok(Some(ResponseChunk::Response(response))) if as_protobuf && response.code == 200 => {
+            let document = parse_json(&response.body).unwrap_or_default();
+            let (media_type, bytes) = swagger::encode(&document);
             Ok(response::from_bytes(media_type, bytes))
         }
         Ok(Some(ResponseChunk::Response(response))) => {

@@ -22,7 +22,6 @@ mod control;
 mod kubeconfig;
 mod line_discipline;
 mod listener;
-mod openapi;
 mod protobuf;
 mod response;
 mod spdy;

@@ -60,10 +60,10 @@ pub(crate) fn served(cache: &WatchCache) -> List<Served> {
 }
 
 /// Returns every served custom resource with its schema.
-pub(crate) fn schemas(cache: &WatchCache) -> Vec<(Resource, Value)> {
+pub(crate) fn schemas(cache: &WatchCache) -> Vec<(Served, Value)> {
     let schema = |served: &Served| {
         let definition = Definition::of(cache, served.resource)?;
-        Some((served.resource, definition.schema().clone()))
+        Some((served.clone(), definition.schema().clone()))
     };
     served(cache).iter().filter_map(schema).collect()
 }

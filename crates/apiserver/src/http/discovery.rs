@@ -171,7 +171,7 @@ fn resource_items(entry: &ApiResource) -> Vec<String> {
     }
     let mut resource_items = vec![json + "}"];
     for subresource in &entry.subresources {
-        let (other, kind, verbs) = subresource_info(entry, subresource);
+        let (other, kind, verbs) = subresource_info((entry.plural, entry.kind), subresource);
         let other = match other.split_once('/') {
             Some((group, version)) => {
                 format!("\"group\":\"{group}\",\"version\":\"{version}\",")
@@ -188,25 +188,25 @@ fn resource_items(entry: &ApiResource) -> Vec<String> {
 }
 
 /// Returns a subresource's group version (empty if the same as its parent's), kind and verbs.
-fn subresource_info(
-    entry: &ApiResource,
+pub(super) fn subresource_info(
+    (plural, kind): (&str, &'static str),
     subresource: &str,
 ) -> (&'static str, &'static str, &'static [&'static str]) {
     const PROXY_VERBS: &[&str] = &["create", "delete", "get", "patch", "update"];
-    match (entry.plural, subresource) {
+    match (plural, subresource) {
         (_, "scale") => ("autoscaling/v1", "Scale", SUBRESOURCE_VERBS),
-        (_, "finalize") => ("", entry.kind, &["update"]),
+        (_, "finalize") => ("", kind, &["update"]),
         (_, "binding") => ("", "Binding", &["create"]),
         (_, "eviction") => ("policy/v1", "Eviction", &["create"]),
         (_, "token") => ("authentication.k8s.io/v1", "TokenRequest", &["create"]),
-        (_, "log") => ("", entry.kind, &["get"]),
+        (_, "log") => ("", kind, &["get"]),
         (_, "exec") => ("", "PodExecOptions", &["create", "get"]),
         (_, "attach") => ("", "PodAttachOptions", &["create", "get"]),
         (_, "portforward") => ("", "PodPortForwardOptions", &["create", "get"]),
         ("nodes", "proxy") => ("", "NodeProxyOptions", PROXY_VERBS),
         ("services", "proxy") => ("", "ServiceProxyOptions", PROXY_VERBS),
         (_, "proxy") => ("", "PodProxyOptions", PROXY_VERBS),
-        _ => ("", entry.kind, SUBRESOURCE_VERBS),
+        _ => ("", kind, SUBRESOURCE_VERBS),
     }
 }
 
@@ -265,7 +265,7 @@ fn aggregated(entry: &ApiResource, version: &str) -> String {
         }
     }
     let subresources = entry.subresources.iter().map(|subresource| {
-        let (other, name, verbs) = subresource_info(entry, subresource);
+        let (other, name, verbs) = subresource_info((entry.plural, entry.kind), subresource);
         let (group, version) = other.split_once('/').unwrap_or((entry.group, version));
         format!(
             "{{\"subresource\":\"{subresource}\",\"responseKind\":{},\"verbs\":{}}}",

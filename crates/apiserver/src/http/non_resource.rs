@@ -72,17 +72,11 @@ impl Apiserver {
             ["metrics"] => self.metrics(),
             [".well-known", "openid-configuration"] => oidc::configuration(&self.address()),
             ["openid", "v1", "jwks"] => oidc::key_set(),
-            ["openapi", "v2"] => {
-                format.encode_json(200, openapi::v2(&custom::schemas(&self.cache)))
-            }
-            ["openapi", "v3"] => {
-                format.encode_json(200, openapi::index(&custom::schemas(&self.cache)))
-            }
+            ["openapi", "v2"] => compact(openapi::v2(&custom::schemas(&self.cache))),
+            ["openapi", "v3"] => compact(openapi::index(&custom::schemas(&self.cache))),
             ["openapi", "v3", ref rest @ ..] => {
-                match openapi::v3(&rest.join("/"), &custom::schemas(&self.cache)) {
-                    Some(document) => format.encode_json(200, document),
-                    None => not_found(),
-                }
+                let document = openapi::v3(&rest.join("/"), &custom::schemas(&self.cache));
+                document.map_or_else(not_found, compact)
             }
             ["api", ..] => format.encode_failure(resource_not_found()),
             ["apis", group, ..] if discovery::has_group(group) => {
@@ -144,6 +138,11 @@ fn index() -> String {
     paths.shared_sort();
     let paths: Vec<String> = paths.iter().map(|path| format!("\"{path}\"")).collect();
     format!("{{\"paths\":[{}]}}", paths.join(","))
+}
+
+/// Returns a response with an OpenAPI document, which is not indented even for curl or a browser.
+fn compact(document: String) -> HttpResponse {
+    HttpResponse::new(200, "application/json", document)
 }
 
 fn not_found() -> HttpResponse {

@@ -280,20 +280,33 @@ impl ResponseFormat {
 }
 
 /// Returns whether a delete responds with a `Status`. It does once the object is gone, except for
-/// kinds that return their final state. Models ReturnDeletedObject.
+/// kinds that return their final state.
 fn delete_returns_status(object: &Object) -> bool {
-    const RETURN_DELETED_OBJECT: [Resource; 9] = [
-        Resource::PODS,
-        Resource::SERVICES,
-        Resource::SERVICEACCOUNTS,
-        Resource::PERSISTENTVOLUMES,
-        Resource::PERSISTENTVOLUMECLAIMS,
-        Resource::PODTEMPLATES,
-        Resource::RESOURCEQUOTAS,
-        Resource::STORAGECLASSES,
-        Resource::NAMESPACES,
-    ];
     let meta = object.meta();
     let is_finalizing = meta.is_deleting() && !meta.finalizers.is_empty();
-    !is_finalizing && !RETURN_DELETED_OBJECT.contains(&object.resource())
+    !is_finalizing && !returns_deleted_object(object.resource())
+}
+
+/// Returns whether a delete responds with the object's final state. Models ReturnDeletedObject.
+pub(super) fn returns_deleted_object(resource: Resource) -> bool {
+    const RESOURCES: [Resource; 17] = [
+        Resource::CSIDRIVERS,
+        Resource::CSINODES,
+        Resource::DEVICECLASSES,
+        Resource::NAMESPACES,
+        Resource::PERSISTENTVOLUMECLAIMS,
+        Resource::PERSISTENTVOLUMES,
+        Resource::PODS,
+        Resource::PODTEMPLATES,
+        Resource::RESOURCECLAIMS,
+        Resource::RESOURCECLAIMTEMPLATES,
+        Resource::RESOURCEQUOTAS,
+        Resource::RESOURCESLICES,
+        Resource::SERVICEACCOUNTS,
+        Resource::SERVICES,
+        Resource::STORAGECLASSES,
+        Resource::VOLUMEATTACHMENTS,
+        Resource::VOLUMEATTRIBUTESCLASSES,
+    ];
+    RESOURCES.contains(&resource)
 }

@@ -1,313 +1,275 @@
-//! OpenAPI schemas for the types in the field table and for custom resources.
+//! OpenAPI schemas of the built-in types, from the field table, its supplement and its
+//! descriptions.
 //!
-//! Models kube-openapi/pkg/builder, the Kubernetes extensions for list merging, and
-//! apiextensions-apiserver/pkg/controller/openapi/builder.
+//! Models kube-openapi/pkg/builder, and the Kubernetes extensions for list merging.
 
-use super::CustomSchema;
-use orrery_api::schema::{Field, ListType, Ty, Type, TypeId};
-use orrery_api::{Resource, Value};
-use orrery_manifest::parse_json;
-use orrery_sim::{SharedSort, VecSet};
+use super::json::object_of;
+use super::paths::Operation;
+use super::{CustomSchema, OpenApiVersion, SUPPLEMENT, custom};
+use orrery_api::schema::{Field, ListType, Ty, Type, defined_as, descriptions};
+use orrery_api::{Fields, Resource, Value};
+use orrery_sim::SharedSort;
 
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum OpenApiVersion {
-    /// Swagger 2.0.
-    V2,
-    /// OpenAPI 3.0.
-    V3,
-}
+pub(super) const META: &str = "io.k8s.apimachinery.pkg.apis.meta.v1";
+pub(super) const DELETE_OPTIONS: &str = "io.k8s.apimachinery.pkg.apis.meta.v1.DeleteOptions";
+pub(super) const PATCH: &str = "io.k8s.apimachinery.pkg.apis.meta.v1.Patch";
+const QUANTITY: &str = "io.k8s.apimachinery.pkg.api.resource.Quantity";
+const INT_OR_STRING: &str = "io.k8s.apimachinery.pkg.util.intstr.IntOrString";
+const APIEXTENSIONS: &str = "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1";
 
-const PRESERVES_UNKNOWN: &str = "x-kubernetes-preserve-unknown-fields";
-const META: &str = "io.k8s.apimachinery.pkg.apis.meta.v1";
+/// The extension that lists the kinds of a schema.
+pub(super) const KINDS: &str = "x-kubernetes-group-version-kind";
 
-/// Types that the field table treats as primitives, with their v2 and v3 schemas.
-const PRIMITIVES: [(&str, &str, &str); 11] = [
-    (
-        "io.k8s.apimachinery.pkg.api.resource.Quantity",
-        "{\"type\":\"string\"}",
-        "{\"oneOf\":[{\"type\":\"string\"},{\"type\":\"number\"}]}",
-    ),
-    (
-        "io.k8s.apimachinery.pkg.util.intstr.IntOrString",
-        "{\"type\":\"string\",\"format\":\"int-or-string\"}",
-        "{\"oneOf\":[{\"type\":\"integer\"},{\"type\":\"string\"}],\"format\":\"int-or-string\"}",
-    ),
-    (
-        "io.k8s.apimachinery.pkg.apis.meta.v1.Time",
-        "{\"type\":\"string\",\"format\":\"date-time\"}",
-        "{\"type\":\"string\",\"format\":\"date-time\"}",
-    ),
-    (
-        "io.k8s.apimachinery.pkg.apis.meta.v1.MicroTime",
-        "{\"type\":\"string\",\"format\":\"date-time\"}",
-        "{\"type\":\"string\",\"format\":\"date-time\"}",
-    ),
-    (
-        "io.k8s.apimachinery.pkg.runtime.RawExtension",
-        "{\"type\":\"object\"}",
-        "{\"type\":\"object\"}",
-    ),
-    (
-        "io.k8s.apimachinery.pkg.apis.meta.v1.FieldsV1",
-        "{\"type\":\"object\"}",
-        "{\"type\":\"object\"}",
-    ),
-    ("io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.JSON", "{}", "{}"),
-    ("io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.JSONSchemaPropsOrArray", "{}", "{}"),
-    ("io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.JSONSchemaPropsOrBool", "{}", "{}"),
-    (
-        "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.JSONSchemaPropsOrStringArray",
-        "{}",
-        "{}",
-    ),
-    (
-        "io.k8s.apimachinery.pkg.apis.meta.v1.ListMeta",
-        "{\"type\":\"object\",\"properties\":{\"continue\":{\"type\":\"string\"},\
-         \"remainingItemCount\":{\"type\":\"integer\",\"format\":\"int64\"},\
-         \"resourceVersion\":{\"type\":\"string\"},\"selfLink\":{\"type\":\"string\"}}}",
-        "{\"type\":\"object\",\"properties\":{\"continue\":{\"type\":\"string\"},\
-         \"remainingItemCount\":{\"type\":\"integer\",\"format\":\"int64\"},\
-         \"resourceVersion\":{\"type\":\"string\"},\"selfLink\":{\"type\":\"string\"}}}",
-    ),
-];
+/// The keys that a schema begins with, in the order of Go's struct.
+const FIRST_KEYS: [&str; 6] = ["description", "type", "format", "enum", "required", "items"];
 
-/// Returns `"name":schema` entries for the kinds in `group_versions`, the types they reference, and
-/// everything in `custom`.
-pub(super) fn build<'a>(
-    group_versions: impl Iterator<Item = &'a str>,
+/// Returns the definitions of `custom`, and of every type that they or `operations` refer to.
+pub(super) fn write(
+    operations: &[Operation],
     custom: &[CustomSchema],
     spec: OpenApiVersion,
-) -> Vec<String> {
-    let group_versions: Vec<&str> = group_versions.collect();
-    let is_included =
-        |resource: &Resource| group_versions.contains(&resource.api_version().as_str());
-    let resources: Vec<Resource> = Resource::served().filter(is_included).collect();
-    let mut pending: Vec<&'static Type> = resources.iter().map(|resource| resource.ty()).collect();
-    if !custom.is_empty() {
-        pending
-            .extend(TypeId::CUSTOM.get().fields.iter().filter_map(|field| struct_type(field.ty)));
+) -> String {
+    let bodies = operations.iter().flat_map(|it| it.body.iter().chain(&it.response));
+    let mut pending: Vec<String> = bodies.cloned().collect();
+    let mut definitions = Fields::new();
+    for (name, schema) in custom::definitions(custom, spec) {
+        collect_references(&schema, spec, &mut pending);
+        definitions.insert(name, schema);
     }
-    let mut seen = VecSet::new();
-    let mut lines: Vec<String> = custom.iter().map(|custom| custom_schema(custom, spec)).collect();
-    lines.extend(custom.iter().map(|(resource, _)| list(*resource, spec)));
-    while let Some(ty) = pending.pop() {
-        if !seen.insert(name(ty)) {
-            continue;
+    while let Some(name) = pending.pop() {
+        if !definitions.contains_key(&name) {
+            let Some(schema) = built_in(&name, spec) else { continue };
+            collect_references(&schema, spec, &mut pending);
+            definitions.insert(name, schema);
         }
-        pending.extend(ty.fields.iter().filter_map(|field| struct_type(field.ty)));
-        lines.push(format!("\"{}\":{}", name(ty), schema(ty, &resources, spec)));
     }
-    lines.extend(resources.iter().map(|resource| list(*resource, spec)));
-    lines.extend(PRIMITIVES.iter().map(|(name, v2, v3)| {
-        format!("\"{name}\":{}", if spec == OpenApiVersion::V2 { v2 } else { v3 })
-    }));
-    lines.shared_sort();
-    lines.dedup();
-    lines
+    named_to_json(&definitions)
 }
 
-/// Returns the `$ref` member for a type, without braces, so that callers can add siblings.
-pub(super) fn reference(name: &str, spec: OpenApiVersion) -> String {
-    match spec {
-        OpenApiVersion::V2 => format!("\"$ref\":\"#/definitions/{name}\""),
-        OpenApiVersion::V3 => format!("\"$ref\":\"#/components/schemas/{name}\""),
+/// Returns the schema of a built-in type, by the name of its definition.
+pub(super) fn built_in(name: &str, spec: OpenApiVersion) -> Option<Value> {
+    let item = name.strip_suffix("List").and_then(defined_as);
+    let mut schema = match (defined_as(name), item) {
+        (Some(ty), _) => of_type(ty),
+        (None, Some(item)) => of_list(item),
+        (None, None) if SUPPLEMENT.at(name).is_null() => return None,
+        (None, None) => Value::from(Fields::new()),
+    };
+    merge(&mut schema, SUPPLEMENT.at(name));
+    descriptions::describe(name, &mut schema);
+    if spec == OpenApiVersion::V3 {
+        convert_references_to_v3(&mut schema);
+        // Only v3 can say that a value has one of two types.
+        let types = match name {
+            QUANTITY => ["string", "number"],
+            INT_OR_STRING => ["integer", "string"],
+            _ => return Some(schema),
+        };
+        schema.make_map().remove("type");
+        *schema.entry("oneOf") = types.into_iter().map(typed).collect();
     }
+    Some(schema)
 }
 
-/// Returns the schema name of a resource's kind.
-pub(super) fn name_of(resource: Resource) -> String {
-    if !resource.is_custom() {
+/// Returns a schema that refers to the definition `name`.
+pub(super) fn reference(name: &str, spec: OpenApiVersion) -> Value {
+    Value::map([("$ref", format!("{}{name}", reference_prefix(spec)).into())])
+}
+
+/// Returns the name of the definition of a built-in kind.
+pub(super) fn name_of_kind(group: &str, version: &str, kind: &str) -> String {
+    let is_same = |resource: &Resource| {
+        let info = resource.info();
+        info.kind == kind && info.group == group && info.version == version
+    };
+    if let Some(resource) = Resource::served().find(is_same) {
         return name(resource.ty());
     }
-    let info = resource.info();
-    let group: Vec<&str> = info.group.rsplit('.').collect();
-    format!("{}.{}.{}", group.join("."), info.version, info.kind)
+    let package = group.split('.').next().filter(|it| !it.is_empty()).unwrap_or("core");
+    format!("io.k8s.api.{package}.{version}.{kind}")
 }
 
 /// Returns one group-version-kind: `{"group":"apps","kind":"Deployment","version":"v1"}`.
-pub(super) fn kind(group: &str, version: &str, kind: &str) -> String {
-    format!("{{\"group\":\"{group}\",\"kind\":\"{kind}\",\"version\":\"{version}\"}}")
+pub(super) fn kind(group: &str, version: &str, kind: &str) -> Value {
+    Value::map([("group", group.into()), ("kind", kind.into()), ("version", version.into())])
+}
+
+/// Returns a schema that has only a `type`.
+pub(super) fn typed(ty: &str) -> Value {
+    Value::map([("type", ty.into())])
 }
 
 fn name(ty: &Type) -> String {
     format!("{}.{}", ty.package, ty.name)
 }
 
-/// Returns the struct type that a field holds, directly or in a list or map.
-fn struct_type(ty: Ty) -> Option<&'static Type> {
-    match ty {
-        Ty::Object(id) => Some(id.get()),
-        Ty::List(item) | Ty::Map(item) => struct_type(*item),
-        _ => None,
+fn reference_prefix(spec: OpenApiVersion) -> &'static str {
+    match spec {
+        OpenApiVersion::V2 => "#/definitions/",
+        OpenApiVersion::V3 => "#/components/schemas/",
     }
 }
 
-fn schema(ty: &'static Type, resources: &[Resource], spec: OpenApiVersion) -> String {
-    let mut out = "{\"type\":\"object\"".to_owned();
-    let required: Value =
-        ty.fields.iter().filter(|field| field.required).map(|field| field.name.into()).collect();
-    if !required.is_empty() {
-        out += &format!(",\"required\":{}", required.to_json());
-    }
-    let properties: Vec<String> = ty
-        .fields
-        .iter()
-        .map(|field| format!("\"{}\":{}", field.name, property(field, spec)))
-        .collect();
-    if !properties.is_empty() {
-        out += &format!(",\"properties\":{{{}}}", properties.join(","));
-    }
-    let kinds = resources.iter().filter(|resource| std::ptr::eq(resource.ty(), ty));
-    let kinds: Vec<String> = kinds
-        .map(|resource| {
-            let info = resource.info();
-            kind(info.group, info.version, info.kind)
-        })
-        .collect();
-    if !kinds.is_empty() {
-        out += &format!(",\"x-kubernetes-group-version-kind\":[{}]", kinds.join(","));
-    }
-    out + "}"
+/// Returns the name of the definition that a schema refers to.
+fn referenced(schema: &Value, spec: OpenApiVersion) -> Option<&str> {
+    schema.at("$ref").text().strip_prefix(reference_prefix(spec))
 }
 
-/// Returns a CRD's schema with the fields common to all objects added.
-fn custom_schema((resource, schema): &CustomSchema, spec: OpenApiVersion) -> String {
-    let mut schema = schema.clone();
-    let is_free_form = spec == OpenApiVersion::V2 && is_true(&schema, PRESERVES_UNKNOWN);
-    if is_free_form {
-        schema = Value::map([("type", "object".into())]);
-    } else if spec == OpenApiVersion::V2 {
-        reduce_to_v2(&mut schema);
+fn collect_references(value: &Value, spec: OpenApiVersion, names: &mut Vec<String>) {
+    names.extend(referenced(value, spec).map(str::to_owned));
+    let members = value.as_map().into_iter().flat_map(Fields::iter).map(|(_, inner)| inner);
+    for inner in members.chain(value.items()) {
+        collect_references(inner, spec, names);
     }
-    let common = TypeId::CUSTOM.get().fields.iter().filter(|_| !is_free_form);
-    for field in common {
-        let property = parse_json(&property(field, spec)).expect("generated JSON is valid");
-        *schema.entry_path(&["properties", field.name]) = property;
-    }
-    let info = resource.info();
-    let kind = parse_json(&kind(info.group, info.version, info.kind));
-    let kinds = vec![kind.expect("generated JSON is valid")];
-    *schema.entry("x-kubernetes-group-version-kind") = kinds.into();
-    format!("\"{}\":{}", name_of(*resource), schema.to_json())
 }
 
-fn is_true(schema: &Value, key: &str) -> bool {
-    schema.at(key).as_bool() == Some(true)
+fn convert_references_to_v3(value: &mut Value) {
+    if value.as_map().is_none() {
+        return;
+    }
+    value.make_map().iter_mut().for_each(|(_, inner)| convert_references_to_v3(inner));
+    let Some(name) = referenced(value, OpenApiVersion::V2) else { return };
+    let converted = reference(name, OpenApiVersion::V3);
+    value.make_map().remove("$ref");
+    if value.is_empty() {
+        *value = converted;
+    } else {
+        // The siblings of `$ref` are ignored unless it is wrapped in `allOf`.
+        *value.entry("allOf") = vec![converted].into();
+    }
 }
 
-/// Removes what Swagger 2.0 cannot express, or what would make kubectl reject valid objects. Models
-/// ToStructuralOpenAPIV2.
-fn reduce_to_v2(schema: &mut Value) {
-    let is_open = is_true(schema, "nullable") || is_true(schema, PRESERVES_UNKNOWN);
-    let is_untyped =
-        is_true(schema, "nullable") || matches!(schema.at("type").text(), "array" | "object");
-    let properties = schema.at("properties").clone();
-    schema.make_map().retain(|key, value| match key {
-        "allOf" | "oneOf" | "anyOf" | "not" | "nullable" => false,
-        "type" => !(is_open && is_untyped),
-        "items" | "properties" if is_open => false,
-        "properties" => {
-            value.make_map().iter_mut().for_each(|(_, property)| reduce_to_v2(property));
-            true
+/// Adds the members of `from` to `into`, at every depth.
+fn merge(into: &mut Value, from: &Value) {
+    for (key, value) in from.as_map().into_iter().flat_map(Fields::iter) {
+        let target = into.entry(key);
+        if target.as_map().is_some() {
+            merge(target, value);
+        } else {
+            *target = value.clone();
         }
-        "items" | "additionalProperties" if value.as_map().is_some() => {
-            reduce_to_v2(value);
-            true
-        }
-        "required" => {
-            value.make_list().retain(|name| !is_true(properties.at(name.text()), "nullable"));
-            !value.is_empty()
-        }
-        _ => true,
-    });
+    }
 }
 
-/// Returns the schema of a resource's list kind.
-fn list(resource: Resource, spec: OpenApiVersion) -> String {
-    let info = resource.info();
-    let name = name_of(resource);
-    let kinds = kind(info.group, info.version, &format!("{}List", info.kind));
-    let item = reference(&name, spec);
-    let metadata = reference(&format!("{META}.ListMeta"), spec);
-    format!(
-        "\"{name}List\":{{\"type\":\"object\",\"required\":[\"items\"],\"properties\":{{\
-         \"apiVersion\":{{\"type\":\"string\"}},\"items\":{{\"type\":\"array\",\"items\":{{{item}}}}},\
-         \"kind\":{{\"type\":\"string\"}},\"metadata\":{{{metadata}}}}},\
-         \"x-kubernetes-group-version-kind\":[{kinds}]}}"
-    )
+fn of_type(ty: &Type) -> Value {
+    let mut schema = typed("object");
+    for field in &ty.fields {
+        *schema.entry_path(&["properties", field.name]) = of_field(field);
+        if field.required {
+            schema.entry("required").make_list().push(field.name.into());
+        }
+    }
+    add_kind(&mut schema, ty, "");
+    schema
+}
+
+fn of_list(item: &Type) -> Value {
+    let mut items = typed("array");
+    *items.entry("items") = reference(&name(item), OpenApiVersion::V2);
+    let mut schema = typed("object");
+    *schema.entry("required") = strings(&["items"]);
+    *schema.entry("properties") = Value::map([
+        ("apiVersion", typed("string")),
+        ("items", items),
+        ("kind", typed("string")),
+        ("metadata", reference(&format!("{META}.ListMeta"), OpenApiVersion::V2)),
+    ]);
+    add_kind(&mut schema, item, "List");
+    schema
+}
+
+/// Adds the kind of the resource whose type is `ty`, if there is one, with `suffix` appended.
+fn add_kind(schema: &mut Value, ty: &Type, suffix: &str) {
+    if let Some(resource) = Resource::served().find(|it| std::ptr::eq(it.ty(), ty)) {
+        let info = resource.info();
+        let name = format!("{}{suffix}", info.kind);
+        *schema.entry(KINDS) = vec![kind(info.group, info.version, &name)].into();
+    }
 }
 
 /// Returns a field's schema, with its merge extensions.
-fn property(field: &Field, spec: OpenApiVersion) -> String {
-    let mut out = ty(field.ty, field.go_type, spec);
+fn of_field(field: &Field) -> Value {
+    let mut schema = of_value(field.ty, field.go_type);
     if !field.values.is_empty() {
-        let values: Value = field.values.iter().map(|value| Value::from(*value)).collect();
-        out += &format!(",\"enum\":{}", values.to_json());
+        *schema.entry("enum") = strings(&field.values);
     }
     let merge = &field.merge;
-    let is_list = matches!(field.ty, Ty::List(_));
-    match &merge.list {
-        ListType::Atomic if is_list && merge.patch_key.is_none() => {
-            out += ",\"x-kubernetes-list-type\":\"atomic\"";
-        }
-        ListType::Atomic => {}
-        ListType::Set => out += ",\"x-kubernetes-list-type\":\"set\"",
+    let list_type = match &merge.list {
+        ListType::Atomic if matches!(field.ty, Ty::List(_)) => "atomic",
+        ListType::Atomic => "",
+        ListType::Set => "set",
         ListType::Map(keys) => {
-            let keys: Value = keys.iter().map(|key| Value::from(*key)).collect();
-            out += &format!(
-                ",\"x-kubernetes-list-map-keys\":{},\"x-kubernetes-list-type\":\"map\"",
-                keys.to_json()
-            );
+            *schema.entry("x-kubernetes-list-map-keys") = strings(keys);
+            "map"
+        }
+    };
+    let strategy = match (merge.patch_key.is_some(), merge.retain_keys) {
+        (true, true) => "merge,retainKeys",
+        (true, false) => "merge",
+        (false, true) => "retainKeys",
+        (false, false) => "",
+    };
+    for (extension, value) in [
+        ("x-kubernetes-list-type", list_type),
+        ("x-kubernetes-map-type", if merge.atomic_map { "atomic" } else { "" }),
+        ("x-kubernetes-patch-merge-key", merge.patch_key.unwrap_or_default()),
+        ("x-kubernetes-patch-strategy", strategy),
+    ] {
+        if !value.is_empty() {
+            *schema.entry(extension) = value.into();
         }
     }
-    if merge.atomic_map {
-        out += ",\"x-kubernetes-map-type\":\"atomic\"";
-    }
-    if let Some(key) = merge.patch_key.filter(|key| !key.is_empty()) {
-        out += &format!(",\"x-kubernetes-patch-merge-key\":\"{key}\"");
-    }
-    match (merge.patch_key.is_some(), merge.retain_keys) {
-        (true, true) => out += ",\"x-kubernetes-patch-strategy\":\"merge,retainKeys\"",
-        (true, false) => out += ",\"x-kubernetes-patch-strategy\":\"merge\"",
-        (false, true) => out += ",\"x-kubernetes-patch-strategy\":\"retainKeys\"",
-        (false, false) => {}
-    }
-    format!("{{{out}}}")
+    schema
 }
 
-/// Returns a type's schema without the braces. `go_type` is the Go name of a non-primitive type.
-fn ty(build: Ty, go_type: Option<&str>, spec: OpenApiVersion) -> String {
-    let named = |name: &str| match spec {
-        OpenApiVersion::V2 => reference(name, spec),
-        // In v3, siblings of `$ref` are ignored unless it is wrapped in `allOf`.
-        OpenApiVersion::V3 => format!("\"allOf\":[{{{}}}]", reference(name, spec)),
-    };
-    let scalar = |name: &str, format: &str| match format {
-        "" => format!("\"type\":\"{name}\""),
-        format => format!("\"type\":\"{name}\",\"format\":\"{format}\""),
-    };
-    match build {
-        Ty::Bool => scalar("boolean", ""),
-        Ty::Int32 => scalar("integer", "int32"),
-        Ty::Int64 => scalar("integer", "int64"),
-        Ty::Double => scalar("number", "double"),
-        Ty::Text => scalar("string", ""),
-        Ty::Bytes => scalar("string", "byte"),
-        Ty::Quantity => named(PRIMITIVES[0].0),
-        Ty::IntOrString => named(PRIMITIVES[1].0),
-        Ty::Time => named(PRIMITIVES[2].0),
-        Ty::MicroTime => named(PRIMITIVES[3].0),
-        Ty::Any => {
-            let name = go_type.and_then(|name| name.rsplit('.').next());
-            let has_name = |known: &str| known.rsplit('.').next() == name;
-            named(PRIMITIVES.iter().find(|(known, ..)| has_name(known)).unwrap_or(&PRIMITIVES[4]).0)
-        }
+/// Returns the schema of a value. `go_type` is the Go name of a non-primitive type.
+fn of_value(ty: Ty, go_type: Option<&str>) -> Value {
+    let named = |name: &str| reference(name, OpenApiVersion::V2);
+    let with = |ty: &str, key: &str, value: Value| Value::map([("type", ty.into()), (key, value)]);
+    match ty {
+        Ty::Bool => typed("boolean"),
+        Ty::Int32 => with("integer", "format", "int32".into()),
+        Ty::Int64 => with("integer", "format", "int64".into()),
+        Ty::Double => with("number", "format", "double".into()),
+        Ty::Text => typed("string"),
+        Ty::Bytes => with("string", "format", "byte".into()),
+        Ty::Quantity => named(QUANTITY),
+        Ty::IntOrString => named(INT_OR_STRING),
+        Ty::Time => named(&format!("{META}.Time")),
+        Ty::MicroTime => named(&format!("{META}.MicroTime")),
+        Ty::Any => match go_type.and_then(|name| name.rsplit('.').next()) {
+            Some("FieldsV1") => named(&format!("{META}.FieldsV1")),
+            Some(name) if name.starts_with("JSON") => named(&format!("{APIEXTENSIONS}.{name}")),
+            _ => named("io.k8s.apimachinery.pkg.runtime.RawExtension"),
+        },
         Ty::Object(id) => named(&name(id.get())),
-        Ty::List(item) => {
-            format!("\"type\":\"array\",\"items\":{{{}}}", ty(*item, go_type, spec))
-        }
-        Ty::Map(item) => {
-            format!("\"type\":\"object\",\"additionalProperties\":{{{}}}", ty(*item, go_type, spec))
-        }
+        Ty::List(item) => with("array", "items", of_value(*item, go_type)),
+        Ty::Map(item) => with("object", "additionalProperties", of_value(*item, go_type)),
     }
+}
+
+fn strings(texts: &[&str]) -> Value {
+    texts.iter().map(|text| Value::from(*text)).collect()
+}
+
+/// Returns the JSON of schemas by name, such as `definitions` or `properties`.
+fn named_to_json(schemas: &Fields) -> String {
+    let members = schemas.iter().map(|(name, schema)| (name.as_str(), schema_to_json(schema)));
+    object_of(&members.collect::<Vec<_>>())
+}
+
+fn schema_to_json(schema: &Value) -> String {
+    let Some(fields) = schema.as_map() else { return schema.to_json() };
+    let mut members = Vec::new();
+    for (key, value) in fields.iter() {
+        let json = match (key.as_str(), value.as_map()) {
+            ("properties", Some(properties)) => named_to_json(properties),
+            ("items" | "additionalProperties", _) => schema_to_json(value),
+            _ => value.to_json(),
+        };
+        members.push((key.as_str(), json));
+    }
+    let rank = |key: &str| FIRST_KEYS.iter().position(|first| *first == key);
+    members.shared_sort_by_key(|(key, _)| rank(key).unwrap_or(FIRST_KEYS.len()));
+    object_of(&members)
 }
