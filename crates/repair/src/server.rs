@@ -65,6 +65,8 @@ fn validate(object: &Value) -> Verdict {
     if resource == Resource::SERVICES && object.at_path(&["spec", "clusterIP"]).text() == "None" {
         *object.entry_path(&["spec", "clusterIPs"]) = vec![Value::from("None")].into();
     }
+    let mut deprecated =
+        orrery_validation::profiles::copy_app_armor_annotations(resource, &mut object);
     let mut causes = validate_create(resource, &object);
     // A server fills in these fields before it validates.
     let generated: &[&str] = match resource {
@@ -74,7 +76,8 @@ fn validate(object: &Value) -> Verdict {
     };
     causes.retain(|cause| !generated.iter().any(|field| cause.field.starts_with(field)));
     if causes.is_empty() {
-        return Ok(warnings::of(resource, &object));
+        deprecated.extend(warnings::of(resource, &object));
+        return Ok(deprecated);
     }
     let name = object.at("metadata").at("name").text();
     Err(Status::invalid(resource, name, causes.into_iter().collect()))

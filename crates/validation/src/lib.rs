@@ -40,6 +40,7 @@ mod persistentvolume;
 mod pod;
 mod poddisruptionbudget;
 mod priorityclass;
+pub mod profiles;
 mod quantity;
 mod rbac;
 mod regexp;

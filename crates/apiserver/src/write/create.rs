@@ -75,6 +75,8 @@ pub(super) fn untyped(
         &ctx.cache.options.gates,
     );
     defaults::prepare_create(resource, &mut value);
+    let deprecated = validation::profiles::copy_app_armor_annotations(resource, &mut value);
+    ctx.warnings.extend(deprecated.into_iter().map(Str::from));
     if resource == Resource::CERTIFICATESIGNINGREQUESTS {
         record_requester(&mut value, request);
     }

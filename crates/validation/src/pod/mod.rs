@@ -26,10 +26,12 @@ pub(crate) use probe::port_number_or_name;
 pub(crate) use resize::resize;
 pub(crate) use resources::overhead;
 pub(crate) use scheduling::{taint_effect, tolerations};
+pub(crate) use security::app_armor as app_armor_profile;
 pub(crate) use update::ephemeral as ephemeral_update;
+pub(crate) use volume::descending_path;
 pub(crate) use volume_source::check as volume_source;
 
-use super::{Errors, Field, Rules, meta};
+use super::{Errors, Field, Rules, meta, profiles};
 use orrery_api::Value;
 use orrery_api::formats as text;
 use orrery_sim::{SharedSort, VecMap};
@@ -37,7 +39,8 @@ use orrery_sim::{SharedSort, VecMap};
 pub(super) const RULES: Rules = Rules { create, update: update::update, status: status::update };
 
 /// The container lists of a pod spec, in the order in which upstream visits them.
-const CONTAINER_LISTS: [&str; 3] = ["initContainers", "containers", "ephemeralContainers"];
+pub(crate) const CONTAINER_LISTS: [&str; 3] =
+    ["initContainers", "containers", "ephemeralContainers"];
 
 /// Pod-level settings that container validation depends on.
 struct PodContext<'a> {
@@ -70,6 +73,7 @@ fn create(pod: &Field, errors: &mut Errors) {
         let detail = "cannot be set until all schedulingGates have been cleared";
         errors.forbidden(&spec.at("nodeName"), detail);
     }
+    profiles::validate_agreement(pod, errors);
 }
 
 /// Models validatePodMetadataAndSpec.
@@ -95,6 +99,7 @@ pub(crate) fn template(template: &Field, errors: &mut Errors) {
     template_metadata(template, errors);
     let spec = template.at("spec");
     pod_spec(&spec, None, false, errors);
+    profiles::validate_agreement(template, errors);
     if !spec.at("ephemeralContainers").is_empty() {
         let detail = "ephemeral containers not allowed in pod template";
         errors.forbidden(&spec.at("ephemeralContainers"), detail);
@@ -156,7 +161,7 @@ fn dns_label(field: &Field, errors: &mut Errors) {
     errors.each(field, text::dns1123_label(field.text()));
 }
 
-/// Validates the mirror pod, deletion cost and AppArmor annotations. Models
+/// Validates the mirror pod, deletion cost and profile annotations. Models
 /// ValidatePodSpecificAnnotations.
 fn annotations(annotations: &Field, spec: &Field, errors: &mut Errors) {
     if annotations.is_empty() {
@@ -171,33 +176,13 @@ fn annotations(annotations: &Field, spec: &Field, errors: &mut Errors) {
     if cost.is_set() && !is_deletion_cost(cost.text()) {
         errors.invalid(&cost, cost.text(), "must be a 32bit integer");
     }
-    for (key, _) in annotations.entries() {
-        app_armor_annotation(annotations, key, spec, errors);
-    }
+    profiles::validate_values(annotations, spec, errors);
 }
 
 /// Models helper.GetDeletionCostFromPodAnnotations.
 fn is_deletion_cost(text: &str) -> bool {
     let is_canonical = !text.starts_with('+') && (text == "0" || !text.starts_with('0'));
     is_canonical && text.parse::<i32>().is_ok()
-}
-
-/// Models ValidateAppArmorPodAnnotations.
-fn app_armor_annotation(annotations: &Field, key: &str, spec: &Field, errors: &mut Errors) {
-    let prefix = "container.apparmor.security.beta.kubernetes.io/";
-    let Some(container) = key.strip_prefix(prefix) else {
-        return;
-    };
-    let field = annotations.key(key);
-    if !CONTAINER_LISTS.iter().any(|list| containers::names_of(spec, list).contains(container)) {
-        errors.invalid(&field, container, "container not found");
-    }
-    let profile = field.text();
-    let is_builtin = matches!(profile, "" | "runtime/default" | "unconfined");
-    if !is_builtin && !profile.starts_with("localhost/") {
-        let detail = format!("invalid AppArmor profile name: {}", orrery_api::quote(profile));
-        errors.invalid(&field, profile, detail);
-    }
 }
 
 /// Forbids projected service account tokens, for a pod without a service account.

@@ -107,7 +107,7 @@ fn seccomp(profile: &Field, errors: &mut Errors) {
 }
 
 /// Models ValidateAppArmorProfileField.
-fn app_armor(profile: &Field, errors: &mut Errors) {
+pub(crate) fn app_armor(profile: &Field, errors: &mut Errors) {
     if !profile.is_set() {
         return;
     }

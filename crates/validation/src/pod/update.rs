@@ -88,9 +88,8 @@ pub(crate) fn ephemeral(pod: &Field, old: &Field, errors: &mut Errors) {
 /// Forbids changes to the AppArmor and mirror pod annotations. Models
 /// ValidatePodSpecificAnnotationUpdates.
 pub(super) fn annotations(new: &Field, old: &Field, errors: &mut Errors) {
-    let app_armor_prefix = "container.apparmor.security.beta.kubernetes.io/";
     let mut check = |key: &str, verb: &str| {
-        if key.starts_with(app_armor_prefix) {
+        if key.starts_with(crate::profiles::CONTAINER_APP_ARMOR) {
             errors.forbidden(&new.key(key), &format!("may not {verb} AppArmor annotations"));
         }
         if key == MIRROR_ANNOTATION {

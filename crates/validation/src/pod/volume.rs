@@ -51,7 +51,7 @@ pub(super) fn local_path(path: &Field, errors: &mut Errors) {
 }
 
 /// Requires a relative path without `..` components. Models validateLocalDescendingPath.
-pub(super) fn descending_path(field: &Field, path: &str, errors: &mut Errors) {
+pub(crate) fn descending_path(field: &Field, path: &str, errors: &mut Errors) {
     if path.starts_with('/') {
         errors.invalid(field, path, "must be a relative path");
     }

@@ -2,7 +2,7 @@
 //! warningsForPodSpecAndMeta.
 
 use super::{Field, Warnings, claim_spec, fractional_bytes};
-use crate::label_value;
+use crate::{label_value, profiles};
 use orrery_api::{Value, quote};
 
 /// Deprecated volume sources and their warnings.
@@ -79,7 +79,11 @@ pub(super) fn collect(pod: &Field, warnings: &mut Warnings) {
     }
     let lists = ["initContainers", "containers"].map(|list| spec.at(list));
     let containers: Vec<Field> = lists.iter().flat_map(Field::items).collect();
-    containers.iter().for_each(|container| self::container(container, warnings));
+    warnings.0.extend(profiles::pod_warning(pod));
+    for container in &containers {
+        warnings.0.extend(profiles::container_warnings(pod, container.value));
+        self::container(container, warnings);
+    }
     port_names(&containers, warnings);
     ports(&containers, warnings);
     let grace = spec.at("terminationGracePeriodSeconds");
