@@ -255,7 +255,9 @@ pub(crate) fn validate(
         }
         Resource::CERTIFICATESIGNINGREQUESTS => certificates::restrict_subject(object)?,
         Resource::PRIORITYCLASSES => priority::validate(object, ctx)?,
-        Resource::NAMESPACES => pod_security::validate_namespace(value, None, ctx)?,
+        Resource::NAMESPACES if ctx.cache.options.admits_by("PodSecurity") => {
+            pod_security::validate_namespace(value, None, ctx)?
+        }
         _ => {}
     }
     if !ctx.cache.options.admits_by("PodSecurity") {
@@ -272,7 +274,9 @@ pub(crate) fn validate_update(
     ctx: &mut WriteContext<'_>,
 ) -> Result<(), PlanError> {
     match object.resource() {
-        Resource::NAMESPACES => pod_security::validate_namespace(value, Some(old), ctx)?,
+        Resource::NAMESPACES if ctx.cache.options.admits_by("PodSecurity") => {
+            pod_security::validate_namespace(value, Some(old), ctx)?
+        }
         Resource::PRIORITYCLASSES => priority::validate(object, ctx)?,
         Resource::PERSISTENTVOLUMECLAIMS => {
             if old.at_path(&["metadata", "deletionTimestamp"]).is_null() {
@@ -303,6 +307,9 @@ pub(crate) fn validate_containers(
     value: &Value,
     ctx: &mut WriteContext<'_>,
 ) -> Result<(), PlanError> {
+    if !ctx.cache.options.admits_by("PodSecurity") {
+        return Ok(());
+    }
     pod_security::validate(pod, value, ctx)
 }
 

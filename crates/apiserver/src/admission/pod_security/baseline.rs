@@ -6,8 +6,9 @@ use super::{
     LevelVersion, Violation, bad_containers, containers, pluralized, quoted, security_context,
     setters,
 };
-use orrery_api::{Str, Value, quote};
+use orrery_api::{Fields, Value, quote};
 use orrery_sim::SharedSort;
+use orrery_validation::profiles::{CONTAINER_APP_ARMOR, CONTAINER_SECCOMP, POD_SECCOMP};
 
 /// The capabilities that containers have by default.
 const DEFAULT_CAPABILITIES: [&str; 13] = [
@@ -26,7 +27,7 @@ const DEFAULT_CAPABILITIES: [&str; 13] = [
     "SYS_CHROOT",
 ];
 /// The namespaced sysctls that are allowed, each with the minor version that first allows it.
-const SAFE_SYSCTLS: [(&str, u32); 10] = [
+const SAFE_SYSCTLS: [(&str, u32); 12] = [
     ("kernel.shm_rmid_forced", 0),
     ("net.ipv4.ip_local_port_range", 0),
     ("net.ipv4.ip_local_reserved_ports", 27),
@@ -36,22 +37,30 @@ const SAFE_SYSCTLS: [(&str, u32); 10] = [
     ("net.ipv4.tcp_keepalive_intvl", 29),
     ("net.ipv4.tcp_keepalive_probes", 29),
     ("net.ipv4.tcp_keepalive_time", 29),
+    ("net.ipv4.tcp_rmem", 32),
     ("net.ipv4.tcp_syncookies", 0),
+    ("net.ipv4.tcp_wmem", 32),
 ];
-/// The hosts that probes and lifecycle handlers may target: the pod itself.
-const LOCAL_HOSTS: [&str; 3] = ["", "127.0.0.1", "::1"];
-const SELINUX_TYPES: [&str; 5] =
-    ["", "container_t", "container_init_t", "container_kvm_t", "container_engine_t"];
+/// The SELinux types that are allowed, each with the minor version that first allows it.
+const SELINUX_TYPES: [(&str, u32); 5] = [
+    ("", 0),
+    ("container_engine_t", 31),
+    ("container_init_t", 0),
+    ("container_kvm_t", 0),
+    ("container_t", 0),
+];
 
-/// Returns the baseline violations of a pod spec, skipping checks that the restricted level
-/// overrides.
-pub(super) fn violations(spec: &Value, level: &LevelVersion) -> Vec<Violation> {
+/// Returns the baseline violations of a pod or a template, skipping checks that the restricted
+/// level overrides.
+pub(super) fn violations(pod: &Value, level: &LevelVersion) -> Vec<Violation> {
+    let spec = pod.at("spec");
+    let annotations = pod.at_path(&["metadata", "annotations"]);
     let is_restricted = level.is_restricted();
     let mut found = Vec::new();
     let mut add = |reason, detail: Option<String>| {
         found.extend(detail.map(|detail| Violation { reason, detail }));
     };
-    let (profiles, detail) = app_armor(spec);
+    let (profiles, detail) = app_armor(spec, annotations);
     let plural = "forbidden AppArmor profiles";
     add(if profiles == 1 { "forbidden AppArmor profile" } else { plural }, detail);
     if !(is_restricted && level.is_at_least(22)) {
@@ -76,17 +85,19 @@ pub(super) fn violations(spec: &Value, level: &LevelVersion) -> Vec<Violation> {
         let setters = setters(false, &bad_containers(spec, is_privileged));
         setters.map(|offenders| format!("{offenders} must not set securityContext.privileged=true"))
     });
-    add("procMount", proc_mount(spec));
-    add("seLinuxOptions", selinux(spec));
-    if !is_restricted && level.is_at_least(19) {
+    // From v1.35, the restricted level has its own check, without the exemption.
+    if !(is_restricted && level.is_at_least(35) || level.exempts_user_namespace(spec)) {
+        add("procMount", proc_mount(spec));
+    }
+    add("seLinuxOptions", selinux(spec, level));
+    if !level.is_at_least(19) {
+        add("seccompProfile", seccomp_annotations(spec, annotations));
+    } else if !is_restricted {
         add("seccompProfile", unconfined(spec));
     }
     let sysctls = security_context(spec, &["sysctls"]).items().iter();
     let sysctls = sysctls.map(|sysctl| sysctl.at("name").text());
-    let is_safe = |name: &str| {
-        SAFE_SYSCTLS.iter().any(|(safe, since)| *safe == name && level.is_at_least(*since))
-    };
-    let sysctls: Vec<&str> = sysctls.filter(|name| !is_safe(name)).collect();
+    let sysctls: Vec<&str> = sysctls.filter(|name| !level.allows(&SAFE_SYSCTLS, name)).collect();
     add("forbidden sysctls", (!sysctls.is_empty()).then(|| sysctls.join(", ")));
     let path = ["windowsOptions", "hostProcess"];
     let is_host = |item: &Value| security_context(item, &path).as_bool() == Some(true);
@@ -99,16 +110,54 @@ pub(super) fn violations(spec: &Value, level: &LevelVersion) -> Vec<Violation> {
     found
 }
 
-fn app_armor(spec: &Value) -> (usize, Option<String>) {
-    let kind =
-        |item: &Value| Str::from(security_context(item, &["appArmorProfile", "type"]).text());
-    let is_bad = |item: &Value| kind(item) == "Unconfined";
-    let bad = bad_containers(spec, is_bad);
-    let setters = setters(is_bad(spec), &bad);
-    let detail = setters.map(|offenders| {
-        format!("{offenders} must not set AppArmor profile type to \"Unconfined\"")
+/// Returns the number of distinct forbidden AppArmor settings, and their description.
+fn app_armor(spec: &Value, annotations: &Value) -> (usize, Option<String>) {
+    let is_bad =
+        |item: &Value| security_context(item, &["appArmorProfile", "type"]).text() == "Unconfined";
+    let mut offenders = Vec::new();
+    let mut values = Vec::new();
+    if let Some(fields) = setters(is_bad(spec), &bad_containers(spec, is_bad)) {
+        offenders.push(fields);
+        values.push("Unconfined".to_owned());
+    }
+    let mut annotated = Vec::new();
+    for (key, profile) in annotations.as_map().into_iter().flat_map(Fields::iter) {
+        let profile = profile.text();
+        if key.starts_with(CONTAINER_APP_ARMOR) && !profile.is_empty() && !confines(profile) {
+            annotated.push(format!("{key}={}", quote(profile)));
+        }
+    }
+    if !annotated.is_empty() {
+        let noun = if annotated.len() == 1 { "annotation" } else { "annotations" };
+        offenders.push(noun.to_owned());
+        annotated.shared_sort();
+        values.extend(annotated);
+    }
+    let detail = (!values.is_empty()).then(|| {
+        let offenders = offenders.join(" and ");
+        format!("{offenders} must not set AppArmor profile type to {}", quoted(&values))
     });
-    (usize::from(is_bad(spec)) + bad.len(), detail)
+    (values.len(), detail)
+}
+
+/// Describes the seccomp annotations that name a forbidden profile.
+fn seccomp_annotations(spec: &Value, annotations: &Value) -> Option<String> {
+    let keys = containers(spec).map(|it| [CONTAINER_SECCOMP, it.at("name").text()].concat());
+    let mut forbidden = Vec::new();
+    for key in keys.chain([POD_SECCOMP.to_owned()]) {
+        let Some(profile) = annotations.at(&key).as_str() else { continue };
+        if profile != "docker/default" && !confines(profile) {
+            forbidden.push(format!("{key}={}", quote(profile)));
+        }
+    }
+    forbidden.shared_sort();
+    let noun = if forbidden.len() == 1 { "annotation" } else { "annotations" };
+    (!forbidden.is_empty()).then(|| format!("forbidden {noun} {}", forbidden.join(", ")))
+}
+
+/// Returns whether an annotation's value names the runtime's profile or one on the node.
+fn confines(profile: &str) -> bool {
+    profile == "runtime/default" || profile.starts_with("localhost/")
 }
 
 /// Collects the forbidden values that `forbidden` finds in each container. Returns the formatted
@@ -157,7 +206,7 @@ fn host_ports(spec: &Value) -> Option<String> {
     })
 }
 
-/// Describes the containers whose probes or lifecycle handlers target another host.
+/// Describes the containers whose probes or lifecycle handlers name a host, even the loopback.
 fn probed_hosts(spec: &Value) -> Option<String> {
     const HANDLERS: [&[&str]; 5] = [
         &["livenessProbe"],
@@ -171,19 +220,19 @@ fn probed_hosts(spec: &Value) -> Option<String> {
         let hosts = handlers.flat_map(|handler| {
             ["httpGet", "tcpSocket"].map(|action| handler.at(action).at("host").text().to_owned())
         });
-        hosts.filter(|host| !LOCAL_HOSTS.contains(&host.as_str())).collect()
+        hosts.filter(|host| !host.is_empty()).collect()
     };
-    collect_forbidden(spec, hosts).map(|(offenders, verb, used)| {
-        let noun = if used.len() == 1 { "host" } else { "hosts" };
-        format!("{offenders} {verb} probe or lifecycle {noun} {}", quoted(&used))
-    })
+    let (_, verb, used) = collect_forbidden(spec, hosts)?;
+    // Only this check sorts the containers.
+    let mut names = bad_containers(spec, |container| !hosts(container).is_empty());
+    names.shared_sort();
+    let offenders = pluralized("container", "containers", &names);
+    let noun = if used.len() == 1 { "host" } else { "hosts" };
+    Some(format!("{offenders} {verb} probe or lifecycle {noun} {}", quoted(&used)))
 }
 
-fn proc_mount(spec: &Value) -> Option<String> {
-    // A pod in a user namespace may use any `procMount`.
-    if spec.at("hostUsers").as_bool() == Some(false) {
-        return None;
-    }
+/// Describes the containers that do not mask `/proc`.
+pub(super) fn proc_mount(spec: &Value) -> Option<String> {
     let mount = |container: &Value| match security_context(container, &["procMount"]).text() {
         "" | "Default" => Vec::new(),
         other => vec![other.to_owned()],
@@ -193,11 +242,11 @@ fn proc_mount(spec: &Value) -> Option<String> {
     })
 }
 
-fn selinux(spec: &Value) -> Option<String> {
+fn selinux(spec: &Value, level: &LevelVersion) -> Option<String> {
     let options = |item: &Value| security_context(item, &["seLinuxOptions"]).clone();
     let is_bad = |item: &Value| {
         let options = options(item);
-        !SELINUX_TYPES.contains(&options.at("type").text())
+        !level.allows(&SELINUX_TYPES, options.at("type").text())
             || !options.at("user").text().is_empty()
             || !options.at("role").text().is_empty()
     };
@@ -205,7 +254,7 @@ fn selinux(spec: &Value) -> Option<String> {
     let all = std::iter::once(spec).chain(containers(spec)).map(options);
     let all: Vec<Value> = all.collect();
     let types = all.iter().map(|options| options.at("type").text());
-    let mut types: Vec<&str> = types.filter(|kind| !SELINUX_TYPES.contains(kind)).collect();
+    let mut types: Vec<&str> = types.filter(|kind| !level.allows(&SELINUX_TYPES, kind)).collect();
     types.shared_sort();
     types.dedup();
     let mut details = Vec::new();

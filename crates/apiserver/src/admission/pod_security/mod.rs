@@ -36,19 +36,19 @@ pub(super) fn validate(
     value: &Value,
     ctx: &mut WriteContext<'_>,
 ) -> Result<(), PlanError> {
-    let Some(spec) = spec_of(object.resource(), value) else { return Ok(()) };
+    let Some(pod) = pod_of(object.resource(), value) else { return Ok(()) };
     let Some(labels) = labels_of(object.namespace(), ctx) else { return Ok(()) };
     if object.get::<Pod>().is_some()
         && let Some(level) = LevelVersion::of(&labels, "enforce")
     {
-        let violations = level.violations(spec);
+        let violations = level.violations(pod);
         if !violations.is_empty() {
             let reason =
                 format!("violates PodSecurity \"{level}\": {}", format_violations(&violations));
             return Err(Status::forbidden(object.resource(), object.name(), &reason).into());
         }
     }
-    warn(spec, &labels, ctx);
+    warn(pod, &labels, ctx);
     Ok(())
 }
 
@@ -69,9 +69,9 @@ pub(super) fn validate_update(
     validate(object, value, ctx)
 }
 
-fn warn(spec: &Value, labels: &StrMap, ctx: &mut WriteContext<'_>) {
+fn warn(pod: &Value, labels: &StrMap, ctx: &mut WriteContext<'_>) {
     if let Some(level) = LevelVersion::of(labels, "warn") {
-        let violations = level.violations(spec);
+        let violations = level.violations(pod);
         if !violations.is_empty() {
             let text = format!(
                 "would violate PodSecurity \"{level}\": {}",
@@ -132,7 +132,7 @@ fn warn_about_existing_pods(namespace: &str, level: &LevelVersion, ctx: &mut Wri
     let mut by_reasons: VecMap<String, (Str, usize)> = VecMap::new();
     let pods = ctx.cache.collection(Resource::PODS).into_iter();
     for pod in pods.flat_map(|pods| pods.in_namespace(namespace)) {
-        let violations = level.violations(pod.to_value().at("spec"));
+        let violations = level.violations(&pod.to_value());
         if violations.is_empty() {
             continue;
         }
@@ -163,18 +163,18 @@ fn warn_about_existing_pods(namespace: &str, level: &LevelVersion, ctx: &mut Wri
     ctx.warnings.extend(lines.into_iter().map(Str::from));
 }
 
-/// Returns the pod spec of a pod or of a workload's template.
-fn spec_of(resource: Resource, value: &Value) -> Option<&Value> {
+/// Returns a pod itself, or a workload's pod template.
+fn pod_of(resource: Resource, value: &Value) -> Option<&Value> {
     Some(match resource {
-        Resource::PODS => value.at("spec"),
-        Resource::PODTEMPLATES => value.at_path(&["template", "spec"]),
+        Resource::PODS => value,
+        Resource::PODTEMPLATES => value.at("template"),
         Resource::DAEMONSETS
         | Resource::DEPLOYMENTS
         | Resource::JOBS
         | Resource::REPLICASETS
         | Resource::REPLICATIONCONTROLLERS
-        | Resource::STATEFULSETS => value.at_path(&["spec", "template", "spec"]),
-        Resource::CRONJOBS => value.at_path(&["spec", "jobTemplate", "spec", "template", "spec"]),
+        | Resource::STATEFULSETS => value.at_path(&["spec", "template"]),
+        Resource::CRONJOBS => value.at_path(&["spec", "jobTemplate", "spec", "template"]),
         _ => return None,
     })
 }
@@ -185,8 +185,9 @@ fn labels_of(namespace: &str, ctx: &WriteContext<'_>) -> Option<StrMap> {
 }
 
 fn is_version(text: &str) -> bool {
-    let minor = text.strip_prefix("v1.");
-    text == "latest" || minor.is_some_and(|minor| minor.parse::<u32>().is_ok())
+    // The number has no sign and no leading zero.
+    let is_number = |minor: &str| minor.parse::<u32>().is_ok_and(|it| it.to_string() == minor);
+    text == "latest" || text.strip_prefix("v1.").is_some_and(is_number)
 }
 
 /// Formats violations for an error or warning.
@@ -218,13 +219,24 @@ impl LevelVersion {
         is_restrictive.then(|| Self { level: level.clone(), version })
     }
 
-    /// Returns the checks of this level that a pod spec fails.
-    fn violations(&self, spec: &Value) -> Vec<Violation> {
-        let mut found = baseline::violations(spec, self);
+    /// Returns the checks of this level that a pod or a template fails.
+    fn violations(&self, pod: &Value) -> Vec<Violation> {
+        let mut found = baseline::violations(pod, self);
         if self.is_restricted() {
-            found.extend(restricted::violations(spec, self));
+            found.extend(restricted::violations(pod.at("spec"), self));
         }
         found
+    }
+
+    /// Returns whether a table of names and their first minor versions has `name` in this version.
+    fn allows(&self, table: &[(&str, u32)], name: &str) -> bool {
+        table.iter().any(|(allowed, since)| *allowed == name && self.is_at_least(*since))
+    }
+
+    /// Returns whether the pod has a user namespace, in which root is unprivileged on the host, and
+    /// this version relaxes checks for it.
+    fn exempts_user_namespace(&self, spec: &Value) -> bool {
+        spec.at("hostUsers").as_bool() == Some(false) && self.is_at_least(35)
     }
 
     fn is_restricted(&self) -> bool {
@@ -261,8 +273,9 @@ fn pluralized(singular: &str, plural: &str, names: &[String]) -> String {
     format!("{} {}", if names.len() == 1 { singular } else { plural }, quoted(names))
 }
 
+/// Formats `"a", "b"`, without escaping. Models joinQuote.
 fn quoted(names: &[String]) -> String {
-    names.iter().map(|name| quote(name)).collect::<Vec<_>>().join(", ")
+    names.iter().map(|name| format!("\"{name}\"")).collect::<Vec<_>>().join(", ")
 }
 
 /// Formats the offenders, such as `pod and container "a"`, or returns `None` if there are none.

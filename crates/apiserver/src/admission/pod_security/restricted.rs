@@ -2,7 +2,7 @@
 //!
 //! Models pod-security-admission/policy: the restricted checks, ordered by name.
 
-use super::baseline::{added_capabilities, unconfined};
+use super::baseline::{added_capabilities, proc_mount, unconfined};
 use super::{
     LevelVersion, Violation, bad_containers, pluralized, quoted, security_context, setters,
 };
@@ -25,8 +25,7 @@ const VOLUMES: [&str; 9] = [
 /// Returns the restricted violations of a pod spec.
 pub(super) fn violations(spec: &Value, level: &LevelVersion) -> Vec<Violation> {
     let is_windows = spec.at_path(&["os", "name"]).text() == "windows" && level.is_at_least(25);
-    // Root in a user namespace is unprivileged on the host.
-    let has_user_namespace = spec.at("hostUsers").as_bool() == Some(false);
+    let has_user_namespace = level.exempts_user_namespace(spec);
     let mut found = Vec::new();
     let mut add = |reason, detail: Option<String>| {
         found.extend(detail.map(|detail| Violation { reason, detail }));
@@ -36,6 +35,9 @@ pub(super) fn violations(spec: &Value, level: &LevelVersion) -> Vec<Violation> {
     }
     if !is_windows && level.is_at_least(22) {
         add("unrestricted capabilities", capabilities(spec));
+    }
+    if level.is_at_least(35) {
+        add("procMount", proc_mount(spec));
     }
     add("restricted volume types", volumes(spec));
     if !has_user_namespace {

@@ -7,7 +7,8 @@ use orrery_testkit::document;
 fn check(level: &str, spec: &str, expected: &str) {
     let (level, version) = level.split_once(':').unwrap_or((level, "latest"));
     let level = LevelVersion { level: level.into(), version: version.into() };
-    let text = format_violations(&level.violations(&document(spec)));
+    let pod = Value::map([("spec", document(spec))]);
+    let text = format_violations(&level.violations(&pod));
     assert_eq!(text, expected, "{level} {spec}");
 }
 
@@ -72,8 +73,8 @@ fn baseline_forbids_privilege_escalations() {
     baseline(
         "{containers: [{name: c, livenessProbe: {httpGet: {host: 10.0.0.1}}, lifecycle: {preStop: \
          {httpGet: {host: a.com}}}}, {name: d, startupProbe: {tcpSocket: {host: 127.0.0.1}}}]}",
-        "probe or lifecycle host (container \"c\" uses probe or lifecycle hosts \"10.0.0.1\", \
-         \"a.com\")",
+        "probe or lifecycle host (containers \"c\", \"d\" use probe or lifecycle hosts \
+         \"10.0.0.1\", \"127.0.0.1\", \"a.com\")",
     );
     baseline(
         "{securityContext: {sysctls: [{name: kernel.msgmax}]}, containers: [{name: c}]}",
@@ -118,4 +119,23 @@ fn restricted_forbids_host_volumes_root_and_capabilities() {
          securityContext.capabilities.add), runAsNonRoot != true (pod must not set \
          securityContext.runAsNonRoot=false)",
     );
+}
+
+#[test]
+fn user_namespaces_relax_checks_from_v1_35() {
+    let pod = |setting: &str| {
+        format!(
+            "{{hostUsers: false, containers: [{{name: c, securityContext: {{{SAFE}, {setting}}}}}]}}"
+        )
+    };
+    let unmasked = pod("procMount: Unmasked");
+    let refusal =
+        "procMount (container \"c\" must not set securityContext.procMount to \"Unmasked\")";
+    check("baseline:v1.35", &unmasked, "");
+    for level in ["baseline:v1.34", "restricted:v1.34", "restricted"] {
+        check(level, &unmasked, refusal);
+    }
+    let root = pod("runAsUser: 0");
+    check("restricted:v1.35", &root, "");
+    check("restricted:v1.34", &root, "runAsUser=0 (container \"c\" must not set runAsUser=0)");
 }
