@@ -237,7 +237,34 @@ fn file_key_ref(reference: &Field, errors: &mut Errors) {
     if path.is_empty() {
         errors.required(&path, "");
     } else {
-        super::volume::local_path(&path, errors);
+        super::volume::no_backsteps(&path, path.text(), errors);
+    }
+}
+
+/// Requires each `fileKeyRef` to name an emptyDir volume. Models validateFileKeyRefVolumes.
+pub(super) fn file_volumes(spec: &Field, errors: &mut Errors) {
+    for list in super::CONTAINER_LISTS {
+        for container in spec.at(list).items() {
+            for variable in container.at("env").items() {
+                let source = variable.at("valueFrom");
+                file_volume(&source.at("fileKeyRef"), spec, errors);
+            }
+        }
+    }
+}
+
+fn file_volume(reference: &Field, spec: &Field, errors: &mut Errors) {
+    if !reference.is_set() {
+        return;
+    }
+    let name = reference.at("volumeName");
+    let mut volumes = spec.value.at("volumes").items().iter();
+    match volumes.rfind(|volume| volume.at("name").text() == name.text()) {
+        None => errors.not_found(&name, name.text(), ""),
+        Some(volume) if volume.at("emptyDir").is_null() => {
+            errors.invalid(&name, name.text(), "referenced volume must be of type emptyDir");
+        }
+        Some(_) => {}
     }
 }
 

@@ -154,6 +154,7 @@ fn pod_spec(spec: &Field, pod_name: Option<&str>, is_pod: bool, errors: &mut Err
     spec::host_users(spec, &context, errors);
     spec::remaining_fields(spec, errors);
     windows::operating_system(spec, errors);
+    env::file_volumes(spec, errors);
 }
 
 /// Requires a DNS-1123 label. Models ValidateDNS1123Label.
