@@ -69,7 +69,10 @@ pub(crate) fn at_most_100_percent(field: &Field, errors: &mut Errors) {
 /// Returns the integer or percentage, or 0 if it does not parse. Models getIntOrPercentValue.
 pub(crate) fn int_or_percent_value(value: &Value) -> i64 {
     match value {
-        Value::Str(percent) => percent.strip_suffix('%').unwrap_or(percent).parse().unwrap_or(0),
+        Value::Str(percent) if text::percent(percent).is_empty() => {
+            percent.trim_end_matches('%').parse().unwrap_or(i64::MAX)
+        }
+        Value::Str(number) => number.parse().unwrap_or(0),
         other => other.as_int().unwrap_or(0),
     }
 }
@@ -112,6 +115,9 @@ pub(crate) fn csi_driver_name(field: &Field, errors: &mut Errors) {
 /// Requires the form `<domain>/<path>`. Models IsDomainPrefixedPath.
 pub(crate) fn domain_prefixed_path(field: &Field, errors: &mut Errors) {
     let text = field.text();
+    if text.is_empty() {
+        return errors.required(field, "");
+    }
     let (domain, path) = match text.split_once('/') {
         Some((domain, path)) if !domain.is_empty() && !path.is_empty() => (domain, path),
         _ => {

@@ -195,14 +195,10 @@ fn class(class: &Field, errors: &mut Errors) {
     meta::create(&class.at("metadata"), false, text::name_is_subdomain, errors);
     let spec = class.at("spec");
     let controller = spec.at("controller");
-    if controller.is_empty() {
-        errors.required(&controller, "");
-    } else {
-        if controller.text().len() > CONTROLLER_MAX {
-            errors.too_long(&controller, CONTROLLER_MAX);
-        }
-        domain_prefixed_path(&controller, errors);
+    if controller.text().len() > CONTROLLER_MAX {
+        errors.too_long(&controller, CONTROLLER_MAX);
     }
+    domain_prefixed_path(&controller, errors);
     let parameters = spec.at("parameters");
     if !parameters.is_set() {
         return;

@@ -98,7 +98,7 @@ fn spec(spec: &Field, options: SpecOptions, errors: &mut Errors) {
     strategy(&spec.at("updateStrategy"), errors);
     let retention = spec.at("persistentVolumeClaimRetentionPolicy");
     for name in ["whenDeleted", "whenScaled"] {
-        one_of(&retention.at(name), &["Delete", "Retain"], errors);
+        one_of(&retention.at(name), &["Retain", "Delete"], errors);
     }
     if options.is_create {
         for claim in spec.at("volumeClaimTemplates").items() {

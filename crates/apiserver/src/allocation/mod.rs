@@ -135,7 +135,7 @@ fn allocate_address(
         let key = address_key(before.at("clusterIP").text());
         extra.ops.push(Op::Delete { range: KeyRange::one(key) });
     }
-    if address.is_empty() || address == "None" || has_ip {
+    if address.is_empty() || address == "None" || !before.at("clusterIP").is_empty() {
         return Ok(());
     }
     let is_end = |range: &Range| [0, range.size() - 1].map(|at| range.at(at)).contains(&address);
