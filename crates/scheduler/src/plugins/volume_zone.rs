@@ -55,7 +55,9 @@ impl PreFilter for VolumeZone {
         let mut topologies = Vec::new();
         for volume in volumes {
             let values = |label: (_, _)| Some((label, volume.meta().label(label.0)?.into()));
-            topologies.extend(LABELS.into_iter().filter_map(values));
+            // A label with an empty zone in its list does not parse, and is ignored.
+            let parses = |(_, zones): &(_, Str)| zones.split("__").all(|it| !it.trim().is_empty());
+            topologies.extend(LABELS.into_iter().filter_map(values).filter(parses));
         }
         match topologies.is_empty() {
             true => PreFiltered::Skip,
