@@ -199,6 +199,15 @@ pub fn validate_resize_update(pod: &Value, old: &Value) -> Vec<Cause> {
     errors.into_causes()
 }
 
+/// Validates the Scale of a built-in workload. Models ValidateScale.
+pub fn validate_scale(scale: &Value) -> Vec<Cause> {
+    let mut errors = Errors::default();
+    let scale = Field::root(scale);
+    meta::create(&scale.at("metadata"), true, orrery_api::formats::name_is_subdomain, &mut errors);
+    meta::not_negative(&scale.at("spec").at("replicas"), &mut errors);
+    errors.into_causes()
+}
+
 /// Validates an update of the `status` subresource.
 pub fn validate_status_update(resource: Resource, object: &Value, old: &Value) -> Vec<Cause> {
     let mut errors = new_errors(resource);

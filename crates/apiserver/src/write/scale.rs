@@ -9,7 +9,7 @@ use orrery_api::decode::{self, Decoded};
 use orrery_api::managed::{Manager, Managers, Versions};
 use orrery_api::rpc::{Part, Request};
 use orrery_api::schema::named;
-use orrery_api::{Cause, Object, Status, Str, Value};
+use orrery_api::{List, Object, Reason, Status, Str, Value, quote};
 
 /// Plans setting the replicas of `current` from `scale`. `applied` holds the field managers of a
 /// server-side apply.
@@ -26,26 +26,17 @@ pub(super) fn plan(
     }
     let resource = current.resource();
     let name = current.name();
+    update::check_name(current, scale.at("metadata"))?;
+    // A custom resource is validated only as a whole, with the new number in it.
+    if !resource.is_custom() {
+        validate(current, scale)?;
+    }
     let revision = scale.at_path(&["metadata", "resourceVersion"]).text().parse().unwrap_or(0);
     if revision != 0 && revision != current.revision {
         return Err(Status::modified(resource, name).into());
     }
     let replicas = scale.at_path(&["spec", "replicas"]);
     let desired = replicas.as_int().unwrap_or(0);
-    if desired < 0 {
-        let cause = Cause {
-            reason: "FieldValueInvalid".into(),
-            message: format!("Invalid value: {desired}: must be greater than or equal to 0").into(),
-            field: "spec.replicas".into(),
-        };
-        let status = Status::invalid(resource, name, [cause].into());
-        // The error names the Scale, not the workload.
-        let message = format!(
-            "Scale.autoscaling {} is invalid: spec.replicas: Invalid value: {desired}: must be greater than or equal to 0",
-            orrery_api::quote(name)
-        );
-        return Err(Status { kind: "Scale".into(), message: message.into(), ..status }.into());
-    }
     let mut value = current.to_value();
     let paths = scale_paths(ctx.cache, resource).ok_or_else(resource_not_found)?;
     let path: Vec<&str> = paths.spec_replicas.iter().map(Str::as_str).collect();
@@ -68,6 +59,35 @@ pub(super) fn plan(
     };
     *value.entry_path(&path) = desired.into();
     update::untyped(current, Part::Scale, value, (request, managers), ctx)
+}
+
+/// Rejects a Scale that is invalid, or that belongs to another object of the same name.
+fn validate(current: &Object, scale: &Value) -> Result<(), Status> {
+    let resource = current.resource();
+    let name = current.name();
+    let mut scale = scale.clone();
+    *scale.entry_path(&["metadata", "namespace"]) = current.namespace().into();
+    let causes = orrery_validation::validate_scale(&scale);
+    if !causes.is_empty() {
+        let status = Status::invalid(resource, name, List::from(causes));
+        // The error names the Scale, not the workload.
+        let (_, rest) = status.message.split_once(' ').unwrap_or_default();
+        let message = format!("Scale.autoscaling {rest}");
+        return Err(Status { kind: "Scale".into(), message: message.into(), ..status });
+    }
+    let uid = scale.at_path(&["metadata", "uid"]).text();
+    let stored = current.uid().to_string();
+    if uid.is_empty() || uid == stored {
+        return Ok(());
+    }
+    let info = resource.info();
+    let message = format!(
+        "Operation cannot be fulfilled on {} {}: Precondition failed: UID in precondition: {uid}, \
+         UID in object meta: {stored}",
+        info.with_group(&format!("{}/scale", info.plural)),
+        quote(name)
+    );
+    Err(Status::new(409, Reason::Conflict, message).about(resource, name))
 }
 
 /// Returns a workload's field managers after `manager` has written to its Scale.

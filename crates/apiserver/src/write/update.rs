@@ -25,7 +25,10 @@ pub(super) fn plan(
     ctx: &mut WriteContext<'_>,
 ) -> Result<WritePlan, PlanError> {
     match (part, body) {
-        (Part::Scale, Payload::Text(value)) => scale::plan(current, value, (request, None), ctx),
+        (Part::Scale, Payload::Text(value)) => {
+            check_preconditions(current, 0, Uid::of(value.at_path(&["metadata", "uid"]).text()))?;
+            scale::plan(current, value, (request, None), ctx)
+        }
         (Part::Scale, Payload::Object(_)) => Err(Status::bad_request("expected a Scale").into()),
         (_, Payload::Object(object)) => {
             check_preconditions(current, object.revision, object.uid())?;
