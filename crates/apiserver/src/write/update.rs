@@ -170,10 +170,12 @@ pub(super) fn untyped(
     if !causes.is_empty() {
         return Err(Status::invalid(resource, current.name(), List::from(causes)).into());
     }
-    // A Service gets its warnings on every update, because some are about its annotations.
-    let warns = resource == Resource::SERVICES || value.at("spec") != old.at("spec");
-    if part == Part::Main && resource != Resource::PODS && warns {
-        ctx.warnings.extend(warnings::of(resource, &value).into_iter().map(Str::from));
+    match part {
+        Part::Main => {
+            let found = warnings::of_update(resource, &value, &old);
+            ctx.warnings.extend(found.into_iter().map(Str::from));
+        }
+        _ => ctx.warnings.extend(warnings::not_validated(resource).map(Str::from)),
     }
     let (new, value) = managed_fields::with_entries(current, value, &old, entries);
     let attributes = Attributes {

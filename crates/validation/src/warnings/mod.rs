@@ -6,7 +6,10 @@
 mod pod;
 
 use crate::Field;
-use orrery_api::{Resource, Value, base64, parse_duration};
+use orrery_api::{Quantity, Resource, Value, base64, parse_duration};
+
+/// The annotation that limits a ServiceAccount's pods to the Secrets that it lists.
+pub const ENFORCE_MOUNTABLE_SECRETS: &str = "kubernetes.io/enforce-mountable-secrets";
 
 /// Returns the warnings for a valid object, in upstream's order.
 pub fn of(resource: Resource, object: &Value) -> Vec<String> {
@@ -29,20 +32,75 @@ pub fn of(resource: Resource, object: &Value) -> Vec<String> {
             let kind = root.called("spec", object);
             warnings.add(&kind.at("addressType"), "FQDN endpoints are deprecated");
         }
-        Resource::INGRESSES => deprecated_annotation(
-            &root,
-            "kubernetes.io/ingress.class",
-            "is deprecated, please use 'spec.ingressClassName' instead",
-            &mut warnings,
-        ),
+        Resource::INGRESSES if !root.at("spec").at("ingressClassName").is_set() => {
+            let text = "is deprecated, please use 'spec.ingressClassName' instead";
+            deprecated_annotation(&root, "kubernetes.io/ingress.class", text, &mut warnings);
+        }
         Resource::PERSISTENTVOLUMECLAIMS => claim(&root, &mut warnings),
         Resource::PERSISTENTVOLUMES => volume(&root, &mut warnings),
+        Resource::RESOURCEQUOTAS => quota(object.at_path(&["spec", "hard"]), &mut warnings),
         Resource::SECRETS => secret(&root, &mut warnings),
+        Resource::SERVICEACCOUNTS if limits_secrets(object) => warnings.0.push(format!(
+            "metadata.annotations[{ENFORCE_MOUNTABLE_SECRETS}]: deprecated in v1.32+; prefer \
+             separate namespaces to isolate access to mounted secrets"
+        )),
         Resource::SERVICES => service(&root, &mut warnings),
         Resource::STORAGECLASSES => storage_class(&root, &mut warnings),
-        _ => {}
+        _ => warnings.0.extend(not_validated(resource)),
     }
     warnings.0
+}
+
+/// Returns the warnings for a valid update of `old`.
+pub fn of_update(resource: Resource, object: &Value, old: &Value) -> Vec<String> {
+    let warns = match resource {
+        Resource::INGRESSES | Resource::PODS | Resource::RESOURCEQUOTAS => false,
+        Resource::SERVICEACCOUNTS => !limits_secrets(old),
+        // Some of a Service's warnings are about its annotations.
+        Resource::SERVICES => true,
+        _ => object.at("spec") != old.at("spec"),
+    };
+    if warns { of(resource, object) } else { not_validated(resource).into_iter().collect() }
+}
+
+/// Returns the simulation's own warning for a kind whose rules it does not have.
+pub fn not_validated(resource: Resource) -> Option<String> {
+    const UNCHECKED: [Resource; 4] = [
+        Resource::DEVICECLASSES,
+        Resource::RESOURCECLAIMS,
+        Resource::RESOURCECLAIMTEMPLATES,
+        Resource::RESOURCESLICES,
+    ];
+    UNCHECKED.contains(&resource).then(|| {
+        let kind = resource.info().kind;
+        format!(
+            "this {kind} is not validated beyond its metadata and field types: the rules of \
+             resource.k8s.io are not simulated, and a real cluster may refuse it"
+        )
+    })
+}
+
+fn limits_secrets(account: &Value) -> bool {
+    !account.at_path(&["metadata", "annotations", ENFORCE_MOUNTABLE_SECRETS]).is_null()
+}
+
+/// Warns about a quota for requests that exceeds the one for limits.
+fn quota(hard: &Value, warnings: &mut Warnings) {
+    let amount = |name: &str| Quantity::parse(hard.at(name).text());
+    for resource in ["cpu", "memory", "storage", "ephemeral-storage"] {
+        let mut requests = format!("requests.{resource}");
+        if amount(&requests).is_none() && matches!(resource, "cpu" | "memory") {
+            requests = resource.to_owned();
+        }
+        let limits = format!("limits.{resource}");
+        if let (Some(request), Some(limit)) = (amount(&requests), amount(&limits))
+            && request > limit
+        {
+            warnings.0.push(format!(
+                "ResourceQuota {requests} ({request}) should be less than {limits} ({limit})"
+            ));
+        }
+    }
 }
 
 /// Warning messages, in the order in which they were added.
@@ -257,7 +315,7 @@ fn storage_class(root: &Field, warnings: &mut Warnings) {
 
 /// Warns about a fractional byte quantity.
 fn fractional_bytes(amount: &Field, warnings: &mut Warnings) {
-    let quantity = orrery_api::Quantity::parse(amount.text());
+    let quantity = Quantity::parse(amount.text());
     if quantity.is_some_and(|quantity| !quantity.is_whole()) {
         let quoted = orrery_api::quote(amount.text());
         warnings
@@ -326,5 +384,19 @@ mod tests {
                'spec.ingressClassName' instead"],
         );
         check(Resource::CONFIGMAPS, "data: {a: b}", &[]);
+        check(
+            Resource::RESOURCEQUOTAS,
+            "spec: {hard: {cpu: '2', limits.cpu: '1', requests.memory: 1Gi, limits.memory: 1Gi}}",
+            &["ResourceQuota cpu (2) should be less than limits.cpu (1)"],
+        );
+    }
+
+    #[test]
+    fn every_write_of_an_unchecked_kind_says_so() {
+        let object = document("spec: {}");
+        let expected = Vec::from_iter(not_validated(Resource::RESOURCESLICES));
+        assert_eq!(expected.len(), 1);
+        assert_eq!(of(Resource::RESOURCESLICES, &object), expected);
+        assert_eq!(of_update(Resource::RESOURCESLICES, &object, &object), expected);
     }
 }
