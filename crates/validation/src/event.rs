@@ -1,8 +1,10 @@
-//! Validation of core/v1 Events. Models pkg/apis/core/validation/events.go legacyValidateEvent.
+//! Validation of Events. Models pkg/apis/core/validation/events.go.
 
-use super::{Errors, Field, Rules, meta};
+use super::errors::Json;
+use super::{Errors, Field, Rules, go, meta};
 use orrery_api::formats as text;
 use orrery_api::types::{EventBody, ObjectMeta};
+use orrery_api::{Cause, Value};
 
 pub(super) const RULES: Rules = Rules { create, update, status: update };
 
@@ -89,4 +91,88 @@ fn at_most(field: &Field, bytes_max: usize, errors: &mut Errors) {
     if field.text().len() > bytes_max {
         errors.invalid(field, "", format!("can have at most {bytes_max} characters"));
     }
+}
+
+/// Validates what `events.k8s.io` requires beyond the core group. Both Events have the core group's
+/// field names. Models ValidateEventCreate and ValidateEventUpdate.
+pub fn validate_strict_event(event: &Value, old: Option<&Value>) -> Vec<Cause> {
+    let mut errors = Errors::default();
+    let event = Field::root(event);
+    match old {
+        None => strict_create(&event, &mut errors),
+        Some(old) => strict_update(&event, old, &mut errors),
+    }
+    errors.into_causes()
+}
+
+fn strict_create(event: &Field, errors: &mut Errors) {
+    meta::create(&event.at("metadata"), true, text::name_is_subdomain, errors);
+    series(&event.at("series"), errors);
+    if !event.at("eventTime").is_set() {
+        errors.required(&event.at("eventTime"), "");
+    }
+    let kind = event.at("type");
+    if !matches!(kind.text(), "Normal" | "Warning") {
+        errors.invalid(&kind, "", format!("has invalid value: {}", kind.text()));
+    }
+    for name in ["firstTimestamp", "lastTimestamp", "count", "source"] {
+        if !is_same(event.value.at(name), Value::null()) {
+            errors.invalid(&event.at(name), "", "needs to be unset");
+        }
+    }
+}
+
+fn strict_update(event: &Field, old: &Value, errors: &mut Errors) {
+    if !is_same(event.value.at("series"), old.at("series")) {
+        series(&event.at("series"), errors);
+    }
+    for name in [
+        "involvedObject",
+        "reason",
+        "message",
+        "source",
+        "firstTimestamp",
+        "lastTimestamp",
+        "count",
+        "type",
+        "eventTime",
+        "action",
+        "related",
+        "reportingComponent",
+        "reportingInstance",
+    ] {
+        let value = event.value.at(name);
+        if is_same(value, old.at(name)) {
+            continue;
+        }
+        let shown = match name {
+            "involvedObject" | "related" => go::compact(&go::OBJECT_REFERENCE, value),
+            "source" => go::compact(&go::EVENT_SOURCE, value),
+            _ => value.to_json(),
+        };
+        // This one error has the field's name in `events.k8s.io`.
+        let path = if name == "reportingComponent" { "reportingController" } else { name };
+        errors.invalid(&event.called(path, value), Json(shown), meta::IMMUTABLE);
+    }
+}
+
+fn series(series: &Field, errors: &mut Errors) {
+    if !series.is_set() {
+        return;
+    }
+    if series.at("count").int().unwrap_or(0) < 2 {
+        errors.invalid(&series.at("count"), "", "should be at least 2");
+    }
+    if !series.at("lastObservedTime").is_set() {
+        errors.required(&series.at("lastObservedTime"), "");
+    }
+}
+
+/// Returns whether two values are equal in Go, where an absent field has its zero value.
+fn is_same(a: &Value, b: &Value) -> bool {
+    if a.as_map().is_none() && b.as_map().is_none() {
+        return a == b || a.is_empty() && b.is_empty();
+    }
+    let mut fields = [a, b].into_iter().filter_map(Value::as_map).flat_map(|map| map.iter());
+    fields.all(|(name, _)| is_same(a.at(name), b.at(name)))
 }

@@ -65,7 +65,7 @@ mod webhook;
 pub use customresourcedefinition::{schemas, shown_rule};
 pub use embedded::embedded;
 pub use errors::{Errors, Json, Shown};
-pub use event::is_plain_valid_event;
+pub use event::{is_plain_valid_event, validate_strict_event};
 pub use field::{Field, semantically_equal};
 pub use orrery_api::formats::RESERVED_IN_CEL;
 pub use orrery_api::formats::{

@@ -86,6 +86,9 @@ pub(super) fn untyped(
     }
     let mut extra = allocation::allocate(resource, &mut value, None, ctx)?;
     let mut causes = validation::validate_create(resource, &value);
+    if request.call.resource() == Resource::EVENTS_EVENTS {
+        causes.extend(validation::validate_strict_event(&value, None));
+    }
     if let Some(definition) = &definition {
         causes.extend(definition.validate(&value, None, Part::Main, &mut ctx.warnings));
     }

@@ -166,7 +166,10 @@ pub(super) fn untyped(
     }
     admission::mutate_update(part, &mut value, &old, request, ctx)?;
     escalation::check(resource, &value, Some(&old), request, ctx)?;
-    let (causes, mut extra) = prepare_and_validate(resource, part, &mut value, &old, ctx)?;
+    let (mut causes, mut extra) = prepare_and_validate(resource, part, &mut value, &old, ctx)?;
+    if request.call.resource() == Resource::EVENTS_EVENTS {
+        causes.extend(validation::validate_strict_event(&value, Some(&old)));
+    }
     if !causes.is_empty() {
         return Err(Status::invalid(resource, current.name(), List::from(causes)).into());
     }

@@ -23,7 +23,8 @@ pub(crate) use pod::{
 };
 use pod::{EPHEMERAL_CONTAINER, POD_SPEC};
 pub(crate) use storage::{
-    ATTACHMENT_SPEC, CLAIM_SPEC, NODE_DRIVER, VOLUME_NODE_AFFINITY, VOLUME_SOURCE,
+    ATTACHMENT_SPEC, CLAIM_SPEC, EVENT_SOURCE, NODE_DRIVER, OBJECT_REFERENCE, VOLUME_NODE_AFFINITY,
+    VOLUME_SOURCE,
 };
 
 /// The fields of a Go struct, in declaration order.

@@ -98,7 +98,10 @@ structs! {
         VolumeName volumeName T, VolumeNamespace volumeNamespace T, FSType fsType T,
         ReadOnly readOnly B, SecretRef secretRef Maybe(&OBJECT_REFERENCE),
     }
-    OBJECT_REFERENCE {
+    /// `core.EventSource`.
+    pub(crate) EVENT_SOURCE { Component component T, Host host T }
+    /// `core.ObjectReference`.
+    pub(crate) OBJECT_REFERENCE {
         Kind kind T, Namespace namespace T, Name name T, UID uid T, APIVersion apiVersion T,
         ResourceVersion resourceVersion T, FieldPath fieldPath T,
     }
