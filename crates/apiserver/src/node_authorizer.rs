@@ -302,15 +302,24 @@ const SECRETS: [(&str, &str); 7] = [
 /// Returns whether one of `fields`, at any depth of a pod spec, references `name`. In a validated
 /// pod these fields occur only as references, and the depth is bounded.
 fn references(value: &Value, fields: &ReferenceFields, name: &str) -> bool {
+    references_any(value, fields, &|it| it == name)
+}
+
+/// Returns whether a pod spec references any Secret.
+pub(crate) fn references_secrets(spec: &Value) -> bool {
+    references_any(spec, &SECRETS, &|name| !name.is_empty())
+}
+
+fn references_any(value: &Value, fields: &ReferenceFields, is_name: &dyn Fn(&str) -> bool) -> bool {
     match value {
-        Value::List(items) => items.iter().any(|item| references(item, fields, name)),
+        Value::List(items) => items.iter().any(|item| references_any(item, fields, is_name)),
         Value::Map(map) => map.iter().any(|(field, inner)| {
             let named = fields.iter().filter(|(candidate, _)| field == candidate);
             let mut names = named.map(|(_, field)| *field);
-            let is_match = |it: &Value, at: &str| it.at(at).text() == name;
+            let is_match = |it: &Value, at: &str| is_name(it.at(at).text());
             names.any(|at| {
                 is_match(inner, at) || inner.items().iter().any(|item| is_match(item, at))
-            }) || references(inner, fields, name)
+            }) || references_any(inner, fields, is_name)
         }),
         _ => false,
     }

@@ -10,6 +10,7 @@ mod default_classes;
 mod default_toleration_seconds;
 mod limit_ranger;
 mod matching;
+mod mountable_secrets;
 mod namespace_lifecycle;
 pub(crate) mod node_restriction;
 mod optional;
@@ -307,6 +308,9 @@ pub(crate) fn validate_containers(
     value: &Value,
     ctx: &mut WriteContext<'_>,
 ) -> Result<(), PlanError> {
+    if ctx.cache.options.admits_by("ServiceAccount") {
+        service_account::validate_ephemeral(pod, value.at("spec"), ctx)?;
+    }
     if !ctx.cache.options.admits_by("PodSecurity") {
         return Ok(());
     }

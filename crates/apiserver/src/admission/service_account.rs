@@ -3,6 +3,7 @@
 
 use std::sync::{Arc, LazyLock};
 
+use super::mountable_secrets;
 use crate::plan::{PlanError, WriteContext};
 use orrery_api::types::PodSpec;
 use orrery_api::{Key, List, Object, Resource, Status, Str, Value, names, quote};
@@ -20,26 +21,19 @@ static PROJECTION: LazyLock<Value> = LazyLock::new(projection);
 
 pub(super) fn admit(pod: &mut Value, ctx: &mut WriteContext<'_>) -> Result<(), PlanError> {
     let meta = pod.at("metadata");
+    let name = super::name_for_error(pod);
     if !meta.at_path(&["annotations", "kubernetes.io/config.mirror"]).is_null() {
         // A mirror pod must not gain references that its static pod lacks.
-        return Ok(());
+        return refuse(&name, mountable_secrets::mirror_refusal(pod.at("spec")));
     }
     let namespace = Str::from(meta.at("namespace").text());
-    let name = super::name_for_error(pod);
     let spec = pod.entry("spec");
     if spec.at("serviceAccountName").text().is_empty() {
         *spec.entry("serviceAccountName") = "default".into();
     }
     let account = Str::from(spec.at("serviceAccountName").text());
     *spec.entry("serviceAccount") = account.clone().into();
-    let key = Key::new(&namespace, &account);
-    let Some(found) = ctx.find(Resource::SERVICEACCOUNTS, &key)? else {
-        let reason = format!(
-            "error looking up service account {namespace}/{account}: serviceaccount {} not found",
-            quote(&account)
-        );
-        return Err(Status::forbidden(Resource::PODS, &name, &reason).into());
-    };
+    let found = find_account(&namespace, &account, &name, ctx)?;
     if should_automount(spec, &found) {
         mount_token(spec, ctx);
     }
@@ -47,7 +41,45 @@ pub(super) fn admit(pod: &mut Value, ctx: &mut WriteContext<'_>) -> Result<(), P
     if spec.at("imagePullSecrets").items().is_empty() && !secrets.items().is_empty() {
         *spec.entry("imagePullSecrets") = secrets.clone();
     }
-    Ok(())
+    refuse(&name, mountable_secrets::refusal(spec, &found).as_deref())
+}
+
+/// Rejects ephemeral containers that use a Secret which the pod's account withholds.
+pub(super) fn validate_ephemeral(
+    pod: &Object,
+    spec: &Value,
+    ctx: &WriteContext<'_>,
+) -> Result<(), PlanError> {
+    let account = spec.at("serviceAccountName").text();
+    if account.is_empty() {
+        let reason =
+            format!("no service account specified for pod {}/{}", pod.namespace(), pod.name());
+        return refuse(pod.name(), Some(reason.as_str()));
+    }
+    let found = find_account(pod.namespace(), account, pod.name(), ctx)?;
+    refuse(pod.name(), mountable_secrets::ephemeral_refusal(spec, &found).as_deref())
+}
+
+fn find_account(
+    namespace: &str,
+    account: &str,
+    pod: &str,
+    ctx: &WriteContext<'_>,
+) -> Result<Object, PlanError> {
+    ctx.find(Resource::SERVICEACCOUNTS, &Key::new(namespace, account))?.ok_or_else(|| {
+        let reason = format!(
+            "error looking up service account {namespace}/{account}: serviceaccount {} not found",
+            quote(account)
+        );
+        Status::forbidden(Resource::PODS, pod, &reason).into()
+    })
+}
+
+fn refuse(pod: &str, reason: Option<&str>) -> Result<(), PlanError> {
+    match reason {
+        Some(reason) => Err(Status::forbidden(Resource::PODS, pod, reason).into()),
+        None => Ok(()),
+    }
 }
 
 fn should_automount(spec: &Value, account: &Object) -> bool {

@@ -72,6 +72,7 @@ pub fn prepare_create(resource: Resource, object: &mut Value) {
             let now = object.at_path(&["metadata", "creationTimestamp"]).clone();
             *object.entry_path(&["status", "lastPhaseTransitionTime"]) = now;
         }
+        Resource::SERVICEACCOUNTS => keep_secret_names(object),
         Resource::SERVICES => normalize_cluster_ips(object.entry("spec"), &Value::Null),
         _ => {}
     }
@@ -92,12 +93,18 @@ pub fn prepare_update(resource: Resource, object: &mut Value, old: &Value) {
             persistentvolume::normalize_data_sources(object.entry("spec"), old.at("spec"));
         }
         Resource::PODS => clamp_grace_period(object.entry("spec")),
+        Resource::SERVICEACCOUNTS => keep_secret_names(object),
         Resource::SERVICES => service_update(object.entry("spec"), old.at("spec")),
         _ => {}
     }
     if TRACKS_GENERATION.contains(&resource) && changes_generation(resource, object, old) {
         increment_generation(object);
     }
+}
+
+/// Reduces each Secret reference of a ServiceAccount to its name. Models cleanSecretReferences.
+fn keep_secret_names(account: &mut Value) {
+    each(account, "secrets", |secret| secret.make_map().retain(|field, _| field == "name"));
 }
 
 fn clamp_grace_period(spec: &mut Value) {
