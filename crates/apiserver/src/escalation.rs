@@ -8,7 +8,7 @@ use super::plan::{PlanError, WriteContext};
 use super::rbac;
 use orrery_api::rbac::uncovered;
 use orrery_api::rpc::{Access, Request, Subject};
-use orrery_api::{Key, Resource, Status, Str, Value, quote};
+use orrery_api::{Key, Reason, Resource, Status, Str, Value, quote};
 use orrery_sim::{SharedSort, VecMap};
 
 /// Rejects a role or binding that grants more than the caller may grant. `old` is the object being
@@ -40,6 +40,11 @@ pub(crate) fn check(
         true => (resource, Key::new(namespace, name)),
         false => rbac::resolve_role_ref(value.at("roleRef"), namespace),
     };
+    let kind = value.at_path(&["roleRef", "kind"]).text();
+    if !is_role && !matches!(kind, "Role" | "ClusterRole") {
+        let message = format!("unsupported role reference kind: {}", quote(kind));
+        return Err(Status::new(500, Reason::Unknown, message).into());
+    }
     // A create request has no object name in its attributes.
     let is_new_role = is_role && old.is_none();
     let access = Access {
@@ -54,16 +59,19 @@ pub(crate) fn check(
         return Ok(());
     }
     let held = rbac::rules(ctx.cache, &subject, namespace);
-    let granted = match (is_role, ctx.cache.get(role_resource, &key)) {
-        (true, _) => value.at("rules"),
-        (false, Some(role)) => role.part("rules"),
-        (false, None) => return Err(Status::not_found(role_resource, key.name()).into()),
+    let granted = if is_role {
+        value.at("rules").clone()
+    } else {
+        // Upstream's storage names the resource of the request, not that of the missing role.
+        let role = ctx.find(role_resource, &key)?;
+        role.ok_or_else(|| Status::not_found(resource, key.name()))?.part("rules").clone()
     };
     let missing = uncovered(&held, granted.items());
     if !missing.is_empty() {
-        return Err(
-            Status::forbidden(resource, name, &escalation_message(&subject, &missing)).into()
-        );
+        let absent = rbac::missing_roles(ctx.cache, &subject, namespace);
+        let mut message = escalation_message(&subject, &missing);
+        message.push_str(&resolution_errors(resource, &absent));
+        return Err(Status::forbidden(resource, name, &message).into());
     }
     let aggregates = |role: &Value| {
         !role.at_path(&["aggregationRule", "clusterRoleSelectors"]).items().is_empty()
@@ -109,6 +117,22 @@ fn escalation_message(subject: &Subject, missing: &[Value]) -> String {
         groups.join(" "),
         lines.join("\n")
     )
+}
+
+/// Formats the end of that message, about the roles that the user is bound to but that are absent.
+fn resolution_errors(resource: Resource, roles: &[Str]) -> String {
+    let mut errors: Vec<String> = Vec::new();
+    for role in roles {
+        let error = Status::not_found(resource, role).message.to_string();
+        if !errors.contains(&error) {
+            errors.push(error);
+        }
+    }
+    match errors.as_slice() {
+        [] => String::new(),
+        [one] => format!("; resolution errors: [{one}]"),
+        many => format!("; resolution errors: [[{}]]", many.join(", ")),
+    }
 }
 
 /// Merges single-verb rules for the same resource. Models CompactRules.

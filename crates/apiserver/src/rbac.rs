@@ -134,6 +134,12 @@ pub(crate) fn rules(cache: &WatchCache, user: &Subject, namespace: &str) -> Vec<
     roles.flat_map(|role| role.part("rules").items()).cloned().collect()
 }
 
+/// Returns the names of the roles that a user is bound to in a namespace, but that do not exist.
+pub(crate) fn missing_roles(cache: &WatchCache, user: &Subject, namespace: &str) -> Vec<Str> {
+    let dangling = grants(cache, user, namespace).filter(|grant| grant.role.is_err());
+    dangling.map(|grant| grant.binding.part("roleRef").at("name").text().into()).collect()
+}
+
 /// Authorizes a request. `Ok` is the allowing binding; `Err` lists the missing roles, if any.
 /// Models RBACAuthorizer Authorize.
 pub(crate) fn authorize<'a>(

@@ -33,7 +33,11 @@ fn role(role: &Field, errors: &mut Errors) {
             errors.required(&selectors, detail);
         }
         for selector in selectors.items() {
+            let before = errors.len();
             selector::label_selector(&selector, errors);
+            if errors.len() > before {
+                errors.invalid(&selector, Json("null".to_owned()), "invalid label selector.");
+            }
         }
     }
 }
