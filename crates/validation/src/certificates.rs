@@ -164,7 +164,7 @@ fn status(status: &Field, errors: &mut Errors) {
         let other = if kind.text() == APPROVED { DENIED } else { APPROVED };
         if matches!(kind.text(), APPROVED | DENIED) && seen.contains(other) {
             let detail = "Approved and Denied conditions are mutually exclusive";
-            errors.invalid(&kind, kind.text(), detail);
+            errors.invalid(&status.at("conditions"), kind.text(), detail);
         }
         distinct(&kind, &mut seen, errors);
     }

@@ -8,6 +8,7 @@ use crate::plan::{PlanError, WriteContext};
 use orrery_api::rpc::{Access, Part, Request, Subject};
 use orrery_api::{Object, Resource, Status, Str, quote};
 use orrery_pki::SigningRequest;
+use orrery_validation::semantically_equal;
 
 /// Rejects a request for a `system:masters` client certificate.
 pub(crate) fn restrict_subject(request: &Object) -> Result<(), PlanError> {
@@ -27,7 +28,7 @@ pub(crate) fn restrict_subject(request: &Object) -> Result<(), PlanError> {
     Err(Status::forbidden(request.resource(), request.name(), &reason).into())
 }
 
-/// Rejects an approval or an issued certificate if the caller lacks permission on the signer.
+/// Rejects an approval or a change of the status if the caller lacks permission on the signer.
 pub(crate) fn validate(
     new: &Object,
     old: &Object,
@@ -35,11 +36,10 @@ pub(crate) fn validate(
     request: &Request,
     ctx: &WriteContext<'_>,
 ) -> Result<(), PlanError> {
-    let certificate = |object: &Object| object.part("status").at("certificate").clone();
     let verb = match part {
         _ if new.resource() != Resource::CERTIFICATESIGNINGREQUESTS => return Ok(()),
         Part::Approval => "approve",
-        Part::Status if certificate(new) != certificate(old) => "sign",
+        Part::Status if !semantically_equal(new.part("status"), old.part("status")) => "sign",
         _ => return Ok(()),
     };
     let subject = with_implied_groups(&Subject {

@@ -47,6 +47,7 @@ fn record_requester(value: &mut Value, request: &Request) {
     let subject =
         authorization::with_implied_groups(&Subject { user, groups: request.groups.clone() });
     let spec = value.entry("spec");
+    spec.make_map().retain(|field, _| !matches!(field, "uid" | "extra"));
     *spec.entry("username") = subject.user.into();
     *spec.entry("groups") = subject.groups.iter().cloned().map(Value::Str).collect();
 }

@@ -65,6 +65,32 @@ fn approval(old: &Value, new: &Value) -> Value {
     value
 }
 
+/// Restores the approval or denial in a write to a CSR's `status`, and returns an error for each
+/// that it adds. Models csrStatusStrategy PrepareForUpdate and allowSettingApprovalConditions.
+fn keep_decisions(value: &mut Value, old: &Value) -> Vec<Cause> {
+    const PATH: [&str; 2] = ["status", "conditions"];
+    let mut causes = Vec::new();
+    for kind in ["Approved", "Denied"] {
+        let position = |request: &Value| {
+            request.at_path(&PATH).items().iter().position(|it| it.at("type").text() == kind)
+        };
+        match (position(value), position(old)) {
+            (Some(at), Some(before)) => {
+                value.entry_path(&PATH).make_list()[at] =
+                    old.at_path(&PATH).items()[before].clone();
+            }
+            (Some(_), None) => causes.push(Cause {
+                reason: "FieldValueForbidden".into(),
+                message: format!("Forbidden: updates may not add a condition of type \"{kind}\"")
+                    .into(),
+                field: "status.conditions".into(),
+            }),
+            (None, _) => {}
+        }
+    }
+    causes
+}
+
 /// Fills in each condition's missing `lastUpdateTime` and `lastTransitionTime`. Models
 /// populateConditionTimestamps.
 fn populate_condition_timestamps(value: &mut Value, old: &Object, now: Time) {
@@ -224,7 +250,11 @@ fn prepare_and_validate(
         validation::validate_update(resource, value, old)
     } else if matches!(part, Part::Status | Part::Approval) {
         defaults::prepare_status_update(resource, value, old);
-        validation::validate_status_update(resource, value, old)
+        let is_signing = resource == Resource::CERTIFICATESIGNINGREQUESTS && part == Part::Status;
+        let added = if is_signing { keep_decisions(value, old) } else { Vec::new() };
+        let mut causes = validation::validate_status_update(resource, value, old);
+        causes.extend(added);
+        causes
     } else if part == Part::EphemeralContainers {
         defaults::prepare_ephemeral_update(value, old);
         validation::validate_ephemeral_update(value, old)
