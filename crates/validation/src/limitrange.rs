@@ -52,6 +52,8 @@ fn item(item: &Field, kind: &str, errors: &mut Errors) {
         for (name, field) in amounts.entries() {
             if matches!(kind, "Pod" | "Container") {
                 quantity::container_resource_name(&field, name, errors);
+            } else {
+                quantity::resource_name(&field, name, errors);
             }
             names.push(name.clone());
         }
@@ -68,10 +70,14 @@ fn item(item: &Field, kind: &str, errors: &mut Errors) {
     names.iter().for_each(|name| check_bounds(item, name, errors));
 }
 
-/// Validates the ordering of one resource's min, max and defaults, and that its ratio is at
-/// least 1.
+/// Validates that one resource's min, max, defaults and ratio agree.
 fn check_bounds(item: &Field, name: &str, errors: &mut Errors) {
-    let amount = |list: &str| Quantity::parse(item.value.at(list).at(name).text());
+    // The defaults of a `Pod` item are already forbidden.
+    let is_pod = item.at("type").text() == "Pod";
+    let amount = |list: &str| match list {
+        "default" | "defaultRequest" if is_pod => None,
+        _ => Quantity::parse(item.value.at(list).at(name).text()),
+    };
     let [min, max, default, request, ratio] =
         ["min", "max", "default", "defaultRequest", "maxLimitRequestRatio"].map(amount);
     // Each rule has the list to report on, two named quantities of which the first must not exceed
@@ -97,9 +103,37 @@ fn check_bounds(item: &Field, name: &str, errors: &mut Errors) {
             errors.invalid(&item.at(list).key(name), bad_value, detail);
         }
     }
-    let Some(ratio) = ratio else { return };
+    if let Some(ratio) = ratio {
+        check_ratio(&item.at("maxLimitRequestRatio").key(name), ratio, min.zip(max), errors);
+    }
+    if let (Some(default), Some(request)) = (default, request)
+        && default != request
+        && !quantity::is_overcommit_allowed(name)
+    {
+        let detail = format!(
+            "default value {default} must equal to defaultRequest value {request} in {name}"
+        );
+        errors.invalid(&item.at("defaultRequest").key(name), request, detail);
+    }
+}
+
+/// Requires a ratio of at least 1, and of at most what the `bounds`, min and max, allow.
+fn check_ratio(
+    field: &Field,
+    ratio: Quantity,
+    bounds: Option<(Quantity, Quantity)>,
+    errors: &mut Errors,
+) {
     if ratio < Quantity::milli(1000) {
-        let detail = format!("ratio {ratio} is less than 1");
-        errors.invalid(&item.at("maxLimitRequestRatio").key(name), ratio, detail);
+        errors.invalid(field, ratio, format!("ratio {ratio} is less than 1"));
+    }
+    let Some((min, max)) = bounds else { return };
+    let [thousandths, min, max] = [ratio, min, max].map(|it| i128::from(it.milli_value()));
+    if min > 0 && thousandths * min > max * 1000 {
+        let millionths = (max * 2_000_000 / min + 1) / 2;
+        let integer = millionths / 1_000_000;
+        let fraction = millionths.abs() % 1_000_000;
+        let detail = format!("ratio {ratio} is greater than max/min = {integer}.{fraction:06}");
+        errors.invalid(field, ratio, detail);
     }
 }

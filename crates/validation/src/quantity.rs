@@ -124,7 +124,7 @@ pub(crate) fn is_page_size_multiple(name: &str, quantity: Quantity) -> bool {
 }
 
 /// Models validateResourceName.
-fn resource_name(field: &Field, name: &str, errors: &mut Errors) {
+pub(crate) fn resource_name(field: &Field, name: &str, errors: &mut Errors) {
     let messages = text::qualified_name(name);
     if !messages.is_empty() {
         return errors.each_of(field, name, messages);

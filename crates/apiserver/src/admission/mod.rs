@@ -159,7 +159,9 @@ pub(crate) fn mutate_update(
                     default_toleration_seconds::admit(object, ctx.cache.options.tolerations);
                 }
             }
-            (Resource::PODS, Part::Resize) => limit_ranger::admit(object, ctx),
+            (Resource::PODS, Part::Resize) if ctx.cache.options.admits_by("LimitRanger") => {
+                limit_ranger::admit(object, ctx);
+            }
             _ => {}
         }
         Ok(())
@@ -280,7 +282,8 @@ pub(crate) fn validate_update(
         }
         Resource::PRIORITYCLASSES => priority::validate(object, ctx)?,
         Resource::PERSISTENTVOLUMECLAIMS => {
-            if old.at_path(&["metadata", "deletionTimestamp"]).is_null() {
+            let is_deleting = !old.at_path(&["metadata", "deletionTimestamp"]).is_null();
+            if ctx.cache.options.admits_by("LimitRanger") && !is_deleting {
                 limit_ranger::validate(object, ctx)?;
             }
             claim_resize::validate(object, value, old, ctx)?;
@@ -323,7 +326,9 @@ pub(crate) fn validate_resize(
     old: &Object,
     ctx: &WriteContext<'_>,
 ) -> Result<(), PlanError> {
-    limit_ranger::validate(pod, ctx)?;
+    if ctx.cache.options.admits_by("LimitRanger") && !old.meta().is_deleting() {
+        limit_ranger::validate(pod, ctx)?;
+    }
     pod_resize::validate(pod, old, ctx)
 }
 
