@@ -165,10 +165,10 @@ fn backend(backend: &Field, errors: &mut Errors) {
             let name = port.at("name");
             let number = port.at("number");
             match (name.is_empty(), number.int().unwrap_or(0)) {
-                (false, 1..) => {
+                (false, 0) => errors.each(&name, text::port_name(name.text())),
+                (false, _) => {
                     errors.invalid(backend, "", "cannot set both port name & port number")
                 }
-                (false, _) => errors.each(&name, text::port_name(name.text())),
                 (true, 0) => errors.required(backend, "port name or number is required"),
                 (true, other) => {
                     let messages = text::port_number(other);

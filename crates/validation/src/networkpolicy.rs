@@ -96,6 +96,9 @@ fn ip_block(block: &Field, errors: &mut Errors) {
         return errors.required(&cidr, "");
     }
     ip::check_cidr(&cidr, cidr.text(), errors);
+    if ip::parse_cidr(cidr.text()).is_none() {
+        return;
+    }
     for except in block.at("except").items() {
         ip::check_cidr(&except, except.text(), errors);
         if ip::is_strictly_within(except.text(), cidr.text()) == Some(false) {

@@ -6,7 +6,7 @@ use super::common::{csi_driver_name, one_of, one_of_if_set, positive_quantity, r
 use super::errors::Json;
 use super::{Errors, Field, Rules, go, meta, pod, quantity, selector, semantically_equal};
 use orrery_api::formats as text;
-use orrery_api::{Fields, Quantity, Value, volumes};
+use orrery_api::{Fields, Quantity, Value};
 use orrery_diff::unified as unified_diff;
 
 /// Validators for PersistentVolumes.
@@ -260,8 +260,7 @@ fn update_claim(claim: &Field, old: &Field, errors: &mut Errors) {
         copy_path(old_spec, &["resources", "requests", "storage"], &mut new_masked);
         copy_path(old_spec, &["volumeAttributesClassName"], &mut new_masked);
     }
-    // A claim that never specified a storage class may be assigned one.
-    if !volumes::has_class(old.value) {
+    if check_class_update(claim, old.value, errors) {
         copy_path(old_spec, &["storageClassName"], &mut new_masked);
     }
     if !semantically_equal(&new_masked, &old_masked) {
@@ -281,6 +280,39 @@ fn update_claim(claim: &Field, old: &Field, errors: &mut Errors) {
         let requests = resources.at("requests");
         errors.forbidden(&requests.at("storage"), "field can not be less than status.capacity");
     }
+    let mode = spec.value.at("volumeMode");
+    if mode != old_spec.at("volumeMode") {
+        errors.invalid(&claim.called("volumeMode", mode), mode, meta::IMMUTABLE);
+    }
+    let class = spec.at("volumeAttributesClassName");
+    let is_applied = !old.value.at_path(&["status", "currentVolumeAttributesClassName"]).is_null();
+    if is_applied && class.is_empty() && class.value != old_spec.at("volumeAttributesClassName") {
+        let nothing = if class.is_set() { "empty string" } else { "nil" };
+        let detail = format!(
+            "update to {nothing} is forbidden when status.currentVolumeAttributesClassName is not \
+             nil"
+        );
+        errors.forbidden(&class, &detail);
+    }
+}
+
+/// Forbids a change of a claim's class annotation, except its removal when the field takes over.
+/// Returns whether the field may be set. Models validateStorageClassUpgradeFromAnnotation and
+/// validateStorageClassUpgradeFromNil.
+fn check_class_update(claim: &Field, old: &Value, errors: &mut Errors) -> bool {
+    const KEY: &str = "volume.beta.kubernetes.io/storage-class";
+    let metadata = claim.at("metadata");
+    let annotations = metadata.at("annotations");
+    let annotation = annotations.at(KEY);
+    let before = old.at_path(&["metadata", "annotations", KEY]);
+    let class = claim.value.at_path(&["spec", "storageClassName"]);
+    let may_set = old.at_path(&["spec", "storageClassName"]).is_null()
+        && (before.is_null() || before == class);
+    let has_moved = may_set && !annotation.is_set();
+    if annotation.text() != before.text() && !has_moved {
+        errors.invalid(&annotation, annotation.text(), meta::IMMUTABLE);
+    }
+    may_set
 }
 
 /// Models validateDataSource and validateDataSourceRef.

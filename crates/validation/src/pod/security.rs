@@ -156,7 +156,7 @@ fn sysctls(sysctls: &Field, spec: &Field, errors: &mut Errors) {
         for (host_field, in_namespace) in
             [("hostNetwork", is_network as fn(&str) -> bool), ("hostIPC", is_ipc)]
         {
-            if spec.at(host_field).is_true() && in_namespace(text) {
+            if spec.at(host_field).is_true() && in_namespace(&text.replace('/', ".")) {
                 errors.invalid(
                     &name,
                     text,
