@@ -124,9 +124,8 @@ fn restricted_forbids_host_volumes_root_and_capabilities() {
 #[test]
 fn user_namespaces_relax_checks_from_v1_35() {
     let pod = |setting: &str| {
-        format!(
-            "{{hostUsers: false, containers: [{{name: c, securityContext: {{{SAFE}, {setting}}}}}]}}"
-        )
+        let container = format!("{{name: c, securityContext: {{{SAFE}, {setting}}}}}");
+        format!("{{hostUsers: false, containers: [{container}]}}")
     };
     let unmasked = pod("procMount: Unmasked");
     let refusal =
