@@ -2,8 +2,9 @@
 //! and ValidateEnvFrom.
 
 use super::{Errors, Field};
-use orrery_api::Quantity;
 use orrery_api::formats as text;
+use orrery_api::{Quantity, Value};
+use orrery_sim::VecMap;
 
 /// Pod fields allowed in an environment variable's `fieldRef`, sorted.
 const VARIABLE_FIELDS: [&str; 9] = [
@@ -243,26 +244,31 @@ fn file_key_ref(reference: &Field, errors: &mut Errors) {
 
 /// Requires each `fileKeyRef` to name an emptyDir volume. Models validateFileKeyRefVolumes.
 pub(super) fn file_volumes(spec: &Field, errors: &mut Errors) {
+    // Few pods have such a variable, so the volumes are indexed on first use.
+    let mut volumes = None;
     for list in super::CONTAINER_LISTS {
         for container in spec.at(list).items() {
             for variable in container.at("env").items() {
                 let source = variable.at("valueFrom");
-                file_volume(&source.at("fileKeyRef"), spec, errors);
+                let reference = source.at("fileKeyRef");
+                if reference.is_set() {
+                    let volumes = volumes.get_or_insert_with(|| volumes_by_name(spec.value));
+                    file_volume(&reference.at("volumeName"), volumes, errors);
+                }
             }
         }
     }
 }
 
-fn file_volume(reference: &Field, spec: &Field, errors: &mut Errors) {
-    if !reference.is_set() {
-        return;
-    }
-    let name = reference.at("volumeName");
-    let mut volumes = spec.value.at("volumes").items().iter();
-    match volumes.rfind(|volume| volume.at("name").text() == name.text()) {
-        None => errors.not_found(&name, name.text(), ""),
+fn volumes_by_name(spec: &Value) -> VecMap<&str, &Value> {
+    spec.at("volumes").items().iter().map(|volume| (volume.at("name").text(), volume)).collect()
+}
+
+fn file_volume(name: &Field, volumes: &VecMap<&str, &Value>, errors: &mut Errors) {
+    match volumes.get(name.text()) {
+        None => errors.not_found(name, name.text(), ""),
         Some(volume) if volume.at("emptyDir").is_null() => {
-            errors.invalid(&name, name.text(), "referenced volume must be of type emptyDir");
+            errors.invalid(name, name.text(), "referenced volume must be of type emptyDir");
         }
         Some(_) => {}
     }
