@@ -151,7 +151,10 @@ impl ShellParser<'_> {
             }
             all.push(script);
             let is_separated = !self.rest().starts_with(";;") && self.eat(";");
+            // A simple command takes a keyword as its argument, so only a compound one gets here.
+            let is_closed = CLOSING.contains(&self.keyword());
             if !is_separated
+                && !is_closed
                 && !self.rest().starts_with(['\n', ')', ';'])
                 && !self.rest().is_empty()
             {
@@ -505,6 +508,10 @@ mod tests {
             "echo ${a:-b c} ${a%%.*} ${a/b/c} ${#a} \"${a:-\"d\"}\"",
             "{ a; b; } && ! c || (d; e) &",
             "a | b |\n c",
+            "f() { a || { b; } }",
+            "{ if a; then b; fi }; { for i in 1; do a; done }",
+            "if (a) then { b; } else while c; do { d; } done fi",
+            "case a in a) { b; } esac",
         ] {
             assert_eq!(parse_message(script, Dialect::Ash), "fine", "{script}");
         }
@@ -522,6 +529,8 @@ mod tests {
         check("a &&", Dialect::Interactive, "sh: syntax error: unexpected end of file");
         check("; a", Dialect::Interactive, &format!("{unexpected} `;'"));
         check("a <", Dialect::Interactive, &format!("{unexpected} `newline'"));
+        check("a -n=<name>", Dialect::Interactive, &format!("{unexpected} `newline'"));
+        check("{ a; } }", Dialect::Interactive, &format!("{unexpected} `}}'"));
         check("a )", Dialect::Interactive, &format!("{unexpected} `)'"));
         check("a 'b", Dialect::Interactive, "sh: unexpected EOF while looking for matching `''");
         check("for i in 1; do a", Dialect::Ash, {
