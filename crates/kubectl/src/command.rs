@@ -83,7 +83,7 @@ impl Invocation {
 /// Resolves a command line; `args` excludes the leading `kubectl`.
 pub fn find(args: &[String]) -> Result<ResolvedCommand, Error> {
     let positions = flags::positional_indices(args, |arg, count| match count {
-        0 => flags::takes_next(&[], arg),
+        0 => takes_next_before_command(arg),
         _ => takes_next_in_any_command(arg),
     });
     let Some(&first) = positions.first() else {
@@ -188,6 +188,17 @@ fn flag_error(error: &str, path: &str) -> Error {
     Error::plain(format!("{error}\nSee '{path} --help' for usage."))
 }
 
+/// Returns whether a flag before the command consumes the next argument. Only the global flags are
+/// known there, and any other is assumed to have a value.
+fn takes_next_before_command(arg: &str) -> bool {
+    let is_one_flag = !arg.contains('=') && (arg.starts_with("--") || arg.len() == 2);
+    let is_named = |flag: &&flags::Flag| match arg.strip_prefix("--") {
+        Some(name) => flag.name == name,
+        None => flag.short.is_some_and(|letter| arg.ends_with(letter)),
+    };
+    is_one_flag && flags::all(&[]).find(is_named).and_then(flags::Flag::without_value).is_none()
+}
+
 /// Returns whether any command has a flag `arg` that consumes the next argument.
 fn takes_next_in_any_command(arg: &str) -> bool {
     COMMANDS.iter().any(|command| flags::takes_next(command.flags, arg))
@@ -210,6 +221,8 @@ fn unknown_command(
     let first_arg = args[first].as_str();
     let path = canonical(positionals);
     if let Some(group) = group_of(&path) {
+        // A group has no flags of its own, and they are checked before its arguments.
+        flags::parse(args, &[]).map_err(|error| flag_error(&error, &format!("kubectl {group}")))?;
         let about = || help::about(&[group]).unwrap_or_default();
         let rest = path[group.len()..].trim_start();
         if args.iter().any(|arg| arg == "-h" || arg == "--help") {
@@ -224,6 +237,11 @@ fn unknown_command(
                 Err(Error::usage(&format!("kubectl {group}"), text))
             }
         };
+    }
+    // An unknown word may be a plugin's name. It is usually what follows a misplaced `-A get`.
+    if let Some(flag) = args[..first].iter().find(|arg| takes_next_before_command(arg)) {
+        let text = format!("Error: flags cannot be placed before plugin name: {flag}");
+        return Err(Error::Bare(text));
     }
     let mut text = format!("unknown command {} for \"kubectl\"", quote(first_arg));
     let similar = help::suggestions(first_arg);

@@ -5,8 +5,11 @@
 use super::error::Error;
 use super::flags::{Flag, FlagKind, Flags};
 use super::step::RequestOptions;
-use orrery_api::quote;
+use super::verbosity;
 use orrery_api::rpc::{FieldValidation, Part};
+use orrery_api::{parse_bool, quote};
+use orrery_sim::Time;
+use orrery_telemetry::klog;
 
 /// `-f`, `-k` and `-R`.
 pub const FILES: &[Flag] = &[
@@ -84,13 +87,30 @@ impl DryRun {
     /// Parses `--dry-run`.
     pub fn of(flags: &Flags) -> Result<Self, Error> {
         match flags.text("dry-run") {
-            "none" | "false" => Ok(Self::None),
-            "client" | "unchanged" | "true" => Ok(Self::Client),
+            "none" => Ok(Self::None),
+            "client" | "unchanged" => Ok(Self::Client),
             "server" => Ok(Self::Server),
-            other => Err(Error::plain(format!(
-                "Invalid dry-run value ({other}). Must be \"none\", \"server\", or \"client\"."
-            ))),
+            other => match parse_bool(other) {
+                Ok(true) => Ok(Self::Client),
+                Ok(false) => Ok(Self::None),
+                Err(_) => Err(Error::plain(format!(
+                    "Invalid dry-run value ({other}). Must be \"none\", \"server\", or \"client\"."
+                ))),
+            },
         }
+    }
+
+    /// Returns the log line about a `--dry-run` that has no value, or a boolean one.
+    pub(crate) fn deprecation(flags: &Flags, now: Time) -> Option<String> {
+        let value = flags.text("dry-run");
+        let boolean = format!("--dry-run={value} is deprecated (boolean value)");
+        let (source, problem, instead) = match value {
+            "unchanged" => ("helpers.go:719", "--dry-run is deprecated", "client"),
+            _ if parse_bool(value).ok()? => ("helpers.go:733", boolean.as_str(), "client"),
+            _ => ("helpers.go:736", boolean.as_str(), "none"),
+        };
+        let text = format!("{problem} and can be replaced with --dry-run={instead}.");
+        Some(klog::line('W', now, verbosity::PID, source, &text))
     }
 
     /// Returns the suffix for status lines such as `pod/a created`.

@@ -228,6 +228,9 @@ fn parse_args(args: &[String], env: &CommandEnv) -> Result<ResourceArgs, Error> 
         }
         return Ok(ResourceArgs::Types(all));
     }
+    if expand_category(env, &args[0])?.len() > 1 {
+        return Err(Error::plain("you must specify only one resource"));
+    }
     Ok(ResourceArgs::Names(args[0].clone(), args[1..].to_vec()))
 }
 

@@ -57,7 +57,13 @@ fn start(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
         let text = "one or more resources must be specified as <resource> <name>";
         return Err(Error::plain(text));
     }
-    let kind = resources::resource(resource_args[0].split('/').next().unwrap_or_default())?;
+    if let Some(late) = specs.iter().find(|arg| !is_taint(arg)) {
+        let text = format!("all resources must be specified before taint changes: {late}");
+        return Err(Error::plain(text));
+    }
+    let kind = resources::resource(resource_args[0].split('/').next().unwrap_or_default());
+    // Unlike the other commands, this one prints no `error:` before an unknown type.
+    let kind = kind.map_err(|error| Error::Bare(error.message()))?;
     if kind != Resource::NODES {
         let given = &resource_args[0];
         return Err(Error::plain(format!(

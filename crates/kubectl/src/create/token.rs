@@ -19,7 +19,7 @@ pub const COMMAND: Subcommand = Subcommand {
             Flag::text("bound-object-kind", "The kind to bind the token to: Pod, Secret or Node."),
             Flag::text("bound-object-name", "The name of that object."),
             Flag::text("bound-object-uid", "The UID of that object."),
-            Flag::text("duration", "The lifetime of the token."),
+            Flag::text("duration", "The lifetime of the token.").kind(FlagKind::Duration),
         ],
         output::FLAGS,
     ],
@@ -48,7 +48,7 @@ fn start(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
         flags.list("audience").iter().map(|audience| Value::from(audience.as_str())).collect();
     let mut spec = Value::map([("audiences", audiences)]);
     if flags.is_given("duration") {
-        let duration = orrery_api::parse_duration(flags.text("duration")).map_err(Error::plain)?;
+        let duration = flags.duration("duration");
         *spec.entry("expirationSeconds") = (duration.as_secs() as i64).into();
     }
     let [kind, bound_name, uid] =

@@ -19,6 +19,7 @@ use super::error::Error;
 use super::globals::Globals;
 use super::guest::Guest;
 use super::manifests::{self, Download};
+use super::options::DryRun;
 use super::output;
 use super::rediscover::Rediscover;
 use super::step::{CommandEnv, Ctx, InboundEvent, LocalListener, Next, Reply, Stop, WaitFor};
@@ -538,6 +539,8 @@ fn prepare_command(
     let startup_warnings =
         invocation.flags.deprecations().iter().map(|note| OutputChunk::err(format!("{note}\n")));
     let mut startup_warnings: Vec<OutputChunk> = startup_warnings.collect();
+    let dry_run = DryRun::deprecation(&invocation.flags, spec.files.now);
+    startup_warnings.extend(dry_run.map(OutputChunk::err));
     let globals = loaded.and_then(|(files, config)| {
         startup_warnings.extend(support::check(&invocation)?.into_iter().map(OutputChunk::err));
         let mut globals = Globals::of(&invocation.flags, &config, &spec.servers)?;
