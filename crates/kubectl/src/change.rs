@@ -154,7 +154,7 @@ impl Change {
 
     /// Edits the next live object; returns `None` when none is left.
     fn change_live(&mut self, ctx: &mut Ctx<'_>) -> Flow<Option<Result<(), Error>>> {
-        if matches!(self.edit, Edit::Set(_)) {
+        if matches!(self.edit, Edit::Set(_) | Edit::Cordon(_)) {
             return self.change_prefetched(ctx);
         }
         let (resource, key) = match self.walk.next_object(ctx)? {
@@ -175,6 +175,10 @@ impl Change {
     fn change_prefetched(&mut self, ctx: &mut Ctx<'_>) -> Flow<Option<Result<(), Error>>> {
         let Some(prefetched) = &mut self.prefetched else {
             self.prefetched = Some(self.walk.found(ctx)?);
+            // `cordon` gives up at the first name that it does not find.
+            if matches!(self.edit, Edit::Cordon(_)) {
+                self.walk.errors.truncate(1);
+            }
             self.walk.finish()?;
             return Ok(Some(Ok(())));
         };

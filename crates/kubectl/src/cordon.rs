@@ -11,8 +11,8 @@ use super::output::Format;
 use super::resources::{self, FindOptions, Targets};
 use super::step::CommandEnv;
 use super::task::Task;
-use orrery_api::Value;
 use orrery_api::rpc::Patch;
+use orrery_api::{Resource, Value, quote};
 
 pub const CORDON: Subcommand = Subcommand {
     path: "cordon",
@@ -56,16 +56,24 @@ pub fn nodes(invocation: &Invocation, env: &CommandEnv) -> Result<Targets, Error
         let text = "cannot specify both a node name and a --selector option";
         return Err(invocation.usage(text));
     }
-    let node = std::iter::once("nodes".to_owned());
-    let args =
-        node.chain(invocation.args.iter().map(|arg| strip_type_prefix(arg).to_owned())).collect();
+    let mut args = vec!["nodes".to_owned()];
+    for arg in &invocation.args {
+        args.push(node_name(arg, env)?.to_owned());
+    }
     let invocation = Invocation { args, ..invocation.clone() };
     resources::find(&invocation, env, FindOptions::default())
 }
 
-/// Strips an optional `node/` prefix from a node name.
-fn strip_type_prefix(arg: &str) -> &str {
-    ["node/", "nodes/", "no/"].iter().find_map(|kind| arg.strip_prefix(kind)).unwrap_or(arg)
+/// Returns the name in `NAME` or `node/NAME`.
+fn node_name<'a>(arg: &'a str, env: &CommandEnv) -> Result<&'a str, Error> {
+    let Some((kind, name)) = arg.split_once('/') else { return Ok(arg) };
+    let resource = env.resource(kind)?;
+    if resource == Resource::NODES {
+        return Ok(name);
+    }
+    let info = resource.info();
+    let found = format!("{}/{}, Resource={}", info.group, info.version, info.plural);
+    Err(Error::plain(format!("expected resource of type node, got {}", quote(&found))))
 }
 
 impl Cordon {
