@@ -15,12 +15,15 @@ use super::raw::Raw;
 use super::resources::{self, FindOptions, Target};
 use super::step::{self, CommandEnv, Ctx, Flow, Next};
 use super::task::{Local, Task};
+use super::verbosity;
 use super::walk::Walk;
 use super::watch::WatchPrinter;
 use orrery_api::rpc::{Call, Column, ListMeta, Part, ResponseBody, Row, Selection, Table};
 use orrery_api::{Object, Resource, Str, Value, age};
-use orrery_cli_runtime::printers::sort;
+use orrery_cli_runtime::printers::sort::{self, SortError};
 use orrery_cli_runtime::printers::table::{PrintOptions, TablePrinter};
+use orrery_sim::Time;
+use orrery_telemetry::klog;
 
 pub const COMMAND: Subcommand = Subcommand {
     path: "get",
@@ -260,11 +263,12 @@ impl Get {
     fn print_tables(&mut self, ctx: &mut Ctx<'_>) -> Flow<()> {
         let mut tables = Vec::new();
         for results in std::mem::take(&mut self.results) {
-            // A table that cannot be sorted is omitted.
-            if let Fetched::Table(mut table) = results
-                && self.sort(&mut table).is_ok()
-            {
-                tables.push(table);
+            let Fetched::Table(mut table) = results else { continue };
+            match self.sort(&mut table) {
+                Ok(()) => tables.push(table),
+                // A table that lacks the field is omitted.
+                Err(SortError::Path(_)) => {}
+                Err(error) => return Err(sort_error(error, TABLE_SORTER, ctx.now()).into()),
             }
         }
         // Names are prefixed with their kind when the results span several resources.
@@ -296,12 +300,12 @@ impl Get {
         format!("No resources found in {} namespace.", env.globals.namespace)
     }
 
-    fn sort(&self, table: &mut Arc<Table>) -> Result<(), Error> {
+    fn sort(&self, table: &mut Arc<Table>) -> Result<(), SortError> {
         if self.sort_by.is_empty() {
             return Ok(());
         }
         let objects: Vec<Value> = table.rows.iter().map(|row| row.object.to_value()).collect();
-        let order = sort::order(&objects, &self.sort_by).map_err(Error::plain)?;
+        let order = sort::order(&objects, &self.sort_by)?;
         let rows = order.into_iter().map(|at| table.rows[at].clone()).collect();
         Arc::make_mut(table).rows = rows;
         Ok(())
@@ -318,7 +322,8 @@ impl Get {
             return Ok(());
         }
         if !self.sort_by.is_empty() {
-            let order = sort::order(&values, &self.sort_by).map_err(Error::plain)?;
+            let order = sort::order(&values, &self.sort_by);
+            let order = order.map_err(|error| sort_error(error, OBJECT_SORTER, ctx.now()))?;
             values = order.into_iter().map(|at| values[at].clone()).collect();
         }
         let document = match &values[..] {
@@ -327,5 +332,24 @@ impl Get {
         };
         ctx.print(self.format.print_with(&[document], !self.options.no_headers)?);
         Ok(())
+    }
+}
+
+/// The source line of a sorter, and the Go type of what it sorts.
+type Sorter = (&'static str, &'static str);
+const TABLE_SORTER: Sorter = ("sorter.go:375", "[][][]reflect.Value");
+const OBJECT_SORTER: Sorter = ("sorter.go:329", "*unstructured.Unstructured");
+
+/// Words the failure of `--sort-by`. For a value without an order, kubectl exits with a log line.
+fn sort_error(error: SortError, (source, sorted): Sorter, now: Time) -> Error {
+    match error {
+        SortError::Path(text) => Error::plain(text),
+        SortError::Unsortable { path, go_type } => {
+            let text = format!(
+                "Field {path} in {sorted} is an unsortable type: interface, err: unsortable type: \
+                 {go_type}"
+            );
+            Error::Bare(klog::line('F', now, verbosity::PID, source, &text))
+        }
     }
 }
