@@ -70,6 +70,8 @@ pub struct Globals {
     pub tls_error: Option<Str>,
     /// Why the client's key does not go with its certificate. The first request fails with it.
     pub key_error: Option<Str>,
+    /// Whether the client has no user for a TLS server, so that the first request asks for one.
+    pub lacks_user: bool,
     /// The timeout of a single request; `None` waits forever.
     pub request_timeout: Option<Duration>,
     /// The value of `-v`.
@@ -143,6 +145,7 @@ impl Globals {
         Ok(Self {
             tls_error: None,
             key_error: None,
+            lacks_user: false,
             groups,
             impersonate,
             namespace_given: flags.is_given("namespace"),
@@ -200,6 +203,8 @@ impl Globals {
         let config = &config;
         if self.server.starts_with("https://") {
             self.key_error = tls::key_error(&self.user, config, files).map(Str::from);
+            let has_entry = config.users.iter().any(|entry| entry.name == self.user);
+            self.lacks_user = !has_entry && flags.text("token").is_empty();
         }
         if flags.text("token").is_empty()
             && let Some((user, groups)) = tls::identity(&self.user, config, files, files.now)

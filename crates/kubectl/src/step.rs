@@ -378,6 +378,11 @@ impl<'a> Ctx<'a> {
             return Ok(self.request(post, options)?.and_then(unstored::decode));
         }
         let globals = &self.env.globals;
+        if globals.lacks_user {
+            // The prompt reads nothing, as if stdin were empty.
+            self.print("Please enter Username: ");
+            return Err(Error::plain("EOF").into());
+        }
         if let Some(reason) = &globals.key_error {
             return Err(Error::plain(reason.as_str()).into());
         }
