@@ -8,6 +8,7 @@ mod profile;
 
 use super::command::{Invocation, Subcommand};
 use super::error::Error;
+use super::exec::{self, StreamEvent};
 use super::flags::{Flag, FlagKind};
 use super::resources::{self, FindOptions};
 use super::step::{self, CommandEnv, Ctx, Flow, Next, RequestOptions};
@@ -67,6 +68,8 @@ pub struct Debug {
     pending_attach: Option<(Key, Str)>,
     /// The current attach session.
     session: Option<attach::AttachSession>,
+    /// The pod and container of that session, until it has shown some output.
+    silent_container: Option<(Key, Str)>,
 }
 
 /// Maximum time to wait for the container to start. Upstream waits indefinitely.
@@ -101,6 +104,7 @@ fn start(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
         should_attach,
         pending_attach: None,
         session: None,
+        silent_container: None,
     }))
 }
 
@@ -170,8 +174,8 @@ fn generate_name(ctx: &Ctx<'_>, base: &str, seed: &str) -> Str {
 impl Debug {
     /// Debugs the next object, then attaches to its container if requested.
     pub fn step(&mut self, ctx: &mut Ctx<'_>) -> Flow<Next> {
-        if let Some(session) = &self.session {
-            return session.print_next_output(ctx);
+        if let Some(session) = self.session.clone() {
+            return self.print_next_output(ctx, &session);
         }
         if let Some((pod, container)) = self.pending_attach.take() {
             return self.attach(ctx, &pod, &container);
@@ -204,6 +208,27 @@ impl Debug {
         };
         if self.should_attach && !container.is_empty() {
             self.pending_attach = Some((pod, container));
+        }
+        Ok(Next::Again)
+    }
+
+    /// Prints the session's next output. As in `kubectl run`, a container that has written all of
+    /// it before the attach shows its logs.
+    fn print_next_output(
+        &mut self,
+        ctx: &mut Ctx<'_>,
+        session: &attach::AttachSession,
+    ) -> Flow<Next> {
+        match exec::read_stream(ctx)? {
+            StreamEvent::Idle => {}
+            StreamEvent::Output => self.silent_container = None,
+            StreamEvent::Exited(code) => {
+                if let Some((pod, container)) = self.silent_container.take() {
+                    attach::print_logs(ctx, &pod, container)?;
+                }
+                session.end(ctx);
+                return Ok(Next::Exit(code));
+            }
         }
         Ok(Next::Again)
     }
@@ -378,6 +403,7 @@ impl Debug {
         }
         let attach_options = attach::AttachOptions::of(&self.invocation.flags);
         self.session = Some(attach_options.attach(ctx, &found, container.clone())??);
+        self.silent_container = Some((pod.clone(), container.clone()));
         Ok(Next::Again)
     }
 }
