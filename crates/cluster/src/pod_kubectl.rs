@@ -134,7 +134,10 @@ impl PodKubectl {
         }));
         self.output.exit = step.exit;
         match self.process.listener() {
-            Some(LocalListener::Proxy(port)) => {
+            Some(LocalListener::Proxy { filters_paths: true, .. }) => {
+                self.fail(declined!("error: the filter of kubectl proxy in a pod is not simulated"))
+            }
+            Some(LocalListener::Proxy { port, .. }) => {
                 self.output.listener = Some(self.local_port(*port).into())
             }
             Some(forward) => self.output.forwarded_ports = forward.ports(),

@@ -4,7 +4,6 @@
 //! Models kubectl/pkg/rawhttp/raw.go and client-go's decoding of error responses. The response body
 //! is printed unchanged.
 
-use std::net::Ipv4Addr;
 use std::sync::Arc;
 
 use super::command::Invocation;
@@ -15,9 +14,6 @@ use super::task::Task;
 use orrery_api::rpc::{Call, ResponseBody};
 use orrery_api::{HttpRequest, HttpResponse, Status, Str, quote};
 use orrery_manifest as manifest;
-use orrery_sim::declined;
-use orrery_userland::net::{self, Fetch, NetResult};
-use orrery_userland::{Files as _, Stream};
 
 /// The task that sends a raw request.
 #[derive(Clone, Debug)]
@@ -70,16 +66,11 @@ impl Raw {
 
     /// Sends the request and prints the response.
     pub fn step(&mut self, ctx: &mut Ctx<'_>) -> Flow<Next> {
-        let curl_fetch = ctx.env().curl_fetch.clone();
-        let curl_request = curl_fetch.as_ref().map(|fetch| Arc::new(fetch.request.clone()));
-        let call = Call::Http(curl_request.unwrap_or_else(|| self.request.clone()));
+        let call = Call::Http(self.request.clone());
         let response = match ctx.request(call, RequestOptions::default())?? {
             ResponseBody::Http(response) => response,
             _ => return Err(Error::plain("unexpected response from the server").into()),
         };
-        if let Some(fetch) = curl_fetch.filter(|_| !response.streams) {
-            return Ok(print_as_curl(&fetch, response, ctx));
-        }
         if response.code >= 400 {
             return Err(status_error(&response).into());
         }
@@ -90,29 +81,6 @@ impl Raw {
         ctx.print(response.body.as_str());
         Ok(Next::Exit(0))
     }
-}
-
-/// Prints a response according to the `curl` flags.
-fn print_as_curl(fetch: &Fetch, response: Arc<HttpResponse>, ctx: &mut Ctx<'_>) -> Next {
-    let mut files = ctx.env().files.clone();
-    let result = NetResult::Response(Ipv4Addr::LOCALHOST, response);
-    let before = files.version();
-    let (output, next) = fetch.advance(&result, ctx.now(), &mut files);
-    let net::Next::Exit(code) = next else {
-        ctx.eprintln(declined!("curl: a second request is not simulated for kubectl proxy"));
-        return Next::Exit(2);
-    };
-    if files.version() != before {
-        ctx.eprintln(declined!("curl: -o FILE is not simulated for kubectl proxy; use > FILE"));
-        return Next::Exit(23);
-    }
-    for (stream, text) in output {
-        match stream {
-            Stream::Out => ctx.print(text),
-            Stream::Err => ctx.eprint(text),
-        }
-    }
-    Next::Exit(code)
 }
 
 /// Converts an HTTP error response into an API status error. A server error that is plain text is

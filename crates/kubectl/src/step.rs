@@ -70,7 +70,7 @@ pub struct CommandEnv {
     pub config_files: ConfigFiles,
     /// `$PATH`, in which plugins are found.
     pub search_path: Str,
-    /// The `curl` request being relayed, if any. Every response is then printed, including errors.
+    /// The request to relay, if this process is a copy of `kubectl proxy`.
     pub curl_fetch: Option<Arc<orrery_userland::net::Fetch>>,
     /// Local ports that other processes have bound.
     pub ports_in_use: Vec<u16>,
@@ -138,8 +138,13 @@ impl CommandEnv {
 /// The ports on the user's machine that a running process listens on.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum LocalListener {
-    /// `kubectl proxy` on this port.
-    Proxy(u16),
+    /// `kubectl proxy`.
+    Proxy {
+        address: IpAddr,
+        port: u16,
+        /// Whether a flag says which paths or methods it serves.
+        filters_paths: bool,
+    },
     /// `kubectl port-forward`.
     Forward {
         addresses: Vec<IpAddr>,
@@ -152,17 +157,20 @@ impl LocalListener {
     /// Returns the local ports.
     pub fn ports(&self) -> Vec<u16> {
         match self {
-            Self::Proxy(port) => vec![*port],
+            Self::Proxy { port, .. } => vec![*port],
             Self::Forward { ports, .. } => ports.iter().map(|(local, _)| *local).collect(),
         }
     }
 
-    /// Returns whether a request to `ip`, an address of this machine, is forwarded to a pod.
+    /// Returns whether the process takes a request to `ip`, an address of this machine.
     pub fn forwards(&self, ip: Ipv4Addr, request: &NetRequest) -> bool {
-        let Self::Forward { addresses, ports } = self else { return false };
+        let addresses = match self {
+            Self::Proxy { address, .. } => std::slice::from_ref(address),
+            Self::Forward { addresses, .. } => addresses.as_slice(),
+        };
         !request.is_udp()
             && addresses.iter().any(|address| address.is_unspecified() || *address == ip)
-            && ports.iter().any(|(local, _)| request.port() == Some(*local))
+            && request.port().is_some_and(|port| self.ports().contains(&port))
     }
 }
 

@@ -10,8 +10,8 @@ use orrery_sim::support::{Support, Table};
 
 const TABLES: &str = include_str!("kubectl.support");
 /// The flags that fail the command, because without them it would do something else altogether.
-const REFUSED: &str = "accept-paths api-prefix edit interactive password prune prune-allowlist \
-    reject-methods reject-paths resource-version username www";
+const REFUSED: &str =
+    "api-prefix edit interactive password prune prune-allowlist resource-version username www";
 
 /// Returns the notes about an invocation's flags, or the error for one that fails the command.
 pub(crate) fn check(invocation: &Invocation) -> Result<Vec<String>, Error> {

@@ -5,10 +5,9 @@
 
 use std::sync::Arc;
 
-use super::curl;
 use super::etcd_container;
 use super::program::{ClientEvent, ClientProgram};
-use super::world::{ClientLaunch, Workstation};
+use super::world::{ClientLaunch, NetCall, Workstation};
 use super::{Out, Record};
 use crate::forwarding::Served;
 use crate::{kubeconfig, tls};
@@ -21,13 +20,14 @@ use orrery_etcdctl::{self as etcdctl, Hosts};
 use orrery_kubectl::process::{self as kubectl, ProcessSpec};
 use orrery_sim::{Address, Duration, Map};
 use orrery_userland::files::{FileKind, Files as _, absolute_path, parent_dir};
-use orrery_userland::net::ClientEnv;
 use orrery_userland::shell::Shell;
 use orrery_userland::{self as userland, Attachment, Input, Machine, World as _, split_args};
 
 /// The time kubectl takes to load its configuration and discovery data. Every command therefore
 /// takes at least a tenth of a second.
 const STARTUP: Duration = Duration::from_millis(100);
+/// The time `kubectl proxy` takes to pass a request on.
+const RELAY_DELAY: Duration = Duration::from_millis(1);
 
 /// A client program and the process that waits for it.
 #[derive(Clone, Debug)]
@@ -144,6 +144,12 @@ impl Clients {
             results.merge(new);
         }
         world.finish_forwarded(&mut client.program, machine);
+        if client.program.kubectl().is_some_and(kubectl::Process::is_relay) {
+            if exit.is_some() {
+                self.all.retain(|client| client.id != id);
+            }
+            return;
+        }
         printed.iter().for_each(|piece| print(id, piece, machine, world));
         if let Some((name, text)) = edits {
             return self.edit(id, (name, text), machine, world, out);
@@ -322,6 +328,31 @@ impl Clients {
         self.forward_calls(machine, world, out) || is_busy
     }
 
+    /// Starts the copy of a `kubectl proxy` that relays a call, whose request is in `spec`.
+    pub(crate) fn start_relay(
+        &mut self,
+        call: &NetCall,
+        spec: ProcessSpec,
+        machine: &mut Machine,
+        world: &mut Workstation,
+        out: &mut Out,
+    ) {
+        let id = call.id;
+        // The relay of a call that timed out may still be waiting.
+        if let Some(at) = self.all.iter().position(|client| client.id == id) {
+            let earlier = self.all.remove(at);
+            self.stop(earlier, machine, world, out);
+        }
+        self.count_start();
+        let shell = machine.channel(id) as usize;
+        world.attribute(out.record(Record::Started { words: "kubectl proxy".into() }), shell);
+        let now = world.now();
+        let spec = ProcessSpec { number: self.started, startup: RELAY_DELAY, ..spec };
+        let relay = out.nested(|out| kubectl::Process::start_relay(spec, call.number, now, out));
+        let program = ClientProgram::Kubectl(relay);
+        self.all.push(Client { id, env_id: machine.env_id(id), shell, program, editor: None });
+    }
+
     /// Stops a client whose process no longer waits for it.
     fn stop(
         &self,
@@ -380,15 +411,7 @@ impl Clients {
             let process = out.nested(|out| etcdctl::Process::start(start, now, out));
             return ClientProgram::Etcdctl(process);
         }
-        let mut args: Vec<String> = argv[1..].iter().map(Str::to_string).collect();
-        let mut curls = None;
-        let env = ClientEnv { files: &files, ..ClientEnv::of(world, shell, input.as_deref()) };
-        if name == "curl"
-            && let Some(fetch) = curl::proxied(&argv[1..], &world.served, env)
-        {
-            args = ["get", "--raw", &fetch.request.path].map(str::to_owned).into();
-            curls = Some(Arc::new(fetch));
-        }
+        let args: Vec<String> = argv[1..].iter().map(Str::to_string).collect();
         let servers = world.hosts.get(&env_id).map_or(&self.servers, |host| &host.servers).clone();
         let start = ProcessSpec {
             args,
@@ -401,8 +424,8 @@ impl Clients {
             servers,
             certificates: tls::certificates(&world.hosts),
             number: self.started,
-            startup: if curls.is_some() { Duration::from_millis(1) } else { STARTUP },
-            curl_fetch: curls,
+            startup: STARTUP,
+            curl_fetch: None,
             ports_in_use: world.ports_in_use(env_id),
         };
         let mut process = out.nested(|out| match name {

@@ -1,4 +1,5 @@
-//! Calls to the ports of `kubectl port-forward`, which that process carries instead of the network.
+//! Calls to the ports of `kubectl port-forward` and `kubectl proxy`, which those processes carry
+//! instead of the network.
 //!
 //! Invariant: a port belongs to the machine on which its kubectl runs.
 //!
@@ -10,6 +11,7 @@ use crate::clients::Clients;
 use crate::program::ClientProgram;
 use crate::world::Workstation;
 use crate::{MACHINE, Out, Terminal};
+use orrery_kubectl::process::ProcessSpec;
 use orrery_kubectl::step::LocalListener;
 use orrery_userland::net::{NetRequest, NetResult};
 use orrery_userland::{Machine, Stream, World as _};
@@ -80,7 +82,10 @@ impl Clients {
             let Some(call) = world.inflight.iter_mut().find(|it| it.number == number) else {
                 continue;
             };
+            let proxy = self.get(kubectl_pid).and_then(|it| it.program.kubectl()?.proxy_spec());
+            let fetch = call.request.fetch(Ipv4Addr::LOCALHOST);
             let line = match self.get(kubectl_pid).map(|client| &mut client.program) {
+                _ if proxy.is_some() => Some(String::new()),
                 Some(ClientProgram::Kubectl(process)) => {
                     out.nested(|out| process.forward(number, &call.request, out))
                 }
@@ -90,11 +95,20 @@ impl Clients {
             let timed_out =
                 |after| (now + after, NetResult::NoResponse(Ipv4Addr::LOCALHOST, after));
             call.result = match line {
+                Some(_) if proxy.is_some() && fetch.is_none() => {
+                    Some((now, NetResult::Reached(Ipv4Addr::LOCALHOST)))
+                }
                 Some(_) => call.request.response_timeout().map(timed_out),
                 None => Some((now, NetResult::Refused(Ipv4Addr::LOCALHOST))),
             };
             if let Some((at, _)) = call.result {
                 out.timer_at(at, MACHINE);
+            }
+            if let Some(proxy) = proxy.filter(|_| fetch.is_some()) {
+                let call = call.clone();
+                let spec = ProcessSpec { curl_fetch: fetch, ..proxy };
+                self.start_relay(&call, spec, machine, world, out);
+                continue;
             }
             machine.write_output(kubectl_pid, Stream::Out, &line.unwrap_or_default(), world);
         }

@@ -21,7 +21,6 @@
 mod clients;
 mod completion;
 mod copies;
-mod curl;
 mod detours;
 mod downloads;
 mod etcd_container;

@@ -6,7 +6,6 @@
 
 use std::net::Ipv4Addr;
 
-use super::curl;
 use super::host::{self, HostRequest, HostRequests, RemoteMachine};
 use super::runs::Runs;
 use super::shells::{ShellState, number_at};
@@ -114,7 +113,7 @@ pub(crate) struct Workstation {
     pub rich_text: Option<Text>,
     /// The local ports that kubectl serves.
     pub served: Vec<Served>,
-    /// The calls in flight that have yet to be handed to a `kubectl port-forward`.
+    /// The calls in flight that have yet to be handed to the kubectl that serves their port.
     pub forwarded: Vec<ForwardedCall>,
     /// The ID and command of each workstation process.
     pub running: Vec<userland::ProcessEntry>,
@@ -464,7 +463,6 @@ impl userland::World for Workstation {
                 return ProgramState::NeedsStdin;
             }
             "kubectl" | "helm" | "etcdctl" | "etcdutl" => {}
-            "curl" if curl::proxied(args, &self.served, env).is_some() => {}
             "curl" | "nc" | "ping" | "telnet" | "wget" => {
                 return match NetRequest::of_command(argv, env) {
                     Some(Ok(request)) => self.first_call(id, self.current_env_id, argv, request),
@@ -525,9 +523,7 @@ impl userland::World for Workstation {
             }
             _ => return ProgramState::NotFound,
         }
-        let input = input
-            .filter(|text| matches!(name, "curl" | "kubectl") || !text.is_empty())
-            .map(Str::from);
+        let input = input.filter(|text| name == "kubectl" || !text.is_empty()).map(Str::from);
         self.launches.push(ClientLaunch {
             id,
             env_id: self.current_env_id,

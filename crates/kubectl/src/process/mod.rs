@@ -63,7 +63,7 @@ pub struct ProcessSpec {
     pub number: u32,
     /// The delay before the first step.
     pub startup: Duration,
-    /// The `curl` request to relay, if this process runs on behalf of `kubectl proxy`.
+    /// The request to relay, if this process is a copy of `kubectl proxy`.
     pub curl_fetch: Option<Arc<Fetch>>,
     /// Local ports that other processes have bound.
     pub ports_in_use: Vec<u16>,

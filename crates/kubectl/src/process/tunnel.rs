@@ -1,12 +1,13 @@
-//! The connections that a running `kubectl port-forward` carries.
+//! The connections that a running `kubectl port-forward` or `kubectl proxy` carries.
 //!
 //! Models handleConnection of client-go/tools/portforward. Invariant: each connection gets one
 //! result, at the latest when the process disconnects.
 
 use std::net::Ipv4Addr;
 
-use super::{Process, Token};
+use super::{Process, ProcessSpec, Token};
 use crate::step::{InboundEvent, LocalListener};
+use crate::task::Task;
 use orrery_cli_runtime::Out;
 use orrery_sim::Time;
 use orrery_userland::net::{NetRequest, NetResult, TunnelConnection};
@@ -30,11 +31,32 @@ impl Process {
         Some(format!("Handling connection for {local_port}\n"))
     }
 
-    /// Stops listening, and closes the open connections.
+    /// Returns the inputs of this process, if it is a `kubectl proxy` that listens.
+    pub fn proxy_spec(&self) -> Option<ProcessSpec> {
+        let is_proxy = matches!(self.listener, Some(LocalListener::Proxy { .. }));
+        is_proxy.then(|| ProcessSpec::clone(&self.start))
+    }
+
+    /// Starts a copy of `kubectl proxy`, which relays the request in `spec` for the call `id`.
+    pub fn start_relay(spec: ProcessSpec, id: u32, now: Time, out: &mut Out) -> Self {
+        let mut relay = Self::start(spec, now, out);
+        relay.connections.open.push(id);
+        relay
+    }
+
+    /// Returns whether this process relays one request. Its output and exit code concern nobody.
+    pub fn is_relay(&self) -> bool {
+        self.start.curl_fetch.is_some()
+    }
+
+    /// Stops listening, and closes the open connections. A relay first sends its response.
     pub fn close_ports(&mut self) {
         self.listener = None;
+        let ip = Ipv4Addr::LOCALHOST;
+        let response = if let Task::Proxy(it) = &*self.task { it.response.clone() } else { None };
+        let result = response.map_or(NetResult::Closed(ip), |it| NetResult::Response(ip, it));
         for id in self.connections.open.drain(..) {
-            self.connections.ended.push((id, NetResult::Closed(Ipv4Addr::LOCALHOST)));
+            self.connections.ended.push((id, result.clone()));
         }
     }
 
