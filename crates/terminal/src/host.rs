@@ -17,7 +17,7 @@ use orrery_userland::{ProcessEnv, Stream};
 /// Root's home directory.
 pub const HOME: &str = "/root";
 /// The programs that run as a [`HostRequest`].
-pub const HOST_TOOLS: [&str; 37] = [
+pub const HOST_TOOLS: [&str; 38] = [
     "add-apt-repository",
     "apt",
     "apt-cache",
@@ -46,6 +46,7 @@ pub const HOST_TOOLS: [&str; 37] = [
     "poweroff",
     "ps",
     "reboot",
+    "runc",
     "service",
     "showmount",
     "ss",

@@ -5,7 +5,7 @@ use super::host::RemoteMachine;
 use orrery_api::Str;
 
 /// Programs, and how the dpkg status entries of the packages that contain them begin.
-const PACKAGES: [(&str, &str); 8] = [
+const PACKAGES: [(&str, &str); 9] = [
     ("containerd", "containerd"),
     ("crictl", "cri-tools\n"),
     ("ctr", "containerd"),
@@ -13,6 +13,7 @@ const PACKAGES: [(&str, &str); 8] = [
     ("kubeadm", "kubeadm\n"),
     ("kubectl", "kubectl\n"),
     ("kubelet", "kubelet\n"),
+    ("runc", "containerd"),
     ("showmount", "nfs-common\n"),
 ];
 

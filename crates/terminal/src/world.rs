@@ -60,6 +60,8 @@ const PROCESS_UTILS: [&str; 11] =
     ["bash", "dash", "nice", "nohup", "sh", "sleep", "sudo", "timeout", "watch", "xargs", "yes"];
 /// The local port that leads to the API server.
 const SERVER_PORT: u16 = 6443;
+/// The workstation's `/etc/hosts`. The machines also consult it, so it names no host.
+const HOSTS: &str = "127.0.0.1\tlocalhost\n::1\t\tlocalhost ip6-localhost ip6-loopback\n";
 /// The escape sequences that clear the screen and then the scrollback.
 const CLEAR: [&str; 2] = ["\u{1b}[2J", "\u{1b}[3J"];
 
@@ -143,6 +145,7 @@ impl Default for Workstation {
         let mut files = Files::default();
         // Guides install their plugins here.
         _ = files.insert_with_parents("/usr/local/bin", Entry::dir());
+        _ = files.insert_with_parents("/etc/hosts", Entry::text(HOSTS));
         Self {
             shells: vec![ShellState::default()],
             current_shell: 0,

@@ -1,4 +1,4 @@
-//! `docker` and the Docker-compatible `nerdctl`.
+//! `docker`, the Docker-compatible `nerdctl`, and `runc` below them.
 //!
 //! Docker lists pod containers together with all others; nerdctl lists one containerd namespace.
 
@@ -9,12 +9,18 @@ use super::{Effect, MachineContext, ToolResult, Unit, crictl};
 use orrery_api::{Str, Timestamp, Value};
 use orrery_kubelet::cri::Engine;
 use orrery_sim::{Duration, SharedSort, format_declined};
+use orrery_userland::Stream;
 use orrery_userland::getopt::{Args, Style, Syntax};
 
 const SYNTAX: Syntax<'static> = Syntax {
     stops_at_operand: true,
-    ..Syntax::new(Style::Pflag, "e|env|name|network|restart|tail|p|v")
+    ..Syntax::new(Style::Pflag, "e|env|name|net|network|restart|tail|p|publish|v|volume|mount")
 };
+/// The flags of `run` that take effect, or that change nothing for a container without a terminal.
+const RUN_FLAGS: [&str; 10] =
+    ["d", "detach", "e", "env", "i", "interactive", "name", "rm", "t", "tty"];
+const NERDCTL_VERSION: &str = "2.1.2";
+const RUNC_VERSION: &str = "1.3.0";
 
 /// Returns whether the machine's runtime ships with this client.
 pub(super) fn is_installed(client: &str, ctx: &MachineContext<'_>) -> bool {
@@ -42,14 +48,42 @@ pub(super) fn docker(args: &[&str], ctx: &MachineContext<'_>) -> ToolResult {
 /// Runs `nerdctl [-n NAMESPACE] COMMAND`.
 pub(super) fn nerdctl(args: &[&str], ctx: &MachineContext<'_>) -> ToolResult {
     let (namespace, argv) = ctr::argv(args, "default");
+    if matches!(argv[..], ["--version" | "-v"]) {
+        return ToolResult::stdout(format!("nerdctl version {NERDCTL_VERSION}\n"));
+    }
     let socket = Engine::Containerd.socket();
     let result = match ctx.is_stopped(Unit::CONTAINERD) {
         true => {
             Err(format!("cannot access containerd socket \"{socket}\": no such file or directory"))
         }
+        false if argv == ["version"] => Ok(ToolResult::stdout(format!(
+            "Client:\n Version:\tv{NERDCTL_VERSION}\n OS/Arch:\tlinux/amd64\n\nServer:\n \
+             containerd:\n  Version:\tv{}\n runc:\n  Version:\t{RUNC_VERSION}\n",
+            Engine::Containerd.version()
+        ))),
         false => run(namespace, &argv, ctx),
     };
     result.unwrap_or_else(|reason| ToolResult::failed(1, format!("FATA[0000] {reason}\n")))
+}
+
+/// Runs `runc`, of which only the version is simulated.
+pub(super) fn runc(args: &[&str]) -> ToolResult {
+    match args {
+        ["--version" | "-v"] => {
+            ToolResult::stdout(format!("runc version {RUNC_VERSION}\nspec: 1.2.1\n"))
+        }
+        _ => ToolResult::not_simulated("runc: anything but --version"),
+    }
+}
+
+/// Returns a note for each flag of `run` that has no effect, such as `-p`.
+fn ignored_flags(parsed: &Args<'_>) -> Vec<(Stream, String)> {
+    let ignored = parsed.flags.iter().filter(|(name, _)| !RUN_FLAGS.contains(name));
+    let note = |(name, _): &(&str, &str)| {
+        let dashes = &"--"[..name.len().min(2)];
+        (Stream::Err, format_declined!("run: {dashes}{name} is not simulated, and has no effect\n"))
+    };
+    ignored.map(note).collect()
 }
 
 // long: one match arm per subcommand.
@@ -93,6 +127,7 @@ fn run(namespace: &str, argv: &[&str], ctx: &MachineContext<'_>) -> Result<ToolR
                 true => success(vec![Effect::SaveContainer(new.clone())], &new.id),
                 false => containers::run_attached(new, parsed.has("rm"), ctx),
             };
+            result.output.splice(..0, ignored_flags(&parsed));
             result.effects.extend(is_pod_namespace.then(|| Effect::PullImage((*image).into())));
             result
         }

@@ -236,6 +236,7 @@ pub fn run(argv: &[Str], ctx: &MachineContext<'_>) -> ToolResult {
         "docker" => docker::docker(&args, ctx),
         "reboot" => ToolResult::with_effect(Effect::Reboot),
         "exportfs" => nfs::exportfs(&args, ctx).unwrap_or_else(identity),
+        "runc" => docker::runc(&args),
         "free" => processes::free(&args, ctx),
         "ip" => ip::ip(&args, ctx).unwrap_or_else(identity),
         "iptables" => iptables::iptables(&args, ctx),
