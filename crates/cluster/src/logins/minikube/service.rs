@@ -8,10 +8,13 @@ use orrery_userland::getopt::Args;
 
 use super::{exiting, is_on, table};
 use crate::Cluster;
-use crate::logins::script::{Outcome, echo, printed, run_script};
+use crate::logins::script::{Outcome, echo, note, printed, run_script};
+use crate::logins::shell_word;
 
-/// Fetches a page, and retries while the Service's pods start.
-const BROWSER: &str = "curl -sS -m 10 --retry 10 --retry-delay 3 --retry-connrefused";
+/// Fetches a page, and retries quietly while the Service's pods get ready.
+const BROWSER: &str = "curl -s -m 10 --retry 10 --retry-delay 3 --retry-connrefused";
+/// The exit code for a Service that is missing or has no running pod.
+const UNAVAILABLE: i32 = 115;
 
 impl Cluster {
     pub(super) fn minikube_service(&self, args: &Args<'_>) -> Outcome {
@@ -39,24 +42,47 @@ impl Cluster {
         if is_on(args, "url") {
             return Ok(printed(urls.join("\n") + "\n"));
         }
-        if let Some(service) = services.first().filter(|it| !self.selects_pods(it)) {
-            let reason = format!("no running pod for service {} found", service.name());
-            return Err(exiting(115, &format!("SVC_UNREACHABLE: service not available: {reason}")));
-        }
         let mut script = echo(listing.trim_end());
+        if let Some(service) = services.first() {
+            script += &self.await_running_pod(service)?;
+        }
         if let Some(url) = urls.first() {
             script += &echo(&format!("* Opening {url} with curl instead of a browser..."));
-            script += &format!("{BROWSER} {url}\n");
+            // The last try shows its error.
+            script += &format!("{BROWSER} {url} || curl -sS -m 10 {url}\n");
         }
         Ok(run_script(&script))
     }
 
-    /// Returns whether a Service selects a pod, which may still be starting.
-    fn selects_pods(&self, service: &Object) -> bool {
+    /// Returns the lines of a script that fail unless a pod of the Service runs within 30 seconds.
+    /// The real minikube does not wait, but a person is slower to type than a pasted lab.
+    fn await_running_pod(&self, service: &Object) -> Result<String, ToolResult> {
+        let namespace = service.namespace();
         let labels = StrMap::load(service.to_value().at("spec").at("selector"));
         let selector = Selector::from_map(&labels);
-        let mut pods = self.collection(Resource::PODS).into_iter().flat_map(|all| all.iter());
-        pods.any(|it| it.namespace() == service.namespace() && selector.matches(&it.meta().labels))
+        let all = self.collection(Resource::PODS).into_iter().flat_map(|all| all.iter());
+        let pods: Vec<&Object> = all
+            .filter(|it| it.namespace() == namespace && selector.matches(&it.meta().labels))
+            .collect();
+        let reason = format!(
+            "SVC_UNREACHABLE: service not available: no running pod for service {} found",
+            service.name()
+        );
+        if pods.is_empty() {
+            return Err(exiting(UNAVAILABLE, &reason));
+        }
+        if pods.iter().any(|it| it.field("status.phase").is_some_and(|phase| phase == "Running")) {
+            return Ok(String::new());
+        }
+        let pairs: Vec<String> = labels.iter().map(|(key, it)| format!("{key}={it}")).collect();
+        Ok(format!(
+            "runs() {{ kubectl get pods -n {namespace} -l {} -o name \
+             --field-selector=status.phase=Running | grep -q .; }}\n\
+             for try in $(seq 15); do if runs; then break; fi; sleep 2; done\n\
+             runs || {{ {}exit {UNAVAILABLE}; }}\n",
+            shell_word(&pairs.join(",")),
+            note(&format!("X Exiting due to {reason}"))
+        ))
     }
 
     fn chosen_services(&self, args: &Args<'_>) -> Result<Vec<&Object>, ToolResult> {
@@ -77,7 +103,7 @@ impl Cluster {
                  Name another namespace with -n, or list all Services with: minikube service list"
             );
             self.served_object(Resource::SERVICES, namespace, name)
-                .ok_or_else(|| exiting(115, &reason))
+                .ok_or_else(|| exiting(UNAVAILABLE, &reason))
         };
         args.operands.iter().map(find).collect()
     }
