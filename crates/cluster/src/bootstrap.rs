@@ -192,6 +192,14 @@ fn control_plane_endpoint(topology: &Topology) -> String {
     format!("https://{}:{}", topology.ip(host), port::APISERVER)
 }
 
+/// Returns the version of the Kubernetes packages that the machines start with.
+pub(crate) fn package_version(config: &Config) -> Str {
+    match config.has_newest_packages && config.installer != Installer::NotInstalled {
+        true => Str::new_static(machines::VERSION),
+        false => config.version.clone(),
+    }
+}
+
 /// Returns the description from which a machine's files are generated.
 pub(crate) fn machine_info(config: &Config, topology: &Topology, host: HostId) -> MachineInfo {
     let masters: Vec<HostId> = (0..topology.masters()).map(|at| topology.master(at)).collect();
@@ -208,10 +216,7 @@ pub(crate) fn machine_info(config: &Config, topology: &Topology, host: HostId) -
         pod_prefix: [10, 244, host.0 as u8],
         installed_at: config.start,
         version: config.version.clone(),
-        package_version: match config.installer {
-            Installer::NotInstalled => config.version.clone(),
-            _ => Str::new_static(machines::VERSION),
-        },
+        package_version: package_version(config),
         has_joined: has_joined(config, topology, host),
         is_prepared: config.is_prepared,
         installation: None,

@@ -48,6 +48,9 @@ pub struct Config {
     pub lenient_etcd: bool,
     /// The Kubernetes version that kubeadm installed, such as `1.36.2`.
     pub version: Str,
+    /// Whether the machines already have the newest packages and their repository, whatever
+    /// `version` runs. An upgrade then needs no installation.
+    pub has_newest_packages: bool,
     /// The infrastructure: on premises or in a cloud.
     pub ground: Ground,
     /// The method used to install Kubernetes.
@@ -239,6 +242,7 @@ impl Config {
             has_outside_users: true,
             lenient_etcd: false,
             version: Str::new_static(machines::VERSION),
+            has_newest_packages: false,
             ground: Ground::Own,
             installer: Installer::Kubeadm,
             style,

@@ -51,7 +51,7 @@ impl Cluster {
     /// Returns the version of the kubelet installed on a machine.
     pub(super) fn installed_kubelet_version(&self, host: HostId) -> Str {
         let machine = self.terminal.host(host);
-        machine.map_or(Str::new_static(orrery_machines::VERSION), |machine| {
+        machine.map_or(crate::bootstrap::package_version(&self.config), |machine| {
             packages::version("kubelet", &machine.files).into()
         })
     }

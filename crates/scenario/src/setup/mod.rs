@@ -189,6 +189,7 @@ impl Setup {
                 let named = std::mem::take(&mut self.config.named);
                 let is_named = self.named_masters || !is_real;
                 self.config = Config {
+                    has_newest_packages: self.config.has_newest_packages,
                     named: if is_named { named } else { preset.named.clone() },
                     masters: if self.named_masters { masters } else { preset.masters },
                     workers: if self.named_workers { workers } else { preset.workers },
@@ -212,11 +213,15 @@ impl Setup {
         Ok(())
     }
 
-    /// Parses an option of `cluster`: `version=`, `cni=`, `joined=`, `prepared=`, `cloud=` or
-    /// `qps=`.
+    /// Parses an option of `cluster`: `version=`, `packages=`, `cni=`, `joined=`, `prepared=`,
+    /// `cloud=` or `qps=`.
     fn cluster_option(&mut self, token: Token<'_>) -> Result<(), ScriptError> {
         if let Some(token) = token.strip_prefix("version=") {
             self.config.version = version(token)?;
+            // The machines on which the drills were recorded had the new packages in place.
+            self.config.has_newest_packages |= self.is_drill;
+        } else if token.text == "packages=newest" {
+            self.config.has_newest_packages = true;
         } else if let Some(token) = token.strip_prefix("cni=") {
             self.config.has_network = is_yes(token)?;
         } else if let Some(token) = token.strip_prefix("joined=") {
@@ -241,7 +246,8 @@ impl Setup {
             self.config.costs.controllers.rate_factor = qps / CONTROLLER_QPS;
             self.config.costs.scheduler.rate = (qps, qps * 2);
         } else {
-            return Err(token.error("expected version=, cni=, joined=, prepared=, cloud= or qps="));
+            let options = "version=, packages=newest, cni=, joined=, prepared=, cloud= or qps=";
+            return Err(token.error(format!("expected {options}")));
         }
         Ok(())
     }

@@ -17,6 +17,9 @@ pub fn written(config: &Config) -> String {
     let mut options = String::new();
     if config.version != default.version {
         options += &format!(" version={}", config.version);
+        if config.has_newest_packages {
+            options += " packages=newest";
+        }
     }
     if !config.has_network {
         options += " cni=no";
