@@ -86,7 +86,9 @@ fn parse_step(back: bool, tokens: &mut Tokens<'_>) -> Result<Action, ScriptError
 
 fn expect(tokens: &mut Tokens<'_>) -> Result<Action, ScriptError> {
     let mut ahead = tokens.clone();
-    let present = ahead.next().is_none_or(|token| token.text != "no");
+    let is_negated = ahead.next().is_some_and(|token| token.text == "no");
+    // No message begins with "such": in `expect no such file`, the "no" belongs to the text.
+    let present = !is_negated || ahead.clone().next().is_some_and(|token| token.text == "such");
     if !present {
         *tokens = ahead;
     }

@@ -561,6 +561,14 @@ mod tests {
     }
 
     #[test]
+    fn no_before_such_is_a_part_of_the_text() {
+        let (script, _) = parse("expect no such file\nexpect no no such file");
+        let actions: Vec<_> = script.steps.into_iter().map(|step| step.action).collect();
+        let expect = |present| Action::Expect { text: "no such file".into(), present };
+        assert_eq!(actions, [expect(true), expect(false)]);
+    }
+
+    #[test]
     fn errors_have_line_and_column() {
         let profile = "seed 1\nprofile a <<EOF\napiVersion: orrery.sim/v1\nkind: ImageProfile\n\
                        images:\n- image: a\n  startup: soon\nEOF";
