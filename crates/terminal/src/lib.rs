@@ -65,6 +65,7 @@ pub use {
     detours::{Attempt, Detour, DetourKind},
     lines::has_open_quote,
     orrery_cli_runtime::results,
+    orrery_userland::shell::last_command_name,
     runs::{Run, RunStart, RunState, Runs},
     shell_view::ShellView,
     shells::{SHELLS_MAX, ShellAction},

@@ -46,6 +46,7 @@ pub struct Reader {
     on: Option<String>,
     /// The machine on which the user types after the script; `None` for their own.
     terminal: Option<String>,
+    logins: terminal::Logins,
     /// Whether an action that needs the running cluster has been parsed.
     acted: bool,
     /// Number of branches so far.
@@ -74,6 +75,7 @@ impl Reader {
             errors: Vec::new(),
             on: None,
             terminal: None,
+            logins: terminal::Logins::default(),
             acted: false,
             branches: 1,
             lesson_steps: Vec::new(),
@@ -104,7 +106,7 @@ impl Reader {
     pub fn end(mut self) -> (Script, Vec<ScriptError>) {
         self.conclude_lesson_step();
         if let Some(host) = &self.terminal {
-            self.steps.extend(terminal::closing_steps(host, &self.steps));
+            self.steps.extend(terminal::closing_steps(host, &self.steps, &self.logins));
         }
         let title = self.text.lines().next().and_then(|line| line.strip_prefix('#'));
         let title = title.unwrap_or_default().trim().to_owned();
@@ -399,7 +401,7 @@ impl Reader {
     fn command(&mut self, line: usize, source: &str, command: &str, lines: &mut Lines<'_>) {
         let (expected, stable) = expected_output(lines);
         let typed = match &self.on {
-            Some(host) => format!("ssh {host} '{}'", command.replace('\'', "'\\''")),
+            Some(host) => self.logins.line(host, command),
             None => command.to_owned(),
         };
         self.push(line, source, Action::Run { line: typed, expected, lines: stable });

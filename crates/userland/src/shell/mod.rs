@@ -30,7 +30,7 @@ pub use self::ast::{Dialect, Node, Script};
 pub use self::builtins::{Read, names};
 pub use self::command::quote;
 pub use self::jobs::BackgroundJob;
-pub use self::parse::parse_interactive;
+pub use self::parse::{last_command_name, parse_interactive};
 pub use self::pathname::expand_glob;
 pub use self::port_check::DEV_TCP;
 pub use self::repetition::Repetition;

@@ -34,6 +34,22 @@ pub fn parse_interactive(text: &str, dialect: Dialect) -> Result<Script, SyntaxE
     }
 }
 
+/// Returns the name of the last command of a line, if that is a simple one in the line's own shell.
+pub fn last_command_name(line: &str) -> Option<Str> {
+    let mut script = parse(line, Dialect::Bash).ok()?;
+    loop {
+        script = match &*script {
+            Node::List(all) => all.last()?.clone(),
+            Node::AndOr(all) => all.last()?.1.clone(),
+            Node::Simple(words, ..) => {
+                let [Part::Plain(name)] = &words.first()?[..] else { return None };
+                return Some(name.clone());
+            }
+            _ => return None,
+        };
+    }
+}
+
 /// A byte offset in a script and its line number.
 pub(super) type SourcePos = (usize, u32);
 

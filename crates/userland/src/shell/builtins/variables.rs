@@ -17,7 +17,9 @@ impl Process {
         kernel: &mut Kernel<'_>,
     ) -> i32 {
         if args.operands.is_empty() {
-            let line = |(name, value): (&Str, &Str)| format!("export {name}='{value}'\n");
+            let line = |(name, value): (&Str, &Str)| {
+                format!("export {name}='{}'\n", value.replace('\'', "'\\''"))
+            };
             let text: String = self.shell.exported().map(line).collect();
             self.print(kernel, Stream::Out, &text);
         }
