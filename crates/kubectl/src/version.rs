@@ -48,7 +48,7 @@ pub struct Version {
     format: Str,
 }
 
-fn start(invocation: &Invocation, _: &CommandEnv) -> Result<Task, Error> {
+fn start(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
     if !invocation.args.is_empty() {
         let args = invocation.args.join(" ");
         return Err(Error::plain(format!("extra arguments: [{args}]")));
@@ -58,7 +58,7 @@ fn start(invocation: &Invocation, _: &CommandEnv) -> Result<Task, Error> {
         return Err(Error::plain("--output must be 'yaml' or 'json'"));
     }
     if invocation.flags.is_on("client") {
-        return Ok(Local::print(format_versions(format, None), Next::Exit(0)));
+        return Ok(Local::print(format_versions(format, env, None), Next::Exit(0)));
     }
     Ok(Task::from(Version { format: format.into() }))
 }
@@ -71,25 +71,33 @@ impl Version {
             Ok(ResponseBody::Http(response)) => response,
             Ok(_) => return Err(Error::plain("unexpected response from the server").into()),
             Err(error) => {
-                ctx.print(format_versions(&self.format, None));
+                ctx.print(format_versions(&self.format, ctx.env(), None));
                 return Err(error.into());
             }
         };
         let server = manifest::parse_json(&response.body).unwrap_or_default();
-        ctx.print(format_versions(&self.format, Some(server)));
+        ctx.print(format_versions(&self.format, ctx.env(), Some(server)));
         Ok(Next::Exit(0))
     }
 }
 
+/// Returns the version of the machine's kubectl package, if it has one.
+fn installed_version(env: &CommandEnv) -> Option<&str> {
+    let (_, package) = env.files.get("/var/lib/dpkg/status")?.split_once("Package: kubectl\n")?;
+    let version = package.lines().find_map(|line| line.strip_prefix("Version: "))?;
+    version.split('-').next()
+}
+
 /// Formats the client version and, if given, the server version.
-fn format_versions(format: &str, server: Option<Value>) -> String {
+fn format_versions(format: &str, env: &CommandEnv, server: Option<Value>) -> String {
+    let version = installed_version(env).unwrap_or(CLIENT_VERSION);
     if format.is_empty() {
         let client_lines =
-            format!("Client Version: v{CLIENT_VERSION}\nKustomize Version: {KUSTOMIZE_VERSION}\n");
+            format!("Client Version: v{version}\nKustomize Version: {KUSTOMIZE_VERSION}\n");
         let server = server.map(|it| format!("Server Version: {}\n", it.at("gitVersion").text()));
         return client_lines + &server.unwrap_or_default();
     }
-    let mut client = discovery::version(CLIENT_VERSION);
+    let mut client = discovery::version(version);
     client.make_map().retain(|key, _| !key.starts_with("emul") && !key.starts_with("minComp"));
     let mut all =
         Value::map([("clientVersion", client), ("kustomizeVersion", KUSTOMIZE_VERSION.into())]);
