@@ -163,9 +163,11 @@ impl Terminal {
         true
     }
 
-    /// Returns whether a line names a workstation file, as lines typed by the page do.
+    /// Returns whether a line names a workstation file, as lines typed by the page do. A file in
+    /// `/etc` does not count, because the machines have theirs under the same names.
     fn names_file(&self, line: &str) -> bool {
-        line.split_whitespace().any(|arg| self.world.files.get(&absolute_path(HOME, arg)).is_some())
+        let mut args = line.split_whitespace().filter(|arg| !arg.starts_with("/etc/"));
+        args.any(|arg| self.world.files.get(&absolute_path(HOME, arg)).is_some())
     }
 
     /// Submits a line to the shell, or holds it until the command is complete.
