@@ -16,7 +16,7 @@ use super::task::Task;
 use super::walk::Walk;
 use super::{attach, until};
 use orrery_api::rpc::{Call, DeleteOptions, Part, Patch, Payload};
-use orrery_api::{Key, Object, Resource, Str, Value, names, patch, quote};
+use orrery_api::{Connect, Key, LogOptions, Object, Resource, Str, Value, names, patch, quote};
 use orrery_sim::{Duration, Fingerprint, Rng, declined};
 use profile::{DebugStyle, Profile};
 
@@ -212,8 +212,8 @@ impl Debug {
         Ok(Next::Again)
     }
 
-    /// Prints the session's next output. As in `kubectl run`, a container that has written all of
-    /// it before the attach shows its logs.
+    /// Prints the session's next output. What a container wrote before the attach is lost, as on a
+    /// real cluster, unless it says that the command is not simulated.
     fn print_next_output(
         &mut self,
         ctx: &mut Ctx<'_>,
@@ -224,7 +224,11 @@ impl Debug {
             StreamEvent::Output => self.silent_container = None,
             StreamEvent::Exited(code) => {
                 if let Some((pod, container)) = self.silent_container.take() {
-                    attach::print_logs(ctx, &pod, container)?;
+                    let options = LogOptions { container, ..LogOptions::default() };
+                    let log = ctx.connect(&pod, Connect::Log(options))?;
+                    if let Some(log) = log.ok().filter(|log| log.is_declined) {
+                        ctx.print(log.body.as_str());
+                    }
                 }
                 session.end(ctx);
                 return Ok(Next::Exit(code));
