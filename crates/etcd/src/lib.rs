@@ -14,6 +14,8 @@
 
 mod alarm;
 mod command;
+#[doc(hidden)]
+pub mod initial_cluster;
 mod lease;
 mod member;
 mod membership;

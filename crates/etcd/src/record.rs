@@ -36,6 +36,13 @@ pub enum Record {
         /// The exit reason.
         why: Exit,
     },
+    /// The member refused a message from another cluster. It reports each sender once in a while.
+    ClusterMismatch {
+        /// The sender's member ID.
+        from: u64,
+        /// The sender's cluster ID.
+        cluster: u64,
+    },
 }
 
 /// The highest revision and index recorded so far. Shared by all members, so that only the first to
@@ -87,6 +94,7 @@ impl Record {
             }
             Self::Said(line) => hash.str(&line.to_string()),
             Self::Exited { member, why: reason } => hash.u64(*member << 8 | *reason as u64),
+            Self::ClusterMismatch { from, cluster } => hash.u64(from ^ cluster),
         }
     }
 }
@@ -104,6 +112,10 @@ impl fmt::Display for Record {
             Self::Written { revision, key, .. } => write!(f, "put {key} rev {revision}"),
             Self::Committed { term, index } => write!(f, "committed entry {index} of term {term}"),
             Self::Said(line) => line.fmt(f),
+            Self::ClusterMismatch { from, .. } => {
+                write!(f, "request cluster ID mismatch from member {from:x}")
+            }
+            Self::Exited { why: Exit::Terminated, .. } => f.write_str("closed etcd server"),
             Self::Exited { why: Exit::Removed, .. } => {
                 f.write_str("the member has been permanently removed from the cluster")
             }

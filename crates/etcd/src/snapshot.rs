@@ -60,6 +60,22 @@ impl<V: StoredValue> Backup<V> {
         Self { state, ..self.clone() }
     }
 
+    /// Returns a copy whose revision is higher by `count`, and which has no history. Models
+    /// `--bump-revision` with `--mark-compacted`.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn bumped(&self, count: u64) -> Self {
+        let mut state = self.state.clone();
+        state.store.bump_revision(count);
+        Self::new(state, self.bytes)
+    }
+
+    /// Returns the size of the database.
+    #[doc(hidden)]
+    pub fn bytes(&self) -> u64 {
+        self.bytes
+    }
+
     pub fn status(&self) -> BackupStatus {
         let store = &self.state.store;
         let live = store.range(&KeyRange::prefix(""), store.compacted().max(1), 1);

@@ -26,7 +26,7 @@ impl<V: StoredValue> Member<V> {
         request: Arc<Request<V>>,
         out: &mut Out<V>,
     ) {
-        if matches!(*request, Request::Connect) {
+        if matches!(*request, Request::Connect | Request::Handshake(_)) {
             return self.respond(client, Ok(Reply::Connected), out);
         }
         if let Err(error) = self.check_request(&request, out) {
@@ -69,6 +69,7 @@ impl<V: StoredValue> Member<V> {
             | Request::MemberRemove { .. }
             | Request::MemberUpdate { .. } => return self.serve_or_forward(client, request, out),
             Request::Connect
+            | Request::Handshake(_)
             | Request::Status
             | Request::HashKv { .. }
             | Request::Leases

@@ -53,8 +53,9 @@ impl<V: StoredValue> Member<V> {
         out: &mut Out<V>,
     ) {
         let Ok(Reply::HashKv(remote)) = &response.result else { return };
-        let is_comparable =
-            remote.revision == local.revision && remote.compacted == local.compacted;
+        let is_comparable = response.cluster == self.cluster
+            && remote.revision == local.revision
+            && remote.compacted == local.compacted;
         if !is_comparable || remote.hash == local.hash {
             return;
         }

@@ -125,6 +125,24 @@ impl<V: StoredValue> Disk<V> {
         self.id
     }
 
+    /// Returns the cluster ID, or 0 if the disk is unused.
+    #[doc(hidden)]
+    pub const fn cluster(&self) -> u64 {
+        self.cluster
+    }
+
+    /// Returns the size of the database file.
+    #[doc(hidden)]
+    pub const fn db_bytes(&self) -> u64 {
+        self.db_bytes
+    }
+
+    /// Returns the database as `etcdutl` reads it.
+    #[doc(hidden)]
+    pub fn backup(&self) -> Backup<V> {
+        Backup::new(self.state.clone(), self.db_bytes)
+    }
+
     /// Returns the stored applied state.
     pub fn state(&self) -> &State<V> {
         &self.state
@@ -153,6 +171,21 @@ impl<V: StoredValue> Default for Disk<V> {
 }
 
 impl<V: StoredValue> Member<V> {
+    /// Returns a copy of what the running member has on its disk.
+    #[doc(hidden)]
+    pub fn copy_disk(&self) -> Disk<V> {
+        Disk {
+            id: self.node.id(),
+            cluster: self.cluster,
+            joins: self.joins,
+            starts: self.starts,
+            is_corrupt: false,
+            storage: self.node.storage().clone(),
+            state: self.state.clone(),
+            db_bytes: self.db_bytes,
+        }
+    }
+
     /// Converts the member into its current disk contents.
     pub(super) fn into_disk(self) -> Disk<V> {
         Disk {

@@ -74,7 +74,7 @@ impl<V: StoredValue> Member<V> {
 /// dropped, and a second pause is ignored.
 pub(super) fn defer<V: StoredValue>(backlog: &mut VecDeque<Input<V>>, input: Input<V>) {
     let is_tick = |input: &Input<V>| matches!(input, Input::Timer(Timer::Tick));
-    let is_local = matches!(input, Input::Timer(_) | Input::Fault(_));
+    let is_local = matches!(input, Input::Timer(_) | Input::Fault(_) | Input::Terminate);
     let is_redundant = is_tick(&input) && backlog.iter().any(is_tick);
     let is_redundant = is_redundant || matches!(input, Input::Fault(Fault::Pause));
     if !is_redundant && (is_local || backlog.len() < BACKLOG_MAX) {

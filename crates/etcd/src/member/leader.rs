@@ -138,7 +138,9 @@ impl<V: StoredValue> Member<V> {
         out: &mut Out<V>,
     ) {
         if number == UNSOLICITED {
-            if response.result.err() == Some(Error::MemberRemoved(self.node.id())) {
+            let is_own_cluster = response.cluster == self.cluster;
+            if is_own_cluster && response.result.err() == Some(Error::MemberRemoved(self.node.id()))
+            {
                 self.exit_with(Exit::Removed, out);
             }
         } else if let Some(check) = self.hash_checks.remove(&number) {

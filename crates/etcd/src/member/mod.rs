@@ -18,6 +18,7 @@ mod maintenance;
 mod reads;
 mod ready_loop;
 mod reconfigure;
+mod shutdown;
 #[cfg(test)]
 mod tests;
 mod write_reports;
@@ -170,6 +171,8 @@ pub enum Exit {
     Unreadable,
     /// The member's data differs from its peers'.
     Inconsistent,
+    /// The member was asked to stop.
+    Terminated,
 }
 
 /// A peer message: a Raft message plus the trace records that caused its entries. Causes are
@@ -202,6 +205,8 @@ pub enum Input<V: StoredValue> {
     /// The connection to a client or to another member broke.
     Disconnected(Address),
     Timer(Timer),
+    /// SIGTERM.
+    Terminate,
     /// A fault injected by the user.
     Fault(Fault),
 }
@@ -257,6 +262,10 @@ pub struct Member<V: StoredValue> {
     /// Inputs queued while the process is paused; `None` while it runs.
     backlog: Option<VecDeque<Input<V>>>,
     exit: Option<Exit>,
+    /// The time from which the member exits, once it has been asked to.
+    stops_at: Option<Time>,
+    /// The time at which each member of another cluster was last reported.
+    strangers: VecMap<u64, Time>,
     rng: Rng,
     role: (Role, u64, u64),
     next_tick: Time,
@@ -324,6 +333,8 @@ impl<V: StoredValue> Member<V> {
             reconfigure::bootstrap(&mut node, &mut state, &initial_members);
         }
         reconfigure::restore_configuration(&mut node, state.applied);
+        let was_removed = state.membership.is_removed(id).then_some(Exit::Removed);
+        let exit = is_corrupt.then_some(Exit::Unreadable).or(was_removed);
         Self {
             identity: Arc::new(identity),
             settings: Arc::new(settings),
@@ -338,7 +349,9 @@ impl<V: StoredValue> Member<V> {
             db_bytes,
             disk_faults: DiskFaults::default(),
             backlog: None,
-            exit: is_corrupt.then_some(Exit::Unreadable),
+            exit,
+            stops_at: None,
+            strangers: VecMap::new(),
             rng,
             next_tick: Time::default(),
             persisting: None,
@@ -391,6 +404,12 @@ impl<V: StoredValue> Member<V> {
     /// Returns the exit reason if the process must exit now.
     pub fn exit(&self) -> Option<Exit> {
         self.exit.or_else(|| self.node.halted().map(|_| Exit::Halted))
+    }
+
+    /// Returns whether the member has been asked to stop.
+    #[doc(hidden)]
+    pub fn is_terminating(&self) -> bool {
+        self.stops_at.is_some()
     }
 
     pub fn is_paused(&self) -> bool {
@@ -484,6 +503,7 @@ impl<V: StoredValue> Member<V> {
             Input::Timer(Timer::Persisted) => self.on_persisted(out),
             Input::Timer(Timer::Applied) => self.on_applied(watermark, out),
             Input::Timer(Timer::Removed) => self.exit_with(Exit::Removed, out),
+            Input::Terminate => self.on_terminate(out),
             Input::Fault(fault) => self.on_fault(fault, out),
         }
         self.poll(out);

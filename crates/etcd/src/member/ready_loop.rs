@@ -11,14 +11,20 @@ use crate::mvcc::StoredValue;
 use crate::record::Record;
 use orrery_raft::{Entry, EntryId, Message as RaftMessage, MessageType, Payload};
 use orrery_raft::{Ready, Role, Snapshot};
-use orrery_sim::{RecordId, Time};
+use orrery_sim::{Duration, RecordId, Time};
+
+/// The interval at which a member of another cluster is reported, however often it calls.
+const MISMATCH_INTERVAL: Duration = Duration::from_secs(5);
 
 impl<V: StoredValue> Member<V> {
     pub(super) fn on_peer(&mut self, peer: &Peer<V>, out: &mut Out<V>) {
         let from = peer.message.from;
+        if peer.cluster != self.cluster {
+            return self.report_mismatch(from, peer.cluster, out);
+        }
         // A peer may still be addressing a member that used to run here. Models rafthttp's
         // X-Raft-To header.
-        if peer.cluster != self.cluster || peer.message.to != self.node.id() {
+        if peer.message.to != self.node.id() {
             return;
         }
         if self.state.membership.is_removed(from) {
@@ -38,6 +44,16 @@ impl<V: StoredValue> Member<V> {
             for (index, cause) in (before + 1..=self.node.last_index()).zip(&peer.causes) {
                 self.remember_cause((self.node.term(), index), *cause);
             }
+        }
+    }
+
+    #[cold]
+    fn report_mismatch(&mut self, from: u64, cluster: u64, out: &mut Out<V>) {
+        let now = out.now();
+        self.strangers.retain(|_, reported| now.since(*reported) < MISMATCH_INTERVAL);
+        if !self.strangers.contains_key(&from) {
+            self.strangers.insert(from, now);
+            out.record(Record::ClusterMismatch { from, cluster });
         }
     }
 
@@ -66,6 +82,9 @@ impl<V: StoredValue> Member<V> {
         if self.node.role() == Role::Leader {
             self.expire_leases(out);
             self.run_periodic_hash_check(out);
+        }
+        if self.stops_at.is_some() {
+            self.continue_shutdown(out);
         }
     }
 

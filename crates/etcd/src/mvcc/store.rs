@@ -57,6 +57,11 @@ impl<V: StoredValue> Store<V> {
         self.history.end() - 1
     }
 
+    /// Skips `count` revisions, and marks everything up to there as compacted.
+    pub(crate) fn bump_revision(&mut self, count: u64) {
+        self.history = History::starting_at(self.history.end() + count);
+    }
+
     /// Returns the last compacted revision, or 0 if there is none.
     pub fn compacted(&self) -> u64 {
         match self.history.start() {

@@ -19,6 +19,9 @@ use orrery_sim::Address;
 pub enum Request<V> {
     /// Opens the connection; sent before any other request.
     Connect,
+    /// Opens the connection to a member that checks its clients. The member's host answers a
+    /// handshake that fails, and passes any other on as `Connect`.
+    Handshake(Box<ClientHello>),
     /// Reads keys.
     Range {
         range: KeyRange,
@@ -131,6 +134,18 @@ impl<V> Request<V> {
     }
 }
 
+/// What a client brings to the TLS handshake. Certificates are in PEM form.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub struct ClientHello {
+    /// Whether the client speaks TLS at all.
+    pub is_tls: bool,
+    /// The host name or address that the client dialed.
+    pub server_name: String,
+    /// The authorities that the client trusts; `None` if it does not verify the server.
+    pub authorities: Option<String>,
+    pub certificate: Option<String>,
+}
+
 /// A short string, such as a name or a URL.
 pub type Text = smol_str::SmolStr;
 
@@ -152,6 +167,8 @@ pub struct WatchOptions {
 #[derive(Clone, Debug)]
 pub enum Reply<V: StoredValue> {
     Connected,
+    /// The handshake failed, with gRPC's description of the error.
+    NotConnected(Text),
     Ranged(Ranged<V>),
     Txn(TxnResult<V>),
     Compacted,
