@@ -219,6 +219,13 @@ impl<T: Clone> Client<T> {
         });
     }
 
+    /// Ends every open request, as a client does that closes its connection.
+    pub fn cancel_all<M: From<ToServer>, Tm, R>(&mut self, out: &mut Outbox<M, Tm, R>) {
+        for (id, _) in std::mem::take(&mut self.open) {
+            out.send(self.server, ToServer::Cancel(id).into());
+        }
+    }
+
     /// Sends stdin to the container process of the first open request whose token matches
     /// `predicate`.
     pub fn send_stdin<M: From<ToServer>, Tm, R>(

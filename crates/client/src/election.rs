@@ -2,6 +2,7 @@
 //!
 //! Models client-go/tools/leaderelection/leaderelection.go.
 
+use super::recorder::{Recorder, Source};
 use super::{Client, Identity};
 use orrery_api::rpc::{Call, Part, Payload, Response, ResponseBody, ToServer};
 use orrery_api::types::{Lease, LeaseSpec, ObjectMeta};
@@ -134,8 +135,11 @@ impl Elector {
         if ours && lease.spec.renew_time == self.written_renew_time {
             self.written_renew_time = None;
             self.renewed = now;
-            let was_leading = std::mem::replace(&mut self.leading, true);
-            return if was_leading { ElectorStep::Unchanged } else { ElectorStep::Won };
+            if std::mem::replace(&mut self.leading, true) {
+                return ElectorStep::Unchanged;
+            }
+            self.announce(lease, client, out, token);
+            return ElectorStep::Won;
         }
         if ours || self.is_free(&lease, now) {
             let lease = self.claim(&lease, now);
@@ -162,6 +166,21 @@ impl Elector {
             lease.spec = spec.into();
         });
         self.update(client, out, released, token);
+    }
+
+    /// Records the Event of a new leader. Models RecordEvent of the Lease lock.
+    #[cold]
+    fn announce<T: Clone, Tm, R>(
+        &self,
+        lease: Typed<Lease>,
+        client: &mut Client<T>,
+        out: &mut Outbox<ToServer, Tm, R>,
+        token: T,
+    ) {
+        let source =
+            Source { component: self.key.name().into(), host: Str::default(), series: false };
+        let event = ("LeaderElection", format!("{} became leader", self.holder));
+        Recorder::new(source).normal(client, out, &Object::from(lease).reference(), event, token);
     }
 
     fn observe(&mut self, lease: &Typed<Lease>, now: Time) {
