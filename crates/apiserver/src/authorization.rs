@@ -79,11 +79,17 @@ pub(crate) fn authorize(cache: &WatchCache, request: &Request) -> Option<Status>
         return Some(Status::new(401, Reason::Unauthorized, "Unauthorized"));
     }
     let call = &request.call;
-    let is_trusted = request.acts_as.is_none() && is_trusted(&request.user);
+    let is_own_identity = request.acts_as.is_none();
+    let is_admin = is_own_identity && request.user == ADMIN.0;
+    let admin_group = cache.options.admin_group.as_ref().filter(|_| is_admin);
+    let is_trusted = is_own_identity && is_trusted(&request.user) && admin_group.is_none();
     if is_trusted || matches!(call, Call::Discover) {
         return None;
     }
-    let subject = subject(request);
+    let mut subject = subject(request);
+    if let Some(group) = admin_group {
+        subject.groups = [group.clone(), AUTHENTICATED.into()].into_iter().collect();
+    }
     if let Call::Review(review) = call {
         return authorize_review(cache, &subject, review);
     }

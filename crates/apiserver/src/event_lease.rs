@@ -26,8 +26,8 @@ impl Apiserver {
         {
             return Some(lease);
         }
-        let is_requested = self.inflight.values().any(|job| matches!(job.state, JobState::Lease));
-        if !is_requested {
+        let is_requested = self.inflight.values().any(|job| is_waiting(job));
+        if !is_requested && self.store.outage.is_none() {
             let ttl_secs = (self.settings.event_ttl + EVENT_LEASE_REUSE).as_secs();
             self.send_to_etcd(LEASE, etcd::Request::LeaseGrant { ttl_secs }, Duration::ZERO, out);
         }
@@ -42,22 +42,19 @@ impl Apiserver {
             }
             Ok(_) => {}
             Err(error) => {
-                for job in self.take_lease_waiters() {
+                for job in self.take_jobs(is_waiting) {
                     self.finish(job, Err(store_error(error)), out);
                 }
                 return;
             }
         }
-        for job in self.take_lease_waiters() {
+        for job in self.take_jobs(is_waiting) {
             self.write(job, None, true, out);
         }
     }
+}
 
-    #[expect(clippy::vec_box, reason = "a job stays in its box")]
-    fn take_lease_waiters(&mut self) -> Vec<Box<RequestJob>> {
-        let is_waiting = |job: &RequestJob| matches!(job.state, JobState::Lease);
-        let ids: Vec<u32> =
-            self.inflight.iter().filter(|(_, job)| is_waiting(job)).map(|(id, _)| *id).collect();
-        ids.into_iter().filter_map(|id| self.unpark(id)).collect()
-    }
+/// Returns whether a request waits for a lease that has been asked for.
+fn is_waiting(job: &RequestJob) -> bool {
+    matches!(job.state, JobState::Lease) && !job.is_held
 }

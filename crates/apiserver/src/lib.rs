@@ -14,6 +14,7 @@
 //! - `webhooks` calls admission and conversion webhooks in pods. `connect` proxies logs, exec and
 //!   port forwarding to kubelets. `aggregation` proxies APIServices and their discovery; an
 //!   unreachable one keeps deleted namespaces `Terminating`.
+//! - `outage` holds requests back while etcd fails, and decides when the process gives up.
 //! - `allocation` gives Services their addresses and node ports.
 //! - `printers` defines the columns of `kubectl get`, which the server chooses, as upstream does.
 //! - `rehearsal` plans the editor's writes on a copy of the cache, each after the earlier ones.
@@ -51,6 +52,7 @@ mod last_written;
 mod lists;
 mod node_authorizer;
 mod options;
+mod outage;
 mod plan;
 pub mod printers;
 mod rbac;
@@ -89,12 +91,14 @@ use orrery_api::rpc::{
 use orrery_api::{Collection, List, Reason, Resource, Status, Str, Value};
 use orrery_etcd::rpc as etcd;
 use orrery_sim::{Address, Duration, Outbox, Rng, Time, VecMap};
+use outage::StoreLink;
 use watchers::{WatchId, Watchers};
 use webhooks::PendingWebhookCall;
 
 pub use admission::pod_limit::PODS_MAX;
 pub use creations::Creations;
 pub use options::{ADMISSION_PLUGINS, Options, Range};
+pub use outage::{Exit, Outage};
 pub use record::{CompletedRequest, Record, RequestInfo};
 pub use stages::{Stage, Stages};
 pub use storage::{PREFIX, Stored, key_of, range_of};
@@ -194,6 +198,8 @@ pub enum Input {
     Events(Result<etcd::Events<Stored>, etcd::Cancelled>),
     /// A broken connection to a peer.
     Disconnected(Address),
+    /// SIGTERM.
+    Terminate,
     /// An expired timer.
     Timer(Timer),
 }
@@ -248,8 +254,7 @@ pub struct Apiserver {
     rng: Rng,
     creations: Creations,
     phase: CachePhase,
-    /// The time of the latest reconnect timer.
-    reconnect_at: Time,
+    store: StoreLink,
     cache: WatchCache,
     watchers: Watchers,
     /// API Priority and Fairness state, including the queued requests.
@@ -299,10 +304,8 @@ const WATCH: u32 = 2;
 const LEASE: u32 = 3;
 const COMPACT: u32 = 4;
 const HEALTH: u32 = 5;
+const RECOVERY: u32 = 6;
 const FIRST_REQUEST_ID: u32 = 16;
-
-/// The delay before reconnecting to etcd.
-const RECONNECT_DELAY: Duration = Duration::from_secs(1);
 
 impl Apiserver {
     /// Creates an apiserver with an empty watch cache.
@@ -313,7 +316,7 @@ impl Apiserver {
             rng,
             creations: Creations::default(),
             phase: CachePhase::Loading,
-            reconnect_at: Time::default(),
+            store: StoreLink::default(),
             cache: WatchCache::default(),
             audit_lines: orrery_sim::Log::default(),
             watchers: Watchers::default(),
@@ -342,18 +345,7 @@ impl Apiserver {
 
     /// Returns whether etcd is responsive and bootstrap has completed. Models /readyz.
     pub fn is_ready(&self, now: Time) -> bool {
-        self.is_bootstrapped && self.is_connected(now)
-    }
-
-    /// Returns whether the watch cache is synced and etcd is responsive.
-    fn is_connected(&self, now: Time) -> bool {
-        // Upstream's etcd health check times out after two seconds.
-        let timeout = Duration::from_secs(2);
-        let stuck = |job: &RequestJob| {
-            job.waiting_for_etcd_since().is_some_and(|since| now.since(since) > timeout)
-        };
-        self.phase == CachePhase::Watching
-            && !self.inflight.values().next().is_some_and(|job| stuck(job))
+        self.is_bootstrapped && self.is_connected(now) && self.store.terminated_at.is_none()
     }
 
     /// Returns all cached objects of a resource.
@@ -393,6 +385,7 @@ impl Apiserver {
     pub fn handle(&mut self, input: Input, out: &mut Out) {
         match input {
             Input::Start => {
+                self.store.started_at = out.now();
                 self.load_cache(out);
                 out.timer(watch::BOOKMARK_INTERVAL, Timer::Bookmarks);
                 out.timer(self.settings.compaction_interval, Timer::Compact);
@@ -405,6 +398,7 @@ impl Apiserver {
                 self.watchers.remove((client, id));
                 self.cancel_proxied(|other| other == (client, id), out);
                 self.fairness.cancel_queued(|job| job.client == Some((client, id)));
+                self.cancel_held(|job| job.client == Some((client, id)));
             }
             Input::Client(client, ToServer::Input(id, text)) => {
                 self.forward_stdin((client, id), text, out);
@@ -416,6 +410,7 @@ impl Apiserver {
             }
             Input::Well(component) => self.on_health_result(component, None, out),
             Input::Probe(prober) => {
+                self.check_store(out);
                 let ready = self.is_ready(out.now());
                 out.send_after(self.settings.costs.read, prober, Message::Probed(ready));
             }
@@ -429,6 +424,7 @@ impl Apiserver {
                 self.fail_webhooks_on_node(peer, out);
                 self.on_health_result(peer, Some("connect: connection refused"), out);
             }
+            Input::Terminate => self.terminate(out),
             Input::Timer(timer) => self.on_timer(timer, out),
         }
         if self.fairness.has_queued {
@@ -438,8 +434,7 @@ impl Apiserver {
 
     fn on_timer(&mut self, timer: Timer, out: &mut Out) {
         match timer {
-            Timer::Reconnect if self.phase != CachePhase::Watching => self.reconnect(out),
-            Timer::Reconnect => {}
+            Timer::Reconnect => self.on_reconnect_timer(out),
             Timer::Retry(id) => self.retry(id, out),
             Timer::TooLarge(id) => self.on_revision_timeout(id, out),
             Timer::GiveUpTurn(id) => self.time_out_queued(id, out),
@@ -568,6 +563,7 @@ impl Apiserver {
             WATCH => {}
             LEASE => self.on_lease_granted(response, out),
             COMPACT => self.on_compacted(&response, out),
+            RECOVERY => self.on_recovery(&response, out),
             HEALTH => {
                 let error = response.result.err().map(|error| error.to_string());
                 self.on_health_result(self.settings.etcd, error.as_deref(), out);
@@ -583,6 +579,7 @@ impl Apiserver {
     fn on_client_disconnected(&mut self, client: Address) {
         self.watchers.remove_client(client);
         self.fairness.cancel_queued(|job| job.is_from(client));
+        self.cancel_held(|job| job.is_from(client));
         // In-flight requests continue, as they do upstream once sent to etcd; only the response is
         // dropped.
         for job in self.inflight.values_mut().filter(|job| job.is_from(client)) {

@@ -59,6 +59,8 @@ pub struct Options {
     pub allows_anonymous: bool,
     /// The address from which clients outside the cluster arrive: that of the load balancer.
     pub outside_ip: Str,
+    /// The group by whose roles the administrator is authorized; `None` for `system:masters`.
+    pub admin_group: Option<Str>,
 }
 
 /// An IPv4 CIDR range for Service IPs.
@@ -71,6 +73,7 @@ pub struct Range {
 impl Default for Options {
     fn default() -> Self {
         Self {
+            admin_group: None,
             authorizers: vec!["Node".into(), "RBAC".into()],
             enabled: vec!["NodeRestriction".into()],
             disabled: Vec::new(),

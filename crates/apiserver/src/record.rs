@@ -3,6 +3,7 @@
 use std::fmt;
 use std::sync::Arc;
 
+use super::outage::{Exit, Outage};
 use super::stages::Stages;
 use orrery_api::rpc::{Call, Part};
 use orrery_api::{Key, Resource, Str};
@@ -18,8 +19,14 @@ pub enum Record {
         /// The revision that it was loaded at.
         revision: u64,
     },
-    /// The etcd connection was lost.
+    /// The etcd connection was lost. No longer emitted: see [`Record::Outage`].
     StoreLost,
+    /// etcd began to fail in this way, or works again.
+    Outage(Option<Outage>),
+    /// The post-start hooks have completed.
+    Bootstrapped,
+    /// The apiserver has stopped serving, and its process must end.
+    Exited(Exit),
 }
 
 /// A completed request.
@@ -80,6 +87,9 @@ impl Record {
             }
             Self::CacheReady { revision } => hash.u64(*revision),
             Self::StoreLost => hash.u64(1),
+            Self::Outage(outage) => hash.u64(outage.map_or(2, |outage| 3 + outage as u64)),
+            Self::Bootstrapped => hash.u64(5),
+            Self::Exited(_) => hash.u64(6),
         }
     }
 
@@ -119,7 +129,15 @@ impl fmt::Display for Record {
                 refusal.iter().try_for_each(|refusal| write!(f, " {refusal}"))
             }
             Self::CacheReady { revision } => write!(f, "watch cache ready at {revision}"),
-            Self::StoreLost => f.write_str("etcd connection lost"),
+            Self::StoreLost | Self::Outage(Some(Outage::Refused)) => {
+                f.write_str("etcd connection lost")
+            }
+            Self::Outage(Some(Outage::Unresponsive)) => f.write_str("etcd does not answer"),
+            Self::Outage(None) => f.write_str("etcd answers again"),
+            Self::Bootstrapped => f.write_str("post-start hooks completed"),
+            Self::Exited(Exit::NotStarted(_)) => f.write_str("cannot start without etcd"),
+            Self::Exited(Exit::OtherHistory) => f.write_str("etcd has returned with other data"),
+            Self::Exited(Exit::Terminated) => f.write_str("stopped listening"),
         }
     }
 }

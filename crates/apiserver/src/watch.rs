@@ -11,14 +11,12 @@ use super::responses::encode_response;
 use super::storage::{PREFIX, Stored};
 use super::watchers::{Watch, WatchId};
 use super::webhooks::Resume;
-use super::{
-    Apiserver, CachePhase, LOAD, Message, Out, RECONNECT_DELAY, Record, Timer, WATCH, WatchCache,
-};
+use super::{Apiserver, CachePhase, LOAD, Message, Out, Outage, Record, Timer, WATCH, WatchCache};
 use orrery_api::rpc::{Call, Response, ResponseBody, Selection, ToClient, WatchEvent};
 use orrery_api::{Change, List, Object, Resource, Status, Value};
 use orrery_etcd::mvcc::KeyRange;
 use orrery_etcd::rpc as etcd;
-use orrery_sim::{Causes, Duration};
+use orrery_sim::Duration;
 
 /// The interval between bookmarks, for watchers that request them. Models cacher.go
 /// bookmarkFrequency.
@@ -36,15 +34,18 @@ impl Apiserver {
     /// Lists all objects from etcd to fill the cache.
     pub(super) fn load_cache(&mut self, out: &mut Out) {
         self.phase = CachePhase::Loading;
+        self.store.asked_at = Some(out.now());
         let range = KeyRange::prefix(PREFIX);
         let request = etcd::Request::Range { range, revision: 0, limit: 0, serializable: false };
         self.send_to_etcd(LOAD, request, Duration::ZERO, out);
     }
 
     pub(super) fn on_loaded(&mut self, response: etcd::Response<Stored>, out: &mut Out) {
+        self.store.asked_at = None;
         let Ok(etcd::Reply::Ranged(found)) = response.result else {
-            return self.schedule_reconnect(out);
+            return self.set_outage(Some(Outage::Unresponsive), out);
         };
+        self.store.cluster = Some(response.cluster);
         self.cache = WatchCache::load(&found.kvs, response.revision);
         self.cache.options = self.settings.options.clone();
         self.cache.undecryptable =
@@ -54,35 +55,8 @@ impl Apiserver {
         out.record(Record::CacheReady { revision: response.revision });
         self.reset_flow_control(out);
         self.watch_etcd(out);
+        self.end_outage(out);
         self.sync_all_crds(out);
-    }
-
-    pub(super) fn on_store_lost(&mut self, out: &mut Out) {
-        if self.phase == CachePhase::Watching {
-            self.phase = CachePhase::Stale;
-        }
-        let cause = Causes::one(out.current());
-        let before = out.record_now(cause, Record::StoreLost);
-        self.fail_inflight(out);
-        self.schedule_reconnect(out);
-        out.resume(before);
-    }
-
-    /// Sets the reconnect timer unless it is pending. Every refused request reports a lost
-    /// connection, and each would otherwise start its own endless series of attempts.
-    fn schedule_reconnect(&mut self, out: &mut Out) {
-        if self.reconnect_at <= out.now() {
-            self.reconnect_at = out.now() + RECONNECT_DELAY;
-            out.timer_at(self.reconnect_at, Timer::Reconnect);
-        }
-    }
-
-    /// Reconnects to etcd: resumes the watch, or restarts the initial list.
-    pub(super) fn reconnect(&mut self, out: &mut Out) {
-        match self.phase {
-            CachePhase::Loading => self.load_cache(out),
-            CachePhase::Stale | CachePhase::Watching => self.watch_etcd(out),
-        }
     }
 
     pub(super) fn on_events(
@@ -228,7 +202,7 @@ impl Apiserver {
         }
     }
 
-    fn watch_etcd(&mut self, out: &mut Out) {
+    pub(super) fn watch_etcd(&mut self, out: &mut Out) {
         self.phase = CachePhase::Watching;
         // Watching all keys, not only `/registry/`, lets the cache see every revision and track
         // etcd's progress.

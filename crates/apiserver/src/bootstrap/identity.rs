@@ -3,14 +3,19 @@
 //! Models pkg/controlplane/instance.go and component-helpers/apimachinery/lease.
 
 use crate::{Apiserver, Out};
-use orrery_api::rpc::{Call, Part, Payload};
+use orrery_api::rpc::{Call, DeleteOptions, Part, Payload};
 use orrery_api::types::{Lease, LeaseSpec, ObjectMeta, Uid};
 use orrery_api::{Key, MicroTime, Object, Resource, Str, StrMap};
-use orrery_sim::{Fingerprint, Rng};
+use orrery_sim::{Duration, Fingerprint, Rng, Time};
 
 const NAMESPACE: &str = "kube-system";
 /// Models IdentityLeaseDurationSeconds.
 const LEASE_DURATION_SECS: i32 = 3600;
+/// The annotation with the address at which the holder serves.
+const ADDRESS: &str = "kubernetes.io/peer-advertise-address";
+/// The time after a renewal for which the holder counts as an endpoint. Models
+/// DefaultEndpointReconcilerTTL.
+const ENDPOINT_TTL: Duration = Duration::from_secs(15);
 
 /// The Lease name and holder identity of one apiserver process.
 #[derive(Clone, Debug)]
@@ -38,6 +43,25 @@ fn base32(host: &str) -> String {
 }
 
 impl Apiserver {
+    /// Returns whether the apiserver at `ip` has renewed its Lease lately.
+    pub(super) fn has_live_lease(&self, ip: &str, now: Time) -> bool {
+        let leases = self.cache.collection(Resource::LEASES);
+        leases.into_iter().flat_map(|all| all.in_namespace(NAMESPACE)).any(|lease| {
+            let address = lease.meta().annotation(ADDRESS).and_then(|it| it.split_once(':'));
+            let renewed = lease.get::<Lease>().and_then(|lease| lease.spec.renew_time);
+            address.is_some_and(|(host, _)| host == ip)
+                && renewed.is_some_and(|at| now.since(at.time()) <= ENDPOINT_TTL)
+        })
+    }
+
+    /// Deletes this apiserver's Lease.
+    pub(super) fn delete_identity(&mut self, out: &mut Out) {
+        let resource = Resource::LEASES;
+        let key = Key::new(NAMESPACE, &self.identity.name);
+        let options = DeleteOptions::default();
+        self.loopback_request(Call::Delete { resource, key, options }, out);
+    }
+
     /// Creates or renews this apiserver's Lease.
     pub(super) fn renew_identity(&mut self, out: &mut Out) {
         let resource = Resource::LEASES;
@@ -64,7 +88,7 @@ impl Apiserver {
             name: self.identity.name.clone(),
             namespace: namespace.clone(),
             labels,
-            annotations: StrMap::default().with("kubernetes.io/peer-advertise-address", at),
+            annotations: StrMap::default().with(ADDRESS, at),
             ..ObjectMeta::default()
         };
         let body = Payload::Object(Object::new(meta, lease));

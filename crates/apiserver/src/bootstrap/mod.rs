@@ -14,7 +14,7 @@ mod roles;
 pub(crate) use identity::ServerIdentity;
 pub(crate) use roles::node_rules;
 
-use super::{Apiserver, Out, Timer};
+use super::{Apiserver, Out, Record, Timer};
 use orrery_api::rpc::{Call, Payload};
 use orrery_api::{Key, Object, Resource, Str, Timestamp, Value};
 use orrery_sim::Duration;
@@ -36,10 +36,16 @@ const DESCRIPTIONS: [&str; 2] = [
 const INTERVAL: Duration = Duration::from_secs(10);
 /// The reconcile interval during startup.
 const STARTUP_INTERVAL: Duration = Duration::from_millis(100);
+/// The interval at which an outage of etcd is checked for its end.
+const OUTAGE_INTERVAL: Duration = Duration::from_secs(1);
 
 impl Apiserver {
     /// Creates the missing bootstrap objects and schedules the next run.
     pub(super) fn bootstrap(&mut self, out: &mut Out) {
+        self.check_store(out);
+        if self.store.outage.is_some() || self.store.terminated_at.is_some() {
+            return out.timer(OUTAGE_INTERVAL, Timer::Bootstrap);
+        }
         if !self.is_connected(out.now()) {
             return out.timer(STARTUP_INTERVAL, Timer::Bootstrap);
         }
@@ -50,6 +56,7 @@ impl Apiserver {
         if self.cache.get(Resource::NAMESPACES, &Key::new("", "default")).is_none() {
             return out.timer(STARTUP_INTERVAL, Timer::Bootstrap);
         }
+        let was_bootstrapped = self.is_bootstrapped;
         // These objects are restored only once per start, unlike the flow control objects below.
         if !self.is_bootstrapped {
             let missing =
@@ -57,10 +64,14 @@ impl Apiserver {
             let outdated = roles::all().iter().filter(|it| self.reconcile_role(it, out)).count();
             let absent = self.ensure_addons(out);
             self.is_bootstrapped = missing + outdated + absent == 0;
+            if self.is_bootstrapped {
+                out.record(Record::Bootstrapped);
+            }
         }
         flow::all().iter().for_each(|object| _ = self.ensure_object(object, out));
         out.timer(if self.is_bootstrapped { INTERVAL } else { STARTUP_INTERVAL }, Timer::Bootstrap);
         self.ensure_kubernetes_service(out);
+        self.reconcile_endpoints(was_bootstrapped, out);
         self.renew_identity(out);
         self.discover_aggregated(out);
         for ((name, value), description) in SYSTEM_PRIORITY_CLASSES.into_iter().zip(DESCRIPTIONS) {

@@ -4,17 +4,46 @@
 //! the initial cache sync.
 
 use super::parameters::{self, Parameters};
-use orrery_api::HttpResponse;
+use crate::{Apiserver, CachePhase};
+use orrery_api::{HttpRequest, HttpResponse};
 
 /// The name of each check and whether it passes.
-pub(super) type Checks = [(&'static str, bool)];
+type Checks = [(&'static str, bool)];
+
+impl Apiserver {
+    /// Returns the status with which a request without credentials, such as a probe, is answered.
+    #[doc(hidden)]
+    pub fn anonymous_status(&self, request: &HttpRequest) -> u16 {
+        if !self.settings.options.allows_anonymous {
+            return 401;
+        }
+        let segments = request.segments();
+        let segments: Vec<&str> = segments.iter().map(String::as_str).collect();
+        match self.serve_health(&segments, &request.parameters()) {
+            Some(response) => response.code,
+            None if segments == ["version"] => 200,
+            None => 403,
+        }
+    }
+
+    pub(super) fn serve_health(
+        &self,
+        segments: &[&str],
+        parameters: &Parameters,
+    ) -> Option<HttpResponse> {
+        let has_etcd = self.store.outage.is_none();
+        let mut checks = vec![("ping", true), ("log", true), ("etcd", has_etcd)];
+        if segments.first() == Some(&"readyz") {
+            checks.push(("etcd-readiness", has_etcd));
+            checks.push(("informer-sync", self.phase != CachePhase::Loading));
+        }
+        checks.push(("poststarthook/rbac/bootstrap-roles", self.is_bootstrapped));
+        serve(segments, &checks, parameters)
+    }
+}
 
 /// Serves a health path such as `readyz` or `livez/ping`. Returns `None` for any other path.
-pub(super) fn serve(
-    segments: &[&str],
-    checks: &Checks,
-    parameters: &Parameters,
-) -> Option<HttpResponse> {
+fn serve(segments: &[&str], checks: &Checks, parameters: &Parameters) -> Option<HttpResponse> {
     let (name, rest) = segments.split_first()?;
     if !matches!(*name, "healthz" | "livez" | "readyz") {
         return None;

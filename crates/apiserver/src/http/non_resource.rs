@@ -3,16 +3,15 @@
 //! Models the index of apiserver/pkg/server/routes and the handlers installed with it.
 
 use super::call::not_allowed;
-use super::health;
 use super::metrics::Gauges;
 use super::negotiation::Representation;
 use super::response::ResponseFormat;
 use super::{Apiserver, discovery, oidc, openapi};
+use crate::custom;
 use crate::read::resource_not_found;
-use crate::{CachePhase, custom};
 use orrery_api::discovery as served;
 use orrery_api::{HttpRequest, HttpResponse, Key, Object, Resource, Status, Value};
-use orrery_sim::{SharedSort, Time};
+use orrery_sim::SharedSort;
 
 impl Apiserver {
     /// Serves a non-resource URL. Only GET and HEAD are allowed, but an unknown path is a 404 for
@@ -21,9 +20,8 @@ impl Apiserver {
         &self,
         http: &HttpRequest,
         format: &ResponseFormat,
-        now: Time,
     ) -> Result<HttpResponse, Status> {
-        let non_resource_response = self.route_non_resource(http, format, now);
+        let non_resource_response = self.route_non_resource(http, format);
         let is_read = matches!(http.method.as_str(), "GET" | "HEAD");
         if is_read || non_resource_response.code == 404 {
             Ok(non_resource_response)
@@ -32,16 +30,11 @@ impl Apiserver {
         }
     }
 
-    fn route_non_resource(
-        &self,
-        http: &HttpRequest,
-        format: &ResponseFormat,
-        now: Time,
-    ) -> HttpResponse {
+    fn route_non_resource(&self, http: &HttpRequest, format: &ResponseFormat) -> HttpResponse {
         let segments = http.segments();
         let segments: Vec<&str> = segments.iter().map(String::as_str).collect();
         let parameters = http.parameters();
-        if let Some(response) = health::serve(&segments, &self.health_checks(now), &parameters) {
+        if let Some(response) = self.serve_health(&segments, &parameters) {
             return response;
         }
         let is_discovery = matches!(segments.first(), Some(&("api" | "apis")));
@@ -93,17 +86,6 @@ impl Apiserver {
         let endpoint = slice.at("endpoints").items().first().cloned().unwrap_or_default();
         let address = endpoint.at("addresses").items().first().map_or("", Value::text);
         format!("{address}:6443")
-    }
-
-    fn health_checks(&self, now: Time) -> [(&'static str, bool); 5] {
-        let loaded = self.phase != CachePhase::Loading;
-        [
-            ("ping", true),
-            ("log", true),
-            ("etcd", self.is_connected(now) || !loaded),
-            ("informer-sync", loaded),
-            ("poststarthook/rbac/bootstrap-roles", self.is_bootstrapped),
-        ]
     }
 
     fn metrics(&self) -> HttpResponse {

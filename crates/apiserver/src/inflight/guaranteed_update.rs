@@ -47,6 +47,7 @@ impl Apiserver {
     ) {
         let Some(lease) = self.lease_for(&job.call, out) else {
             job.state = JobState::Lease;
+            job.is_held = self.store.outage.is_some();
             self.park(job);
             return;
         };

@@ -12,7 +12,7 @@ use super::custom::Converter;
 use super::http::ResponseFormat;
 use super::plan::LookupResult;
 use super::plan::WebhookResult as WebhookAnswered;
-use super::responses::{already_exists, store_error, write_result};
+use super::responses::{already_exists, write_result};
 use super::stages::Stages;
 use super::storage::{Stored, key_of};
 use super::webhooks::Resume;
@@ -51,7 +51,11 @@ pub(crate) struct RequestJob {
     is_stale: bool,
     pub(super) received_at: Time,
     /// When the last etcd request was sent.
-    sent_at: Time,
+    pub(super) sent_at: Time,
+    /// The etcd request that is under way or held back, if it may be sent later.
+    pub(super) store_request: Option<Arc<etcd::Request<Stored>>>,
+    /// Whether the request waits for the end of an outage.
+    pub(super) is_held: bool,
     /// The keys that a DeleteCollection has yet to delete.
     pub(super) remaining: Vec<Key>,
     /// The list that a DeleteCollection returns.
@@ -124,6 +128,8 @@ impl RequestJob {
             is_stale: false,
             received_at: now,
             sent_at: now,
+            store_request: None,
+            is_held: false,
             remaining: Vec::new(),
             listed: None,
             form: None,
@@ -163,8 +169,15 @@ impl RequestJob {
 
     /// Returns since when the request has been waiting for etcd, if it is.
     pub(crate) fn waiting_for_etcd_since(&self) -> Option<Time> {
-        (!matches!(self.state, JobState::New | JobState::WaitForCache | JobState::Webhooks(_)))
-            .then_some(self.sent_at)
+        let waits_for_other = matches!(
+            self.state,
+            JobState::New
+                | JobState::WaitForCache
+                | JobState::Webhooks(_)
+                | JobState::Discovering(_)
+                | JobState::Proxying
+        );
+        (!waits_for_other).then_some(self.sent_at)
     }
 
     /// Returns whether this is a watch that is waiting for its initial state.
@@ -198,7 +211,7 @@ impl Apiserver {
             Call::Create { .. } => self.write(job, None, true, out),
             Call::Http(http) => {
                 let form = job.form.clone().unwrap_or_default();
-                let page = self.serve_non_resource(http, &form, out.now());
+                let page = self.serve_non_resource(http, &form);
                 self.finish(job, page.map(|page| ResponseBody::Http(Arc::new(page))), out);
             }
             Call::Token { key, asked: token_request } => {
@@ -260,8 +273,9 @@ impl Apiserver {
         }
         let reply = match response.result {
             Ok(reply) => reply,
-            Err(error) => return self.finish(job, Err(store_error(error)), out),
+            Err(error) => return self.on_store_error(job, error, out),
         };
+        job.store_request = None;
         match std::mem::replace(&mut job.state, JobState::New) {
             JobState::Get => self.finish_get(job, single_object(&reply), out),
             JobState::Revision => _ = self.wait_for_revision(response.revision, job, out),
@@ -316,16 +330,6 @@ impl Apiserver {
         }
     }
 
-    /// Fails all in-flight requests after the etcd connection is lost.
-    pub(super) fn fail_inflight(&mut self, out: &mut Out) {
-        self.revision_waiters.clear();
-        let text = "rpc error: code = Unavailable desc = error reading from server: EOF";
-        for job in std::mem::take(&mut self.inflight).into_values() {
-            self.finish(job, Err(Status::new(500, Reason::Unknown, text)), out);
-        }
-        self.on_health_result(self.settings.etcd, Some(text), out);
-    }
-
     /// Deletes the next object of a DeleteCollection, or responds if none is left.
     pub(super) fn delete_next(&mut self, mut job: Box<RequestJob>, out: &mut Out) {
         let request = job.request.clone();
@@ -338,19 +342,6 @@ impl Apiserver {
         let options = options.clone();
         job.call = Call::Delete { resource, key: key.clone(), options };
         self.write_cached(job, resource, &key, out);
-    }
-
-    /// Parks `job` and sends `request` to etcd on its behalf.
-    pub(super) fn send_for_job(
-        &mut self,
-        mut job: Box<RequestJob>,
-        request: etcd::Request<Stored>,
-        after: Duration,
-        out: &mut Out,
-    ) {
-        job.sent_at = out.now();
-        let id = self.park(job);
-        self.send_to_etcd(id, request, after, out);
     }
 
     /// Stores `job` among the in-flight requests and returns its ID.

@@ -61,6 +61,9 @@ pub(super) fn plan(
     }
     let has_finalizers = !finalizers.is_empty();
     let is_immediate = grace == 0 && !has_finalizers;
+    if is_immediate && must_be_marked(current, request) {
+        return Ok(WritePlan::Store(current.with_meta(|meta| mark_deleted(meta, 0, ctx)), extra));
+    }
     if is_immediate {
         let released = allocation::release(current);
         extra.guards.extend(released.guards);
@@ -121,6 +124,17 @@ fn mark_crd_terminating(definition: &Object, ctx: &WriteContext<'_>) -> Object {
     let mut value = definition.to_value();
     lifecycle::mark_deleted(&mut value, ctx.now);
     Object::load(definition.resource(), &value).at_revision(definition.revision)
+}
+
+/// Returns whether a kubelet's deletion of its mirror pod only marks it; the kubelet then repeats
+/// it. Upstream marks every pod before it removes it, which a full etcd refuses. So etcd's own pod
+/// stays listed after its quota was lowered. Other pods save that write.
+fn must_be_marked(current: &Object, request: &Request) -> bool {
+    let meta = current.meta();
+    !meta.is_deleting()
+        && current.resource() == Resource::PODS
+        && request.user.starts_with("system:node:")
+        && meta.annotation("kubernetes.io/config.mirror").is_some()
 }
 
 /// Returns the grace period in seconds; 0 for anything but a pod.
