@@ -42,6 +42,10 @@ const _: () = assert!(size_of::<Record>() <= 40);
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub struct Subject(pub Resource, pub Key);
 
+/// The message of the line about a zone's new state. Its key is the zone, and its one value has the
+/// state's name and the number of unready nodes.
+pub(crate) const ZONE_STATE_LINE: &str = "Controller detected that zone is now in new state";
+
 /// A log line.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Line {
@@ -171,5 +175,14 @@ impl From<&Object> for Subject {
 impl fmt::Display for Subject {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{} \"{}\"", self.0.info().singular, self.1)
+    }
+}
+
+impl Line {
+    /// Returns the zone and its new state, if the line tells of one.
+    #[doc(hidden)]
+    pub fn zone_state(&self) -> Option<(&str, &'static str)> {
+        let (state, _) = self.numbers.first().filter(|_| self.message == ZONE_STATE_LINE)?;
+        Some((self.about.1.name(), state))
     }
 }

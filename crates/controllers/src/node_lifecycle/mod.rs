@@ -19,12 +19,13 @@ use self::health::{Health, Ready, with_unknown_conditions};
 use self::labels::{missing_labels, reconcile_labels};
 use self::mark_pods::{mark_pods_not_ready, on_marked};
 use self::taints::{Eviction, desired, has_eviction_taint, has_opposite_eviction_taint};
-use self::zones::{Disruption, ReadyCounts, Zones, zone_of};
+use self::zones::{Disruption, ReadyCounts, ZoneState, Zones, zone_of};
 use super::controller::{Controller, Ctx, Keys, Next, Profile, Replies};
 use super::manager::next_tick;
 use super::ownership::recheck;
 use super::record::Subject;
 use super::{Caches, Config};
+use crate::record::ZONE_STATE_LINE;
 use orrery_api::rpc::{Call, Part, Payload};
 use orrery_api::types::{Lease, Node, ObjectReference, Pod, Taint};
 use orrery_api::{Key, Kind, List, Object, Resource, Str, Timestamp, Typed, Uid};
@@ -274,8 +275,18 @@ impl NodeLifecycle {
             count.ready += usize::from(is_ready);
             count.unready += usize::from(!is_ready);
         }
+        let before = self.zones.states();
         let disruption = self.zones.assess(&counts, ctx.config, ctx.now);
         if disruption == Disruption::None {
+            for (zone, state) in self.zones.states() {
+                let was_other = |(name, old): &(Str, ZoneState)| {
+                    *name == zone && ![state, ZoneState::Initial].contains(old)
+                };
+                if before.iter().any(was_other) {
+                    let unready = counts.get(&zone).map_or(0, |count| count.unready as i64);
+                    ctx.log(node_subject(&zone), ZONE_STATE_LINE, &[(state.name(), unready)]);
+                }
+            }
             // The end of a partial disruption resumes the eviction of the nodes that are queued.
             self.zones.resumable().into_iter().for_each(|zone| ctx.add(Item::Zone(zone)));
             return;

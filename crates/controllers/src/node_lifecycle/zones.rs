@@ -73,6 +73,11 @@ impl Zones {
         self.0.get_mut(name)
     }
 
+    /// Returns each zone and its state.
+    pub(super) fn states(&self) -> Vec<(Str, ZoneState)> {
+        self.0.iter().map(|(name, zone)| (name.clone(), zone.state)).collect()
+    }
+
     pub(super) fn names(&self) -> Vec<Str> {
         self.0.keys().cloned().collect()
     }
@@ -114,6 +119,17 @@ impl Zones {
             (true, _) => Disruption::Entered,
             (_, true) => Disruption::Exited,
             _ => Disruption::None,
+        }
+    }
+}
+
+impl ZoneState {
+    pub(super) fn name(self) -> &'static str {
+        match self {
+            Self::Initial => "Initial",
+            Self::Normal => "Normal",
+            Self::FullDisruption => "FullDisruption",
+            Self::PartialDisruption => "PartialDisruption",
         }
     }
 }
