@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use super::cri::{Failure, Plugins};
+use super::cri::{Failure, Health, HealthCheck, Plugins};
 use super::timer::Timer;
 use orrery_api::rpc::{ToClient, ToNode};
 use orrery_api::types::{Pod, Uid};
@@ -50,6 +50,8 @@ pub enum Input {
         name: Str,
         failure: Arc<Failure>,
     },
+    /// The external processes now give these answers to their probes.
+    Health(Vec<(HealthCheck, Health)>),
     /// The new contents of the static pod manifest directory.
     Manifests(List<Typed<Pod>>),
     /// containerd started (`true`) or stopped.
@@ -64,6 +66,12 @@ pub enum Input {
     Files(Vec<(Str, Entry)>),
     /// A user on the machine killed a container.
     Killed {
+        pod: Uid,
+        /// The container name.
+        container: Str,
+    },
+    /// A user on the machine sent SIGTERM to a container.
+    Terminated {
         pod: Uid,
         /// The container name.
         container: Str,

@@ -108,11 +108,19 @@ impl Kubelet {
     pub(super) fn on_killed(&mut self, pod: Uid, container: &str, out: &mut Out) {
         self.update_worker(pod, out, |worker, host, out| {
             if let Some(at) = worker.container_index(container) {
-                if worker.is_process {
-                    host.runtime.processes.end(&worker.process_name());
-                }
                 worker.exit_containers(at..at + 1, KILLED, host, out);
             }
+        });
+    }
+
+    /// Handles SIGTERM that a user sent to a container on the machine.
+    pub(super) fn on_terminated(&mut self, pod: Uid, container: &str, out: &mut Out) {
+        self.update_worker(pod, out, |worker, host, out| {
+            if worker.is_process {
+                host.runtime.processes.end(&worker.process_name());
+            }
+            host.runtime.terminate(pod, container, out.now());
+            worker.on_container_activity(host, out);
         });
     }
 
@@ -203,6 +211,18 @@ impl Kubelet {
         self.agent.failing_since()
     }
 
+    /// Returns the latest renewals of the Lease that failed, oldest first.
+    #[doc(hidden)]
+    pub fn lease_failures(&self) -> &[crate::LeaseFailure] {
+        &self.agent.lease_failures
+    }
+
+    /// Returns since when the Node has been missing, after it was registered.
+    #[doc(hidden)]
+    pub fn node_deleted_at(&self) -> Option<Time> {
+        self.agent.node_deleted_at
+    }
+
     /// Returns the shared configuration.
     pub fn settings(&self) -> &Arc<Config> {
         &self.host.config
@@ -223,6 +243,12 @@ impl Kubelet {
     /// Takes the pending requests to start (`true`) or stop external processes.
     pub fn take_process_requests(&mut self) -> Vec<(Str, bool)> {
         self.host.runtime.processes.take_process_requests()
+    }
+
+    /// Takes the names of the external processes whose containers have ended under them.
+    #[doc(hidden)]
+    pub fn take_process_kills(&mut self) -> Vec<Str> {
+        self.host.runtime.processes.take_kills()
     }
 
     /// Simulates a power loss.

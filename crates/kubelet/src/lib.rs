@@ -62,6 +62,7 @@ mod pod_traffic;
 mod probe;
 mod probe_manager;
 mod probe_target;
+mod processes;
 mod record;
 mod released;
 #[doc(hidden)]
@@ -96,6 +97,8 @@ pub use config::{Config, Costs};
 pub use container_events::ContainerEvent;
 pub use input::Input;
 pub use inventory::Seen;
+#[doc(hidden)]
+pub use node::{LeaseError, LeaseFailure};
 pub use options::{Options, Threshold, configuration_keys};
 pub use orrery_api::rpc::Message;
 pub use orrery_images::{Accepted, Disk, Refusal, Reply, ServerId, Untouched};

@@ -1,22 +1,52 @@
-//! Static pods and mirror pods: creates and recreates the mirrors, and tracks the pods' external
-//! processes.
+//! Static pods and mirror pods: follows the manifest directory, and creates, recreates and deletes
+//! the mirrors.
 //!
 //! Models pkg/kubelet/kubelet.go HandleMirrorPod and tryReconcileMirrorPods, and
 //! pkg/kubelet/pod/mirror_client.go.
+//!
+//! Departure: upstream's main loop blocks on every attempt to delete a mirror pod, for 34 seconds
+//! if etcd is down. Here only new static pods wait, and only for the first attempt at the mirror of
+//! a manifest that has gone.
 
 use std::sync::Arc;
 
-use super::cri::{Ending, Failure, NOT_STARTED, Note};
-use super::node_context::{NodeContext, Out, Token};
+use super::node_context::{Out, Token};
 use super::record::PodRecord;
 use super::static_pods;
 use super::sync_loop::Kubelet;
 use super::worker::PodWorker;
-use orrery_api::rpc::{Call, DeleteOptions, Payload};
+use orrery_api::rpc::{Call, DeleteOptions, Payload, Response};
 use orrery_api::types::{Pod, Uid};
 use orrery_api::{Key, Object, Resource, Str, Typed};
+use orrery_sim::Time;
+
+/// A mirror pod whose manifest has gone, until it is deleted.
+#[derive(Clone, Debug)]
+pub(crate) struct OrphanedMirror {
+    pod: Typed<Pod>,
+    is_deleting: bool,
+    has_failed: bool,
+}
+
+/// The maximum number of failed deletions that are kept for the journal.
+const FAILURES_MAX: usize = 64;
+
+/// A failed attempt to delete a mirror pod.
+#[derive(Clone, Debug)]
+pub struct MirrorFailure {
+    pub at: Time,
+    pub pod: Key,
+    /// The server's error; `None` if the connection was lost.
+    pub error: Option<Str>,
+}
 
 impl Kubelet {
+    /// Returns the latest failures to delete a mirror pod.
+    #[doc(hidden)]
+    pub fn mirror_failures(&self) -> &[MirrorFailure] {
+        &self.mirror_failures
+    }
+
     /// Adds the pods in the manifest directory.
     pub(super) fn add_static_pods(&mut self, out: &mut Out) {
         let config = self.host.config.clone();
@@ -28,6 +58,8 @@ impl Kubelet {
 
     fn add_static_pod(&mut self, pod: Typed<Pod>, out: &mut Out) {
         let uid = pod.uid();
+        // The mirror is this pod's again, or `on_mirror` deletes it.
+        self.orphaned_mirrors.retain(|orphan| orphan.pod.key() != pod.key());
         let mut worker = PodWorker::new(&self.host.config.name, pod, true);
         worker.restore_backoffs(&mut self.host, out);
         worker.is_process = self.host.config.processes.contains(&worker.process_name().as_str());
@@ -62,8 +94,11 @@ impl Kubelet {
         let known = self.static_pods.iter().map(|(uid, _)| *uid);
         for uid in known.filter(is_removed).collect::<Vec<_>>() {
             self.static_pods.retain(|(other, _)| *other != uid);
-            if let Some(mirror) = self.workers.get(&uid).and_then(|worker| worker.mirror.clone()) {
-                self.delete_mirror(&mirror, out);
+            let mirror = self.workers.get(&uid).and_then(|worker| worker.mirror.clone());
+            // A successor replaces the mirror when it starts.
+            if let Some(pod) = mirror.filter(|it| pods.iter().all(|pod| pod.key() != it.key())) {
+                let orphan = OrphanedMirror { pod, is_deleting: false, has_failed: false };
+                self.orphaned_mirrors.push(orphan);
             }
             self.update_worker(uid, out, PodWorker::on_removed);
         }
@@ -75,6 +110,9 @@ impl Kubelet {
 
     /// Adds the waiting static pods whose predecessor of the same name is gone.
     pub(super) fn add_waiting_static_pods(&mut self, out: &mut Out) {
+        if self.orphaned_mirrors.iter().any(|orphan| orphan.is_deleting && !orphan.has_failed) {
+            return;
+        }
         for pod in std::mem::take(&mut self.waiting_static_pods) {
             let key = pod.key();
             let is_predecessor =
@@ -90,40 +128,40 @@ impl Kubelet {
         }
     }
 
-    /// Handles the start or stop of a static pod's external process.
-    pub(super) fn on_process(&mut self, name: &Str, running: bool, out: &mut Out) {
-        let is_expected = self.host.runtime.processes.set(name, running);
-        let uid = self.worker_of(name).map(|worker| worker.uid());
-        if let Some(uid) = uid.filter(|_| running || !is_expected) {
-            self.update_worker(uid, out, |worker, host, out| worker.on_process(running, host, out));
-        }
-    }
-
-    /// Stops the external processes of a pod that no longer has a manifest.
-    pub(super) fn stop_processes(&mut self, pod: Uid) {
-        let runs = self.host.runtime.pod(pod).map_or(&[][..], |pod| pod.containers());
-        let known = self.host.config.processes;
-        let ours = runs.iter().filter(|run| run.is_running() && known.contains(&run.name.as_str()));
-        let names: Vec<Str> = ours.map(|run| run.name.clone()).collect();
-        for name in names {
-            if self.worker_of(&name).is_none() {
-                self.host.runtime.processes.end(&name);
+    /// Tries to delete the mirrors of the static pods that have gone and terminated; with `retries`
+    /// also those that failed before. Models HandlePodCleanups.
+    pub(super) fn delete_orphaned_mirrors(&mut self, retries: bool, out: &mut Out) {
+        for at in 0..self.orphaned_mirrors.len() {
+            let orphan = &mut self.orphaned_mirrors[at];
+            let key = orphan.pod.key();
+            let is_terminating =
+                self.workers.values().any(|it| it.is_static && it.about.pod == key);
+            if !orphan.is_deleting && !is_terminating && (retries || !orphan.has_failed) {
+                orphan.is_deleting = true;
+                let mirror = orphan.pod.clone();
+                self.delete_mirror(&mirror, Token::OrphanedMirror(mirror.uid()), out);
             }
         }
     }
 
-    /// Handles a static pod's external process that fails after it starts.
-    pub(super) fn on_process_failure(&mut self, name: &Str, failure: &Arc<Failure>, out: &mut Out) {
-        let Some(uid) = self.worker_of(name).map(|worker| worker.uid()) else { return };
-        self.host.runtime.processes.wait(name);
-        self.update_worker(uid, out, |worker, host, out| worker.fail_process(failure, host, out));
+    /// Handles the response to the deletion of an orphaned mirror, `None` if the connection was
+    /// lost. The next heartbeat retries a deletion that the server could not decide.
+    pub(super) fn on_mirror_deleted(&mut self, uid: Uid, response: Option<&Response>, now: Time) {
+        let error = response.map(|response| response.result.as_ref().err());
+        let is_undecided = error.is_none_or(|it| it.is_some_and(|status| status.code >= 429));
+        self.orphaned_mirrors.retain(|orphan| orphan.pod.uid() != uid || is_undecided);
+        for orphan in self.orphaned_mirrors.iter_mut().filter(|it| it.pod.uid() == uid) {
+            orphan.is_deleting = false;
+            orphan.has_failed = true;
+            if self.mirror_failures.len() == FAILURES_MAX {
+                self.mirror_failures.remove(0);
+            }
+            let error = error.flatten().map(|status| Str::from(status.message.as_str()));
+            self.mirror_failures.push(MirrorFailure { at: now, pod: orphan.pod.key(), error });
+        }
     }
 
-    fn worker_of(&self, name: &Str) -> Option<&Arc<PodWorker>> {
-        self.workers.values().find(|worker| worker.is_process && worker.process_name() == *name)
-    }
-
-    fn delete_mirror(&mut self, mirror: &Typed<Pod>, out: &mut Out) {
+    fn delete_mirror(&mut self, mirror: &Typed<Pod>, token: Token, out: &mut Out) {
         let options = DeleteOptions {
             grace_period_seconds: Some(0),
             uid: Some(mirror.uid()),
@@ -131,7 +169,7 @@ impl Kubelet {
         };
         let resource = Resource::PODS;
         let key = mirror.key();
-        self.host.client.call(out, Call::Delete { resource, key, options }, Token::Event);
+        self.host.client.call(out, Call::Delete { resource, key, options }, token);
     }
 
     /// Handles a change of a mirror pod, deleting it if it is stale. Models HandleMirrorPod.
@@ -147,7 +185,7 @@ impl Kubelet {
                 fits && !mirror.meta().is_deleting()
             });
         if let Some(stale) = mirror.as_ref().filter(|_| !is_current) {
-            self.delete_mirror(stale, out);
+            self.delete_mirror(stale, Token::Event, out);
         }
         if let Some(uid) = owner {
             self.update_worker(uid, out, |worker, host, out| worker.on_mirror(mirror, host, out));
@@ -181,41 +219,6 @@ impl Kubelet {
             let call = Call::Create { resource, namespace, body };
             self.host.client.call(out, call, Token::Mirror(*uid));
         }
-        stale_mirrors.iter().for_each(|existing| self.delete_mirror(existing, out));
-    }
-}
-
-impl PodWorker {
-    /// Handles the start or stop of the pod's external process.
-    pub(crate) fn on_process(&mut self, runs: bool, host: &mut NodeContext, out: &mut Out) {
-        if !runs {
-            self.exit_app_containers(static_pods::KILLED, host, out);
-            return;
-        }
-        self.request_sync(out.now());
-        self.on_wake(host, out);
-    }
-
-    /// Schedules the container's exit because its process fails shortly after starting.
-    pub(crate) fn fail_process(
-        &mut self,
-        failure: &Arc<Failure>,
-        host: &mut NodeContext,
-        out: &mut Out,
-    ) {
-        let Some(name) = self.about.containers.last().cloned() else { return };
-        let uid = self.uid();
-        let run = host.runtime.pod(uid).and_then(|pod| pod.latest(&name));
-        let begun = run.and_then(|run| Some((run.attempt, run.times()?.0)));
-        let Some((attempt, started)) = begun else { return };
-        if failure.code == NOT_STARTED {
-            // A process that never started has no log.
-            let message = failure.lines.first().map(|(_, text)| text.into()).unwrap_or_default();
-            host.runtime.set_note(uid, &name, Note { reason: "StartError", message });
-        } else {
-            host.runtime.processes.fail(&self.process_name(), attempt, failure.clone());
-        }
-        host.runtime.doom(uid, &name, Ending { at: started + failure.after, code: failure.code });
-        self.on_wake(host, out);
+        stale_mirrors.iter().for_each(|existing| self.delete_mirror(existing, Token::Event, out));
     }
 }

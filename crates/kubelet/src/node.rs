@@ -38,6 +38,28 @@ const CONTAINER_GC_PERIOD: Duration = Duration::from_secs(60);
 const FIRST_RETRY: Duration = Duration::from_millis(100);
 const MAX_RETRY: Duration = Duration::from_secs(7);
 
+/// Maximum number of failed renewals that are remembered.
+const LEASE_FAILURES_MAX: usize = 64;
+
+/// The reason why a renewal of the Lease failed.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum LeaseError {
+    TimedOut,
+    /// The connection was refused or closed.
+    Disconnected,
+    /// The apiserver answered with this message.
+    Refused(Str),
+}
+
+/// A failed renewal of the Lease.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct LeaseFailure {
+    pub at: Time,
+    pub error: LeaseError,
+    /// The number of renewals that had failed in a row before it.
+    pub streak: u32,
+}
+
 /// Maintains the Node object and its Lease.
 #[derive(Clone, Debug)]
 pub(crate) struct NodeAgent {
@@ -47,7 +69,11 @@ pub(crate) struct NodeAgent {
     registration: Registration,
     failures: u32,
     lease: Option<Typed<Lease>>,
-    is_renewing: bool,
+    /// The time at which the unanswered request for the Lease was sent.
+    renewing_since: Option<Time>,
+    is_reading_lease: bool,
+    pub(crate) lease_failures: Vec<LeaseFailure>,
+    pub(crate) node_deleted_at: Option<Time>,
     /// The time since which Lease renewals have been failing.
     failing_since: Option<Time>,
     /// The status whose patch awaits a response.
@@ -99,7 +125,10 @@ impl NodeAgent {
             registration: Registration::Creating,
             failures: 0,
             lease: None,
-            is_renewing: false,
+            renewing_since: None,
+            is_reading_lease: false,
+            lease_failures: Vec::new(),
+            node_deleted_at: None,
             failing_since: None,
             reporting: None,
             report_due: Time::default(),
@@ -200,6 +229,9 @@ impl NodeAgent {
         let is_newer = |known: &Typed<Node>| {
             node.as_ref().is_none_or(|node| revision(node) >= revision(known))
         };
+        if node.is_some() || self.node.is_some() {
+            self.node_deleted_at = node.is_none().then_some(out.now());
+        }
         if self.node.as_ref().is_none_or(is_newer) {
             self.node = node;
         }
@@ -236,10 +268,15 @@ impl NodeAgent {
         host: &mut NodeContext,
         out: &mut Out,
     ) {
-        self.is_renewing = false;
+        let waited = self.renewing_since.take().map(|since| out.now().since(since));
         match response.map(|response| &response.result) {
             Some(Ok(ResponseBody::Object(lease))) => {
-                (self.lease, self.failing_since) = (lease.typed(), None);
+                self.lease = lease.typed();
+                self.failing_since = None;
+                // A Lease that was only read has yet to be renewed.
+                if std::mem::take(&mut self.is_reading_lease) {
+                    self.renew(host, out);
+                }
             }
             // The Lease must be created or recreated.
             Some(Err(status)) if status.is_not_found() => {
@@ -248,20 +285,37 @@ impl NodeAgent {
             }
             // The Lease exists or another client wrote it, so read it before the next write.
             Some(Err(status)) if status.is_already_exists() || status.is_conflict() => {
-                self.is_renewing = true;
+                self.renewing_since = Some(out.now());
                 let call = Call::Get {
                     resource: Resource::LEASES,
                     key: lease_key(host),
                     part: Part::Main,
                 };
+                self.is_reading_lease = true;
                 self.heartbeat.call(out, call, Token::Lease);
             }
             Some(Ok(_)) => {}
-            _ => {
-                self.failing_since.get_or_insert(out.now());
-                trace(host, out, NodeRecord::LeaseFailed);
+            Some(Err(status)) => {
+                self.fail_renewal(LeaseError::Refused(status.message.clone()), host, out);
             }
+            // A connection that ends long after the request had stalled.
+            None if waited > Some(Duration::from_secs(1)) => {
+                self.fail_renewal(LeaseError::TimedOut, host, out);
+            }
+            None => self.fail_renewal(LeaseError::Disconnected, host, out),
         }
+    }
+
+    fn fail_renewal(&mut self, error: LeaseError, host: &NodeContext, out: &mut Out) {
+        let at = out.now();
+        let previous = self.lease_failures.last().filter(|_| self.failing_since.is_some());
+        let streak = previous.map_or(0, |previous| previous.streak.saturating_add(1));
+        self.failing_since.get_or_insert(at);
+        if self.lease_failures.len() == LEASE_FAILURES_MAX {
+            self.lease_failures.remove(0);
+        }
+        self.lease_failures.push(LeaseFailure { at, error, streak });
+        trace(host, out, NodeRecord::LeaseFailed);
     }
 
     /// Handles the response to a status patch, `None` if the connection was lost.
@@ -340,12 +394,14 @@ impl NodeAgent {
     }
 
     fn renew(&mut self, host: &mut NodeContext, out: &mut Out) {
-        if self.is_renewing {
+        if self.renewing_since.is_some() {
             // The previous renewal got no response, so abandon it.
             self.heartbeat.abandon(out, |token| *token == Token::Lease);
             self.lease = None;
+            self.fail_renewal(LeaseError::TimedOut, host, out);
         }
-        self.is_renewing = true;
+        self.renewing_since = Some(out.now());
+        self.is_reading_lease = false;
         let now = Some(MicroTime::at(out.now()));
         let call = match self.lease.take() {
             Some(lease) => {

@@ -49,6 +49,8 @@ pub(crate) enum Token {
     Delete(Uid),
     /// The creation of a mirror pod.
     Mirror(Uid),
+    /// The deletion of the mirror pod with this UID, whose manifest has gone.
+    OrphanedMirror(Uid),
     /// An event, or another request whose result is not needed.
     Event,
     /// The list or watch of a referenced object, by watch ID.

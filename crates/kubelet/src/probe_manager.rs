@@ -29,7 +29,9 @@ impl PodWorker {
             }
             // A restarted kubelet trusts the readiness that it last reported.
             let was_ready = was_new && self.status_tracker.was_ready(latest);
-            let since = self.probed_since.unwrap_or(now);
+            // A kubelet that has just started, as for the control plane, picks its probes' phase at
+            // random. With this one, a new cluster's control plane is ready within the warm-up.
+            let since = if self.is_process { started } else { self.probed_since.unwrap_or(now) };
             let prober = Prober::new(container, latest.id, (since, started, now), was_ready);
             cache.prober = prober.map(|prober| {
                 // The initial probe results trigger a sync, like any other result.

@@ -82,13 +82,10 @@ impl ProbedContainer<'_> {
         if self.worker.fails_readyz && request.is_some_and(|it| it.path == "/readyz") {
             return ProbeResponse::Status(500);
         }
-        let command = || container_at(&self.worker.pod.spec, self.at).command.iter();
-        // The kubelet's probes have no credentials.
         if self.worker.is_process
-            && request.is_some()
-            && command().any(|it| it == "--anonymous-auth=false")
+            && let Some(response) = self.worker.probe_process(handler, self.host)
         {
-            return ProbeResponse::Status(401);
+            return response;
         }
         if let Some(program) = self.predicted() {
             let container = container_at(&self.worker.pod.spec, self.at);

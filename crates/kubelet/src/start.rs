@@ -24,8 +24,6 @@ use orrery_userland::Input;
 
 /// The interval for polling whether referenced objects have been fetched.
 pub(super) const CACHE_POLL_INTERVAL: Duration = Duration::from_millis(50);
-/// The time until probes detect that an external process has exited.
-const PROBE_DETECTION_DELAY: Duration = Duration::from_secs(4);
 
 impl PodWorker {
     /// Begins to start a container, unless it is in back-off.
@@ -147,6 +145,9 @@ impl PodWorker {
         self.begin_post_start(at, host, out);
         if self.is_process {
             let name = self.process_name();
+            let run = host.runtime.pod(self.uid()).and_then(|pod| pod.latest(&container.name));
+            let attempt = run.map_or(0, |run| run.attempt);
+            host.runtime.processes.forget_failures(&name, attempt);
             match (host.runtime.processes.runs(&name), host.runtime.processes.waits(&name)) {
                 (true, _) => {}
                 (false, true) => host.runtime.processes.begin(&name),
@@ -230,10 +231,7 @@ impl PodWorker {
         host.warning(out, &self.container_reference(at), "BackOff", message);
         let wait = go_duration(wait);
         let message = format!("back-off {wait} restarting failed container={name} pod={full}");
-        // The failing probes of an exited external process trigger another sync.
-        let probes_resync = self.is_process && self.caches[at].waiting.is_none();
-        let retry_at = if probes_resync { until.min(now + PROBE_DETECTION_DELAY) } else { until };
-        self.set_waiting(at, "CrashLoopBackOff", message.into(), Retry::At(retry_at), out);
+        self.set_waiting(at, "CrashLoopBackOff", message.into(), Retry::At(until), out);
         true
     }
 

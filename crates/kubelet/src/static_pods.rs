@@ -20,8 +20,9 @@ pub(crate) fn program(name: &str) -> Program {
     let program = Program::process();
     let ends_after = |secs| Some((Duration::from_secs(secs), 0));
     let on_term = match name {
-        // Open watches keep the apiserver alive until SIGKILL, and delay etcd's shutdown.
-        "kube-apiserver" => None,
+        // Open watches keep the apiserver alive for its request timeout, though its port is closed.
+        "kube-apiserver" => ends_after(60),
+        // As recorded for a cluster's only member. One that has peers exits sooner, and says so.
         "etcd" => ends_after(28),
         "kube-controller-manager" => ends_after(12),
         _ => program.on_term,

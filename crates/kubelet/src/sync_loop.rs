@@ -8,6 +8,7 @@ use super::admission;
 use super::config::Config;
 use super::cri::Runtime;
 use super::input::Input;
+use super::mirrors::{MirrorFailure, OrphanedMirror};
 use super::node::NodeAgent;
 use super::node_context::{NodeContext, Out, Token};
 use super::record::{PodRecord, Record};
@@ -37,6 +38,8 @@ pub struct Kubelet {
     pub(super) static_pods: Vec<(Uid, bool)>,
     /// Static pods waiting for a predecessor of the same name to terminate.
     pub(super) waiting_static_pods: Vec<Typed<Pod>>,
+    pub(super) orphaned_mirrors: Vec<OrphanedMirror>,
+    pub(super) mirror_failures: Vec<MirrorFailure>,
     /// Serves log, exec and port requests from apiservers.
     pub(super) server: Server,
     /// The version of the shared disks that pods were last notified of.
@@ -60,6 +63,8 @@ impl Kubelet {
             resizing: VecSet::new(),
             static_pods: Vec::new(),
             waiting_static_pods: Vec::new(),
+            orphaned_mirrors: Vec::new(),
+            mirror_failures: Vec::new(),
             server: Server::default(),
             shared_disks_version: 0,
         }
@@ -99,6 +104,7 @@ impl Kubelet {
                 });
             }
             Input::Failure { name, failure } => self.on_process_failure(&name, &failure, out),
+            Input::Health(health) => self.on_health(health, out),
             Input::Manifests(manifests) => self.on_manifests(&manifests, out),
             Input::Containerd(runs) => self.on_containerd(runs, out),
             Input::Shutdown => self.on_shutdown(out),
@@ -108,6 +114,7 @@ impl Kubelet {
                 self.host.runtime.disks.replace_machine(files.into_iter(), out.now());
             }
             Input::Killed { pod, container } => self.on_killed(pod, &container, out),
+            Input::Terminated { pod, container } => self.on_terminated(pod, &container, out),
             Input::Sicken { prefix, sick } => {
                 self.for_each_with_prefix(&prefix, out, |worker, host, out| {
                     worker.inject_probe_failure(sick, host, out)
@@ -124,6 +131,9 @@ impl Kubelet {
         if std::mem::take(&mut self.host.volumes_in_use_changed) {
             self.update_volumes_in_use();
             self.agent.update_status(&mut self.host, out);
+        }
+        if !self.orphaned_mirrors.is_empty() {
+            self.delete_orphaned_mirrors(false, out);
         }
         if !self.waiting_static_pods.is_empty() {
             self.add_waiting_static_pods(out);
@@ -157,6 +167,7 @@ impl Kubelet {
                 out.timer(delay, Timer::Heartbeat);
                 self.sync_batch(out);
                 self.create_mirror_pods(out);
+                self.delete_orphaned_mirrors(true, out);
                 self.host.resend_events(out);
                 let NodeContext { objects, client, .. } = &mut self.host;
                 objects.retry(client, out);
@@ -251,6 +262,7 @@ impl Kubelet {
             Token::Delete(uid) => self.update_worker(uid, out, |worker, host, _| {
                 worker.on_delete_response(response, host);
             }),
+            Token::OrphanedMirror(uid) => self.on_mirror_deleted(uid, response, out.now()),
             Token::Mirror(uid) => {
                 // If the request failed, the next heartbeat retries it.
                 if let Some(entry) = self.static_pods.iter_mut().find(|(known, _)| *known == uid) {

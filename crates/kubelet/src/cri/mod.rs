@@ -18,7 +18,7 @@ pub use catalog::catalog_images;
 pub use engine::Engine;
 pub use images::{ImageStore, Pull, StoredImage};
 pub use orrery_images::Reference;
-pub use processes::{Failure, Processes, pid};
+pub use processes::{Failure, Health, HealthCheck, ProcessLog, Processes, pid};
 pub use registry::{Image, PullError, digest_text, resolve};
 pub(crate) use runtime::start_error;
 pub use runtime::{

@@ -1,16 +1,16 @@
 //! External processes: the control plane components, which run in static pods but are simulated
 //! outside the runtime.
 //!
-//! A static pod's container starts and stops its process, as runc would. Invariant: the caller that
-//! executes the requests from [`Processes::take_process_requests`] reports each result back.
+//! A static pod's container starts, signals and kills its process, as runc would, and its probes
+//! get the answers that the caller has read off the process. Invariant: the caller that executes
+//! the requests from [`Processes::take_process_requests`] reports each result back.
 
+use std::fmt::Debug;
 use std::sync::Arc;
 
-use orrery_api::Str;
+use orrery_api::{HttpRequest, Str};
 use orrery_sim::{Duration, Fingerprint, Time, VecMap};
 
-/// The maximum number of logs kept for failed processes.
-const LOGS_MAX: usize = 16;
 /// The maximum number of notes kept.
 const NOTES_MAX: usize = 64;
 
@@ -34,11 +34,49 @@ pub struct Failure {
     pub lines: Vec<(Duration, String)>,
 }
 
+/// What a probe asks of a process.
+#[derive(Clone, PartialEq, Debug)]
+pub struct HealthCheck {
+    /// The manifest name.
+    pub process: Str,
+    pub port: u16,
+    pub is_tls: bool,
+    /// The request; `None` for a probe that only connects.
+    pub request: Option<Arc<HttpRequest>>,
+}
+
+/// What a process answers to a [`HealthCheck`].
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Health {
+    Refused,
+    /// It accepts the connection, and never answers.
+    Silent,
+    /// It speaks plain HTTP to a client that expects TLS.
+    Unencrypted,
+    /// The HTTP status; 200 for a probe that only connects.
+    Status(u16),
+}
+
+/// What the processes of a machine have done, as far as their logs tell of it.
+pub trait ProcessLog: Debug + Send + Sync {
+    /// Returns when the process began that was running at `at`. One that a kubelet has adopted is
+    /// older than its container.
+    fn start_of(&self, process: &str, at: Time) -> Option<Time>;
+
+    /// Returns the lines that a process wrote from `since` to `until`, with their times.
+    fn lines(&self, process: &str, since: Time, until: Time) -> Vec<(Time, String)>;
+}
+
 /// The external processes, by manifest name.
 #[derive(Clone, Default, Debug)]
 pub struct Processes {
     all: VecMap<Str, ProcessState>,
     requests: Vec<(Str, bool)>,
+    /// The processes whose containers have ended under them.
+    kills: Vec<Str>,
+    /// What the processes answer to their probes at present.
+    pub health: Vec<(HealthCheck, Health)>,
+    pub log: Option<Arc<dyn ProcessLog>>,
     /// The logs of failed processes, by name and container attempt.
     logs: VecMap<(Str, u32), Arc<Failure>>,
     /// The log lines that the processes have printed since their startup, with name and time.
@@ -102,7 +140,25 @@ impl Processes {
         self.requests.push((name.clone(), true));
     }
 
-    /// Requests that a running process stop.
+    /// Returns whether a process has not exited yet, even if it has been asked to.
+    pub(crate) fn is_alive(&self, name: &str) -> bool {
+        matches!(self.all.get(name), Some(ProcessState::Running | ProcessState::Stopping))
+    }
+
+    /// Requests that a process be killed at once.
+    pub(crate) fn kill(&mut self, name: &Str) {
+        if self.is_alive(name) {
+            self.all.insert(name.clone(), ProcessState::Stopping);
+            self.kills.push(name.clone());
+        }
+    }
+
+    /// Takes the names of the processes to kill.
+    pub(crate) fn take_kills(&mut self) -> Vec<Str> {
+        std::mem::take(&mut self.kills)
+    }
+
+    /// Requests that a running process stop, as SIGTERM does.
     pub fn end(&mut self, name: &Str) {
         if self.runs(name) {
             self.all.insert(name.clone(), ProcessState::Stopping);
@@ -117,15 +173,19 @@ impl Processes {
 
     /// Returns whether there are pending requests.
     pub fn has_process_requests(&self) -> bool {
-        !self.requests.is_empty()
+        !self.requests.is_empty() || !self.kills.is_empty()
     }
 
     /// Stores the failure of one container attempt.
     pub fn fail(&mut self, name: &Str, attempt: u32, failure: Arc<Failure>) {
+        self.forget_failures(name, attempt);
         self.logs.insert((name.clone(), attempt), failure);
-        while self.logs.len() > LOGS_MAX {
-            self.logs.pop_first();
-        }
+    }
+
+    /// Forgets the failures of a process that is at `attempt`, except that of the attempt before.
+    /// A new pod counts its attempts from 0 again.
+    pub(crate) fn forget_failures(&mut self, name: &Str, attempt: u32) {
+        self.logs.retain(|(other, earlier), _| other != name || *earlier + 1 == attempt);
     }
 
     /// Returns the failure of one container attempt, if any.
@@ -137,6 +197,7 @@ impl Processes {
     pub fn clear(&mut self) {
         self.all.clear();
         self.requests.clear();
+        self.kills.clear();
     }
 }
 

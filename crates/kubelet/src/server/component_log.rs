@@ -1,10 +1,10 @@
 //! The logs of the control plane components and kube-proxy, which are simulated outside their
 //! containers.
 //!
-//! Models the lines that each prints at startup at the default verbosity. The cluster adds later
-//! ones as notes, and a component that fails has the lines of its failure.
+//! Models the lines that each prints at startup at the default verbosity. Later ones are notes, or
+//! are derived from the cluster's records, and a component that fails has the lines of its failure.
 //!
-//! Departure: these logs hold only a component's start, leadership and failures.
+//! Departure: these logs hold only a component's start, its leadership and its faults.
 
 use super::{LogLine, StreamTarget};
 use crate::Kubelet;
@@ -56,13 +56,16 @@ impl Kubelet {
             failed.map(|(after, text)| line(found.started + *after, text.clone())).collect();
         let version = Reference::name_and_tag(image).1.unwrap_or("latest");
         let mode = processes.proxy_mode.unwrap_or("iptables");
-        let has_started = failure.is_none_or(|it| it.after > STARTUP_MAX);
+        let log = processes.log.as_ref();
+        let began = log.and_then(|log| log.start_of(&name, found.started));
+        let has_started = began.is_some() || failure.is_none_or(|it| it.after > STARTUP_MAX);
+        let began = began.unwrap_or(found.started);
         for entry in STARTUP.lines().filter(|_| has_started) {
             let Some(entry) = entry.strip_prefix(name.as_str()) else { continue };
             let [_, after, source, text] = entry.splitn(4, ' ').collect::<Vec<_>>()[..] else {
                 continue;
             };
-            let at = found.started + Duration::from_millis(after.parse().unwrap_or_default());
+            let at = began + Duration::from_millis(after.parse().unwrap_or_default());
             let text = text.replace("$VERSION", version).replace("$MODE", mode);
             let text = text.replace("$IP", &self.host.config.address);
             let text = match name.as_str() {
@@ -75,7 +78,9 @@ impl Kubelet {
             lines.push(line(at, text));
         }
         lines.extend(processes.notes(&name).map(|(at, text)| line(at, text.to_owned())));
-        lines.retain(|line| (found.started..=until).contains(&line.time));
+        let derived = log.into_iter().flat_map(|log| log.lines(&name, began, until));
+        lines.extend(derived.map(|(at, text)| line(at, text)));
+        lines.retain(|line| (began..=until).contains(&line.time));
         lines.shared_sort_by_key(|line| line.time);
         Some(lines)
     }

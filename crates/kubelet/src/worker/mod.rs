@@ -359,6 +359,7 @@ impl PodWorker {
         for name in self.about.containers.iter().skip(indices.start).take(indices.len()) {
             host.runtime.end(self.uid(), name, ending);
         }
+        self.kill_process(host);
         self.on_runtime_change(host, out.now());
         self.on_container_exited(host, out);
         self.on_wake(host, out);

@@ -81,6 +81,7 @@ impl PodWorker {
                 self.trace_container(out, at, ContainerRecord::Exited(ending.code));
             }
         }
+        self.kill_process(host);
         self.on_runtime_change(host, out.now());
         self.on_container_exited(host, out);
     }

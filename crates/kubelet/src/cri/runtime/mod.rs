@@ -336,6 +336,18 @@ impl Runtime {
         Some(first.at)
     }
 
+    /// Sends SIGTERM to a container, which no SIGKILL follows.
+    pub(crate) fn terminate(&mut self, pod: Uid, name: &str, now: Time) {
+        let Some(container) = self.pod_mut(pod).latest_mut(name) else { return };
+        let Run::Running { program, ending, .. } = &mut container.run else { return };
+        if program.is_inside {
+            self.with_interpreter(pod, now, |inside, _| inside.signal(name, now, "TERM"));
+        } else if let Some((after, code)) = program.on_term {
+            let on_term = Ending { at: now + after, code };
+            *ending = ending.filter(|natural| natural.at <= on_term.at).or(Some(on_term));
+        }
+    }
+
     /// Schedules the exit of a running container.
     pub fn doom(&mut self, pod: Uid, name: &str, end: Ending) {
         if let Some(Container { run: Run::Running { ending, .. }, .. }) =
