@@ -206,6 +206,12 @@ pub trait World: Files {
         0
     }
 
+    /// Returns whether the machine has processes that no shell started. `kill` then hands a PID
+    /// that it does not know to [`World::start`], as `kill SIGNAL PID...`.
+    fn has_other_processes(&self) -> bool {
+        false
+    }
+
     /// Returns the error of `kill` if the running process may not signal process `id`.
     fn signal_error(&self, _id: u32) -> Option<&'static str> {
         None

@@ -333,6 +333,11 @@ impl Fetch {
         Some(name).filter(|name| !name.is_empty())
     }
 
+    /// Returns the name of the program that sends the request.
+    pub fn program(&self) -> &'static str {
+        if self.command.client == Client::Curl { "curl" } else { "wget" }
+    }
+
     /// Returns the name or address to connect to: the matching `--resolve` entry, or the URL's
     /// host.
     pub fn connect_host(&self) -> &str {

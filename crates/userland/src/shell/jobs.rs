@@ -160,23 +160,32 @@ impl Process {
         kernel.signals.push((id, signal.into()));
     }
 
-    /// Implements `kill [-SIGNAL] JOB...` and `kill -l`.
-    pub(crate) fn kill(&mut self, args: &[Str], kernel: &mut Kernel<'_>) -> i32 {
+    /// Implements `kill [-SIGNAL] JOB...` and `kill -l`, and sets the exit code.
+    pub(crate) fn kill(&mut self, args: &[Str], kernel: &mut Kernel<'_>) {
         let (given, targets) = match args {
-            [flag, rest @ ..] if flag == "-l" => return self.list_signals(rest.first(), kernel),
+            [flag, rest @ ..] if flag == "-l" => {
+                self.shell.code = self.list_signals(rest.first(), kernel);
+                return;
+            }
             [flag, name, rest @ ..] if flag == "-s" || flag == "-n" => (name.as_str(), rest),
             [flag, rest @ ..] if flag.starts_with('-') => (&flag[1..], rest),
             _ => ("TERM", args),
         };
         let Some(signal) = signal_name(given) else {
             self.print_error(kernel, &format!("kill: {given}: invalid signal specification"));
-            return 1;
+            self.shell.code = 1;
+            return;
         };
-        let mut code = 0;
+        self.shell.code = 0;
+        let mut foreign = Vec::new();
         for arg in targets {
             let found = self
                 .resolve_job_spec(arg)
                 .filter(|id| *id <= *kernel.last_pid && !kernel.exited.contains_key(id));
+            if found.is_none() && !arg.starts_with('%') && kernel.world.has_other_processes() {
+                foreign.push(arg.clone());
+                continue;
+            }
             let text = match found.map(|id| (id, kernel.world.signal_error(id))) {
                 Some((id, None)) => {
                     if signal != "EXIT" {
@@ -189,9 +198,12 @@ impl Process {
                 None => format!("kill: ({arg}) - No such process"),
             };
             self.print_error(kernel, &text);
-            code = 1;
+            self.shell.code = 1;
         }
-        code
+        if !foreign.is_empty() {
+            let command = ["kill", signal].map(Str::from).into_iter().chain(foreign);
+            self.state(&command.collect::<Vec<_>>(), None, kernel);
+        }
     }
 
     /// Prints the signal that caused an exit code, or all signals.

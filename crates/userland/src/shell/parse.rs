@@ -545,7 +545,6 @@ mod tests {
         check("a &&", Dialect::Interactive, "sh: syntax error: unexpected end of file");
         check("; a", Dialect::Interactive, &format!("{unexpected} `;'"));
         check("a <", Dialect::Interactive, &format!("{unexpected} `newline'"));
-        check("a -n=<name>", Dialect::Interactive, &format!("{unexpected} `newline'"));
         check("{ a; } }", Dialect::Interactive, &format!("{unexpected} `}}'"));
         check("a )", Dialect::Interactive, &format!("{unexpected} `)'"));
         check("a 'b", Dialect::Interactive, "sh: unexpected EOF while looking for matching `''");

@@ -68,7 +68,7 @@ impl Process {
             "nohup" | "nice" | "setsid" | "stdbuf" => {
                 self.run_program(&owned(&options.operands), kernel)
             }
-            "kill" => self.shell.code = self.kill(args, kernel),
+            "kill" => self.kill(args, kernel),
             "sudo" => self.run_sudo(options, kernel),
             "busybox" | "tini" | "dumb-init" => {
                 let rest = args.iter().position(|arg| !arg.starts_with('-')).unwrap_or(args.len());

@@ -132,7 +132,10 @@ impl Process {
             "trap" => {
                 code = self.trap(if options.has('p') { &[] } else { &options.operands }, kernel)
             }
-            "kill" => code = self.kill(args, kernel),
+            "kill" => {
+                self.kill(args, kernel);
+                return true;
+            }
             "jobs" if options.has('p') => self.print_job_pids(kernel),
             "jobs" => self.report_jobs(true, kernel),
             "bg" => self.bg(first, kernel),

@@ -162,6 +162,11 @@ impl<'a> ShellParser<'a> {
                 let list = Value::Array(self.array_literal()?);
                 self.ascend();
                 word.push(Part::Value(list, true));
+            } else if c == '<'
+                && let Some(len) = self.placeholder_len(&word)
+            {
+                word.plain.push_str(&self.rest()[..len]);
+                self.at += len;
             } else if METACHARACTERS.contains(&c) {
                 break;
             } else {
@@ -174,6 +179,15 @@ impl<'a> ShellParser<'a> {
     fn starts_array(&self, plain: &str) -> bool {
         let name = plain.strip_suffix('=').map(|name| name.strip_suffix('+').unwrap_or(name));
         self.dialect.is_bash() && name.is_some_and(is_name)
+    }
+
+    /// Returns the length of a `<name>` placeholder that continues `word` in interactive input.
+    fn placeholder_len(&self, word: &WordBuilder) -> Option<usize> {
+        let is_within = !word.parts.is_empty() || !word.plain.is_empty();
+        let (name, _) = self.rest().strip_prefix('<')?.split_once('>')?;
+        let is_plain = |c: char| c.is_alphanumeric() || matches!(c, '-' | '_');
+        let is_valid = !name.is_empty() && name.chars().all(is_plain);
+        (self.dialect == Dialect::Interactive && is_within && is_valid).then_some(name.len() + 2)
     }
 
     /// Parses the words of an array literal `(a b c)`, after the opening parenthesis.
