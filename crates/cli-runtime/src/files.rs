@@ -177,6 +177,11 @@ impl Files {
         self.get(name).is_some() || self.is_dir(name)
     }
 
+    /// Returns the size of each file.
+    pub fn sizes(&self) -> impl Iterator<Item = u64> {
+        self.entries.values().filter(|entry| !entry.is_dir()).map(Entry::size)
+    }
+
     /// Returns the contents of all text files.
     pub fn texts(&self) -> impl Iterator<Item = &Str> {
         self.entries.values().filter_map(|entry| entry.kind.text())

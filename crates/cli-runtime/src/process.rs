@@ -24,6 +24,8 @@ pub enum ProcessEvent {
     Message(ToClient),
     /// The connection to the API server was lost.
     Disconnected,
+    /// A load balancer accepted the connection and closed it.
+    Closed,
     /// The user closed the editor with this text.
     Edited(Str),
     /// The editor failed with this message.

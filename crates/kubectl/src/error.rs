@@ -58,10 +58,18 @@ pub struct Unreachable {
     pub url: String,
     /// The server's host and port.
     pub host: String,
-    /// Whether the request timed out; otherwise the connection was refused.
-    pub timed_out: bool,
+    pub failure: ConnectionFailure,
     /// The TLS verification error, if the server's certificate was rejected.
     pub tls_error: Option<Str>,
+}
+
+/// The way in which a request got no response.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum ConnectionFailure {
+    Refused,
+    TimedOut,
+    /// A load balancer accepted the connection and closed it.
+    Closed,
 }
 
 const TIMED_OUT: &str =
@@ -217,7 +225,10 @@ impl Error {
                 Reason::Unknown => format!("Error from server: {}", status.message),
                 reason => format!("Error from server ({}): {}", reason.as_str(), status.message),
             },
-            Self::Unreachable(request) if request.timed_out => {
+            Self::Unreachable(request) if request.failure == ConnectionFailure::Closed => {
+                "Unable to connect to the server: EOF".to_owned()
+            }
+            Self::Unreachable(request) if request.failure == ConnectionFailure::TimedOut => {
                 format!("Unable to connect to the server: {TIMED_OUT}")
             }
             Self::Unreachable(request) => {
@@ -242,10 +253,12 @@ impl std::fmt::Display for Unreachable {
         if let Some(tls_error) = &self.tls_error {
             return write!(f, "{verb} \"{url}\": {tls_error}");
         }
-        if self.timed_out {
-            return write!(f, "{verb} \"{url}\": {TIMED_OUT}");
+        write!(f, "{verb} \"{url}\": ")?;
+        match self.failure {
+            ConnectionFailure::Refused => write!(f, "dial tcp {host}: connect: connection refused"),
+            ConnectionFailure::TimedOut => f.write_str(TIMED_OUT),
+            ConnectionFailure::Closed => f.write_str("EOF"),
         }
-        write!(f, "{verb} \"{url}\": dial tcp {host}: connect: connection refused")
     }
 }
 
@@ -333,29 +346,29 @@ mod tests {
         let twice =
             vec![Error::plain("a"), Error::Many(vec![Error::plain("b"), Error::plain("c")])];
         check(Error::aggregate(twice).unwrap(), "a\n[b, c]\n");
-        let unreachable = |timed_out| {
+        let unreachable = |failure| {
             let url = "https://h:1/api".to_owned();
             let host = "h:1".to_owned();
             Error::Unreachable(Box::new(Unreachable {
                 verb: "Get",
                 url,
                 host,
-                timed_out,
+                failure,
                 tls_error: None,
             }))
         };
         check(
-            unreachable(false),
+            unreachable(ConnectionFailure::Refused),
             "The connection to the server h:1 was refused - did you specify the right host or \
              port?\n",
         );
         check(
-            unreachable(false).with_source("creating", "f"),
+            unreachable(ConnectionFailure::Refused).with_source("creating", "f"),
             "error: error when creating \"f\": Get \"https://h:1/api\": dial tcp h:1: connect: \
              connection refused\n",
         );
         check(
-            unreachable(true),
+            unreachable(ConnectionFailure::TimedOut),
             "Unable to connect to the server: net/http: request canceled (Client.Timeout exceeded \
              while awaiting headers)\n",
         );

@@ -13,7 +13,7 @@ use std::sync::{Arc, OnceLock};
 use super::config::KubeConfig;
 use super::config::files::ConfigFiles;
 use super::create::unstored;
-use super::error::{Error, Unreachable};
+use super::error::{ConnectionFailure, Error, Unreachable};
 use super::exec::Exec;
 use super::globals::Globals;
 use super::manifests::Download;
@@ -194,9 +194,7 @@ pub enum WaitFor {
 pub enum Reply {
     ApiResponse(Arc<Response>),
     /// The connection was refused or lost, or the request timed out.
-    NoResponse {
-        timed_out: bool,
-    },
+    NoResponse(ConnectionFailure),
     Events(InboundEvent),
     /// The delay has elapsed.
     Paused,
@@ -394,22 +392,23 @@ impl<'a> Ctx<'a> {
         if let Some(reason) = &globals.key_error {
             return Err(Error::plain(reason.as_str()).into());
         }
-        let unreachable = |timed_out| {
+        let manager = options.field_manager.unwrap_or(&self.env.field_manager);
+        let unreachable = |failure| {
             let verb = url::verb(&call);
-            let url = url::of(&globals.server, &call);
+            let url = url::of(&globals.server, &call) + &url::write_query(&call, manager, &options);
             let host = url::host(&globals.server);
             let tls_error = globals.tls_error.clone();
-            Error::Unreachable(Box::new(Unreachable { verb, url, host, timed_out, tls_error }))
+            Error::Unreachable(Box::new(Unreachable { verb, url, host, failure, tls_error }))
         };
         if globals.address.is_none() || globals.tls_error.is_some() {
-            return Ok(Err(unreachable(false)));
+            return Ok(Err(unreachable(ConnectionFailure::Refused)));
         }
         let request = Request {
             user: globals.user.clone(),
             groups: globals.groups.clone().into(),
             acts_as: globals.impersonate.clone(),
             agent: Str::new_static("kubectl"),
-            manager: options.field_manager.unwrap_or(&self.env.field_manager).into(),
+            manager: manager.into(),
             call: call.clone(),
             dry_run: options.dry_run,
             field_validation: options.validation,
@@ -428,7 +427,7 @@ impl<'a> Ctx<'a> {
                 response.warnings.iter().for_each(|warning| self.warn(warning));
                 Ok(response.result.clone().map_err(Error::from))
             }
-            Reply::NoResponse { timed_out } => Ok(Err(unreachable(timed_out))),
+            Reply::NoResponse(failure) => Ok(Err(unreachable(failure))),
             Reply::Events(_) | Reply::Paused | Reply::Edited(_) => {
                 unreachable!("the reply to a request is a response")
             }

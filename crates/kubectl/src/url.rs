@@ -3,7 +3,8 @@
 //! Models client-go/rest/request.go. Simulated requests are typed calls, so URLs are built only for
 //! display.
 
-use orrery_api::rpc::Call;
+use crate::step::RequestOptions;
+use orrery_api::rpc::{Call, FieldValidation};
 
 /// Returns the HTTP method as Go's net/http spells it in errors.
 pub fn verb(call: &Call) -> &'static str {
@@ -29,6 +30,18 @@ pub fn host(server: &str) -> String {
 /// Builds the URL of a call to `server`.
 pub fn of(server: &str, call: &Call) -> String {
     format!("{server}{}", orrery_api::uri::of(call))
+}
+
+/// Builds the query with the options of a call that writes an object; empty for any other.
+pub fn write_query(call: &Call, manager: &str, options: &RequestOptions) -> String {
+    if !matches!(call, Call::Create { .. } | Call::Update { .. } | Call::Patch { .. }) {
+        return String::new();
+    }
+    let dry_run = if options.dry_run { "dryRun=All&" } else { "" };
+    // The generators of `kubectl create` ask for it too, although their objects need no check.
+    let is_strict = options.validation == FieldValidation::Strict || manager == "kubectl-create";
+    let validation = if is_strict { "&fieldValidation=Strict" } else { "" };
+    format!("?{dry_run}fieldManager={manager}{validation}")
 }
 
 #[cfg(test)]

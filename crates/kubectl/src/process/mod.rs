@@ -15,7 +15,7 @@ use self::recorder::Recorder;
 use super::command::{self, Invocation, ResolvedCommand};
 use super::config::KubeConfig;
 use super::config::files::ConfigFiles;
-use super::error::Error;
+use super::error::{ConnectionFailure, Error};
 use super::globals::Globals;
 use super::guest::Guest;
 use super::manifests::{self, Download};
@@ -25,7 +25,7 @@ use super::rediscover::Rediscover;
 use super::step::{CommandEnv, Ctx, InboundEvent, LocalListener, Next, Reply, Stop, WaitFor};
 use super::task::{Local, Task};
 use super::tty::TtySession;
-use super::{support, verbosity};
+use super::{support, url, verbosity};
 use orrery_api::rpc::{Call, ToClient};
 use orrery_api::{Connect, List, Served, Str};
 use orrery_cli_runtime::files::Files;
@@ -39,6 +39,10 @@ use orrery_userland::net::Fetch;
 
 /// The client's QPS and burst. Models cli-runtime's defaults.
 const RATE_LIMIT: (u32, u32) = (50, 300);
+/// How often a read is repeated after the server closed the connection, and the delay before each
+/// repetition. Models maxRetries and retryAfterResponse of client-go/rest.
+const RETRIES_MAX: u32 = 10;
+const RETRY_DELAY: Duration = Duration::from_secs(1);
 
 /// The inputs of a new process.
 #[derive(Clone, Debug)]
@@ -89,6 +93,8 @@ pub struct Process {
     waiting: Option<WaitState>,
     /// Watch and stream events that no step has consumed yet.
     pending_events: VecDeque<InboundEvent>,
+    /// How often the current request has been repeated.
+    retries: u32,
     /// The ID of the current timer. Older timers are ignored.
     timer: u64,
     config: Option<Arc<KubeConfig>>,
@@ -115,6 +121,8 @@ enum Token {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum WaitState {
     Response,
+    /// The delay before a read is repeated.
+    Retry,
     Events,
     Pause,
     Edit,
@@ -143,6 +151,7 @@ impl Process {
             warned: Vec::new(),
             waiting: None,
             pending_events: VecDeque::new(),
+            retries: 0,
             timer,
             config: None,
             listener: None,
@@ -179,7 +188,8 @@ impl Process {
     pub fn handle(&mut self, now: Time, event: ProcessEvent, out: &mut Out) -> ProcessStep {
         let can_resume = match event {
             ProcessEvent::Message(message) => self.on_message(now, message),
-            ProcessEvent::Disconnected => self.on_disconnected(now),
+            ProcessEvent::Disconnected => self.on_disconnected(ConnectionFailure::Refused, out),
+            ProcessEvent::Closed => self.on_disconnected(ConnectionFailure::Closed, out),
             ProcessEvent::Timer(timer) => timer == self.timer && self.on_timer(now, out),
             ProcessEvent::Edited(text) => self.on_edited(now, Ok(text)),
             ProcessEvent::EditorFailed(reason) => self.on_edited(now, Err(reason)),
@@ -201,7 +211,7 @@ impl Process {
 
     /// Closes the connection.
     pub fn disconnect(&mut self, out: &mut Out) {
-        self.client.abandon(out, |_| true);
+        self.client.cancel_all(out);
         self.close_ports();
     }
 
@@ -293,11 +303,21 @@ impl Process {
         }
     }
 
-    fn on_disconnected(&mut self, now: Time) -> bool {
+    fn on_disconnected(&mut self, failure: ConnectionFailure, out: &mut Out) -> bool {
+        let now = out.now();
         let lost = self.client.disconnected(now);
         // A request that is still held by the rate limiter goes out on the next connection.
         if self.waiting == Some(WaitState::Response) && self.client.open_len() == 0 {
-            return self.reply(now, Reply::NoResponse { timed_out: false });
+            let request = self.recorder.request.as_ref();
+            let is_read = request.is_some_and(|request| url::verb(&request.call) == "Get");
+            if failure != ConnectionFailure::Closed || !is_read || self.retries == RETRIES_MAX {
+                return self.reply(now, Reply::NoResponse(failure));
+            }
+            self.retries += 1;
+            self.waiting = Some(WaitState::Retry);
+            self.timer += 1;
+            out.timer(RETRY_DELAY, Timer(self.timer));
+            return false;
         }
         let is_stream = |token: &Token| *token != Token::Response;
         lost.iter().any(is_stream) && self.enqueue_event(now, InboundEvent::Closed)
@@ -311,7 +331,11 @@ impl Process {
             }
             Some(WaitState::Response) => {
                 self.disconnect(out);
-                self.reply(now, Reply::NoResponse { timed_out: true })
+                self.reply(now, Reply::NoResponse(ConnectionFailure::TimedOut))
+            }
+            Some(WaitState::Retry) => {
+                let request = self.recorder.request.clone();
+                request.is_some_and(|it| self.start_wait(now, WaitFor::ApiResponse(it), out))
             }
             Some(WaitState::Events) => self.reply(now, Reply::Events(InboundEvent::TimedOut)),
             Some(WaitState::Pause) => self.reply(now, Reply::Paused),
@@ -337,6 +361,7 @@ impl Process {
 
     fn reply(&mut self, now: Time, reply: Reply) -> bool {
         self.replies.push((now, reply));
+        self.retries = 0;
         self.waiting = None;
         self.timer += 1;
         true
