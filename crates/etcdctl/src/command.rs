@@ -4,6 +4,7 @@
 //! only with its own command's flag table.
 
 use super::replay::{CommandEnv, Endpoint, Flow, Next, StepContext, bad_args, exit};
+use super::tls::{Certificates, TlsOptions};
 use super::{
     ENDPOINTS, ProcessSpec, alarm, compaction, defrag, del, endpoint, get, help, lease, member,
     move_leader, options, put, snapshot, txn, version, watch,
@@ -141,12 +142,8 @@ fn env(start: &ProcessSpec, flags: Flags, args: Vec<String>) -> Result<CommandEn
         (false, Some(variable)) => variable.to_string(),
         _ => flags.text("endpoints").to_owned(),
     };
-    // On a machine the user must present a client certificate; elsewhere one is implied.
-    let is_set = |flag: &str, variable: &str| {
-        flags.is_given(flag) || start.variables.get(variable).is_some_and(|value| !value.is_empty())
-    };
-    let is_authenticated =
-        !start.needs_certificates || is_set("cert", "ETCDCTL_CERT") && is_set("key", "ETCDCTL_KEY");
+    let tls = TlsOptions::new(&flags, &start.variables);
+    let is_authenticated = start.certificates != Certificates::Named || tls.names_pair();
     let endpoint = |name: &str| Endpoint {
         name: name.to_owned(),
         address: start
@@ -179,6 +176,8 @@ fn env(start: &ProcessSpec, flags: Flags, args: Vec<String>) -> Result<CommandEn
         files: start.files.clone(),
         snapshots: start.snapshots.clone(),
         hosts: start.hosts.clone(),
+        tls: (start.certificates == Certificates::Checked).then_some(tls),
+        is_lenient: start.is_lenient,
     })
 }
 

@@ -10,7 +10,8 @@ use std::sync::Arc;
 
 use super::replay::Endpoint;
 use crate::io::{Message, Out};
-use orrery_etcd::rpc::Request;
+use crate::tls;
+use orrery_etcd::rpc::{ClientHello, Request, Text};
 use orrery_sim::{Address, Duration, Time};
 
 /// The window after the first connection in which others count as simultaneous.
@@ -21,6 +22,10 @@ pub(crate) struct Connections {
     links: Vec<(Address, ConnectionState)>,
     /// The time from which any open connection may be used; `None` until one opens.
     pub settled: Option<Time>,
+    /// The certificates, if the members check them.
+    pub hello: Option<ClientHello>,
+    /// The reason why the latest handshake failed, if one has.
+    pub handshake_error: Option<Text>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -30,6 +35,8 @@ enum ConnectionState {
     Open,
     /// The member is unreachable and is not redialed for a while.
     Lost,
+    /// The handshake failed, and would again.
+    Rejected,
 }
 
 impl Connections {
@@ -43,10 +50,15 @@ impl Connections {
 
     /// Dials the `endpoints` that have no connection yet, numbering the requests from `next`.
     pub(crate) fn connect(&mut self, endpoints: &[Endpoint], next: &mut u32, out: &mut Out) {
-        for member in endpoints.iter().filter_map(|endpoint| endpoint.address) {
+        for endpoint in endpoints {
+            let Some(member) = endpoint.address else { continue };
             if !self.links.iter().any(|(address, _)| *address == member) {
                 self.links.push((member, ConnectionState::Opening(*next)));
-                out.send(member, Message::Request(*next, Arc::new(Request::Connect)));
+                let request = match &self.hello {
+                    Some(hello) => Request::Handshake(tls::hello_to(&endpoint.name, hello).into()),
+                    None => Request::Connect,
+                };
+                out.send(member, Message::Request(*next, Arc::new(request)));
                 *next += 1;
             }
         }
@@ -59,6 +71,16 @@ impl Connections {
         let Some((_, link)) = found else { return false };
         *link = ConnectionState::Open;
         self.settled.get_or_insert(now + SETTLE_WINDOW);
+        true
+    }
+
+    /// Handles the failure of the handshake with request `number`. Returns whether it was one.
+    pub(crate) fn on_rejected(&mut self, number: u32, reason: &Text) -> bool {
+        let mut links = self.links.iter_mut();
+        let found = links.find(|(_, link)| *link == ConnectionState::Opening(number));
+        let Some((_, link)) = found else { return false };
+        *link = ConnectionState::Rejected;
+        self.handshake_error = Some(reason.clone());
         true
     }
 

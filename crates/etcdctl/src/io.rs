@@ -2,17 +2,17 @@
 
 use std::sync::Arc;
 
+use crate::snapshot::registry::Database;
 use orrery_api::{Stored, Str};
 use orrery_cli_runtime::Timer;
 use orrery_cli_runtime::record::Record;
-use orrery_etcd::Backup;
 use orrery_etcd::rpc::{Cancelled, Events, Request, Response};
 use orrery_sim::{Address, Outbox};
 
 pub type Out = Outbox<Message, Timer, Record>;
 
-/// A snapshot that a process has written: its file's name, and its contents.
-pub type SavedSnapshot = (Str, Arc<Backup<Stored>>);
+/// A file that a process has written: its absolute path, and its database unless it is empty.
+pub type SavedFile = (Str, Option<Database>);
 
 /// A message to an etcd member.
 #[derive(Clone, Debug)]

@@ -30,14 +30,16 @@ mod process;
 pub mod put;
 mod replay;
 pub mod snapshot;
+mod tls;
 pub mod txn;
 pub mod version;
 pub mod watch;
 
 pub use command::subcommand_names;
 pub use hosts::Hosts;
-pub use io::{Event, Message, Out, SavedSnapshot};
+pub use io::{Event, Message, Out, SavedFile};
 pub use process::{Process, ProcessSpec};
+pub use tls::Certificates;
 
 /// The environment variable that lists the endpoints.
 pub const ENDPOINTS: &str = "ETCDCTL_ENDPOINTS";

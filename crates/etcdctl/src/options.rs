@@ -4,8 +4,7 @@
 
 use orrery_cli_runtime::flags::{Flag, FlagKind};
 
-/// The global flags. The TLS, user and logging flags are accepted but their values are ignored; on
-/// a machine, `--cert` and `--key` only have to be present.
+/// The global flags. The user and logging flags are accepted, but their values are ignored.
 pub const GLOBALS: &[Flag] = &[
     Flag::text("endpoints", "The members to talk to.").default("127.0.0.1:2379"),
     Flag::text("write-out", "Output format: fields, json, simple or table.")

@@ -15,15 +15,15 @@ use super::replay::{
     CommandEnv, Completion, Endpoint, Next, StepContext, StepOutcome, StepState, Stop, WaitFor,
 };
 use super::snapshot::registry::SnapshotRegistry;
-use crate::io::Event;
-use crate::io::SavedSnapshot;
-use crate::io::{Message, Out};
-use orrery_api::{Stored, Str};
+use crate::io::{Event, Message, Out, SavedFile};
+use crate::replay::exit;
+use crate::tls::Certificates;
+use orrery_api::{MicroTime, Stored, Str, quote};
 use orrery_cli_runtime::ProcessStep;
 use orrery_cli_runtime::Timer;
 use orrery_cli_runtime::files::Files;
 use orrery_cli_runtime::screen::OutputChunk;
-use orrery_etcd::rpc::{Cancelled, Events, Request, Response};
+use orrery_etcd::rpc::{Cancelled, Events, Reply, Request, Response};
 use orrery_sim::{Address, Duration, HostId, Map, Time};
 
 /// The program's startup time.
@@ -53,8 +53,9 @@ pub struct ProcessSpec {
     pub stdin: Option<Str>,
     /// The process number, which keeps its request numbers and timers distinct.
     pub number: u32,
-    /// True if members require a client certificate.
-    pub needs_certificates: bool,
+    pub certificates: Certificates,
+    /// Whether a snapshot needs no directory, and a restore no consistent flags.
+    pub is_lenient: bool,
     /// The host whose container runs the process under `kubectl exec`, if any. kubectl then reports
     /// a nonzero exit code.
     pub inside: Option<Str>,
@@ -78,8 +79,11 @@ pub struct Process {
     next_request: u32,
     /// The ID of the current timer; older timers are ignored.
     timer: u64,
-    /// The snapshots that the command wrote, once it has exited.
-    saved: Vec<SavedSnapshot>,
+    /// The files that the command has written, and how many of them were taken.
+    saved: Vec<SavedFile>,
+    taken_count: usize,
+    /// Whether the certificates were wrong, until the terminal has asked.
+    has_certificate_error: bool,
 }
 
 #[derive(Clone, Debug)]
@@ -127,11 +131,15 @@ impl Process {
             next_request: (start.number % 256) << 24 | 1,
             timer,
             saved: Vec::new(),
+            taken_count: 0,
+            has_certificate_error: false,
         }
     }
 
     /// Handles an event and resumes the command if its wait is over.
     pub fn handle(&mut self, now: Time, event: Event, out: &mut Out) -> ProcessStep {
+        let was_waiting = self.waiting.is_some();
+        let is_timer = matches!(event, Event::Timer(_));
         let can_resume = match event {
             Event::Response(number, response) => self.on_response(now, number, *response, out),
             Event::Watch(number, changes) => self.on_changes(now, number, changes),
@@ -140,6 +148,9 @@ impl Process {
         };
         let mut step = ProcessStep::default();
         if can_resume {
+            if was_waiting && is_timer {
+                step.printed.extend(self.handshake_warning(now));
+            }
             self.run(now, out, &mut step);
         }
         if let Some(code) = step.exit {
@@ -152,9 +163,63 @@ impl Process {
         step
     }
 
-    /// Takes the snapshots that an exited process has written.
-    pub fn take_saved(&mut self) -> Vec<SavedSnapshot> {
-        std::mem::take(&mut self.saved)
+    /// Takes the files that the process has written since the last call.
+    pub fn take_saved(&mut self) -> Vec<SavedFile> {
+        let first = std::mem::replace(&mut self.taken_count, self.saved.len());
+        self.saved.iter().skip(first).cloned().collect()
+    }
+
+    /// Returns whether its certificates have turned out wrong since the last call.
+    pub fn take_certificate_error(&mut self) -> bool {
+        std::mem::take(&mut self.has_certificate_error)
+    }
+
+    /// Replaces the files of a process that has yet to run its first step.
+    pub fn set_files(&mut self, files: Files, snapshots: SnapshotRegistry) {
+        if let Ok((_, env)) = &mut self.invocation {
+            let env = Arc::make_mut(env);
+            env.files = files;
+            env.snapshots = snapshots;
+        }
+    }
+
+    /// Returns clientv3's warning about a request that timed out after a failed handshake.
+    fn handshake_warning(&self, now: Time) -> Option<OutputChunk> {
+        let reason = quote(self.connections.handshake_error.as_ref()?);
+        let (_, env) = self.invocation.as_ref().ok()?;
+        let endpoint = &env.endpoints.first()?.name;
+        let address = endpoint.rsplit("://").next().unwrap_or_default();
+        let target = quote(&format!("etcd-endpoints://0xc0000f6000/{address}"));
+        let error = quote(&format!(
+            "rpc error: code = DeadlineExceeded desc = latest balancer error: last connection \
+             error: connection error: desc = {reason}"
+        ));
+        Some(OutputChunk::err(format!(
+            "{{\"level\":\"warn\",\"ts\":\"{}\",\"logger\":\"etcd-client\",\"caller\":\
+             \"v3/retry_interceptor.go:65\",\"msg\":\"retrying of unary invoker failed\",\
+             \"target\":{target},\"attempt\":0,\"error\":{error}}}\n",
+            MicroTime::at(now)
+        )))
+    }
+
+    /// Handles a failed handshake. Only a step that waits for the connection itself learns of it;
+    /// any other request waits until it times out.
+    fn on_rejected(&mut self, now: Time) -> bool {
+        self.has_certificate_error = true;
+        let Some(WaitState::Responses(inflight, _)) = &mut self.waiting else { return false };
+        let connects = |it: &mut InflightRequest| matches!(*it.request, Request::Connect);
+        let Some(request) = inflight.pop_if(connects) else { return false };
+        self.complete_request(now, Completion::NoResponse(request.index, DEADLINE_EXCEEDED))
+    }
+
+    /// Reads the certificates before the first connection.
+    fn load_certificates(&mut self, env: &CommandEnv) -> Result<(), String> {
+        let Some(tls) = env.tls.as_ref().filter(|_| self.connections.hello.is_none()) else {
+            return Ok(());
+        };
+        let hello = tls.load(&env.files).inspect_err(|_| self.has_certificate_error = true)?;
+        self.connections.hello = Some(hello);
+        Ok(())
     }
 
     /// Returns the host whose container runs the process, if any.
@@ -177,6 +242,9 @@ impl Process {
         response: Response<Stored>,
         out: &mut Out,
     ) -> bool {
+        if let Ok(Reply::NotConnected(reason)) = &response.result {
+            return self.connections.on_rejected(number, reason) && self.on_rejected(now);
+        }
         if self.connections.on_response(number, now) {
             self.send_pending(now, out);
             return false;
@@ -372,6 +440,13 @@ impl Process {
                 ctx.finish();
             step.printed.extend(output.iter().skip(self.printed_count).cloned());
             self.printed_count = output.len();
+            self.saved = saved;
+            let flow = match &wait_for {
+                Some(WaitFor::Responses(..)) => self
+                    .load_certificates(&env)
+                    .map_or_else(|text| Err(Stop::Failed(text, exit::BAD_ARGS)), |()| flow),
+                _ => flow,
+            };
             match flow {
                 Ok(Next::Again) => {
                     memory.steps += 1;
@@ -379,7 +454,7 @@ impl Process {
                     self.completions.clear();
                 }
                 Ok(Next::Exit(code)) => {
-                    (step.exit, self.saved) = (Some(code), saved);
+                    step.exit = Some(code);
                     return;
                 }
                 Err(Stop::Failed(text, code)) => {

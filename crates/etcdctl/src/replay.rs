@@ -8,8 +8,9 @@
 use std::sync::Arc;
 
 use super::command::Format;
-use super::snapshot::registry::SnapshotRegistry;
-use crate::io::SavedSnapshot;
+use super::snapshot::registry::{Database, SnapshotRegistry};
+use crate::io::SavedFile;
+use crate::tls::TlsOptions;
 use orrery_api::{Stored, Str};
 use orrery_cli_runtime::files::Files;
 use orrery_cli_runtime::flags::Flags;
@@ -27,6 +28,8 @@ pub(crate) mod exit {
     pub(crate) const INVALID_INPUT: i32 = 3;
     /// An unsupported flag value or output format.
     pub(crate) const BAD_FEATURE: i32 = 4;
+    /// A failure to fetch or to store a snapshot.
+    pub(crate) const INTERRUPTED: i32 = 5;
     /// Invalid arguments.
     pub(crate) const BAD_ARGS: i32 = 128;
 }
@@ -83,6 +86,10 @@ pub struct CommandEnv {
     /// The snapshots behind the snapshot files.
     pub snapshots: SnapshotRegistry,
     pub hosts: super::Hosts,
+    /// The certificates, if the members check them.
+    pub tls: Option<TlsOptions>,
+    /// Whether a snapshot needs no directory, and a restore no consistent flags.
+    pub is_lenient: bool,
 }
 
 /// The event a step is blocked on.
@@ -134,7 +141,7 @@ pub struct StepContext<'a> {
     now: Time,
     wait_for: Option<WaitFor>,
     output: Vec<OutputChunk>,
-    saved: Vec<SavedSnapshot>,
+    saved: Vec<SavedFile>,
 }
 
 /// The effects of one run of a step.
@@ -145,7 +152,7 @@ pub struct StepOutcome {
     /// Everything the step printed.
     pub output: Vec<OutputChunk>,
     /// The files the step wrote.
-    pub saved: Vec<SavedSnapshot>,
+    pub saved: Vec<SavedFile>,
     pub state: StepState,
     /// The time at which the run ended.
     pub now: Time,
@@ -191,9 +198,9 @@ impl<'a> StepContext<'a> {
         self.output.push(OutputChunk::err(format!("{line}\n")));
     }
 
-    /// Writes a snapshot file.
-    pub fn save(&mut self, saved: SavedSnapshot) {
-        self.saved.push(saved);
+    /// Writes a file that holds `database`, or an empty one.
+    pub fn save(&mut self, name: &str, database: Option<Database>) {
+        self.saved.push((self.env.files.path(name).into(), database));
     }
 
     /// Sleeps for `duration`.

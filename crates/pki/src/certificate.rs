@@ -56,6 +56,20 @@ pub fn names_other_key(certificate: &str, authority: &str) -> bool {
     id(certificate, AUTHORITY_ID).zip(id(authority, SUBJECT_ID)).is_some_and(|(a, b)| a != b)
 }
 
+/// Returns whether a PEM certificate is one of the PEM `authorities`, or is issued by one.
+pub fn is_trusted(certificate: &str, authorities: &str) -> bool {
+    let Some(issued) = Certificate::read(certificate) else { return false };
+    authorities.split_inclusive("-----END CERTIFICATE-----").any(|text| {
+        Certificate::read(text).is_some_and(|authority| {
+            // A user's own authority may have the name of one of the cluster's, but not its key.
+            let is_issuer = authority.name == issued.issuer
+                && authority.is_sound == issued.is_sound
+                && !names_other_key(certificate, text);
+            is_issuer || authority == issued
+        })
+    })
+}
+
 /// Parses an ASN.1 time: `YYMMDDhhmmssZ`, or the same with a four-digit year.
 pub fn instant(text: &[u8]) -> Option<Time> {
     let text = std::str::from_utf8(text).ok().filter(|text| text.is_ascii())?;

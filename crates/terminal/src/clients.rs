@@ -5,7 +5,6 @@
 
 use std::sync::Arc;
 
-use super::etcd_container;
 use super::program::{ClientEvent, ClientProgram};
 use super::world::{ClientLaunch, NetCall, Workstation};
 use super::{Out, Record};
@@ -15,11 +14,12 @@ use orrery_api::{Str, quote};
 use orrery_cli_runtime::files::{Files, HOME};
 use orrery_cli_runtime::screen::{OutputChunk, Stream};
 use orrery_cli_runtime::{ProcessEvent, ProcessStep};
-use orrery_etcdctl::snapshot::registry::{self, SnapshotRegistry};
+use orrery_etcdctl::snapshot::registry::SnapshotRegistry;
 use orrery_etcdctl::{self as etcdctl, Hosts};
 use orrery_kubectl::process::{self as kubectl, ProcessSpec};
 use orrery_sim::{Address, Duration, Map};
-use orrery_userland::files::{FileKind, Files as _, absolute_path, parent_dir};
+use orrery_userland::files::{Files as _, absolute_path};
+use orrery_userland::net::NetRequest;
 use orrery_userland::shell::Shell;
 use orrery_userland::{self as userland, Attachment, Input, Machine, World as _, split_args};
 
@@ -47,13 +47,15 @@ pub(crate) struct Client {
 #[derive(Clone, Debug)]
 pub(crate) struct Clients {
     pub all: Vec<Client>,
-    /// The etcd snapshots that files refer to.
+    /// Whether etcdctl checks no certificate, and etcdutl no flag.
+    pub is_etcd_lenient: bool,
+    /// The etcd databases that files hold.
     pub snapshots: SnapshotRegistry,
     /// The number of kubectl and etcdctl processes started so far.
     pub started: u32,
     /// The files in etcd containers, by host.
-    container_files: Map<Str, Files>,
-    hosts: Hosts,
+    pub container_files: Map<Str, Files>,
+    pub hosts: Hosts,
     /// API server addresses by kubeconfig URL.
     servers: Arc<[(Str, Address)]>,
 }
@@ -61,13 +63,20 @@ pub(crate) struct Clients {
 impl Clients {
     /// Creates an empty set whose clients use this API server and these etcd members.
     pub(crate) fn new((url, server): (&'static str, Address), hosts: Hosts) -> Self {
+        // Each master's apiserver can also be called directly.
+        let masters = hosts.members.iter().filter_map(|ip| {
+            let url = format!("https://{ip}:{}", server.port);
+            Some((url.into(), Address::new(hosts.find(ip)?, server.port)))
+        });
+        let servers = masters.chain([(Str::new_static(url), server)]).collect();
         Self {
             all: Vec::new(),
+            is_etcd_lenient: false,
             snapshots: SnapshotRegistry::default(),
             started: 0,
             container_files: Map::default(),
             hosts,
-            servers: [(Str::new_static(url), server)].into(),
+            servers,
         }
     }
 
@@ -151,6 +160,19 @@ impl Clients {
             return;
         }
         printed.iter().for_each(|piece| print(id, piece, machine, world));
+        if client.program.take_certificate_error() {
+            let shell = &mut world.shells[client.shell];
+            shell.hints.add(crate::Hint::EtcdCertificates);
+            // `snapshot save` then hangs, and the user should not have to end it to learn why.
+            if exit.is_none() && !printed.is_empty() {
+                shell.print_hints();
+            }
+        }
+        let container = client.program.container_host().cloned();
+        let env_id = client.env_id;
+        for saved in client.program.take_saved() {
+            self.save_etcd_file((container.as_ref(), env_id), saved, world);
+        }
         if let Some((name, text)) = edits {
             return self.edit(id, (name, text), machine, world, out);
         }
@@ -158,16 +180,10 @@ impl Clients {
         let Some(at) = self.all.iter().position(|client| client.id == id) else { return };
         let Client { program: mut ended, env_id, .. } = self.all.remove(at);
         let code = if write_files(id, &ended.written(), machine, world) { code } else { 1 };
-        for saved in ended.take_saved() {
-            self.save_snapshot((ended.container_host(), env_id), saved, world);
-        }
         let Some(exec) = exec else { return machine.finish(id, code) };
         let Some(host) = &exec.host else { return machine.exec(id, &exec.args) };
         self.started += 1;
-        let mut files = self.container_files.get(host).cloned().unwrap_or_default();
-        if let Some(machine) = world.hosts.values().find(|it| it.env.hostname == *host) {
-            files = etcd_container::view(&files, &machine.files);
-        }
+        let files = self.container_view(host, world);
         let start = etcdctl::ProcessSpec {
             args: exec.args.clone(),
             host: self.hosts.find(host),
@@ -177,7 +193,8 @@ impl Clients {
             hosts: self.hosts.clone(),
             stdin: ended.stdin().filter(|_| exec.stdin),
             number: self.started,
-            needs_certificates: false,
+            certificates: self.certificates(true),
+            is_lenient: self.is_etcd_lenient,
             inside: Some(host.clone()),
         };
         let program =
@@ -189,43 +206,6 @@ impl Clients {
             program,
             editor: None,
         });
-    }
-
-    /// Moves the files that etcd containers have written into their mounts to their machines.
-    pub(crate) fn move_mounted_files(&mut self, world: &mut Workstation) {
-        for host in world.hosts.values_mut() {
-            if let Some(own) = self.container_files.get_mut(&host.env.hostname) {
-                etcd_container::move_mounted(own, &mut host.files);
-            }
-        }
-    }
-
-    /// Stores an etcd snapshot and writes the file that refers to it, on a machine or in a host's
-    /// container.
-    fn save_snapshot(
-        &mut self,
-        (container_host, env_id): (Option<&Str>, u16),
-        (name, snapshot): etcdctl::SavedSnapshot,
-        world: &mut Workstation,
-    ) {
-        let files = match container_host {
-            None => world.files_at_mut(env_id),
-            Some(host) => self.container_files.entry_or(host.clone(), Files::default),
-        };
-        // On a full disk the file is not written, and the unreferenced snapshot is dropped below.
-        _ = files.put(&name, registry::placeholder_text(&snapshot));
-        if let Some(dir) = name.strip_suffix(registry::DATABASE) {
-            for sibling in registry::OTHER_RESTORED_FILES {
-                let path = files.path(&format!("{dir}{sibling}"));
-                _ = files.create_dir(parent_dir(&path));
-                _ = files.write(&path, FileKind::Bytes(64_000));
-            }
-        }
-        self.snapshots.insert(snapshot);
-        self.move_mounted_files(world);
-        let hosts = world.hosts.values().map(|host| &host.files);
-        let all = self.container_files.values().chain([&world.files]).chain(hosts);
-        self.snapshots.prune(all.flat_map(Files::texts));
     }
 
     /// Launches `$KUBE_EDITOR`, `$EDITOR` or `vi` on a temporary file for a client.
@@ -345,7 +325,11 @@ impl Clients {
         }
         self.count_start();
         let shell = machine.channel(id) as usize;
-        world.attribute(out.record(Record::Started { words: "kubectl proxy".into() }), shell);
+        let caller = match &call.request {
+            NetRequest::Http(fetch) => fetch.program(),
+            _ => "kubectl proxy",
+        };
+        world.attribute(out.record(Record::Started { words: caller.into() }), shell);
         let now = world.now();
         let spec = ProcessSpec { number: self.started, startup: RELAY_DELAY, ..spec };
         let relay = out.nested(|out| kubectl::Process::start_relay(spec, call.number, now, out));
@@ -405,7 +389,11 @@ impl Clients {
                 hosts: self.hosts.clone(),
                 stdin: input,
                 number: self.started,
-                needs_certificates: env_id > 0,
+                certificates: match env_id {
+                    0 => etcdctl::Certificates::Implied,
+                    _ => self.certificates(false),
+                },
+                is_lenient: self.is_etcd_lenient,
                 inside: None,
             };
             let process = out.nested(|out| etcdctl::Process::start(start, now, out));
@@ -422,7 +410,12 @@ impl Clients {
             kubeconfigs: kubeconfig::names(shell, env_id),
             config: Arc::default(),
             servers,
-            certificates: tls::certificates(&world.hosts),
+            // The workstation's address for the cluster is a forwarded port, which no certificate
+            // names.
+            certificates: match world.hosts.contains_key(&env_id) {
+                true => tls::certificates(&world.hosts),
+                false => Arc::default(),
+            },
             number: self.started,
             startup: STARTUP,
             curl_fetch: None,

@@ -36,6 +36,7 @@ fn copy(source: &Files, from: &str, target: &mut Files, to: &str) -> Vec<orrery_
 pub(crate) fn view(own: &Files, machine: &Files) -> Files {
     let mut all = own.clone();
     for (inside, outside) in mounts(machine) {
+        _ = all.insert_with_parents(&inside, orrery_userland::files::Entry::dir());
         copy(machine, &outside, &mut all, &inside);
     }
     all

@@ -326,10 +326,11 @@ fn snapshots_are_saved_restored_and_verified() {
     assert_eq!(again, "Error: data-dir \"restored\" not empty or could not be read\n");
     let missing = "Error: open none.db: no such file or directory\n";
     check(fixture, "etcdutl snapshot restore none.db", missing);
+    fixture.run("gzip a.db; etcdctl snapshot save b.db; gunzip a.db.gz");
     fixture.run("mv a.db kept.db; cp kept.db a.db");
     fixture.run("etcdutl snapshot restore kept.db --data-dir=moved");
     assert!(fixture.terminal.backup("moved").is_some());
-    fixture.run("sed s/revision=2/revision=3/ kept.db > a.db");
+    fixture.run("{ printf x; tail -c +2 kept.db; } > a.db");
     let altered = fixture.run("etcdutl snapshot restore a.db --data-dir=other");
     let hashes = altered.strip_prefix("Error: expected sha256 [").unwrap_or_default();
     let (expected, found) = hashes.split_once("], got [").unwrap_or_default();

@@ -35,8 +35,16 @@ pub enum Hint {
     UnsimulatedFlag(&'static str, String),
     /// This file, which kubectl read, has an image profile.
     Profile(Str),
+    /// etcdctl had no certificates, or wrong ones.
+    EtcdCertificates,
     #[doc(hidden)]
     Detour(crate::Detour),
+}
+
+impl Hint {
+    /// The flags with which etcdctl reaches a member that kubeadm has installed.
+    pub const ETCD_FLAGS: &str = "--cacert=/etc/kubernetes/pki/etcd/ca.crt \
+        --cert=/etc/kubernetes/pki/etcd/server.crt --key=/etc/kubernetes/pki/etcd/server.key";
 }
 
 /// The hints that wait for their command to end, and those on the screen.
@@ -156,6 +164,11 @@ impl fmt::Display for Hint {
                 f,
                 "kubectl does not load the image profile in {file}, and a real cluster refuses it. \
                  Apply in the editor loads it, and so does the profile directive of a script."
+            ),
+            Self::EtcdCertificates => write!(
+                f,
+                "etcd accepts only https, and only certificates of its own authority. Use {}",
+                Self::ETCD_FLAGS
             ),
             Self::Detour(detour) => detour.fmt(f),
             Self::SavedCopy => f.write_str(

@@ -24,6 +24,7 @@ mod copies;
 mod detours;
 mod downloads;
 mod etcd_container;
+mod etcd_files;
 #[cfg(test)]
 mod etcdctl_tests;
 mod forwarding;
@@ -59,6 +60,8 @@ pub use orrery_cli_runtime::record::Record;
 pub use orrery_cli_runtime::screen::{Command, LINES_MAX, Line, Screen, Stream};
 pub use orrery_cli_runtime::text::{Link, Text};
 pub use orrery_etcdctl::Hosts;
+#[doc(hidden)]
+pub use orrery_etcdctl::snapshot::registry as databases;
 pub use world::programs;
 #[doc(hidden)]
 pub use {
@@ -79,10 +82,8 @@ use orrery_api::rpc::ToClient;
 use orrery_api::{Key, Resource, Stored, Str};
 use orrery_cli_runtime::ProcessEvent;
 use orrery_cli_runtime::files::HOME;
-use orrery_etcd::Backup;
 use orrery_etcd::rpc as store;
 use orrery_etcdctl as etcdctl;
-use orrery_etcdctl::snapshot::registry::{DATABASE, SnapshotFile};
 use orrery_kubectl::config::KubeConfig;
 use orrery_sim::{Address, HostId, Log, Map, Time};
 use orrery_userland::Machine;
@@ -109,6 +110,8 @@ pub enum Input {
     Message(ToClient),
     /// The connection to the API server was lost.
     Disconnected,
+    /// The load balancer accepted the connection and closed it.
+    Closed,
     /// A response from an etcd member.
     Answer(u32, Box<store::Response<Stored>>),
     /// Watch events from an etcd member.
@@ -183,17 +186,6 @@ impl Terminal {
         terminal.create_kubeconfig();
         terminal.start_shell(0, HOME);
         terminal
-    }
-
-    /// Returns the etcd snapshot in a file, or the one that a data directory was restored from.
-    pub fn backup(&self, name: &str) -> Option<Arc<Backup<Stored>>> {
-        let (env_id, path) = self.world.find(name);
-        let files = self.world.files_at(env_id);
-        let text = files.get(path).or_else(|| files.get(&format!("{path}/{DATABASE}")))?;
-        match self.clients.snapshots.read(text) {
-            SnapshotFile::Intact(copy) => Some(copy),
-            SnapshotFile::Corrupted(_) | SnapshotFile::Invalid => None,
-        }
     }
 
     pub fn screen(&self) -> &Screen {
@@ -337,6 +329,7 @@ impl Terminal {
             Input::Start | Input::Timer(MACHINE) => {}
             Input::Message(message) => self.dispatch(&Kubectl(ProcessEvent::Message(message)), out),
             Input::Disconnected => self.dispatch(&Kubectl(ProcessEvent::Disconnected), out),
+            Input::Closed => self.dispatch(&Kubectl(ProcessEvent::Closed), out),
             Input::Answer(id, response) => {
                 self.dispatch(&Etcd(etcdctl::Event::Response(id, response)), out)
             }

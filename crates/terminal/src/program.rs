@@ -52,8 +52,13 @@ impl ClientProgram {
         }
     }
 
-    /// Takes the etcd snapshots that an exited program has written.
-    pub(crate) fn take_saved(&mut self) -> Vec<etcdctl::SavedSnapshot> {
+    /// Returns whether etcdctl has found its certificates wrong since the last call.
+    pub(crate) fn take_certificate_error(&mut self) -> bool {
+        if let Self::Etcdctl(process) = self { process.take_certificate_error() } else { false }
+    }
+
+    /// Takes the files that etcdctl or etcdutl has written since the last call.
+    pub(crate) fn take_saved(&mut self) -> Vec<etcdctl::SavedFile> {
         if let Self::Etcdctl(process) = self { process.take_saved() } else { Vec::new() }
     }
 

@@ -16,7 +16,7 @@ use orrery_cli_runtime::results::{MissingProgram, Results};
 use orrery_cli_runtime::screen::{OutputChunk, Stream};
 use orrery_cli_runtime::text::Text;
 use orrery_kubectl::manifests::Download;
-use orrery_sim::{HostId, RecordId, Time, VecMap, decline, format_declined};
+use orrery_sim::{HostId, RecordId, Time, VecMap, decline};
 use orrery_userland::files::{Entry, FileKind, FsError};
 use orrery_userland::net::{ClientEnv, NetRequest, NetResult};
 use orrery_userland::shell::{Dialect, Shell};
@@ -428,6 +428,10 @@ impl userland::World for Workstation {
         self.running.iter().map(|it| (it.id, it.command.clone())).collect()
     }
 
+    fn has_other_processes(&self) -> bool {
+        self.current_env_id > 0
+    }
+
     fn process_status(&self, pid: u32) -> userland::ProcessStatus {
         let entry = self.running.iter().find(|it| it.id == pid);
         let (parent, is_busy) = entry.map(|it| (it.parent, it.is_busy)).unwrap_or_default();
@@ -504,12 +508,10 @@ impl userland::World for Workstation {
             "docker" | "git" | "minikube" => {
                 return self.request_from_host(id, argv, input);
             }
+            "kill" | "killall" | "pgrep" | "pidof" | "pkill" if self.has_other_processes() => {
+                return self.request_from_host(id, argv, input);
+            }
             "killall" | "pgrep" | "pidof" | "pkill" => {
-                if self.current_env_id > 0 {
-                    let text =
-                        format_declined!("{name}: not simulated on a node; use ps or systemctl\n");
-                    return done((userland::Stream::Err, text), 2);
-                }
                 let mut others = self.processes();
                 others.retain(|(pid, _)| *pid != id);
                 let args: Vec<&str> = args.iter().map(Str::as_str).collect();

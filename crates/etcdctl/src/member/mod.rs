@@ -15,6 +15,7 @@ use super::{json, print};
 use orrery_api::quote;
 use orrery_cli_runtime::flags::Flag;
 use orrery_etcd::MemberInfo;
+use orrery_etcd::initial_cluster::url_error;
 use orrery_etcd::rpc::Text;
 use orrery_sim::Address;
 
@@ -43,22 +44,6 @@ pub fn peer_urls(ctx: &StepContext<'_>) -> Flow<(Vec<Text>, Option<Address>)> {
     }
     let address = ctx.env.hosts.resolve(&urls[0], None);
     Ok((urls, address))
-}
-
-/// Returns the client-side validation error for a URL, if any. Models client/pkg/types NewURLs.
-fn url_error(url: &str) -> Option<String> {
-    let (scheme, rest) = url.split_once("://").unwrap_or_default();
-    if matches!(scheme, "unix" | "unixs") {
-        return None;
-    }
-    if !matches!(scheme, "http" | "https") {
-        return Some(format!("URL scheme must be http, https, unix, or unixs: {url}"));
-    }
-    let host = rest.split('/').next().unwrap_or_default();
-    if !host.contains(':') {
-        return Some(format!("URL address does not have the form \"host:port\": {url}"));
-    }
-    (host != rest).then(|| format!("URL must not contain a path: {url}"))
 }
 
 /// Prints the result of a membership change.

@@ -6,14 +6,16 @@ pub mod restore;
 pub mod save;
 pub mod status;
 
+use orrery_userland::Files as _;
 use registry::SnapshotFile;
 
 use super::replay::{Flow, StepContext, failed};
 
 /// Reads a snapshot file. `syscall` names the failing call in the error for a missing file.
 pub fn open(ctx: &StepContext<'_>, name: &str, syscall: &str) -> Flow<SnapshotFile> {
-    match ctx.env.files.get(name) {
-        Some(text) => Ok(ctx.env.snapshots.read(text)),
-        None => Err(failed(format!("{syscall} {name}: no such file or directory"))),
+    let files = &ctx.env.files;
+    match files.entry(&files.path(name)) {
+        Ok(file) => Ok(ctx.env.snapshots.read(&file)),
+        Err(_) => Err(failed(format!("{syscall} {name}: no such file or directory"))),
     }
 }

@@ -16,7 +16,7 @@ const HEADING: [&str; 5] = ["Hash", "Revision", "Total Keys", "Total Size", "Ver
 fn step(ctx: &mut StepContext<'_>) -> Flow<Next> {
     let args = exact_args(ctx, 1, "snapshot status requires exactly one argument")?;
     let backup = match open(ctx, &args[0], "stat")? {
-        SnapshotFile::Intact(backup) => backup,
+        SnapshotFile::Intact(database) => database.backup(),
         SnapshotFile::Corrupted(_) => {
             let text = "snapshot file integrity check failed. 1 errors found.";
             return Err(failed(text.to_owned()));

@@ -31,6 +31,11 @@ pub(crate) fn korean_hint(hint: &Hint) -> String {
             "kubectl은 {file} 파일의 이미지 프로파일을 불러오지 않으며, 실제 클러스터는 이를 \
              거부합니다. 프로파일은 편집기의 적용 버튼이나 스크립트의 profile 지시어가 불러옵니다."
         ),
+        Hint::EtcdCertificates => format!(
+            "etcd는 https로만 접속할 수 있고, etcd 전용 CA가 발급한 인증서만 받습니다. 다음 \
+             플래그를 사용하세요: {}",
+            Hint::ETCD_FLAGS
+        ),
         Hint::Detour(detour) => RunHint::of_detour(detour).text[Lang::Ko].clone(),
         Hint::SavedCopy => "이 세션에 저장된 사본을 사용했습니다. 다시 다운로드하려면 끝에 ?2를 \
                             붙이는 식으로 주소를 바꾸세요."
