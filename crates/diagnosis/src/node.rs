@@ -114,8 +114,8 @@ pub fn is_cut_off(ctx: Context<'_>, host: HostId) -> bool {
         let reachable = masters.filter(|other| *other == host || connects(host, *other)).count();
         return 2 * reachable <= usize::from(topology.masters());
     }
-    let balancer = topology.balancer();
-    !connects(host, balancer) || !masters.any(|master| connects(balancer, master))
+    let endpoint = topology.endpoint().host;
+    !connects(host, endpoint) || !masters.any(|it| it == endpoint || connects(endpoint, it))
 }
 
 pub(crate) fn is_master(node: &Object) -> bool {

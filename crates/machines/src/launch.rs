@@ -49,10 +49,7 @@ impl LaunchConfig {
         let usual =
             super::manifests(&info.without_extra_args()).into_iter().find(|(it, _)| *it == name);
         let usual = usual.map(|(_, text)| text.to_string()).unwrap_or_default();
-        let flags = self.flags().into_iter();
-        // The members of a new etcd cluster depend on the order of installation.
-        let flags =
-            flags.filter(|it| !values::has_effect(it) && !it.name.starts_with("initial-cluster"));
+        let flags = self.flags().into_iter().filter(|it| !values::has_effect(it));
         let texts =
             flags.map(|it| format!("--{}={}", it.name, it.value).trim_end_matches('=').to_owned());
         texts.filter(|text| !usual.contains(text)).collect()

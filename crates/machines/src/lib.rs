@@ -81,6 +81,8 @@ pub struct MachineInfo {
     pub version: Str,
     /// The version of the preinstalled Kubernetes packages.
     pub package_version: Str,
+    /// The version of the kubeadm package, which an upgrade installs first.
+    pub kubeadm_version: Str,
     /// True if `kubeadm init` or `kubeadm join` has run on this machine.
     pub has_joined: bool,
     /// True if the kernel is set up for Kubernetes, and the packages are installed.
@@ -174,6 +176,7 @@ pub fn sample_master() -> MachineInfo {
         installed_at: Time::from_secs(1_767_603_600),
         version: VERSION.into(),
         package_version: VERSION.into(),
+        kubeadm_version: VERSION.into(),
         balancer_ip: "192.168.1.10".into(),
         has_joined: true,
         is_prepared: true,

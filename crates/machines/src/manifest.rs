@@ -21,9 +21,6 @@ pub struct BadManifest {
     pub since: Time,
 }
 
-/// The probes stripped from the pods that report their own health.
-const PROBE_FIELDS: [&str; 3] = ["livenessProbe", "readinessProbe", "startupProbe"];
-
 /// Parses and validates a static pod manifest.
 ///
 /// # Errors
@@ -39,9 +36,6 @@ pub fn parse(text: &str) -> Result<Typed<Pod>, String> {
         return Err(format!("couldn't parse as pod({reason}), please check config file"));
     }
     defaults::apply(Resource::PODS, &mut value);
-    if reports_own_health(&value) {
-        strip_probes(&mut value);
-    }
     let object = Object::load(Resource::PODS, &value);
     let pod = object.typed::<Pod>().ok_or("couldn't parse as pod(it is none)")?;
     if pod.meta().name.is_empty() {
@@ -80,24 +74,6 @@ fn kind_error(value: &Value) -> Option<String> {
 fn type_error(value: &Value) -> Option<String> {
     let decoded = decode::examine(Resource::PODS.ty(), value);
     decoded.error().map(|error| error.text.to_string())
-}
-
-/// Returns whether a pod is a control-plane component whose probes pass whenever it runs. They do
-/// not if it refuses anonymous requests, since the kubelet's probes have no credentials.
-fn reports_own_health(pod: &Value) -> bool {
-    let meta = pod.at("metadata");
-    let containers = pod.at_path(&["spec", "containers"]).items();
-    let mut command = containers.iter().flat_map(|container| container.at("command").items());
-    meta.at("namespace").text() == "kube-system"
-        && crate::launch::COMPONENTS.contains(&meta.at("name").text())
-        && !command.any(|word| word.text() == "--anonymous-auth=false")
-}
-
-fn strip_probes(value: &mut Value) {
-    for container in value.entry_path(&["spec", "containers"]).make_list() {
-        let fields = container.make_map();
-        PROBE_FIELDS.iter().for_each(|name| _ = fields.remove(name));
-    }
 }
 
 /// Returns the name, text and modification time of each non-hidden text file in `dir`.

@@ -84,15 +84,17 @@ pub(super) fn install(info: &MachineInfo, disk: &mut DiskBuilder) {
         disk.text(info.runtime.socket(), 0o660, "");
     }
     if info.is_prepared {
-        let version = &info.package_version;
         let minor = minor_of(&info.package_version);
         let url = format!("{KUBERNETES_URL}{minor}/deb/");
         let source = format!("deb [signed-by={KEY}] {url} /\n");
         disk.text("/etc/apt/sources.list.d/kubernetes.list", 0o644, source);
         disk.text(KEY, 0o644, format!("Comment: {KUBERNETES_SIGNER}\n"));
         disk.text(&list_path(&url), 0o644, "");
-        let held =
-            |name| Package { is_held: true, ..Package::new(name, &format!("{version}-1.1")) };
+        let held = |name| {
+            let version =
+                if name == "kubeadm" { &info.kubeadm_version } else { &info.package_version };
+            Package { is_held: true, ..Package::new(name, &format!("{version}-1.1")) }
+        };
         all.extend(NAMES.map(held));
         all.push(Package::new("cri-tools", &format!("{minor}.0-1.1")));
         all.push(Package::new("kubernetes-cni", CNI_VERSION));

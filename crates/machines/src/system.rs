@@ -77,14 +77,7 @@ pub(crate) fn install(info: &MachineInfo, disk: &mut DiskBuilder) {
     if info.master_index.is_some() && info.has_joined {
         // The cache exists because root has already run kubectl on this master.
         disk.dir("/root/.kube/cache", 0o750);
-        install_etcd_data(disk);
-    }
-}
-
-/// Writes the initial etcd data directory.
-pub(crate) fn install_etcd_data(disk: &mut DiskBuilder) {
-    disk.dir("/var/lib/etcd", 0o700);
-    for (name, entry) in etcd::files(0) {
-        disk.put(&format!("/var/lib/etcd/{name}"), entry);
+        // The member's own files are added by the cluster, which has its data.
+        disk.dir(etcd::DATA_DIR, 0o700);
     }
 }

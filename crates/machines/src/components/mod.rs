@@ -206,6 +206,11 @@ pub fn etcd_bind_failure(flags: &[Flag], own_ip: &str) -> Option<Failure> {
         .then(|| etcd_failure("fatal", DISCOVERY_FAILED, &reason, FILES_OPENED))
 }
 
+/// Returns the failure of an etcd that cannot find its place in a cluster.
+pub fn etcd_discovery_failure(reason: &str) -> Failure {
+    etcd_failure("fatal", DISCOVERY_FAILED, reason, FILES_OPENED)
+}
+
 /// Returns the failure of an etcd whose flags are inconsistent.
 pub fn etcd_invalid_flags(reason: &str) -> Failure {
     etcd_failure("warn", ("etcdmain/etcd.go:75", "failed to verify flags"), reason, FLAGS_PARSED)

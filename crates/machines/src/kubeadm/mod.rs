@@ -89,7 +89,15 @@ pub fn manifests(info: &MachineInfo) -> Vec<(&'static str, String)> {
     let member_count = info.master_index.map_or(0, |at| at + 1);
     let member = |(name, ip): &(Str, Str)| format!("{name}=https://{ip}:2380");
     let members: Vec<String> = info.masters.iter().take(member_count).map(member).collect();
-    let joins = if member_count > 1 { "\n    - --initial-cluster-state=existing" } else { "" };
+    manifests_among(info, &members)
+}
+
+/// Returns the manifests of a master whose etcd has these `NAME=URL` as its initial cluster.
+pub(crate) fn manifests_among(
+    info: &MachineInfo,
+    members: &[String],
+) -> Vec<(&'static str, String)> {
+    let joins = if members.len() > 1 { "\n    - --initial-cluster-state=existing" } else { "" };
     let cloud = if info.is_cloud_instance { "\n    - --cloud-provider=external" } else { "" };
     let values = [
         ("$CLOUD", cloud.to_owned()),
@@ -141,7 +149,9 @@ pub(crate) fn install(info: &MachineInfo, disk: &mut DiskBuilder) {
     ];
     for (file, user) in users {
         let certificate = Certificate { subject: user, ..authority.client(disk.now) };
-        let text = kubeconfig_with_cert(info, file, certificate);
+        let server =
+            if file.ends_with("admin") { &info.server_url } else { &info.own_server_url() };
+        let text = kubeconfig_with_cert(&info.with_server(server), file, certificate);
         if file == "admin" {
             disk.text("/root/.kube/config", 0o600, text.clone());
         }
@@ -184,7 +194,7 @@ pub(crate) fn kubeconfig_with_token(info: &MachineInfo, user: &str, token: &str)
 pub(crate) fn master_files(info: &MachineInfo, now: Time) -> Vec<(Str, Entry)> {
     let mut disk = DiskBuilder::new(now);
     install(info, &mut disk);
-    super::system::install_etcd_data(&mut disk);
+    disk.dir("/var/lib/etcd", 0o700);
     // The user has to copy admin.conf to /root/.kube/config.
     disk.into_entries().into_iter().filter(|(path, _)| !path.starts_with("/root")).collect()
 }
@@ -196,6 +206,21 @@ pub(crate) fn worker_files(info: &MachineInfo, now: Time) -> Vec<(Str, Entry)> {
     disk.text(&format!("{PKI}/ca.crt"), 0o644, authority.own());
     install_kubelet(&MachineInfo { has_joined: true, ..info.clone() }, &mut disk);
     disk.into_entries()
+}
+
+impl MachineInfo {
+    /// Returns the URL that the machine's kubelet, scheduler and controller manager call. A
+    /// master's use the API server beside them.
+    pub fn own_server_url(&self) -> Str {
+        match self.master_index {
+            Some(_) => format!("https://{}:6443", self.ip).into(),
+            None => self.server_url.clone(),
+        }
+    }
+
+    fn with_server(&self, url: &Str) -> Self {
+        Self { server_url: url.clone(), ..self.clone() }
+    }
 }
 
 /// Returns the KubeletConfiguration that all nodes share.
@@ -258,7 +283,8 @@ fn install_kubelet(info: &MachineInfo, disk: &mut DiskBuilder) {
     let authority = Authority::of_cluster(info);
     let user = format!("system:node:{}", info.name);
     let credentials = format!("    client-certificate: {CURRENT}\n    client-key: {CURRENT}\n");
-    let text = kubeconfig(info, &authority, &user, &credentials);
+    let text =
+        kubeconfig(&info.with_server(&info.own_server_url()), &authority, &user, &credentials);
     disk.text("/etc/kubernetes/kubelet.conf", 0o600, text);
     let label = format!("kubelet of {}", info.name);
     let issuer = DistinguishedName::new("kubernetes");
@@ -318,18 +344,10 @@ fn install_kubelet(info: &MachineInfo, disk: &mut DiskBuilder) {
 /// Writes the control plane's certificates and keys.
 fn install_certificates(info: &MachineInfo, kubernetes: &Authority<'_>, disk: &mut DiskBuilder) {
     let now = disk.now;
-    let etcd = Authority { info, name: "etcd-ca", file: "etcd/ca" };
+    let etcd = Authority::of_etcd(info);
     let proxy = Authority { info, name: "front-proxy-ca", file: "front-proxy-ca" };
-    let ip = |text: &str| text.parse::<Ipv4Addr>().map(|ip| ip.octets()).unwrap_or_default();
-    let with_sans = |names: &[&str], addresses: &[[u8; 4]], usage| Certificate {
-        usage,
-        names: names.iter().map(|name| (*name).to_owned()).collect(),
-        addresses: addresses.to_vec(),
-        ..kubernetes.client(now)
-    };
-    let node_ip = ip(&info.ip);
     let server = kubernetes.for_apiserver(now);
-    let peer = with_sans(&["localhost", &info.name], &[node_ip, [127, 0, 0, 1]], CertUsage::Peer);
+    let peer = etcd.for_member(now);
     let client = kubernetes.client(now);
     let host: &str = &info.name;
     let all = [
@@ -372,6 +390,30 @@ impl<'a> Authority<'a> {
     /// Returns the cluster CA, which the API server and all its clients trust.
     pub fn of_cluster(info: &'a MachineInfo) -> Self {
         Self { info, name: "kubernetes", file: "ca" }
+    }
+
+    /// Returns the CA of etcd, which signs the certificates of its members and of its clients.
+    pub fn of_etcd(info: &'a MachineInfo) -> Self {
+        Self { info, name: "etcd-ca", file: "etcd/ca" }
+    }
+
+    /// Returns the serving certificate of the machine's etcd as PEM, as it was installed.
+    pub fn etcd_server(&self) -> String {
+        let name = &self.info.name;
+        let subject = DistinguishedName::new(name.as_str());
+        let certificate = Certificate { subject, ..self.for_member(self.info.installed_at) };
+        self.sign(&format!("etcd/server of {name}"), certificate)
+    }
+
+    /// Returns the certificate of the machine's etcd member, with an empty subject.
+    fn for_member(&self, now: Time) -> Certificate {
+        let own = self.info.ip.parse::<Ipv4Addr>().map(|ip| ip.octets()).unwrap_or_default();
+        Certificate {
+            usage: CertUsage::Peer,
+            names: vec!["localhost".to_owned(), self.info.name.to_string()],
+            addresses: vec![own, [127, 0, 0, 1]],
+            ..self.client(now)
+        }
     }
 
     /// Returns the CA's self-signed certificate as PEM.

@@ -12,8 +12,8 @@ use super::{MachineContext, Service, ServiceFailure, Unit};
 use crate::kubelet::{KUBECONFIG, server_address};
 use crate::manifest;
 use orrery_api::{Str, quote};
-use orrery_kubelet::Seen;
 use orrery_kubelet::cri::{self, Plugins};
+use orrery_kubelet::{LeaseError, LeaseFailure, Seen};
 use orrery_sim::{Duration, Time};
 use orrery_telemetry::klog;
 
@@ -119,6 +119,12 @@ fn service_entries(service: &Service, ctx: &MachineContext<'_>) -> Vec<Entry> {
             let entries = kubelet(&MachineContext { now: *run.end(), ..*ctx }, started);
             let entries = entries.iter().filter(|entry| run.contains(&entry.at));
             all.extend(entries.map(|entry| klog(cri::pid(name, started), entry)));
+        }
+        if let (Unit::ControlPlane(name), Some(log)) = (unit, ctx.process_log) {
+            let lines = log.lines(name, started, *run.end()).into_iter();
+            all.extend(
+                lines.map(|(at, text)| output(at, cri::pid(name, started), text.trim_end())),
+            );
         }
         if let Some(at) = stopped {
             all.push(systemd(at, INFO, format!("Stopping {title}...")));
@@ -231,8 +237,99 @@ fn kubelet(ctx: &MachineContext<'_>, started: Time) -> Vec<KlogEntry> {
     let pods = ctx.kubelet.into_iter().flat_map(|kubelet| kubelet.seen());
     pods.for_each(|record| pod_entries(&record, started + POD_SYNC_DELAY, &mut entries));
     manifest_errors(ctx, started, &mut entries);
+    lease_errors(ctx, &mut entries);
+    mirror_errors(ctx, &mut entries);
+    missing_node_errors(ctx, &mut entries);
     connection_errors(ctx, started, &mut entries);
     entries
+}
+
+/// Returns the host and port that the kubelet calls.
+fn server(ctx: &MachineContext<'_>) -> (String, u16) {
+    let server = ctx.kubelet_settings.and_then(|it| it.server.clone());
+    server
+        .or_else(|| server_address(KUBECONFIG, ctx.files))
+        .unwrap_or_else(|| (ctx.ip.to_string(), 6443))
+}
+
+/// Returns Go's error for a request of the kubelet that found no API server.
+fn connection_error(
+    verb: &str,
+    path: &str,
+    error: &LeaseError,
+    ctx: &MachineContext<'_>,
+) -> String {
+    let (host, port) = server(ctx);
+    let reason = match error {
+        LeaseError::Refused(message) => return quote(message),
+        LeaseError::TimedOut => {
+            "net/http: request canceled (Client.Timeout exceeded while awaiting headers)".to_owned()
+        }
+        // A load balancer without a server accepts the connection and closes it.
+        LeaseError::Disconnected if ctx.info.balancer_ip == *host && port == 6443 => {
+            "EOF".to_owned()
+        }
+        LeaseError::Disconnected => format!("dial tcp {host}:{port}: connect: connection refused"),
+    };
+    quote(&format!("{verb} {}: {reason}", quote(&format!("https://{host}:{port}{path}"))))
+}
+
+/// Returns the path of the kubelet's requests for its Lease.
+fn lease_path(ctx: &MachineContext<'_>) -> String {
+    let name = ctx.hostname;
+    format!("/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases/{name}?timeout=10s")
+}
+
+/// Appends an error for each renewal of the Lease that failed.
+fn lease_errors(ctx: &MachineContext<'_>, entries: &mut Vec<KlogEntry>) {
+    /// The updates after which the kubelet reads its Lease anew. Models maxUpdateRetries.
+    const UPDATES_MAX: u32 = 5;
+    for LeaseFailure { at, error, streak } in ctx.kubelet.iter().flat_map(|it| it.lease_failures())
+    {
+        let describe = |verb| connection_error(verb, &lease_path(ctx), error, ctx);
+        let (source, text) = match *streak < UPDATES_MAX {
+            true => {
+                ("controller.go:251", format!("\"Failed to update lease\" err={}", describe("Put")))
+            }
+            false => (
+                "controller.go:201",
+                format!(
+                    "\"Failed to ensure lease exists, will retry\" err={} interval=\"7s\"",
+                    describe("Get")
+                ),
+            ),
+        };
+        entries.push(KlogEntry { at: *at, level: 'E', source, text });
+    }
+}
+
+/// Appends an error for each mirror pod that the kubelet failed to delete.
+fn mirror_errors(ctx: &MachineContext<'_>, entries: &mut Vec<KlogEntry>) {
+    for failure in ctx.kubelet.iter().flat_map(|it| it.mirror_failures()) {
+        let pod = &failure.pod;
+        let path = format!("/api/v1/namespaces/{}/pods/{}", pod.namespace(), pod.name());
+        let cause = failure.error.clone().map_or(LeaseError::Disconnected, LeaseError::Refused);
+        let error = connection_error("Delete", &path, &cause, ctx);
+        let text =
+            format!("\"Failed deleting a mirror pod\" err={error} pod={}", quote(pod.as_str()));
+        entries.push(KlogEntry {
+            at: failure.at,
+            level: 'E',
+            source: "mirror_client.go:139",
+            text,
+        });
+    }
+}
+
+/// Appends the kubelet's recurring errors after its Node was deleted.
+fn missing_node_errors(ctx: &MachineContext<'_>, entries: &mut Vec<KlogEntry>) {
+    let Some(since) = ctx.kubelet.and_then(|kubelet| kubelet.node_deleted_at()) else { return };
+    let name = quote(ctx.hostname);
+    let error = quote(&format!("error getting node {name}: nodes {name} not found"));
+    let text = format!("\"Error updating node status, will retry\" err={error}");
+    let source = "kubelet_node_status.go:529";
+    let entry = |at| KlogEntry { at, level: 'E', source, text: text.clone() };
+    entries.extend(repetitions(since, Duration::from_secs(10), ctx.now).map(entry));
 }
 
 /// Appends the kubelet's recurring errors while no API server responds.
@@ -242,26 +339,17 @@ fn connection_errors(ctx: &MachineContext<'_>, started: Time, entries: &mut Vec<
     let Some((kubelet, since)) = ctx.kubelet.and_then(|it| Some((it, it.cut_off()?))) else {
         return;
     };
-    let server = ctx.kubelet_settings.and_then(|it| it.server.clone());
-    let (host, port) = server
-        .or_else(|| server_address(KUBECONFIG, ctx.files))
-        .unwrap_or_else(|| (ctx.ip.to_string(), 6443));
+    if kubelet.lease_failures().last().is_none_or(|it| it.error != LeaseError::Disconnected) {
+        return;
+    }
     let name = ctx.hostname;
-    let request_error = |verb: &str, path: &str| {
-        let url = format!("https://{host}:{port}{path}");
-        let error = format!("dial tcp {host}:{port}: connect: connection refused");
-        quote(&format!("{verb} {}: {error}", quote(&url)))
-    };
+    let request_error =
+        |verb: &str, path: &str| connection_error(verb, path, &LeaseError::Disconnected, ctx);
     let mut texts = vec![(
         "controller.go:145",
         format!(
             "\"Failed to ensure lease exists, will retry\" err={} interval=\"7s\"",
-            request_error(
-                "Get",
-                &format!(
-                    "/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases/{name}?timeout=10s"
-                )
-            )
+            request_error("Get", &lease_path(ctx))
         ),
     )];
     if since.since(started) < RETRY_INTERVAL * 2 {

@@ -25,6 +25,7 @@ mod openssl;
 mod packages;
 mod processes;
 mod service;
+mod signals;
 mod ssh_keygen;
 mod systemctl;
 mod systemctl_status;
@@ -97,6 +98,11 @@ pub struct MachineContext<'a> {
     /// A lookup of the cluster's objects, for tools with a suitable kubeconfig. Yields `None` while
     /// no API server responds.
     pub objects: &'a dyn Fn(Resource) -> Option<&'a Collection>,
+    /// A lookup of the name and peer URL of each member that a running etcd lists. The name is
+    /// empty until the member has started.
+    pub etcd_members: &'a dyn Fn() -> Vec<(Str, Str)>,
+    /// What the control plane's processes on this machine have done.
+    pub process_log: Option<&'a dyn orrery_kubelet::cri::ProcessLog>,
     /// Piped standard input, if any.
     pub stdin: Option<&'a str>,
 }
@@ -132,6 +138,10 @@ pub enum Effect {
     Install(std::sync::Arc<crate::Installation>),
     /// A stop of a pod's container: pod UID and container name.
     StopContainer(Uid, Str),
+    /// SIGTERM to a pod's container: pod UID and container name.
+    TerminateContainer(Uid, Str),
+    /// A signal that ends a service's process.
+    Kill(Unit),
     /// An insert or update of an unmanaged container.
     SaveContainer(UnmanagedContainer),
     /// The removal of an unmanaged container: containerd namespace and ID.
@@ -246,6 +256,8 @@ pub fn run(argv: &[Str], ctx: &MachineContext<'_>) -> ToolResult {
             let version = crate::packages::version("kubelet", ctx.files);
             ToolResult::stdout(format!("Kubernetes v{version}\n"))
         }
+        "kill" => signals::kill(&args, ctx),
+        name @ ("killall" | "pgrep" | "pidof" | "pkill") => signals::find(name, &args, ctx),
         "kubeadm" => kubeadm::kubeadm(&args, ctx),
         "nerdctl" => docker::nerdctl(&args, ctx),
         "nft" => iptables::nft(&args, ctx),

@@ -2,8 +2,10 @@
 //!
 //! Models procps. The process list has systemd, the services, and every container with its shim.
 
-use super::{MachineContext, Service, ToolResult, containers, ctr};
+use super::{MachineContext, Service, ToolResult, Unit, containers, ctr};
 use crate::kernel;
+use orrery_api::Str;
+use orrery_api::types::Uid;
 use orrery_images as images;
 use orrery_kubelet::Seen;
 use orrery_kubelet::cri::Engine;
@@ -19,6 +21,16 @@ pub(super) struct Process {
     pub started_at: Time,
     /// The full command line.
     pub command: String,
+    pub owner: Owner,
+}
+
+/// What a process belongs to.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub(super) enum Owner {
+    Service(Unit),
+    /// A pod's container: pod UID and container name.
+    Pod(Uid, Str),
+    Other,
 }
 
 /// Returns a container's command line.
@@ -27,7 +39,7 @@ pub(super) fn command(record: &Seen<'_>, run: &Container) -> String {
 }
 
 /// Returns a container's program and arguments.
-pub(super) fn argv(record: &Seen<'_>, run: &Container) -> Vec<orrery_api::Str> {
+pub(super) fn argv(record: &Seen<'_>, run: &Container) -> Vec<Str> {
     let spec = &record.pod().spec;
     let all = spec.init_containers.iter().chain(spec.containers.iter());
     let args = all.filter(|container| container.name == run.name).map(|it| images::argv(it, &[]));
@@ -41,13 +53,14 @@ pub(super) fn all(ctx: &MachineContext<'_>) -> Vec<Process> {
         parent,
         started_at,
         command,
+        owner: Owner::Other,
     };
     let boot = ctx.installed_at;
-    let mut all =
-        vec![Process { pid: 1, parent: 0, started_at: boot, command: "/sbin/init".to_owned() }];
+    let mut all = vec![Process { pid: 1, ..spawn("init", 0, boot, "/sbin/init".to_owned()) }];
     all.push(spawn("sshd", 1, boot, "sshd: /usr/sbin/sshd -D [listener]".to_owned()));
     for Service { unit, started, .. } in ctx.services.iter().filter(|it| it.stopped.is_none()) {
-        all.push(spawn(unit.name(), 1, *started, unit.command(ctx)));
+        let owner = Owner::Service(*unit);
+        all.push(Process { owner, ..spawn(unit.name(), 1, *started, unit.command(ctx)) });
     }
     let shim_command = |namespace: &str, id: &str| match ctx.info.runtime {
         Engine::CriO => format!("/usr/libexec/crio/conmon -c {id} -r /usr/libexec/crio/crun"),
@@ -69,7 +82,8 @@ pub(super) fn all(ctx: &MachineContext<'_>) -> Vec<Process> {
         all.push(spawn(&format!("pause {id}"), parent, record.since(), "/pause".to_owned()));
         for run in record.containers().filter(|run| run.is_running()) {
             let started_at = run.times().map_or(record.since(), |(started, _)| started);
-            all.push(spawn(&run.id.to_string(), parent, started_at, command(&record, run)));
+            let process = spawn(&run.id.to_string(), parent, started_at, command(&record, run));
+            all.push(Process { owner: Owner::Pod(record.uid(), run.name.clone()), ..process });
         }
     }
     all.shared_sort_by_key(|process| process.pid);
@@ -95,7 +109,8 @@ pub(super) fn ps(args: &[&str], ctx: &MachineContext<'_>) -> ToolResult {
         _ if is_all => "    PID TTY      STAT   TIME COMMAND\n".to_owned(),
         _ => "    PID TTY          TIME CMD\n".to_owned(),
     };
-    for Process { pid, parent, started_at, command } in all(ctx).into_iter().filter(|_| is_all) {
+    for Process { pid, parent, started_at, command, .. } in all(ctx).into_iter().filter(|_| is_all)
+    {
         let clock = orrery_api::Timestamp::at(started_at).to_string();
         let clock = clock.get(11..16).unwrap_or_default().to_owned();
         out += &match (columns, letters.contains('f'), letters.contains('u')) {

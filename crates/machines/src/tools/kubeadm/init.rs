@@ -7,7 +7,7 @@
 use super::join::{WAITING_FOR_KUBELET, wait_until_healthy};
 use super::phase::{self, PhaseRunner};
 use super::preflight::{self, Check};
-use super::script::Script;
+use super::script::{ADMIN_CONF, Script};
 use super::token::ca_cert_hash;
 use super::{
     Effect, KubeadmArgs, MachineContext, ToolResult, is_apiserver_reachable, settings,
@@ -168,6 +168,10 @@ fn run_all_phases(
              24.169571ms\n[control-plane-check] kube-apiserver is healthy after 3.002466481s\n",
         )
         .sleep(Duration::from_secs(1));
+    // kubeadm retries its first requests, which wait for a load balancer's health checks.
+    let first_request = format!("kubectl --kubeconfig={ADMIN_CONF} get --raw /livez 2>&1");
+    let is_answered = format!("case $({first_request}) in *EOF) false;; esac");
+    let script = script.wait_for(&is_answered, ("0.5", 120), Script::default().run("break"));
     Ok(finish(script, parsed, info, ctx))
 }
 

@@ -13,13 +13,16 @@ use super::upgrade::wait_for_component;
 use super::{
     Effect, KubeadmArgs, MachineContext, ToolResult, cluster_configuration, get_object, settings,
 };
-use crate::kubeadm::master_files;
+use crate::kubeadm::{manifests_among, master_files};
 use crate::tools::Unit;
 use crate::{MANIFESTS, MachineInfo};
 use orrery_api::bootstrap::{Terms, Token};
-use orrery_api::{Resource, base64, quote};
+use orrery_api::{Resource, Str, base64, quote};
 use orrery_sim::{Duration, declined};
+use orrery_userland::files::Entry;
 
+/// The time for which kubeadm retries an etcd member. Models EtcdAPICallTimeout.
+const CHECK_ETCD_TIMEOUT: Duration = Duration::from_secs(120);
 const SECRET: &str = "kubeadm-certs";
 const PKI: &str = "/etc/kubernetes/pki";
 /// The CA and service account files that all masters share.
@@ -168,12 +171,23 @@ pub(super) fn check(
     Ok(script.finish())
 }
 
-/// Returns the writes for either the static pod manifests or all other master files. The manifests
-/// are written only after the etcd member has been added.
-fn files(info: &MachineInfo, are_manifests: bool, ctx: &MachineContext<'_>) -> Vec<Effect> {
-    let all = master_files(info, ctx.now).into_iter();
-    let chosen = all.filter(|(path, _)| path.starts_with(MANIFESTS) == are_manifests);
-    chosen.map(|(path, entry)| Effect::Put(path, entry)).collect()
+/// Returns the peer URL of the machine's etcd member.
+fn peer_url(ctx: &MachineContext<'_>) -> String {
+    format!("https://{}:2380", ctx.ip)
+}
+
+/// Returns the writes of the static pod manifests, with the members that etcd lists by now.
+fn write_manifests(info: &MachineInfo, ctx: &MachineContext<'_>) -> Vec<Effect> {
+    let member = |(name, url): (Str, Str)| {
+        let name = if url == *peer_url(ctx) { ctx.hostname } else { name.as_str() };
+        format!("{name}={url}")
+    };
+    let members: Vec<String> = (ctx.etcd_members)().into_iter().map(member).collect();
+    let write = |(name, text): (&str, String)| {
+        let entry = Entry { modified: ctx.now, ..Entry::text(text).with_mode(0o600) };
+        Effect::Put(format!("{MANIFESTS}/{name}.yaml").into(), entry)
+    };
+    manifests_among(info, &members).into_iter().map(write).collect()
 }
 
 fn render_output(text: &str, info: &MachineInfo) -> String {
@@ -195,18 +209,28 @@ pub(super) fn prepare(parsed: &KubeadmArgs<'_>, ctx: &MachineContext<'_>) -> Too
         ctx.hostname,
         ctx.ip
     );
-    let script = Script::default().print(&render_output(OPENING_OUTPUT, info)).run(&add).print(
+    let script = Script::default().print(&render_output(OPENING_OUTPUT, info));
+    let script = match (ctx.etcd_members)().iter().any(|(_, url)| *url == *peer_url(ctx)) {
+        // check-etcd waits in vain for the machine's dead member, which then is not added again.
+        true => script.sleep(CHECK_ETCD_TIMEOUT),
+        false => script.run(&add),
+    };
+    let script = script.print(
         "[etcd] Announced new etcd member joining to the existing etcd cluster\n[etcd] Creating static \
          Pod manifest for \"etcd\"\n[etcd] Waiting for the new etcd member to join the cluster. This \
          can take up to 40s\n",
     );
-    ToolResult { effects: files(info, false, ctx), ..script.finish() }
+    // The manifests are written only after the member has been added.
+    let files = master_files(info, ctx.now).into_iter();
+    let files = files.filter(|(path, _)| !path.starts_with(MANIFESTS));
+    let effects = files.map(|(path, entry)| Effect::Put(path, entry)).collect();
+    ToolResult { effects, ..script.finish() }
 }
 
 /// Writes the manifests and restarts the kubelet, which starts the control plane.
 pub(super) fn start(parsed: &KubeadmArgs<'_>, ctx: &MachineContext<'_>) -> ToolResult {
     let info = &settings::of_cluster(parsed, ctx);
-    let mut effects = files(info, true, ctx);
+    let mut effects = write_manifests(info, ctx);
     effects.extend([Effect::Stop(Unit::Kubelet), Effect::Start(Unit::Kubelet)]);
     let script = Script::default()
         .print(WAITING_FOR_KUBELET)

@@ -72,9 +72,7 @@ pub(super) fn upgrade(
         names.iter().filter_map(|name| renewal_effect(name, &info, ctx)).collect();
     let backup = format!("{TMP_DIR}/kubeadm-backup-manifests-{stamp}/{name}.yaml");
     effects.push(Effect::Put(backup.as_str().into(), Entry::text(old).with_mode(0o600)));
-    if name == "etcd" {
-        effects.extend(backup_etcd(stamp));
-    }
+    let script = if name == "etcd" { script.run(&backup_etcd(stamp)) } else { script };
     effects.push(Effect::Write(path.clone(), new.into()));
     let renewing =
         names.iter().map(|it| format!("[upgrade/staticpods] Renewing {it} certificate\n"));
@@ -112,13 +110,10 @@ pub(crate) fn wait_for_component(script: Script, name: &str, version: &str) -> S
     )
 }
 
-/// Returns the effects that write kubeadm's backup of the etcd data directory.
-fn backup_etcd(stamp: &str) -> [Effect; 3] {
-    let [database, log] = etcd::files(0);
-    // etcd preallocates the next WAL segment.
-    let next = ("member/wal/0.tmp", log.1.clone());
-    let dir = format!("{TMP_DIR}/kubeadm-backup-etcd-{stamp}/etcd");
-    [database, next, log].map(|(name, entry)| Effect::Put(format!("{dir}/{name}").into(), entry))
+/// Returns the commands with which kubeadm backs up the etcd data directory.
+fn backup_etcd(stamp: &str) -> String {
+    let dir = format!("{TMP_DIR}/kubeadm-backup-etcd-{stamp}");
+    format!("mkdir -p {dir} && cp -r {} {dir}", etcd::DATA_DIR)
 }
 
 /// Returns whether a component's pod is running with the image for `version`.
