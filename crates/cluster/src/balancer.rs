@@ -119,6 +119,11 @@ impl LoadBalancer {
         Err(waited)
     }
 
+    /// Returns the backend that a client is connected to.
+    pub fn backend_of(&self, client: Address) -> Option<Address> {
+        self.connections.get(&client).map(|at| self.backends[*at].address)
+    }
+
     /// Drops a client's connection; its next one may go to any healthy backend.
     pub fn disconnected(&mut self, client: Address) {
         self.connections.remove(&client);

@@ -8,7 +8,7 @@ use std::sync::Arc;
 use super::addons::cloud_manager;
 use super::balancer::LoadBalancer;
 use super::cloud::CloudState;
-use super::config::{Config, Ground, Machine, Style};
+use super::config::{Config, Ground, Machine, Packages, Style};
 use super::event::Event;
 use super::external_clients::Outside;
 use super::hosts::{Hosts, Master};
@@ -53,21 +53,27 @@ impl Cluster {
         let backends = (0..config.masters).map(|at| topology.address(Component::Apiserver(at)));
         let balancer = LoadBalancer::new(backends.collect::<Vec<_>>());
         let balancer_address = Address::new(topology.balancer(), port::APISERVER);
-        let mut terminal = Terminal::new(balancer_address, hosts_file(&topology));
+        let mut terminal = Terminal::new(topology.endpoint(), hosts_file(&topology));
+        if config.lenient_etcd || config.style == Style::Etcd {
+            terminal.make_etcd_lenient();
+        }
         if config.style == Style::Kubeadm {
             terminal.trust(&root_ca(&config, &topology));
         }
         let mut cluster = Self {
             rng,
             sim: Simulator::new(config.start, network, balancer, balancer_address),
-            last_recorded: etcd::RecordWatermark::default(),
+            watermarks: Vec::new(),
             etcd_writes: Default::default(),
             held: VecMap::new(),
             masters: (0..config.masters).map(|at| Master::new(at >= config.founders())).collect(),
             hosts: Hosts::new(topology.hosts().count()),
             traffic: Traffic::default(),
             profiles: Default::default(),
-            inactive_databases: VecMap::new(),
+            files_version: 0,
+            has_other_history: false,
+            awaits_installation: config.installer == Installer::NotInstalled,
+            has_blank_store: false,
             tuning: etcd::Tuning::default(),
             cloud_state: CloudState::new(&config, &topology),
             volumes: Map::new(),
@@ -83,6 +89,7 @@ impl Cluster {
             topology: Arc::new(topology),
             config: Arc::new(config),
         };
+        cluster.sim.is_coming_up = !cluster.awaits_installation;
         cluster.schedule_startup(sink);
         cluster
     }
@@ -188,13 +195,17 @@ fn worker<'a>(config: &'a Config, topology: &Topology, host: HostId) -> Option<&
 /// Returns the control-plane endpoint URL. With several masters this is the load balancer, as
 /// configured for kubeadm.
 fn control_plane_endpoint(topology: &Topology) -> String {
-    let host = if topology.masters() > 1 { topology.balancer() } else { topology.master(0) };
-    format!("https://{}:{}", topology.ip(host), port::APISERVER)
+    format!("https://{}:{}", topology.ip(topology.endpoint().host), port::APISERVER)
 }
 
 /// Returns the version of the Kubernetes packages that the machines start with.
 pub(crate) fn package_version(config: &Config) -> Str {
-    match config.has_newest_packages && config.installer != Installer::NotInstalled {
+    newest_if(config.packages == Packages::Newest, config)
+}
+
+/// Returns the newest version or the cluster's. Empty machines install the cluster's.
+fn newest_if(is_newest: bool, config: &Config) -> Str {
+    match is_newest && config.installer != Installer::NotInstalled {
         true => Str::new_static(machines::VERSION),
         false => config.version.clone(),
     }
@@ -217,6 +228,10 @@ pub(crate) fn machine_info(config: &Config, topology: &Topology, host: HostId) -
         installed_at: config.start,
         version: config.version.clone(),
         package_version: package_version(config),
+        kubeadm_version: match config.packages {
+            Packages::NewKubeadm => newest_if(topology.is_master(host), config),
+            _ => package_version(config),
+        },
         has_joined: has_joined(config, topology, host),
         is_prepared: config.is_prepared,
         installation: None,

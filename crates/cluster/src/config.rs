@@ -48,9 +48,8 @@ pub struct Config {
     pub lenient_etcd: bool,
     /// The Kubernetes version that kubeadm installed, such as `1.36.2`.
     pub version: Str,
-    /// Whether the machines already have the newest packages and their repository, whatever
-    /// `version` runs. An upgrade then needs no installation.
-    pub has_newest_packages: bool,
+    /// The packages that the machines have if `version` is not the newest.
+    pub packages: Packages,
     /// The infrastructure: on premises or in a cloud.
     pub ground: Ground,
     /// The method used to install Kubernetes.
@@ -153,6 +152,17 @@ impl Machine {
     }
 }
 
+/// The Kubernetes packages on the machines of a cluster that can be upgraded.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Packages {
+    /// Those of the cluster's version, from its repository.
+    Same,
+    /// The same, but the masters have the newest kubeadm, so that `kubeadm upgrade apply` can run.
+    NewKubeadm,
+    /// The newest, from their repository.
+    Newest,
+}
+
 impl Config {
     /// Returns the playground's default: a kubeadm cluster with 3 masters and 3 workers.
     pub fn teaching(seed: u64) -> Self {
@@ -242,7 +252,7 @@ impl Config {
             has_outside_users: true,
             lenient_etcd: false,
             version: Str::new_static(machines::VERSION),
-            has_newest_packages: false,
+            packages: Packages::NewKubeadm,
             ground: Ground::Own,
             installer: Installer::Kubeadm,
             style,

@@ -45,9 +45,14 @@ impl Cluster {
             Event::SteadyTraffic(id) => self.data_plane(sink).send_steady_request(id),
             Event::Dependencies => self.data_plane(sink).check_dependencies(),
             Event::Start(component) => self.start_service(component, RecordId::NONE, sink),
+            Event::Liveness(at) => self.check_liveness(at, sink),
+            Event::Respawn(host, unit, cause) => self.respawn_service(host, unit, cause, sink),
             Event::RestartService(host, unit, cause) => {
                 self.restart_failed_service(host, unit, cause, sink)
             }
+        }
+        if !self.sim.followed.is_empty() {
+            self.follow_records(sink);
         }
         self.sim.position += 1;
         true
@@ -119,6 +124,9 @@ impl Cluster {
     ) {
         match delivery {
             (Component::Etcd(at), Payload::StoreRequest(id, request)) => {
+                if let etcd::rpc::Request::Handshake(hello) = &*request {
+                    return self.shake_hands(at, (from, id), hello, record, sink);
+                }
                 self.list_etcd_write(at, (from, id), &request, record);
                 self.run_etcd(at, etcd::Input::Request(from, id, request), record, sink);
             }
@@ -129,6 +137,11 @@ impl Cluster {
                 self.run_etcd(at, etcd::Input::Cancel(from, id), record, sink);
             }
             (Component::Apiserver(at), Payload::ToServer(message)) => {
+                // Its port stays open in the network, because its etcd client uses it too.
+                if self.apiserver(at).is_some_and(|apiserver| !apiserver.is_serving()) {
+                    let broken = Broken { end: from, peer: to };
+                    return self.sim.break_stream(self.sim.now, broken, record);
+                }
                 self.run_apiserver(at, apiserver::Input::Client(from, message), record, sink);
             }
             (Component::Apiserver(at), Payload::Probe(_)) => {
@@ -261,8 +274,18 @@ impl Cluster {
         let Broken { end, peer } = broken;
         self.sim.pending_breaks.retain(|pending| *pending != broken);
         let Some(component) = self.topology.component(end) else { return };
+        let backend = self.sim.balancer.backend_of(end);
+        // This is a connection that the client has already left for another apiserver.
+        if backend.is_some_and(|it| it != peer && peer.port == port::APISERVER)
+            && peer != self.sim.balancer_address
+        {
+            return;
+        }
+        let is_balanced = backend.is_some() || peer == self.sim.balancer_address;
         let record = self.sim.record(Causes::one(cause), Record::Broken { end, peer }, sink);
-        self.sim.balancer_mut().disconnected(end);
+        if peer.port == port::APISERVER {
+            self.sim.balancer_mut().disconnected(end);
+        }
         match component {
             Component::Etcd(at) => {
                 self.run_etcd(at, etcd::Input::Disconnected(peer), record, sink);
@@ -302,6 +325,7 @@ impl Cluster {
             Component::Terminal => {
                 let input = match peer.port {
                     port::ETCD_CLIENT => terminal::Input::StoreGone(peer),
+                    _ if is_balanced => terminal::Input::Closed,
                     _ => terminal::Input::Disconnected,
                 };
                 self.run_terminal(input, record, sink);

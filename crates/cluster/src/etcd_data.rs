@@ -1,118 +1,194 @@
-//! etcd data directories: selects the data a member starts with, from its manifest and its
-//! machine's files.
+//! etcd's data directories: what a member starts with, and its files on the machine.
 //!
-//! Models pointing the etcd manifest at another directory: a restored snapshot, an empty one, or
-//! the old one again. Invariant: a machine that no user has logged in to has exactly one database,
-//! the one its member uses.
+//! A member's `member/snap/db` stands for its present data. Once the user copies the file, the copy
+//! keeps the data of that moment, and the member's own file gets a new identity.
+//!
+//! Invariant: a machine that no user has logged in to has exactly one database, the one that its
+//! member uses.
 
 use std::sync::Arc;
 
-use super::topology::Component;
-use super::{AnySink, Cluster};
+use super::Cluster;
+use super::etcd_hosts::FirstStart;
+use orrery_api::Str;
 use orrery_apiserver::Stored;
-use orrery_etcd::{self as etcd, Disk};
+use orrery_etcd::Disk;
 use orrery_kubelet::cri::Failure;
 use orrery_machines::components;
-use orrery_machines::etcd::{DataDirState, data_dir, data_dir_state, write};
-use orrery_sim::{RecordId, VecMap};
+use orrery_machines::etcd::{DATA_DIR, data_dir};
+use orrery_sim::declined;
+use orrery_terminal::databases::{self, DATABASE, Database, GROWTH, NEXT_WAL, SnapshotFile, WAL};
+use orrery_userland::Files as _;
 
-/// Databases that members used earlier and that are still on disk, keyed by master and database
-/// number.
-pub(crate) type InactiveDatabases = VecMap<(u8, u16), Arc<Disk<Stored>>>;
+/// The file that holds a member's data.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub(crate) struct DatabaseFile {
+    /// The data directory that the member was started with.
+    dir: Str,
+    /// The size, which identifies it.
+    size: u64,
+}
 
-/// The number of a database inside a container, which no later container sees.
-const UNMOUNTED: u16 = u16::MAX;
+/// How far a member's file may be larger than its data, as after a defragmentation.
+const SLACK: u64 = 4 * GROWTH;
 
 impl Cluster {
-    /// Switches a master's etcd member, before it starts, to the data directory in its manifest.
-    /// Returns whether the data changed.
+    /// Gives a master's etcd member, before it starts, the data that its flags point to.
     ///
     /// # Errors
     ///
     /// Returns the member's exit status and output if it cannot start.
-    pub(super) fn switch_data_dir(&mut self, at: u8) -> Result<bool, Failure> {
-        let host = self.topology.master(at);
-        let Some((launch, files)) = self.launch(host, "etcd") else { return Ok(false) };
+    pub(super) fn load_data_dir(&mut self, at: u8) -> Result<(), Failure> {
         let n = usize::from(at);
-        let dir = data_dir(&launch.pod, files);
-        let found = dir.as_ref().map_or(DataDirState::Empty, |dir| data_dir_state(dir, files));
-        let before = self.masters[n].etcd_host.database;
-        if found == DataDirState::Database(before) {
-            return Ok(false);
-        }
-        // Members with different histories refuse to talk to each other.
-        let others = (0..self.topology.masters()).filter(|other| *other != at);
-        if others.map(Component::Etcd).any(|other| self.is_running(other)) {
-            return Err(components::etcd_invalid_flags("cluster ID mismatch"));
-        }
-        let initial_members = self.initial_members();
-        let id = initial_members.get(n).map_or(self.member_id(at), |member| member.id);
-        let disk = match found {
-            DataDirState::Database(number) => {
-                self.inactive_databases.remove(&(at, number)).map(Arc::unwrap_or_clone)
-            }
-            DataDirState::RestoredSnapshot => {
-                let path = format!("{}:{}", self.topology.name(host), dir.as_deref().unwrap_or(""));
-                let backup = self.terminal.backup(&path);
-                backup.and_then(|backup| Disk::restored(id, &initial_members, &backup).ok())
-            }
-            DataDirState::Empty => None,
+        self.publish_database(at);
+        let Some((launch, files)) = self.launch(self.topology.master(at), "etcd") else {
+            return Ok(());
         };
-        let known = self.inactive_databases.keys().map(|(_, number)| *number).chain([before]);
-        let newest = known.filter(|number| *number != UNMOUNTED).max().unwrap_or_default();
-        let number = match found {
-            DataDirState::Database(number) => number,
-            _ if dir.is_none() => UNMOUNTED,
-            _ => newest + 1,
+        let dir = data_dir(&launch, files);
+        let entry = |name: &str| files.entry(&format!("{}/{name}", dir.as_ref()?)).ok();
+        let has_wal = entry(WAL.0).is_some();
+        let file = entry(DATABASE);
+        let own = self.masters[n].etcd_host.file.as_ref();
+        if has_wal && own.zip(file.as_ref()).is_some_and(|(own, file)| own.size == file.size()) {
+            return Ok(());
+        }
+        let start = match file.map(|file| self.terminal.databases().read(&file)) {
+            // `etcd HOST wipe` leaves the joining to the simulation, whatever the flags say.
+            None if self.masters[n].etcd_host.joins_existing => return Ok(()),
+            None if !has_wal => self.start_from_flags(at, &launch.flags()),
+            None => {
+                Err("failed to find database snapshot file (snap: snapshot file doesn't exist)"
+                    .to_owned())
+            }
+            Some(SnapshotFile::Intact(database)) => {
+                self.start_from_database(at, &database, has_wal)
+            }
+            Some(_) => Err("failed to open database: invalid database".to_owned()),
         };
-        if let Some(old) = self.masters[n].etcd_disk.take() {
-            self.inactive_databases.insert((at, before), Arc::from(old));
-        }
-        let revision = disk.as_ref().map_or(1, |disk| disk.state().store.revision());
-        self.etcd_writes = Default::default();
-        self.last_recorded = etcd::RecordWatermark { revision, index: 0 };
-        self.masters[n].etcd_disk = disk.map(Box::new);
-        (self.masters[n].etcd_host.database, self.masters[n].etcd_host.joins_existing) =
-            (number, false);
-        if let Some((dir, files)) = dir.zip(self.files_of_mut(host)) {
-            write(&dir, number, files);
-        }
-        Ok(true)
+        let start = start.map_err(|reason| components::etcd_discovery_failure(&reason))?;
+        self.replace_data(at, start);
+        // The old files keep the old data.
+        self.masters[n].etcd_host.file = None;
+        Ok(())
     }
 
-    /// Restarts the apiservers after etcd starts with different data. An apiserver that cached the
-    /// old history stops responding until its kubelet kills it.
-    pub(super) fn restart_apiservers(&mut self, record: RecordId, sink: &mut AnySink) {
+    fn start_from_database(
+        &self,
+        at: u8,
+        database: &Database,
+        has_wal: bool,
+    ) -> Result<FirstStart, String> {
+        let (id, members) = match database {
+            Database::Member(disk) if has_wal => {
+                let disk = Disk::clone(disk);
+                return Ok(FirstStart { id: disk.id(), disk, members: self.initial_members() });
+            }
+            Database::Restored(_, Some(cluster)) if has_wal => self.founders_of(cluster),
+            _ if self.is_etcd_lenient() => (self.member_id(at), self.initial_members()),
+            _ => {
+                let reason = declined!(
+                    "a database without its write-ahead log is not simulated; use etcdutl \
+                     snapshot restore"
+                );
+                return Err(reason.to_owned());
+            }
+        };
+        let disk = Disk::restored(id, &members, &database.backup());
+        Ok(FirstStart { id, disk: disk.map_err(|error| error.to_string())?, members })
+    }
+
+    /// Returns the directory that a master's member keeps its data in, if it is on the machine.
+    fn current_data_dir(&self, at: u8) -> Option<Str> {
+        let host = self.topology.master(at);
+        self.terminal.host(host)?;
+        let last = self.masters[usize::from(at)].etcd_host.file.as_ref();
+        match self.launch(host, "etcd") {
+            Some((launch, files)) => data_dir(&launch, files).map(Str::from),
+            None => Some(last.map_or(Str::new_static(DATA_DIR), |file| file.dir.clone())),
+        }
+    }
+
+    /// Writes the files of a master's member into the data directory of its flags.
+    pub(super) fn write_data_dir(&mut self, at: u8) {
+        if let Some(dir) = self.current_data_dir(at) {
+            self.write_database(at, dir);
+        }
+    }
+
+    /// Deletes the files of a master's member.
+    pub(super) fn wipe_data_dir(&mut self, at: u8) {
+        let dir = self.current_data_dir(at);
+        self.masters[usize::from(at)].etcd_host.file = None;
+        if let Some((dir, files)) = dir.zip(self.files_of_mut(self.topology.master(at))) {
+            files.remove_all(&format!("{dir}/member"));
+        }
+    }
+
+    /// Gives the data of a master's member a file of its own in `dir`.
+    fn write_database(&mut self, at: u8, dir: Str) {
+        let Some(disk) = self.copy_of_data(at) else { return };
+        let terminal = Arc::make_mut(&mut self.terminal);
+        let size = terminal.databases_mut().insert(Database::Member(disk.into()));
+        if let Some(files) = terminal.host_files_mut(self.topology.master(at)) {
+            for (name, size) in [(DATABASE, size), WAL, NEXT_WAL] {
+                _ = files.insert_with_parents(&format!("{dir}/{name}"), databases::file(size));
+            }
+        }
+        terminal.prune_databases();
+        self.masters[usize::from(at)].etcd_host.file = Some(DatabaseFile { dir, size });
+    }
+
+    fn copy_of_data(&self, at: u8) -> Option<Disk<Stored>> {
+        self.etcd(at).map(|member| member.copy_disk()).or_else(|| self.etcd_disk(at).cloned())
+    }
+
+    /// Makes the file of a master's member hold its present data.
+    fn publish_database(&mut self, at: u8) {
+        let Some(file) = &self.masters[usize::from(at)].etcd_host.file else { return };
+        let running = self.etcd(at).map(|it| (it.cluster(), it.state().applied));
+        let progress = |disk: &Disk<Stored>| (disk.cluster(), disk.state().applied);
+        let present = running.or_else(|| self.etcd_disk(at).map(progress));
+        if let Some(Database::Member(published)) = self.terminal.databases().get(file.size)
+            && Some(progress(published)) == present
+        {
+            return;
+        }
+        let size = file.size;
+        if let Some(disk) = self.copy_of_data(at) {
+            let databases = Arc::make_mut(&mut self.terminal).databases_mut();
+            databases.update(size, Database::Member(disk.into()));
+        }
+    }
+
+    /// Brings the members' files up to date, and parts them from the copies that have been made.
+    pub(super) fn sync_databases(&mut self) {
+        if self.masters.iter().all(|master| master.etcd_host.file.is_none()) {
+            return;
+        }
+        let have_files_changed = self.files_version != self.terminal.files_version();
         for at in 0..self.topology.masters() {
-            let component = Component::Apiserver(at);
-            let started = self.container_start_time(component, "kube-apiserver");
-            if let Some(started) = started.filter(|_| self.is_running(component)) {
-                let after = self.sim.now.since(started);
-                let failure = Failure { after, code: 137, lines: Vec::new() };
-                self.fail_container(component, failure, record, sink);
-            } else if self.is_running(component) && self.unit_of(component).is_some() {
-                self.stop(component, record, sink);
-                self.start_service(component, record, sink);
-            }
+            self.publish_database(at);
+            self.sync_database(at, have_files_changed);
         }
+        self.files_version = self.terminal.files_version();
     }
-}
 
-#[cfg(test)]
-mod tests {
-    use orrery_machines::etcd::{DataDirState, data_dir_state, write};
-    use orrery_terminal::{Files, ROOT, ROOT_HOME};
-
-    #[test]
-    fn database_is_recognized_in_any_directory() {
-        let root = [("/".into(), orrery_userland::files::Entry::dir())];
-        let mut files = Files::with_entries(root.into_iter(), ROOT_HOME, ROOT);
-        assert_eq!(data_dir_state("/a", &files), DataDirState::Empty);
-        for number in [0, 7] {
-            write("/a", number, &mut files);
-            assert_eq!(data_dir_state("/a", &files), DataDirState::Database(number));
+    fn sync_database(&mut self, at: u8, have_files_changed: bool) {
+        let etcd_host = &self.masters[usize::from(at)].etcd_host;
+        let Some(DatabaseFile { dir, size }) = etcd_host.file.clone() else { return };
+        let Some(Database::Member(disk)) = self.terminal.databases().get(size) else { return };
+        let fits = (disk.db_bytes()..disk.db_bytes() + SLACK).contains(&size);
+        let count = if have_files_changed { self.terminal.count_files_of(size) } else { 1 };
+        if count == 1 && fits {
+            return;
         }
-        files.put("/b/member/snap/db", "a copy".into()).expect("disk has space");
-        assert_eq!(data_dir_state("/b", &files), DataDirState::RestoredSnapshot);
+        let files = self.files_of(self.topology.master(at));
+        let file = files.and_then(|files| files.entry(&format!("{dir}/{DATABASE}")).ok());
+        match file.is_some_and(|file| file.size() == size) {
+            true => self.write_database(at, dir),
+            // A file that was only moved stays the member's, which has it open.
+            false if count == 1 => {}
+            false => self.masters[usize::from(at)].etcd_host.file = None,
+        }
     }
 }

@@ -1,21 +1,25 @@
 //! etcd member lifecycle on the masters: starting, joining and restoring.
 //!
-//! Models what kubeadm writes into the etcd manifest (names, URLs, `--initial-cluster`) and manual
-//! operations on a master. Invariant: a data directory belongs to one member of one cluster; after
-//! it is emptied, etcd can join only as the member that was added for it.
+//! A member starts with the data that it had. `etcd_data` replaces that from a machine's files, and
+//! `etcd_discovery` from its flags. A member that the user has wiped by a command needs neither: it
+//! joins as the member that was added for its address.
+//!
+//! Invariant: a data directory belongs to one member of one cluster.
 
 use std::sync::Arc;
 
 use super::config::Style;
 use super::etcd_actions::MemberAction;
+use super::etcd_data::DatabaseFile;
 use super::topology::{Component, port};
 use super::{AnySink, Cluster, bootstrap};
 use orrery_apiserver::Stored;
 use orrery_etcd::{self as etcd, Disk, Identity, Member, MemberInfo};
+use orrery_machines::etcd::value;
 use orrery_sim::{Address, Duration, Fingerprint, HostId, RecordId, Rng};
 
 /// The state of an etcd member's host and disk.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(crate) struct EtcdHost {
     /// Whether the member starts with `--initial-cluster-state=existing`, because its data
     /// directory was emptied after the cluster was bootstrapped.
@@ -24,43 +28,76 @@ pub(crate) struct EtcdHost {
     pub extra_sync_latency: Duration,
     /// Whether the disk is full.
     pub is_full: bool,
-    /// The number of the active database among those on the machine.
-    pub database: u16,
+    /// The file with the member's data, on a machine whose files exist.
+    pub file: Option<DatabaseFile>,
+    /// The ID and the peers of a member whose data has just been replaced.
+    pub first_start: Option<(u64, MemberList)>,
+    /// The index of its cluster's watermark.
+    pub history: usize,
+    /// Whether the member keeps its client port closed until it knows a leader.
+    pub awaits_leader: bool,
     /// Whether the machine just crashed, so that unsynced writes are lost.
     pub loses_unsynced: bool,
 }
 
 /// The member list that a member starts with (`--initial-cluster`).
-type MemberList = Arc<[Arc<MemberInfo>]>;
+pub(super) type MemberList = Arc<[Arc<MemberInfo>]>;
+
+/// What a member starts with on data that it has not run on before.
+pub(super) struct FirstStart {
+    pub id: u64,
+    pub disk: Disk<Stored>,
+    pub members: MemberList,
+}
+
+/// The watermark of each etcd cluster, with its ID. A restore can leave two running side by side.
+pub(crate) type Watermarks = Vec<(u64, etcd::RecordWatermark)>;
 
 impl Cluster {
+    /// Returns whether etcd asks for no right certificate and no consistent flags, as in the Raft
+    /// sandbox.
+    pub(super) fn is_etcd_lenient(&self) -> bool {
+        self.config.lenient_etcd || self.config.style == Style::Etcd
+    }
+
+    /// Gives the stopped member on a master other data.
+    pub(super) fn replace_data(&mut self, at: u8, FirstStart { id, disk, members }: FirstStart) {
+        let master = &mut self.masters[usize::from(at)];
+        self.has_other_history |= master.etcd_disk.is_some();
+        master.etcd_disk = Some(disk.into());
+        master.etcd_host.first_start = Some((id, members));
+        master.etcd_host.joins_existing = false;
+    }
+
     /// Starts the etcd member on a master, unless it has to join and no member was added for it.
     pub(super) fn start_etcd(&mut self, at: u8, rng: Rng, record: RecordId, sink: &mut AnySink) {
         let n = usize::from(at);
+        let first_start = self.masters[n].etcd_host.first_start.take();
+        let mut has_new_data = first_start.is_some();
+        let (id, members) = first_start.unwrap_or((self.member_id(at), self.initial_members()));
         let (mut disk, members) = match self.masters[n].etcd_disk.take() {
             None if self.masters[n].etcd_host.joins_existing => match self.join_state(at) {
                 Some(join_state) => join_state,
                 None => return,
             },
-            disk => (*disk.unwrap_or_default(), self.initial_members()),
+            disk => (*disk.unwrap_or_default(), members),
         };
         if self.forces_new_cluster(at) {
             disk.force_new_cluster();
             // The member may lack writes that the others had, and then uses their revisions again.
-            let state = disk.state();
-            self.last_recorded =
-                etcd::RecordWatermark { revision: state.store.revision(), index: state.applied };
+            has_new_data = true;
         }
-        let id = if disk.id() == 0 { self.member_id(at) } else { disk.id() };
-        let identity = Identity {
-            name: self.topology.name(self.topology.master(at)).clone(),
-            client_urls: vec![self.url(at, port::ETCD_CLIENT)],
-        };
+        let id = if disk.id() == 0 { id } else { disk.id() };
+        let identity = self.etcd_identity(at);
         let mut settings = bootstrap::etcd(&self.config).tuned(&self.tuning);
         settings.quota_bytes = self.etcd_quota(at).unwrap_or(settings.quota_bytes);
         let mut member = Member::new((id, identity), settings, members, disk, rng);
         member.report_writes_of(self.topology.user_host());
+        self.masters[n].etcd_host.history = self.history_of(&member, has_new_data);
         self.masters[n].etcd.start(member);
+        if self.masters[n].etcd_host.file.is_none() {
+            self.write_data_dir(at);
+        }
         self.run_etcd(at, etcd::Input::Start, record, sink);
         let EtcdHost { extra_sync_latency, is_full, .. } = self.masters[n].etcd_host;
         let slow = (extra_sync_latency > Duration::ZERO)
@@ -69,6 +106,40 @@ impl Cluster {
         for fault in [slow, full].into_iter().flatten() {
             self.run_etcd(at, etcd::Input::Fault(fault), record, sink);
         }
+    }
+
+    /// Returns the name and the client URLs that the member on a master publishes.
+    fn etcd_identity(&self, at: u8) -> Identity {
+        let host = self.topology.master(at);
+        let flags = self.launch(host, "etcd").map(|(launch, _)| launch.flags()).unwrap_or_default();
+        let usual = self.etcd_url(at, port::ETCD_CLIENT);
+        let urls = value(&flags, "advertise-client-urls").unwrap_or(&usual);
+        Identity {
+            name: value(&flags, "name").unwrap_or(self.topology.name(host)).into(),
+            client_urls: urls.split(',').map(Into::into).collect(),
+        }
+    }
+
+    /// Returns the index of the watermark for a starting member. New data begins a new history,
+    /// unless it joins running members.
+    fn history_of(&mut self, member: &Member<Stored>, has_new_data: bool) -> usize {
+        let is_in_use = |index: &usize| {
+            let mut running = self.masters.iter().filter(|master| master.etcd.get().is_some());
+            running.any(|master| master.etcd_host.history == *index)
+        };
+        let known = self.watermarks.iter().position(|(id, _)| *id == member.cluster());
+        if let Some(index) = known.filter(|index| !has_new_data || is_in_use(index)) {
+            return index;
+        }
+        let state = member.state();
+        let watermark =
+            etcd::RecordWatermark { revision: state.store.revision(), index: state.applied };
+        let unused = (0..self.watermarks.len()).find(|index| !is_in_use(index));
+        let index = known.or(unused).unwrap_or(self.watermarks.len());
+        self.watermarks.resize(self.watermarks.len().max(index + 1), Default::default());
+        self.watermarks[index] = (member.cluster(), watermark);
+        self.etcd_writes = Default::default();
+        index
     }
 
     /// Returns whether a master's data directory was emptied and no member was added for it. etcd
@@ -93,7 +164,7 @@ impl Cluster {
     pub(super) fn member_id(&self, at: u8) -> u64 {
         match self.config.style {
             Style::Kubeadm if self.config.masters == 1 => {
-                Fingerprint::of_str(&self.url(at, port::ETCD_PEER)) | 1
+                Fingerprint::of_str(&self.etcd_url(at, port::ETCD_PEER)) | 1
             }
             _ => u64::from(at) + 1,
         }
@@ -105,7 +176,7 @@ impl Cluster {
             Arc::new(MemberInfo {
                 id: self.member_id(at),
                 name: self.topology.name(self.topology.master(at)).clone(),
-                peer_urls: vec![self.url(at, port::ETCD_PEER)],
+                peer_urls: vec![self.etcd_url(at, port::ETCD_PEER)],
                 client_urls: Vec::new(),
                 address: Some(Address::new(self.topology.master(at), port::ETCD_PEER)),
                 is_learner: false,
@@ -127,7 +198,7 @@ impl Cluster {
         Some((Disk::joining(added.id, newest.cluster()), members))
     }
 
-    fn url(&self, at: u8, port: u16) -> etcd::rpc::Text {
+    pub(super) fn etcd_url(&self, at: u8, port: u16) -> etcd::rpc::Text {
         format!("https://{}:{port}", self.topology.ip(self.topology.master(at))).into()
     }
 

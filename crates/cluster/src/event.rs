@@ -33,6 +33,10 @@ pub(crate) enum Event {
     StreamTimeout(Address, Address),
     /// A process starts.
     Start(Component),
+    /// The apiserver on a master without a kubelet may have lacked its etcd for too long.
+    Liveness(u8),
+    /// systemd restarts a service that a signal has ended, unless the user has since used it.
+    Respawn(HostId, Unit, RecordId),
     /// systemd restarts a failed service, if it should still run.
     RestartService(HostId, Unit, RecordId),
     /// A shutdown, or a reboot if the flag is set, asks again whether the kubelet delays it.

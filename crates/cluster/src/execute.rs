@@ -55,7 +55,7 @@ impl Cluster {
             Command::Stop { component } => self.stop(*component, record, sink),
             Command::Start { component } => {
                 if self.sim.network.is_up(self.topology.address(*component).host) {
-                    self.start(*component, record, sink);
+                    self.start_by_hand(*component, record, sink);
                 }
             }
             Command::Cut { a, b } => self.cut(a, b),
@@ -106,6 +106,7 @@ impl Cluster {
         if changes_links(command) {
             self.update_stand_in_links(record, sink);
         }
+        self.follow_records(sink);
     }
 
     fn load_profile(&mut self, name: &str, text: &str, record: RecordId, sink: &mut AnySink) {

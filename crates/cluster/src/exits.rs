@@ -1,20 +1,171 @@
-//! Control-plane processes that exit on their own.
+//! The ends of control-plane processes: SIGTERM, and the exits that they decide on themselves.
 //!
-//! Models cmd/kube-scheduler and cmd/kube-controller-manager, which exit when they lose their
-//! lease, and their containers: the kubelet sees the exit and restarts them. Without a kubelet,
-//! they restart themselves.
+//! The scheduler and the controller manager exit when they lose their lease, etcd when it is
+//! removed or cannot go on, and an apiserver when it cannot start. The kubelet or systemd sees the
+//! exit and restarts them. Where there is neither, all but etcd restart at once.
 
 use std::sync::Arc;
 
+use super::event::Event;
+use super::process_log::{Entry, RAFT, zap};
 use super::topology::Component;
 use super::{AnySink, Cluster};
 use orrery_api::Str;
+use orrery_apiserver::{self as apiserver, Outage};
+use orrery_etcd as etcd;
 use orrery_kubelet as kubelet;
 use orrery_kubelet::cri::Failure;
 use orrery_machines::components;
-use orrery_sim::{HostId, RecordId, Time};
+use orrery_scheduler as scheduler;
+use orrery_sim::{Duration, HostId, RecordId, Time};
+use orrery_telemetry::klog;
+
+/// The time for which kubeadm's liveness probe, and the shutdown after it, leave an apiserver that
+/// has no etcd its connections.
+const LIVENESS_TIMEOUT: Duration = Duration::from_secs(100);
 
 impl Cluster {
+    /// Sends SIGTERM to a process.
+    pub(super) fn terminate(&mut self, component: Component, record: RecordId, sink: &mut AnySink) {
+        match component {
+            _ if !self.is_running(component) => {}
+            Component::Etcd(at) => {
+                self.log(component, Entry::Terminating);
+                // A member without peers has nobody to vote with, so only its container lingers.
+                if self.etcd(at).is_some_and(|it| it.state().membership.iter().count() == 1) {
+                    return self.stop(component, record, sink);
+                }
+                self.sim.close_port(self.topology.address(component), record);
+                self.run_etcd(at, etcd::Input::Terminate, record, sink);
+            }
+            Component::Apiserver(at) => {
+                self.log(component, Entry::Terminating);
+                self.run_apiserver(at, apiserver::Input::Terminate, record, sink);
+            }
+            Component::Scheduler(at) => {
+                self.run_scheduler(at, scheduler::Input::Terminate, record, sink);
+                self.stop(component, record, sink);
+            }
+            _ => self.stop(component, record, sink),
+        }
+    }
+
+    /// Ends the process of an etcd member that has exited.
+    pub(super) fn exit_etcd(&mut self, at: u8, record: RecordId, sink: &mut AnySink) {
+        let Some((member, exit)) = self.etcd(at).and_then(|it| Some((it, it.exit()?))) else {
+            return;
+        };
+        let now = self.sim.now;
+        let line =
+            |level, caller, text: &str, fields: &[_]| zap(level, now, caller, text, fields).1;
+        let reason = etcd::Record::Exited { member: member.node().id(), why: exit }.to_string();
+        let (code, lines) = match (exit, member.node().halted()) {
+            (_, Some(contradiction)) => {
+                let text = contradiction.to_string();
+                (2, vec![line("panic", RAFT, &text, &[]), format!("panic: {text}\n")])
+            }
+            (etcd::Exit::Terminated, _) => {
+                (0, vec![line("info", "embed/etcd.go:428", &reason, &[])])
+            }
+            (etcd::Exit::Removed, _) => {
+                let source = "etcdserver/server.go:860";
+                let advice = "data-dir used by this member must be removed";
+                let error = line("warn", source, "server error", &[("error", &reason)]);
+                (0, vec![error, line("warn", source, advice, &[])])
+            }
+            _ => {
+                let fields = [("error", reason.as_str())];
+                (1, vec![line("fatal", "etcdmain/etcd.go:183", "discovery failed", &fields)])
+            }
+        };
+        self.exit_process(Component::Etcd(at), code, lines, record, sink);
+    }
+
+    /// Ends the process of an apiserver that has stopped serving.
+    pub(super) fn exit_apiserver(
+        &mut self,
+        at: u8,
+        exit: apiserver::Exit,
+        record: RecordId,
+        sink: &mut AnySink,
+    ) {
+        let component = Component::Apiserver(at);
+        let (source, text) = match exit {
+            // Its container lingers, as the real process does for its open watches.
+            apiserver::Exit::Terminated => return self.stop(component, record, sink),
+            apiserver::Exit::NotStarted(Outage::Refused) => (
+                "instance.go:233",
+                "Error creating leases: error creating storage factory: context deadline exceeded",
+            ),
+            apiserver::Exit::NotStarted(Outage::Unresponsive) => (
+                "hooks.go:204",
+                "PostStartHook \"start-service-ip-repair-controllers\" failed: unable to perform \
+                 initial IP and Port allocation check",
+            ),
+            apiserver::Exit::OtherHistory => (
+                "orrery",
+                "etcd has returned with other data. A real API server serves its old cache until \
+                 it is restarted, which is not simulated: this one exits",
+            ),
+        };
+        let line = klog::line('F', self.sim.now, 1, source, text);
+        self.exit_process(component, 255, vec![line], record, sink);
+    }
+
+    /// Stops a process that exits with these last lines, and leaves it to whatever restarts it.
+    fn exit_process(
+        &mut self,
+        component: Component,
+        code: i32,
+        lines: Vec<String>,
+        record: RecordId,
+        sink: &mut AnySink,
+    ) {
+        let host = self.topology.address(component).host;
+        let name = component.static_pod().unwrap_or_default();
+        if !self.is_running(component) {
+            return;
+        }
+        if let Some(unit) = self.unit_of(component).filter(|_| self.hosts.state(host).is_some()) {
+            self.record_journal(host);
+            self.stop(component, record, sink);
+            self.record_start_result(host, unit, Some(lines.concat()), record);
+        } else if self.last_kubelet(host).is_some() {
+            let started = self.container_start_time(component, name);
+            let after = started.map(|since| self.sim.now.since(since)).unwrap_or_default();
+            let lines = lines.into_iter().map(|line| (after, line)).collect();
+            self.fail_container(component, Failure { after, code, lines }, record, sink);
+        } else {
+            self.stop(component, record, sink);
+            if let Component::Apiserver(_) = component {
+                self.start(component, record, sink);
+            }
+        }
+    }
+
+    /// Notes whether an apiserver lacks its etcd. A control plane that is not made of pods or of
+    /// services is run by a provider, who restarts it as a liveness probe would.
+    pub(super) fn watch_liveness(&mut self, at: u8, is_failing: bool) {
+        let component = Component::Apiserver(at);
+        if self.has_kubelet(self.topology.master(at)) || self.unit_of(component).is_some() {
+            return;
+        }
+        let due = &mut self.masters[usize::from(at)].liveness_due;
+        if !is_failing {
+            *due = None;
+        } else if due.is_none() {
+            *due = Some(self.sim.now + LIVENESS_TIMEOUT);
+            self.sim.queue.push(self.sim.now + LIVENESS_TIMEOUT, Event::Liveness(at));
+        }
+    }
+
+    /// Restarts an apiserver that has lacked its etcd for too long.
+    pub(super) fn check_liveness(&mut self, at: u8, sink: &mut AnySink) {
+        if self.masters[usize::from(at)].liveness_due == Some(self.sim.now) {
+            self.exit_process(Component::Apiserver(at), 137, Vec::new(), RecordId::NONE, sink);
+        }
+    }
+
     /// Returns the number of times a process has exited on its own.
     pub(super) fn exit_count(&self, component: Component) -> u32 {
         match component {
@@ -114,6 +265,9 @@ impl Cluster {
         let host = self.topology.address(component).host;
         let name = Str::new_static(name);
         let failure = Arc::new(failure);
+        if let Some(stopped) = &mut self.hosts[host].stopped_kubelet {
+            Arc::make_mut(&mut stopped.kubelet).note_process_failure(&name, &failure);
+        }
         self.run_kubelet(host, kubelet::Input::Failure { name, failure }, record, sink);
         self.stop(component, record, sink);
     }
@@ -121,7 +275,7 @@ impl Cluster {
     /// Returns the start time of a process's running container, if a kubelet knows of one.
     pub(super) fn container_start_time(&self, component: Component, name: &str) -> Option<Time> {
         let host = self.topology.address(component).host;
-        let kubelet = self.hosts[host].kubelet.get()?;
+        let kubelet = self.last_kubelet(host)?;
         let mut all = kubelet.seen().flat_map(|pod| pod.containers());
         let run = all.find(|run| run.name == name && run.is_running())?;
         run.times().map(|(started, _)| started)

@@ -123,7 +123,7 @@ impl Cluster {
             self.sim.network.open(from);
         }
         let payload = Payload::ToServer(message);
-        let to = self.sim.balancer_address;
+        let to = self.topology.endpoint();
         let via = Transport::Stream;
         let through = None;
         let packet = Packet { from, to, via, through, sent: self.sim.now, cause, payload };

@@ -6,6 +6,7 @@
 use std::sync::Arc;
 
 use super::etcd_actions::{MemberAction, MessageAction};
+use super::etcd_hosts::FirstStart;
 use super::event::{Event, Payload};
 use super::record::Record;
 use super::summary::{PayloadSummary, Summary};
@@ -74,7 +75,7 @@ impl Cluster {
                 self.stop(component, record, sink);
                 self.masters[n].etcd_disk = None;
                 self.masters[n].etcd_host.joins_existing = true;
-                return;
+                return self.wipe_data_dir(at);
             }
         };
         if self.is_running(component) {
@@ -113,17 +114,17 @@ impl Cluster {
         for component in &all {
             self.stop(*component, record, sink);
         }
-        self.etcd_writes = Default::default();
-        self.last_recorded = etcd::RecordWatermark { revision: backup.status().revision, index: 0 };
         // Members that were added later belonged to the old cluster.
         for at in usize::from(self.config.founders())..self.masters.len() {
             self.masters[at].etcd_disk = None;
             self.masters[at].etcd_host.joins_existing = true;
         }
-        for (at, disk) in disks.into_iter().enumerate() {
-            self.masters[at].etcd_disk = Some(Box::new(disk));
-            self.masters[at].etcd_host.joins_existing = false;
+        for (at, disk) in (0..).zip(disks) {
+            let members = initial_members.clone();
+            self.replace_data(at, FirstStart { id: disk.id(), disk, members });
+            self.write_data_dir(at);
         }
+        self.has_other_history = true;
         for component in all {
             let wait = if matches!(component, Component::Etcd(_)) { 0 } else { 3 };
             self.sim.queue.push(self.sim.now + Duration::from_secs(wait), Event::Start(component));

@@ -19,7 +19,6 @@ use orrery_machines::tools::journal::Journal;
 use orrery_machines::tools::{ServiceFailure, Unit};
 use orrery_machines::{self as machines, components, manifest};
 use orrery_pki::certificate::Certificate;
-use orrery_scheduler as scheduler;
 use orrery_sim::{Address, HostId, RecordId, Time, VecMap};
 use orrery_telemetry::klog;
 use orrery_terminal::Files;
@@ -175,20 +174,16 @@ impl Cluster {
         if !self.hosts[host].kubelet.get().is_some_and(Kubelet::has_process_requests) {
             return;
         }
-        let requests = self.hosts[host]
-            .kubelet
-            .get_mut()
-            .map(Kubelet::take_process_requests)
-            .unwrap_or_default();
+        let Some(kubelet) = self.hosts[host].kubelet.get_mut() else { return };
+        let kills = kubelet.take_process_kills();
+        let requests = kubelet.take_process_requests();
+        for name in kills {
+            self.process_named(host, &name).into_iter().for_each(|it| self.stop(it, record, sink));
+        }
         for (name, starts) in requests {
-            let components = self.processes_on(host).into_iter();
-            let has_name = |component: &Component| component.static_pod() == Some(name.as_str());
-            let Some(component) = components.into_iter().find(has_name) else { continue };
+            let Some(component) = self.process_named(host, &name) else { continue };
             if !starts {
-                if let Component::Scheduler(at) = component {
-                    self.run_scheduler(at, scheduler::Input::Terminate, record, sink);
-                }
-                self.stop(component, record, sink);
+                self.terminate(component, record, sink);
             } else if let Err(failure) = self.start_program(component, record, sink) {
                 let input = kubelet::Input::Failure { name, failure: Arc::new(failure) };
                 self.run_kubelet(host, input, record, sink);
@@ -211,9 +206,11 @@ impl Cluster {
         let name = component.static_pod().unwrap_or_default();
         self.create_host_paths(host, name);
         self.startup_failure(host, name).map_or(Ok(()), Err)?;
-        let mut data_changed = false;
         if let Component::Etcd(at) = component {
-            data_changed = self.switch_data_dir(at)?;
+            // At the cluster's birth the members start together, whatever kubeadm's flags say.
+            if self.incarnation(component) > 0 || self.awaits_installation {
+                self.load_data_dir(at)?;
+            }
             if let Some(tuning) = self.tuning_from_flags(host) {
                 self.tune(tuning, record, sink);
             }
@@ -225,8 +222,11 @@ impl Cluster {
         }
         self.start(component, record, sink);
         self.log_unsimulated_flags(host, name);
-        if data_changed {
-            self.restart_apiservers(record, sink);
+        if let Component::Etcd(at) = component
+            && self.etcd(at).is_some()
+        {
+            self.masters[usize::from(at)].etcd_host.awaits_leader = true;
+            self.sim.close_port(self.topology.address(component), record);
         }
         Ok(())
     }
@@ -322,25 +322,23 @@ impl Cluster {
         started.map(Some).map_err(drop)
     }
 
-    /// Returns the apiserver address for a master's component: the local apiserver, unless
-    /// `kubeconfig` overrides it.
-    pub(super) fn server_of_master(&self, at: u8, kubeconfig: &str) -> Address {
-        let local = self.topology.address(Component::Apiserver(at));
-        self.kubeconfig_server(self.topology.master(at), kubeconfig).unwrap_or(local)
-    }
-
-    /// Returns the apiserver address in a machine's kubeconfig, if it differs from what kubeadm
-    /// wrote.
-    pub(super) fn kubeconfig_server(&self, host: HostId, kubeconfig: &str) -> Option<Address> {
-        let files = &self.terminal.host(host)?.files;
-        let (name, port) = machines::kubelet::server_address(kubeconfig, files)?;
-        if self.machine_info(host).server_url == format!("https://{name}:{port}") {
-            return None;
-        }
+    /// Returns the apiserver that a kubeconfig on a machine names. As kubeadm writes them, a
+    /// master's name its own apiserver, and a worker's the control plane's endpoint.
+    pub(super) fn server_of(&self, host: HostId, kubeconfig: &str) -> Address {
+        let files = self.terminal.host(host).map(|machine| &machine.files);
+        let named = files.and_then(|files| machines::kubelet::server_address(kubeconfig, files));
+        let Some((name, port)) = named else {
+            let own = Address::new(host, super::port::APISERVER);
+            return if self.topology.is_master(host) { own } else { self.topology.endpoint() };
+        };
+        let url = format!("https://{name}:{port}");
+        let urls = self.server_urls(host);
+        let known = urls.iter().find(|(known, _)| *known == *url).map(|(_, address)| *address);
         let has_ip = |host: &HostId| *self.topology.ip(*host) == *name;
         let found = self.topology.host(&name).or_else(|| self.topology.hosts().find(has_ip));
         // An unknown host maps to a closed port.
-        Some(found.map_or(Address::new(self.topology.balancer(), 1), |to| Address::new(to, port)))
+        let closed = Address::new(self.topology.balancer(), 1);
+        known.or(found.map(|to| Address::new(to, port))).unwrap_or(closed)
     }
 
     /// Returns whether a component starts by itself at boot. Otherwise it waits for the kubelet to

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use super::etcd_hosts::EtcdHost;
 use super::host_config::HostState;
 use super::process::Slot;
+use super::process_log::MasterLog;
 use orrery_addons::Addons;
 use orrery_api::Key;
 use orrery_api::types::Uid;
@@ -27,6 +28,9 @@ pub(crate) struct Master {
     pub apiserver: Slot<Apiserver>,
     pub scheduler: Slot<Scheduler>,
     pub manager: Slot<Manager>,
+    pub log: Arc<MasterLog>,
+    /// The time at which an apiserver that no kubelet probes is restarted, unless etcd returns.
+    pub liveness_due: Option<Time>,
 }
 
 impl Master {
@@ -40,6 +44,8 @@ impl Master {
             apiserver: Slot::empty(),
             scheduler: Slot::empty(),
             manager: Slot::empty(),
+            log: Arc::default(),
+            liveness_due: None,
         }
     }
 }

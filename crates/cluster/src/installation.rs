@@ -16,6 +16,8 @@ use orrery_terminal::RemoteMachine;
 impl Cluster {
     /// Makes `installation` the configuration of the cluster that starts on the first master.
     pub(super) fn install(&mut self, installation: Arc<Installation>) {
+        self.awaits_installation = true;
+        self.has_blank_store = false;
         let old_ca = bootstrap::root_ca(&self.config, &self.topology);
         let nodes = self.topology.hosts().filter(|host| self.has_kubelet(*host));
         let nodes: Vec<HostId> = nodes.collect();

@@ -11,7 +11,6 @@ use super::static_pods::PROCESSES;
 use super::topology::Component;
 use super::{AnySink, Cluster};
 use orrery_api::Str;
-use orrery_etcd as etcd;
 use orrery_kubelet::cri::{Plugins, Runtime};
 use orrery_machines::packages;
 use orrery_sim::{HostId, RecordId};
@@ -35,16 +34,9 @@ impl Cluster {
             kubelet.expect_processes(if is_master { &PROCESSES } else { &[] });
         }
         if is_master {
-            let at = usize::from(host.0);
-            self.masters[at].etcd_disk = None;
-            let others = self.masters.iter().any(|master| master.etcd.get().is_some());
-            self.masters[at].etcd_host.joins_existing =
-                others || self.masters.iter().any(|master| master.etcd_disk.is_some());
-            if !self.masters[at].etcd_host.joins_existing {
-                // The next cluster starts a new history.
-                self.etcd_writes = Default::default();
-                self.last_recorded = etcd::RecordWatermark::default();
-            }
+            self.masters[usize::from(host.0)].etcd_disk = None;
+            self.masters[usize::from(host.0)].etcd_host.file = None;
+            self.awaits_installation |= self.store().is_none();
         }
     }
 

@@ -11,6 +11,10 @@
 //! - `hosts` holds what belongs to one machine. `Master` has its control plane processes. `Node`
 //!   has what any machine can have: the kubelet, kube-proxy, add-ons and the state loaded from its
 //!   files. Future cloud instances exist from the start, powered off, so addresses never shift.
+//! - `follow` gives the control plane's records their consequences: `process_log` for its logs,
+//!   `health` for what its probes find, and `exits`.
+//! - `etcd_hosts` starts a member, `etcd_data` and `etcd_discovery` decide with what data, and
+//!   `etcd_tls` checks its clients.
 //! - `simulator` holds the clock, the event queue, the network and the record hash, and turns an
 //!   outbox into records, timers and packets. A request beyond its client's rate limit waits in the
 //!   sending process (`simulator::throttled`), and delays no other.
@@ -53,7 +57,9 @@ mod dispatch;
 mod drill;
 mod etcd_actions;
 mod etcd_data;
+mod etcd_discovery;
 mod etcd_hosts;
+mod etcd_tls;
 mod etcd_writes;
 mod event;
 mod execute;
@@ -61,6 +67,8 @@ mod exits;
 mod external_clients;
 mod faults;
 mod flags;
+mod follow;
+mod health;
 mod host_config;
 mod host_path;
 mod hosts;
@@ -75,6 +83,7 @@ mod origin;
 mod pod_kubectl;
 pub mod portable;
 mod process;
+mod process_log;
 mod record;
 mod released;
 mod run;
@@ -113,7 +122,7 @@ use simulator::Simulator;
 use sink::AnySink;
 
 pub use command::{Command, MemberAction, MessageAction};
-pub use config::{Config, Costs, Ground, Machine, Style};
+pub use config::{Config, Costs, Ground, Machine, Packages, Style};
 pub use drill::{DrillAction, Exercise};
 #[doc(hidden)]
 pub use etcd_writes::{EtcdWrite, WriteState};
@@ -151,7 +160,7 @@ pub struct Cluster {
     topology: Arc<Topology>,
     rng: Rng,
     sim: Simulator,
-    last_recorded: etcd::RecordWatermark,
+    watermarks: etcd_hosts::Watermarks,
     etcd_writes: etcd_writes::EtcdWrites,
     /// Messages held by the user, keyed by queue sequence number.
     held: VecMap<u64, Box<Packet<Payload>>>,
@@ -160,8 +169,15 @@ pub struct Cluster {
     hosts: Hosts,
     traffic: traffic::Traffic,
     profiles: orrery_images::profile::Profiles,
-    /// Databases that etcd members left on disk when they switched data directories.
-    inactive_databases: etcd_data::InactiveDatabases,
+    /// The version of all files when the members' databases were last compared with them.
+    files_version: u64,
+    /// Whether a member has ever been given other data, so that a client may know revisions that
+    /// its apiserver does not.
+    has_other_history: bool,
+    /// Whether the next new etcd cluster is one that `kubeadm init` is setting up.
+    awaits_installation: bool,
+    /// Whether a member has founded an empty cluster by itself, which lacks kubeadm's objects.
+    has_blank_store: bool,
     /// The flags that all etcd members run with.
     tuning: etcd::Tuning,
     /// The cloud that hosts the machines, if any.
@@ -315,13 +331,17 @@ impl Cluster {
         bootstrap::has_kubelet(&self.config, &self.topology, host)
     }
 
-    /// Returns the store with the highest revision among all etcd members, running or stopped.
+    /// Returns the store with the highest revision among the etcd members, running or stopped. Of
+    /// two clusters, it is in the one that has more running members.
     #[doc(hidden)]
     pub fn store(&self) -> Option<&Store<Stored>> {
-        let running = self.masters.iter().filter_map(|master| master.etcd.get()).map(Member::state);
-        let stopped =
-            self.masters.iter().filter_map(|master| Some(master.etcd_disk.as_ref()?.state()));
-        running.chain(stopped).map(|state| &state.store).max_by_key(|store| store.revision())
+        let members = || self.masters.iter().filter_map(|master| master.etcd.get());
+        let disks = self.masters.iter().filter_map(|master| master.etcd_disk.as_deref());
+        let running = members().map(|member| (member.cluster(), &member.state().store));
+        let stopped = disks.map(|disk| (disk.cluster(), &disk.state().store));
+        let size = |cluster: u64| members().filter(|it| it.cluster() == cluster).count();
+        let furthest = running.chain(stopped).max_by_key(|(id, it)| (size(*id), it.revision()));
+        furthest.map(|(_, store)| store)
     }
 
     /// Returns the load balancer in front of the apiservers.

@@ -45,18 +45,11 @@ impl Cluster {
         let rng = self.rng.split(&format!("{component} {}", self.incarnation(component)));
         match component {
             Component::Etcd(at) => self.start_etcd(at, rng, record, sink),
-            Component::Apiserver(at) => {
-                let mut settings =
-                    bootstrap::apiserver(&self.config, &self.topology, at, &mut self.addon_cache);
-                settings.version = self.server_version(at);
-                settings.is_restored = !self.inactive_databases.is_empty();
-                self.configure_apiserver(at, &mut settings);
-                self.masters[usize::from(at)].apiserver.start(Apiserver::new(settings, rng));
-                self.run_apiserver(at, apiserver::Input::Start, record, sink);
-            }
+            Component::Apiserver(at) => self.start_apiserver(at, rng, record, sink),
             Component::Scheduler(at) => {
                 let config = bootstrap::scheduler(&self.config, &self.topology, at);
-                let server = self.server_of_master(at, "/etc/kubernetes/scheduler.conf");
+                let server =
+                    self.server_of(self.topology.master(at), "/etc/kubernetes/scheduler.conf");
                 self.masters[usize::from(at)].scheduler.start(Scheduler::new(config, server, rng));
                 self.run_scheduler(at, scheduler::Input::Start, record, sink);
             }
@@ -69,19 +62,19 @@ impl Cluster {
             Component::Proxy(host) => {
                 let node = bootstrap::proxy_node(&self.topology, host);
                 let mode = self.proxy_mode();
-                let mut proxy = proxy::Agent::new(mode, node, self.sim.balancer_address, rng);
+                let mut proxy = proxy::Agent::new(mode, node, self.topology.endpoint(), rng);
                 proxy.set_min_sync_period(self.min_sync_period(mode));
                 self.hosts[host].proxy.start(proxy);
                 self.run_proxy(host, proxy::Input::Start, record, sink);
             }
             Component::Addons(host) => {
-                let addons = Addons::new(self.sim.balancer_address, rng);
+                let addons = Addons::new(self.topology.endpoint(), rng);
                 self.hosts[host].addons.start(addons);
                 self.start_managed_programs(host, record, sink);
             }
             Component::StandIns => {
                 let profiles = bootstrap::profiles(&self.config, &self.topology);
-                let stand_ins = kubelet::StandIns::new(profiles, self.sim.balancer_address, rng);
+                let stand_ins = kubelet::StandIns::new(profiles, self.topology.endpoint(), rng);
                 self.stand_ins.start(stand_ins);
                 self.run_stand_ins(kubelet::standin::Input::Start, record, sink);
                 self.update_stand_in_links(record, sink);
@@ -97,6 +90,30 @@ impl Cluster {
         self.notify_kubelet(component, self.is_running(component), record, sink);
     }
 
+    fn start_apiserver(
+        &mut self,
+        at: u8,
+        rng: orrery_sim::Rng,
+        record: RecordId,
+        sink: &mut AnySink,
+    ) {
+        let mut settings =
+            bootstrap::apiserver(&self.config, &self.topology, at, &mut self.addon_cache);
+        settings.version = self.server_version(at);
+        settings.is_restored = self.has_other_history;
+        self.configure_apiserver(at, &mut settings);
+        if self.has_blank_store && !settings.addons.is_empty() {
+            // kubeadm created these once, and with them the binding that its administrator needs.
+            settings.addons = Default::default();
+            let group = Str::new_static("kubeadm:cluster-admins");
+            Arc::make_mut(&mut settings.options).admin_group = Some(group);
+        }
+        let master = &mut self.masters[usize::from(at)];
+        master.liveness_due = None;
+        master.apiserver.start(Apiserver::new(settings, rng));
+        self.run_apiserver(at, apiserver::Input::Start, record, sink);
+    }
+
     fn start_controller_manager(
         &mut self,
         at: u8,
@@ -106,7 +123,8 @@ impl Cluster {
     ) {
         let mut config = bootstrap::controllers(&self.config);
         self.configure_controllers(at, &mut config);
-        let server = self.server_of_master(at, "/etc/kubernetes/controller-manager.conf");
+        let server =
+            self.server_of(self.topology.master(at), "/etc/kubernetes/controller-manager.conf");
         let host = self.topology.name(self.topology.master(at)).clone();
         let manager = controllers::Manager::new(config.into(), &host, server, rng);
         self.masters[usize::from(at)].manager.start(manager);
@@ -157,9 +175,7 @@ impl Cluster {
                 runtime.processes.set(&Str::new_static(name), self.is_running(component));
             }
         }
-        // Every kubelet, even on a master, uses the load balancer unless its kubeconfig overrides
-        // it.
-        let server = self.kubeconfig_server(host, &kubeconfig).unwrap_or(self.sim.balancer_address);
+        let server = self.server_of(host, &kubeconfig);
         let kubelet = kubelet::Kubelet::new(config, server, rng, runtime);
         self.hosts[host].kubelet.start(kubelet);
         if !self.profiles.is_empty() {
@@ -378,6 +394,11 @@ impl Cluster {
             processes.push(Component::Addons(host));
         }
         processes
+    }
+
+    /// Returns the process of a host's static pod.
+    pub(super) fn process_named(&self, host: HostId, name: &str) -> Option<Component> {
+        self.processes_on(host).into_iter().find(|component| component.static_pod() == Some(name))
     }
 
     fn ports(&self, component: Component) -> Vec<Address> {

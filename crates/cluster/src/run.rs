@@ -98,9 +98,9 @@ impl std::fmt::Debug for Outboxes {
 impl Cluster {
     run!(run_etcd_at, etcd, at: u8, etcd::Input<Stored>, Component::Etcd(at),
     |cluster, input, out| {
-        let last_recorded = &mut cluster.last_recorded;
-        if let Some(member) = cluster.masters[usize::from(at)].etcd.get_mut() {
-            member.handle(input, last_recorded, out);
+        let master = &mut cluster.masters[usize::from(at)];
+        if let Some(member) = master.etcd.get_mut() {
+            member.handle(input, &mut cluster.watermarks[master.etcd_host.history].1, out);
         }
     },
     EffectAdapter {
@@ -303,7 +303,7 @@ impl Cluster {
             self.follow_etcd_writes(at);
         }
         if has_exited {
-            self.stop(Component::Etcd(at), record, sink);
+            self.exit_etcd(at, record, sink);
         }
     }
 
@@ -332,9 +332,14 @@ impl Cluster {
         sink: &mut AnySink,
     ) {
         let processes = self.terminal.processes();
+        self.sync_databases();
         self.set_logs_attached(true);
         self.run_terminal_at((), input, record, sink);
         self.set_logs_attached(false);
+        while let Some(host) = self.terminal.awaited_host() {
+            self.init_host_files(host);
+            Arc::make_mut(&mut self.terminal).mount_host(self.topology.name(host));
+        }
         if self.terminal.processes() != processes && !self.terminal.runs_beside() {
             // A new process opens its own connection. Concurrent processes share one, because
             // reconnecting would drop the others' connection.
@@ -345,6 +350,7 @@ impl Cluster {
         self.data_plane(sink).route_terminal_calls(record);
         self.show_detours();
         self.run_host_requests(record, sink);
+        self.sync_databases();
         self.sync_host_files(record, sink);
     }
 

@@ -231,7 +231,55 @@ impl Cluster {
                 let output = failure.map(|it| it.lines.into_iter().map(|(_, line)| line).collect());
                 self.record_start_result(host, unit, output, cause);
             }
-            _ => self.start(component, cause, sink),
+            _ => self.start_by_hand(component, cause, sink),
+        }
+    }
+
+    /// Starts a process outside its container or service. etcd still takes its data from the files.
+    pub(super) fn start_by_hand(
+        &mut self,
+        component: Component,
+        cause: RecordId,
+        sink: &mut AnySink,
+    ) {
+        let is_up = self.sim.network.is_up(self.topology.address(component).host);
+        // At the cluster's birth the members start together, whatever kubeadm's flags say.
+        let has_run = self.incarnation(component) > 0;
+        if let Component::Etcd(at) = component
+            && is_up
+            && has_run
+            && !self.is_running(component)
+            && let Err(failure) = self.load_data_dir(at)
+        {
+            return self.fail_container(component, failure, cause, sink);
+        }
+        self.start(component, cause, sink);
+    }
+
+    /// Ends a service's process, as a signal does.
+    pub(super) fn kill_service(
+        &mut self,
+        host: HostId,
+        unit: Unit,
+        record: RecordId,
+        sink: &mut AnySink,
+    ) {
+        self.set_service_running(host, unit, false, record, sink);
+        self.sim.queue.push(self.sim.now + RESTART_DELAY, Event::Respawn(host, unit, record));
+    }
+
+    pub(super) fn respawn_service(
+        &mut self,
+        host: HostId,
+        unit: Unit,
+        cause: RecordId,
+        sink: &mut AnySink,
+    ) {
+        let ended = self.hosts.state(host).and_then(|state| state.last_transition.get(&unit));
+        if ended.is_some_and(|at| *at + RESTART_DELAY == self.sim.now)
+            && self.sim.network.is_up(host)
+        {
+            self.set_service_running(host, unit, true, cause, sink);
         }
     }
 

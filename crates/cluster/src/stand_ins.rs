@@ -12,15 +12,16 @@ impl Cluster {
         is_worker && self.stand_ins.get().is_some()
     }
 
-    /// Tells the stand-in kubelets which workers have lost or regained their link to the load
-    /// balancer. They send from the balancer's host, so the network cannot stop their packets.
+    /// Tells the stand-in kubelets which workers have lost or regained their link to the control
+    /// plane. They send from the balancer's host, so the network cannot stop their packets.
     pub(super) fn update_stand_in_links(&mut self, record: RecordId, sink: &mut AnySink) {
         let balancer = self.topology.balancer();
         for host in self.topology.workers().collect::<Vec<_>>() {
             let Some(stand_ins) = self.stand_ins.get() else { return };
             let name = self.topology.name(host);
-            let passes =
-                self.sim.network.passes(host, balancer) && self.sim.network.passes(balancer, host);
+            let network = &self.sim.network;
+            let is_linked = |other| network.passes(host, other) && network.passes(other, host);
+            let passes = is_linked(balancer) && is_linked(self.topology.endpoint().host);
             if passes != stand_ins.is_linked(name) {
                 let input = Input::Link(name.clone(), passes);
                 self.run_stand_ins(input, record, sink);

@@ -151,7 +151,9 @@ impl PayloadSummary {
             | rpc::Request::LeaseKeepAlive { .. }
             | rpc::Request::LeaseTimeToLive { .. }
             | rpc::Request::Leases => Self::Store(StoreVerb::Lease, none()),
-            rpc::Request::Connect | rpc::Request::Status => Self::Store(StoreVerb::Status, none()),
+            rpc::Request::Connect | rpc::Request::Handshake(_) | rpc::Request::Status => {
+                Self::Store(StoreVerb::Status, none())
+            }
             rpc::Request::HashKv { .. }
             | rpc::Request::Alarms
             | rpc::Request::Disarm(_)

@@ -161,6 +161,14 @@ impl Topology {
         HostId(self.names.len() as u16 - 2)
     }
 
+    /// Returns the address that workers and users call: the load balancer's, or that of the only
+    /// apiserver.
+    #[doc(hidden)]
+    pub fn endpoint(&self) -> Address {
+        let host = if self.masters > 1 { self.balancer() } else { self.master(0) };
+        Address::new(host, port::APISERVER)
+    }
+
     /// Returns the user's machine.
     pub fn user_host(&self) -> HostId {
         HostId(self.names.len() as u16 - 1)
@@ -240,7 +248,8 @@ impl Topology {
     }
 
     /// Returns the intermediate host for packets between two addresses. Traffic between an
-    /// apiserver and any client that is not on a master passes through the load balancer.
+    /// apiserver and any client that is not on a master passes through the load balancer's host.
+    /// With one master that host only forwards it, so that cutting its links works alike.
     pub fn between(&self, from: Address, to: Address) -> Option<HostId> {
         // Apiservers connect to kubelets directly, and so do pods to apiservers.
         let is_direct = |port| port == port::KUBELET_API || port::POD_CLIENTS.contains(&port);

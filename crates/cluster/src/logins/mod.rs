@@ -155,6 +155,11 @@ impl Cluster {
         let machine = RemoteMachine { id: host, env, files, servers };
         Arc::make_mut(&mut self.terminal).add_host(machine);
         self.write_tuning(host, orrery_etcd::Tuning::default());
+        if let Ok(at) = u8::try_from(host.0)
+            && self.topology.is_master(host)
+        {
+            self.write_data_dir(at);
+        }
         if !machine_info.has_joined && self.sim.network.is_up(host) {
             // An unjoined machine's kubelet has been crash-looping for lack of a configuration.
             _ = self.load_kubelet_settings(host, RecordId::NONE);
@@ -273,7 +278,16 @@ impl Cluster {
             kubelet.and_then(|it| it.settings().capacity.get("memory").map(Quantity::value));
         let objects = |resource| self.list_from_host(host, resource);
         let nfs_server = |name: &str| self.ask_nfs_server(host, name);
+        let etcd_members = || {
+            let running = self.masters.iter().filter_map(|master| master.etcd.get());
+            let newest = running.max_by_key(|member| member.state().applied);
+            let all = newest.into_iter().flat_map(|member| member.state().membership.iter());
+            all.map(|it| (it.name.clone(), it.peer_urls.join(",").into())).collect()
+        };
+        let master = self.masters.get(usize::from(host.0));
         let ctx = MachineContext {
+            etcd_members: &etcd_members,
+            process_log: master.map(|master| &*master.log as _),
             now: self.sim.now,
             installed_at: machine_info.installed_at,
             user: self.user_on(host),
@@ -384,6 +398,11 @@ impl Cluster {
                 }
                 Effect::Install(installation) => self.install(installation),
                 Effect::ResetNode => self.reset_host(host, record, sink),
+                Effect::Kill(unit) => self.kill_service(host, unit, record, sink),
+                Effect::TerminateContainer(pod, container) => {
+                    let input = kubelet::Input::Terminated { pod, container };
+                    self.run_kubelet(host, input, record, sink);
+                }
                 Effect::StopContainer(pod, container) => {
                     let input = kubelet::Input::Killed { pod, container };
                     self.run_kubelet(host, input, record, sink);

@@ -35,9 +35,13 @@ pub(crate) struct Simulator {
     throttled: Throttled,
     /// Broken streams whose ends have not been notified yet.
     pub pending_breaks: Vec<Broken>,
+    /// The records of the current event that the cluster has yet to follow.
+    pub followed: Vec<(RecordId, Record)>,
     /// The load balancer in front of the apiservers.
     pub balancer: Shared<LoadBalancer>,
     pub balancer_address: Address,
+    /// Whether the cluster has just been created, and no apiserver has been found healthy yet.
+    pub is_coming_up: bool,
 }
 
 impl Simulator {
@@ -57,8 +61,10 @@ impl Simulator {
             packets: PacketBuffer::default(),
             throttled: Throttled::new(),
             pending_breaks: Vec::new(),
+            followed: Vec::new(),
             balancer: Shared::new(balancer),
             balancer_address,
+            is_coming_up: false,
         }
     }
 
@@ -96,6 +102,9 @@ impl Simulator {
         self.next_record = RecordId(id.0 + 1);
         let Moment { time, position } = self.moment();
         timeline::hash_record(self.moment(), &causes, &payload, &mut self.hash);
+        if payload.is_followed() {
+            self.followed.push((id, payload.clone()));
+        }
         // Each arm builds its own record, so that the timeline's can be built where it is stored.
         match sink {
             AnySink::Discard => {}

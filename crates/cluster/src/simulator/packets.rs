@@ -4,6 +4,7 @@ use super::Simulator;
 use crate::balancer::Attempt;
 use crate::event::{Event, Payload};
 use crate::hosts::Hosts;
+use crate::topology::port;
 use crate::{AnySink, Component, PayloadSummary, Record, Summary, Topology};
 use orrery_network::{Broken, Closed, Packet, Verdict};
 use orrery_sim::{Address, Causes, Duration, HostId, RecordId, Time, unshared};
@@ -30,7 +31,8 @@ impl Simulator {
                 }
             }
         }
-        if self.fails_handshake(&packet, topology, hosts) {
+        let is_early = self.is_coming_up && self.is_too_early(&packet, topology);
+        if is_early || self.fails_handshake(&packet, topology, hosts) {
             let broken = Broken { end: packet.from, peer: packet.to };
             return self.break_stream(sent, broken, packet.cause);
         }
@@ -48,6 +50,19 @@ impl Simulator {
             }
             Verdict::Stuck(timeout_at) => self.buffer_stalled(*packet, timeout_at),
         }
+    }
+
+    /// Returns whether a node calls an apiserver before the new control plane is healthy. A real
+    /// one takes seconds to open its port. The nodes' retries then decide the order in which they
+    /// register, and so the pod addresses that stored sessions use.
+    #[cold]
+    fn is_too_early(&mut self, packet: &Packet<Payload>, topology: &Topology) -> bool {
+        self.is_coming_up = !self.balancer.backends().any(|(_, is_up)| is_up);
+        let is_leader = [port::SCHEDULER, port::CONTROLLER_MANAGER].contains(&packet.from.port);
+        self.is_coming_up
+            && matches!(packet.payload, Payload::ToServer(_))
+            && !is_leader
+            && packet.from.host != topology.user_host()
     }
 
     /// Returns whether a component is opening a connection to an apiserver whose certificate it

@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use super::{DataPlane, View};
 use crate::bootstrap::has_kubelet;
+use crate::health::{ETCD_METRICS_PORT, etcd_response};
 use orrery_api::rpc::{Access, BEARER};
 use orrery_api::{HttpResponse, Timestamp};
 use orrery_machines::kubelet::HEALTHZ_PORT;
@@ -51,7 +52,7 @@ impl View<'_> {
             _ if port == settings.map_or(HEALTHZ_PORT, |it| it.healthz_port) => {
                 (node.kubelet.get().is_some(), false)
             }
-            2381 => (master?.etcd.get().is_some(), false),
+            ETCD_METRICS_PORT => (master?.etcd.get().is_some(), false),
             10_249 => (node.proxy.get().is_some(), false),
             10_257 => (master?.manager.get().is_some(), true),
             10_259 => (master?.scheduler.get().is_some(), true),
@@ -75,6 +76,10 @@ impl View<'_> {
             return NetResult::BadCertificate(ip, CertificateError::UnknownIssuer);
         }
         let refusal = (port == 10_250).then(|| self.kubelet_refusal(host, fetch)).flatten();
+        let master = self.masters.get(usize::from(host.0)).filter(|_| port == ETCD_METRICS_PORT);
+        let member = master.and_then(|master| master.etcd.get());
+        let health = member.and_then(|member| etcd_response(member, &fetch.request));
+        let refusal = refusal.or(health);
         let (code, body) = match (port, fetch.request.path.as_str()) {
             _ if has_tls && !is_tls => {
                 (400, "Client sent an HTTP request to an HTTPS server.\n".to_owned())
@@ -89,9 +94,10 @@ impl View<'_> {
                     self.hosts.last_kubelet(host).and_then(|it| it.runtime().processes.proxy_mode);
                 (200, mode.unwrap_or("iptables").to_owned())
             }
-            (2381, "/livez") => (200, "ok\n".to_owned()),
             (10_259, "/livez" | "/readyz") => (200, "ok".to_owned()),
-            (_, "/healthz") if !matches!(port, 2381 | 10_250) => (200, "ok".to_owned()),
+            (_, "/healthz") if !matches!(port, ETCD_METRICS_PORT | 10_250) => {
+                (200, "ok".to_owned())
+            }
             (_, path) => {
                 let body = format!("{path} on port {port} is not simulated\n");
                 let response = HttpResponse::new(501, "text/plain", body).declined();

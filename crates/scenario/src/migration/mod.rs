@@ -17,7 +17,8 @@ use std::time::Duration;
 use super::{Action, VERSION};
 use orrery_api::Str;
 use orrery_cluster::{
-    BranchId, Cluster, Command, Config, Context, DrillAction, Moment, Session, Time, split_names,
+    BranchId, Cluster, Command, Config, Context, DrillAction, Moment, Packages, Session, Time,
+    split_names,
 };
 
 /// The only version whose sessions have no `context` directives.
@@ -39,6 +40,9 @@ pub(super) fn keep_old_behavior(script: &str, config: &mut Config) {
     config.assumes_calls = minor > 6;
     config.has_outside_users = minor > 6;
     config.lenient_etcd = minor < 10;
+    if minor < 10 && config.version != Config::bare(1, 0).version {
+        config.packages = Packages::Newest;
+    }
 }
 
 /// Returns `N` if a script is a session of a version `0.N` other than this one.

@@ -17,7 +17,7 @@ use super::{Action, ScriptError, Step};
 use orrery_api::{Quantity, Str};
 use orrery_bundle::escape;
 use orrery_cluster::{
-    Config, Engine, Ground, Installer, Machine, Style, Time, ZONE_LABEL, is_release,
+    Config, Engine, Ground, Installer, Machine, Packages, Style, Time, ZONE_LABEL, is_release,
 };
 
 /// The cluster configuration parsed so far.
@@ -189,7 +189,7 @@ impl Setup {
                 let named = std::mem::take(&mut self.config.named);
                 let is_named = self.named_masters || !is_real;
                 self.config = Config {
-                    has_newest_packages: self.config.has_newest_packages,
+                    packages: self.config.packages,
                     named: if is_named { named } else { preset.named.clone() },
                     masters: if self.named_masters { masters } else { preset.masters },
                     workers: if self.named_workers { workers } else { preset.workers },
@@ -219,9 +219,15 @@ impl Setup {
         if let Some(token) = token.strip_prefix("version=") {
             self.config.version = version(token)?;
             // The machines on which the drills were recorded had the new packages in place.
-            self.config.has_newest_packages |= self.is_drill;
-        } else if token.text == "packages=newest" {
-            self.config.has_newest_packages = true;
+            if self.is_drill {
+                self.config.packages = Packages::Newest;
+            }
+        } else if let Some(token) = token.strip_prefix("packages=") {
+            self.config.packages = match token.text {
+                "same" => Packages::Same,
+                "newest" => Packages::Newest,
+                _ => return Err(token.error("expected same or newest")),
+            };
         } else if let Some(token) = token.strip_prefix("cni=") {
             self.config.has_network = is_yes(token)?;
         } else if let Some(token) = token.strip_prefix("joined=") {
@@ -246,7 +252,7 @@ impl Setup {
             self.config.costs.controllers.rate_factor = qps / CONTROLLER_QPS;
             self.config.costs.scheduler.rate = (qps, qps * 2);
         } else {
-            let options = "version=, packages=newest, cni=, joined=, prepared=, cloud= or qps=";
+            let options = "version=, packages=, cni=, joined=, prepared=, cloud= or qps=";
             return Err(token.error(format!("expected {options}")));
         }
         Ok(())

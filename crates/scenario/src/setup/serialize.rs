@@ -3,7 +3,7 @@
 use super::{CLOUD_MODES, CONTROLLER_QPS, ZONES_MAX, group};
 use orrery_api::Str;
 use orrery_bundle::escape;
-use orrery_cluster::{Config, Installer, Machine, Style};
+use orrery_cluster::{Config, Installer, Machine, Packages, Style};
 use orrery_sim::VecSet;
 
 /// Serializes a configuration as setup directives.
@@ -17,9 +17,11 @@ pub fn written(config: &Config) -> String {
     let mut options = String::new();
     if config.version != default.version {
         options += &format!(" version={}", config.version);
-        if config.has_newest_packages {
-            options += " packages=newest";
-        }
+        options += match config.packages {
+            Packages::Same => " packages=same",
+            Packages::NewKubeadm => "",
+            Packages::Newest => " packages=newest",
+        };
     }
     if !config.has_network {
         options += " cni=no";
