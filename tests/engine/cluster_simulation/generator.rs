@@ -102,7 +102,7 @@ impl CommandGenerator {
     }
 }
 
-fn host(cluster: &Cluster, rng: &mut Rng) -> String {
+pub(super) fn host(cluster: &Cluster, rng: &mut Rng) -> String {
     let topology = cluster.topology();
     let hosts = topology.hosts().filter(|host| *host < topology.balancer());
     let hosts: Vec<_> = hosts.collect();
@@ -131,7 +131,7 @@ fn component(cluster: &Cluster, rng: &mut Rng) -> Component {
     all[rng.below(all.len() as u64) as usize]
 }
 
-fn control_plane(master: u8) -> [Component; 4] {
+pub(super) fn control_plane(master: u8) -> [Component; 4] {
     [
         Component::Etcd(master),
         Component::Apiserver(master),

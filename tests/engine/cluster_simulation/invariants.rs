@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use orrery::api::resources::pod_requests;
 use orrery::api::types::{Deployment, Node, Pod, ReplicaSet};
-use orrery::api::{Kind, Object, Quantity, Resource, Typed};
+use orrery::api::{HttpRequest, Kind, Object, Quantity, Resource, Typed};
 use orrery::apiserver::{PREFIX, Stored};
 use orrery::cluster::Cluster;
 use orrery::etcd::mvcc::{KeyRange, Store};
@@ -99,11 +99,17 @@ fn check_pods(store: &Store<Stored>) -> CheckResult {
     Ok(())
 }
 
-/// Describes the first unmet convergence condition. Returns `None` once every node is ready, every
-/// ReplicaSet has its replicas and every Deployment is rolled out.
+/// Describes the first unmet convergence condition. Returns `None` once every API server and node
+/// is ready, every ReplicaSet has its replicas and every Deployment is rolled out.
 pub(super) fn unmet_condition(cluster: &Cluster) -> Option<String> {
     if cluster.terminal().busy() {
         return Some("a command still runs".to_owned());
+    }
+    let readyz = HttpRequest::get("/readyz");
+    let is_ready = |at| cluster.apiserver(at).is_some_and(|it| it.anonymous_status(&readyz) == 200);
+    let is_routed = cluster.balancer().backends().all(|(_, is_up)| is_up);
+    if !is_routed || !(0..cluster.topology().masters()).all(is_ready) {
+        return Some("an API server is not ready".to_owned());
     }
     let store = cluster.store()?;
     let nodes = typed::<Node>(store, Resource::NODES);
@@ -159,7 +165,7 @@ pub(super) fn are_caches_equal(cluster: &Cluster) -> Result<bool, String> {
     Ok(true)
 }
 
-fn typed<K: Kind>(store: &Store<Stored>, resource: Resource) -> Vec<Typed<K>> {
+pub(super) fn typed<K: Kind>(store: &Store<Stored>, resource: Resource) -> Vec<Typed<K>> {
     objects(store, resource).iter().filter_map(Object::typed).collect()
 }
 

@@ -4,14 +4,15 @@
 //! pods are deleted or exit, hosts lose power, processes stop and links are cut. Finally all faults
 //! are healed and the cluster must converge to its desired state. At rest, healthy or not, its rate
 //! of events must be bounded. A failing run prints its seed; `ORRERY_CLUSTER_SEED=7 cargo test
-//! cluster_simulation` replays only that run.
+//! cluster_simulation` replays only that run. In `liveness`, the faults stay.
 
 mod generator;
 mod invariants;
+mod liveness;
 mod simulation;
 
 use orrery::cluster::Style;
-use simulation::Simulation;
+use simulation::{CheckResult, Simulation};
 
 use orrery_testkit::seeds;
 
@@ -25,6 +26,25 @@ fn simulate(style: Style) {
             panic!("{style:?}, ORRERY_CLUSTER_SEED={seed}: {problem}\n{sim}");
         }
     }
+}
+
+fn simulate_lasting_faults(runs: u64, run: fn(&mut Simulation) -> CheckResult) {
+    for seed in seeds("LIVENESS", runs) {
+        let mut sim = Simulation::serving(seed).unwrap();
+        if let Err(problem) = run(&mut sim) {
+            panic!("ORRERY_LIVENESS_SEED={seed}: {problem}\n{sim}");
+        }
+    }
+}
+
+#[test]
+fn lasting_faults_of_a_minority_cost_no_worker_and_no_pod() {
+    simulate_lasting_faults(12, Simulation::survive_minority);
+}
+
+#[test]
+fn pods_serve_without_a_majority_and_all_recovers_with_it() {
+    simulate_lasting_faults(4, Simulation::survive_majority);
 }
 
 #[test]

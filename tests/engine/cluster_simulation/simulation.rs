@@ -25,8 +25,8 @@ const PROGRESS_DEADLINE: Duration = Duration::from_secs(630);
 const CATCH_UP_EVENTS_MAX: u32 = 200_000;
 
 pub(super) struct Simulation {
-    cluster: Cluster,
-    rng: Rng,
+    pub cluster: Cluster,
+    pub rng: Rng,
     generator: CommandGenerator,
     invariants: Invariants,
     history: Vec<(Time, Command)>,
@@ -40,6 +40,10 @@ impl Simulation {
         let masters = [1, 3, 3, 3, 5][rng.below(5) as usize];
         let workers = (1..=2 + rng.below(4)).map(|n| Machine::new(format!("node-{n}"))).collect();
         let config = Config { workers, ..Config::new(rng.next_u64(), masters, style) };
+        Self::of(config, rng)
+    }
+
+    pub(super) fn of(config: Config, rng: Rng) -> Self {
         Self {
             cluster: Cluster::new(config, &mut ()),
             rng,
@@ -86,7 +90,7 @@ impl Simulation {
     }
 
     /// Heals all faults and waits for the cluster to reach its desired state.
-    fn settle(&mut self) -> CheckResult {
+    pub(super) fn settle(&mut self) -> CheckResult {
         for command in CommandGenerator::recovery_commands(&self.cluster) {
             self.execute(command)?;
         }
@@ -108,13 +112,13 @@ impl Simulation {
         Err("some cache never catches up with the store".to_owned())
     }
 
-    fn execute(&mut self, command: Command) -> CheckResult {
+    pub(super) fn execute(&mut self, command: Command) -> CheckResult {
         self.history.push((self.cluster.now(), command.clone()));
         self.cluster.execute(&Arc::new(command), &mut ());
         self.invariants.check(&self.cluster)
     }
 
-    fn advance(&mut self, span: Duration) -> CheckResult {
+    pub(super) fn advance(&mut self, span: Duration) -> CheckResult {
         let until = self.cluster.now() + span;
         while self.step(until)? {}
         self.cluster.run_until(until, 1, &mut ());
