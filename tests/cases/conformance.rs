@@ -6,7 +6,7 @@
 //! times the highest, plus 2 in `tests/recordings/traffic`. The real runs had 25 requests a second.
 
 use std::fs;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use libtest_mimic::Trial;
 use orrery::api::diff;
@@ -19,10 +19,11 @@ use crate::helpers::run_script;
 use crate::trials::{scripts, stem, test, without_data};
 
 /// The directories whose expectations were recorded from real programs.
-const RECORDED: [&str; 5] = ["encodings", "found/shell", "kustomize", "pods", "questions"];
+const RECORDED: [&str; 6] =
+    ["encodings", "found/shell", "kustomize", "masters", "pods", "questions"];
 /// The directories whose expectations are model-labelled, from upstream's source, documentation and
 /// public reports.
-const MODEL_LABELLED: [&str; 10] = [
+const MODEL_LABELLED: [&str; 11] = [
     "found/app",
     "found/cluster",
     "found/control-plane",
@@ -31,6 +32,7 @@ const MODEL_LABELLED: [&str; 10] = [
     "found/labs",
     "found/load",
     "found/machines",
+    "found/masters",
     "found/pods",
     "snapshots",
 ];
@@ -47,7 +49,7 @@ pub(crate) fn trials() -> Vec<Trial> {
     });
     let others = RECORDED.into_iter().chain(MODEL_LABELLED).map(|kind| (kind, recordings(kind)));
     for (kind, dir) in others.chain([("kubectl", kubectl)]) {
-        for file in scripts(&dir) {
+        for file in with_own_scripts(&dir, kind) {
             let name = format!("conformance::{kind}/{}", stem(&file));
             trials.push(test(&name, move || _ = compare(kind, &file)));
         }
@@ -60,6 +62,15 @@ pub(crate) fn trials() -> Vec<Trial> {
         }));
     }
     trials
+}
+
+/// Returns the scripts in `dir`, and those of this kind that only the repository has.
+fn with_own_scripts(dir: &Path, kind: &str) -> Vec<PathBuf> {
+    let mut files = scripts(dir);
+    let mut own = scripts(&checkout().join("tests/recordings").join(kind));
+    own.retain(|file| files.iter().all(|other| other.file_name() != file.file_name()));
+    files.append(&mut own);
+    files
 }
 
 /// Returns a test for each script that has a line `# accept LOW HIGH`.

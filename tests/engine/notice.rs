@@ -12,7 +12,8 @@ const SOURCE_DIRS: [&str; 4] = ["crates", "page/src", "src", "style"];
 /// The extensions of code and of Orrery's own formats.
 const CODE: [&str; 8] = [".case", ".css", ".js", ".md", ".mjs", ".rs", ".support", ".toml"];
 /// The data files that were written for Orrery.
-const OWN_DATA: [&str; 8] = [
+const OWN_DATA: [&str; 9] = [
+    "crates/cluster/src/addons/cloud-manager.yaml",
     "crates/helm/src/charts/redis.txt",
     "crates/helm/src/charts/web.txt",
     "crates/images/src/images/conventions.txt",
