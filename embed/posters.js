@@ -2347,6 +2347,13 @@ Object.assign(globalThis, {
       ],
       map: "3.3.0.0.0.0",
     },
+    "calico": {
+      title: [
+        "Calico: another CNI for a cluster with no pod network",
+        "Calico: 파드 네트워크가 없는 클러스터에 flannel 대신 설치",
+      ],
+      map: "3.3.0.0.0.0",
+    },
     "metallb": {
       title: [
         "MetalLB: external IPs for LoadBalancer Services",

@@ -20,6 +20,10 @@ mod release_0fc4dc6;
 mod release_34af7ba8;
 #[rustfmt::skip]
 #[allow(clippy::all)]
+#[path = "66505834.rs"]
+mod release_66505834;
+#[rustfmt::skip]
+#[allow(clippy::all)]
 #[path = "6e42e19d.rs"]
 mod release_6e42e19d;
 #[rustfmt::skip]
