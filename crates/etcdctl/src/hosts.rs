@@ -35,8 +35,10 @@ impl Hosts {
     pub fn resolve(&self, url: &str, here: Option<HostId>) -> Option<Address> {
         let bare = ["https://", "http://"].iter().find_map(|scheme| url.strip_prefix(scheme));
         let (name, port) = bare.unwrap_or(url).trim_end_matches('/').rsplit_once(':')?;
+        // Go takes any host in brackets, and many courses write `[127.0.0.1]`.
+        let name = name.trim_matches(['[', ']']);
         let host = match name {
-            "localhost" | "127.0.0.1" | "[::1]" | "" => here?,
+            "localhost" | "127.0.0.1" | "::1" | "" => here?,
             _ => self.find(name)?,
         };
         Some(Address::new(host, port.parse().ok()?))

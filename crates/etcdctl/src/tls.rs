@@ -88,6 +88,6 @@ impl TlsOptions {
 pub(crate) fn hello_to(endpoint: &str, hello: &ClientHello) -> ClientHello {
     let (scheme, address) = endpoint.split_once("://").unwrap_or(("", endpoint));
     let is_tls = scheme == "https" || scheme.is_empty() && hello.is_tls;
-    let host = address.rsplit_once(':').map_or(address, |(host, _)| host);
+    let host = address.rsplit_once(':').map_or(address, |(host, _)| host.trim_matches(['[', ']']));
     ClientHello { is_tls, server_name: host.to_owned(), ..hello.clone() }
 }
