@@ -337,8 +337,8 @@ fn snapshots_are_saved_restored_and_verified() {
     assert_eq!([expected, found].map(|hash| hash.split(' ').count()), [32, 32], "{altered}");
     fixture.write("a.db", "etcd snap");
     let cut = "Error: snapshot missing hash but --skip-hash-check=false\n";
-    check(fixture, "etcdutl snapshot restore a.db --data-dir=other", cut);
-    assert!(fixture.terminal.backup("other").is_none());
+    check(fixture, "etcdutl snapshot restore a.db --data-dir=cut", cut);
+    assert!(fixture.terminal.backup("cut").is_none());
 }
 
 #[test]
