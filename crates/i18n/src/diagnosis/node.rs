@@ -43,8 +43,8 @@ crate::texts! {
     no_heartbeat(node: &str): Unknown,
         "Node `{node}` has stopped sending heartbeats",
         "노드 `{node}`의 하트비트가 끊겼습니다",
-        "If you have just repaired it, wait a few seconds. Otherwise check its links, and `journalctl -u kubelet` after `ssh {node}`.",
-        "방금 복구했다면 몇 초 기다리세요. 아니라면 링크를 확인하고, `ssh {node}`{으로} 접속해 `journalctl -u kubelet`을 살펴보세요.";
+        "Check its links, and `journalctl -u kubelet` after `ssh {node}`. It also needs a working API server and etcd. After a repair, back-offs can take minutes.",
+        "링크를 확인하고, `ssh {node}`{으로} 접속해 `journalctl -u kubelet`을 살펴보세요. 연결된 API 서버와 etcd도 정상이어야 합니다. 복구한 뒤에도 백오프 때문에 몇 분 걸릴 수 있습니다.";
     no_machine(node: &str): Unknown,
         "No machine is named `{node}`",
         "이름이 `{node}`인 머신이 없습니다",
