@@ -18,6 +18,9 @@ const STARTUP: &str = include_str!("component_log.txt");
 /// A component that fails later than this had started up.
 const STARTUP_MAX: Duration = Duration::from_secs(20);
 
+/// An apiserver that exits sooner than this has waited for etcd, and never opened its port.
+const FIRST_DIAL_MAX: Duration = Duration::from_secs(25);
+
 impl Kubelet {
     /// Appends a klog line to the log of a component's running container.
     pub fn log_for(&mut self, component: &'static str, at: Time, line: String) {
@@ -60,12 +63,19 @@ impl Kubelet {
         let began = log.and_then(|log| log.start_of(&name, found.started));
         let has_started = began.is_some() || failure.is_none_or(|it| it.after > STARTUP_MAX);
         let began = began.unwrap_or(found.started);
+        let has_served =
+            name != "kube-apiserver" || failure.is_none_or(|it| it.after > FIRST_DIAL_MAX);
+        let mut started_up = began;
         for entry in STARTUP.lines().filter(|_| has_started) {
             let Some(entry) = entry.strip_prefix(name.as_str()) else { continue };
             let [_, after, source, text] = entry.splitn(4, ' ').collect::<Vec<_>>()[..] else {
                 continue;
             };
+            if !has_served && source.starts_with("secure_serving.go") {
+                break;
+            }
             let at = began + Duration::from_millis(after.parse().unwrap_or_default());
+            started_up = at;
             let text = text.replace("$VERSION", version).replace("$MODE", mode);
             let text = text.replace("$IP", &self.host.config.address);
             let text = match name.as_str() {
@@ -79,7 +89,8 @@ impl Kubelet {
         }
         lines.extend(processes.notes(&name).map(|(at, text)| line(at, text.to_owned())));
         let derived = log.into_iter().flat_map(|log| log.lines(&name, began, until));
-        lines.extend(derived.map(|(at, text)| line(at, text)));
+        // The simulated process works from its first instant, where a real one starts up first.
+        lines.extend(derived.map(|(at, text)| line(at.max(started_up), text)));
         lines.retain(|line| (began..=until).contains(&line.time));
         lines.shared_sort_by_key(|line| line.time);
         Some(lines)

@@ -286,6 +286,12 @@ fn lease_errors(ctx: &MachineContext<'_>, entries: &mut Vec<KlogEntry>) {
     const UPDATES_MAX: u32 = 5;
     for LeaseFailure { at, error, streak } in ctx.kubelet.iter().flat_map(|it| it.lease_failures())
     {
+        let cut_off = ctx.kubelet.and_then(|it| it.cut_off());
+        let is_refused = *error == LeaseError::Disconnected && cut_off.is_some_and(|it| it <= *at);
+        // `connection_errors` has these retries.
+        if is_refused && *streak >= UPDATES_MAX {
+            continue;
+        }
         let describe = |verb| connection_error(verb, &lease_path(ctx), error, ctx);
         let (source, text) = match *streak < UPDATES_MAX {
             true => {
