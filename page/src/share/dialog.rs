@@ -142,7 +142,9 @@ pub(super) fn copy(text: &str, copied: RwSignal<Option<bool>>) {
     dom::copy(text, move |is_done| {
         copied.try_set(Some(is_done));
         if is_done {
-            set_timeout(move || _ = copied.try_set(None), COPIED_TIMEOUT);
+            // A refusal that came in between stays, because it tells the user what to do.
+            let fade = |state: &mut Option<bool>| *state = state.filter(|is_done| !is_done);
+            set_timeout(move || _ = copied.try_update(fade), COPIED_TIMEOUT);
         }
     });
 }
