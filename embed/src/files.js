@@ -1,6 +1,6 @@
 // Downloads a text for a tutorial: its page, or one of its author's files.
 
-/** The most bytes of one text. `crates/view/src/tutorial.rs` has the same limit. */
+/** The most bytes of one text. `crates/ui/view/src/tutorial.rs` has the same limit. */
 const TEXT_BYTES_MAX = 1 << 20;
 const TIMEOUT = 20_000;
 

@@ -1,4 +1,4 @@
-// Decides which blocks get a button. `crates/tutorial/src/kind.rs` has the same rule and explains
+// Decides which blocks get a button. `crates/teach/tutorial/src/kind.rs` has the same rule and explains
 // its patterns; `tests/tutorials/kinds.json` holds the two equal.
 
 /** @import { Source } from "./blocks.js" */

@@ -171,7 +171,7 @@ const leaderOf = (name, term) => `.member--leader:has-text("${name}") .member__t
 
 /**
  * How many matches a selector has, by lesson and step. These check that the view draws each state;
- * crates/presenter/src/tests/raft.rs checks the terms, the leaders and etcdctl's output.
+ * crates/host/presenter/src/tests/raft.rs checks the terms, the leaders and etcdctl's output.
  * @type {Record<string, Record<number, Record<string, number>>>}
  */
 const drawn = {

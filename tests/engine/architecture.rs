@@ -152,7 +152,7 @@ fn every_dependency_is_used() {
             }
             "page" => source(&["page/src"]),
             // Its tests include a file of `testkit`.
-            "crates/api" => source(&["crates/api", "crates/testkit"]),
+            "crates/api/api" => source(&["crates/api/api", "crates/dev/testkit"]),
             dir => source(&[dir]),
         };
         let is_table =
@@ -220,7 +220,7 @@ fn the_library_documents_only_what_the_manual_lists() {
         assert_eq!(items.iter().flat_map(|it| names(it)).collect::<Names>(), listed(module));
     }
     let hidden_block = "#[doc(hidden)]\nimpl ";
-    let cluster = source(&["crates/cluster/src"]).replace(hidden_block, "");
+    let cluster = source(&["crates/engine/cluster/src"]).replace(hidden_block, "");
     for name in ["Cluster", "Session"] {
         let header = format!("\nimpl {name} {{\n");
         let blocks = cluster.split(&header).skip(1).map(|it| it.split("\n}\n").next().unwrap());

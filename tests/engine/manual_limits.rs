@@ -35,113 +35,113 @@ const SECTIONS: [(&str, &str); 10] = [
 ];
 
 const CLUSTERS: &str = "\
-crates/cluster/src/portable/import.rs MASTERS_MAX count
+crates/engine/cluster/src/portable/import.rs MASTERS_MAX count
     Masters in an import | The others become workers
-crates/cluster/src/portable/import.rs FULL_KUBELETS_MAX count
+crates/engine/cluster/src/portable/import.rs FULL_KUBELETS_MAX count
     Workers with full kubelets in an import without masters | All get stand-in kubelets
-crates/view/src/document.rs WORKERS_MAX count
+crates/ui/view/src/document.rs WORKERS_MAX count
     Workers in **New cluster…** | Not accepted
-crates/scenario/src/setup/mod.rs WORKERS_MAX count
+crates/engine/scenario/src/setup/mod.rs WORKERS_MAX count
     Workers in a script | Parse error
-crates/scenario/src/setup/mod.rs ZONES_MAX count
+crates/engine/scenario/src/setup/mod.rs ZONES_MAX count
     Zones in a script | Parse error
-crates/scenario/src/setup/mod.rs IMAGES_MAX count
+crates/engine/scenario/src/setup/mod.rs IMAGES_MAX count
     Preloaded images in a script | Parse error
-crates/scenario/src/setup/mod.rs MEMBERS_MAX count
+crates/engine/scenario/src/setup/mod.rs MEMBERS_MAX count
     etcd members in `cluster etcd` | Parse error
-crates/view/src/raft/mod.rs MEMBERS_MAX count
+crates/ui/view/src/raft/mod.rs MEMBERS_MAX count
     etcd members in the Raft sandbox | Not accepted
-crates/apiserver/src/admission/pod_limit.rs PODS_MAX count
+crates/control-plane/apiserver/src/admission/pod_limit.rs PODS_MAX count
     Pods in a cluster, or replicas of one workload | The API server responds with Forbidden
 page/src/inspector/replicas.rs REPLICAS_MAX count
     Replicas in **Details** | Use `kubectl scale`
-crates/cloud/src/disk.rs QUOTA GiB
+crates/node/cloud/src/disk.rs QUOTA GiB
     Cloud disks, in total | Provisioning fails";
 
 const MANIFESTS: &str = "\
-crates/manifest/src/read/mod.rs BYTES_MAX bytes
+crates/api/manifest/src/read/mod.rs BYTES_MAX bytes
     Manifest, also with its YAML aliases expanded | Error
-crates/sim/src/budget/mod.rs DEPTH_MAX levels
+crates/base/sim/src/budget/mod.rs DEPTH_MAX levels
     Nesting of a manifest | Error
-crates/kubectl/src/manifests.rs MAX_LIST_DEPTH levels
+crates/clients/kubectl/src/manifests.rs MAX_LIST_DEPTH levels
     Nesting of `List` objects | Deeper lists are not unpacked
-crates/kubectl/src/kustomize/resmap.rs MAX_RESOURCES count
+crates/clients/kubectl/src/kustomize/resmap.rs MAX_RESOURCES count
     Resources in a kustomization | Error
-crates/kubectl/src/kustomize/target.rs MAX_DIRS count
+crates/clients/kubectl/src/kustomize/target.rs MAX_DIRS count
     Directories in a kustomization | Error
-crates/kubectl/src/kustomize/target.rs MAX_DEPTH levels
+crates/clients/kubectl/src/kustomize/target.rs MAX_DEPTH levels
     Nesting of kustomizations | Error
-crates/kubectl/src/kustomize/merge.rs MAX_LIST_ITEMS count
+crates/clients/kubectl/src/kustomize/merge.rs MAX_LIST_ITEMS count
     Items of a list that Kustomize merges | Error
-crates/api/src/patch/json.rs OPERATIONS_MAX count
+crates/api/api/src/patch/json.rs OPERATIONS_MAX count
     Operations in a JSON patch | The request fails
-crates/api/src/patch/json.rs COPIED_MAX bytes
+crates/api/api/src/patch/json.rs COPIED_MAX bytes
     Data that a JSON patch copies | The request fails
-crates/api/src/decode/mod.rs UNKNOWN_MAX count
+crates/api/api/src/decode/mod.rs UNKNOWN_MAX count
     Unknown fields reported for one object | The rest are not reported
-crates/diff/src/lib.rs COMPARISONS_MAX count
+crates/base/diff/src/lib.rs COMPARISONS_MAX count
     Pairs of lines that `diff` and `kubectl diff` compare | The rest is shown as changed
-crates/apiserver/src/custom/schema.rs DEPTH_MAX levels
+crates/control-plane/apiserver/src/custom/schema.rs DEPTH_MAX levels
     Nesting of a custom resource's schema | Deeper levels are skipped
-crates/apiserver/src/aggregation/discovery.rs RESOURCES_MAX count
+crates/control-plane/apiserver/src/aggregation/discovery.rs RESOURCES_MAX count
     Resources of an aggregated API | The rest are not served
-crates/api/src/rbac.rs MAX_PERMISSIONS count
+crates/api/api/src/rbac.rs MAX_PERMISSIONS count
     Permissions in one RBAC escalation check | Further rules count as not held
-crates/apiserver/src/cache.rs HISTORY_MAX count
+crates/control-plane/apiserver/src/cache.rs HISTORY_MAX count
     Changes kept for watches that start in the past | The client must list again
-crates/cel/src/lib.rs STEPS_MAX steps
+crates/api/cel/src/lib.rs STEPS_MAX steps
     Evaluation of the CEL in one policy or schema | Error: cost limit exceeded
-crates/cel/src/parse.rs DEPTH_MAX levels
+crates/api/cel/src/parse.rs DEPTH_MAX levels
     Nesting of a CEL expression | It does not compile
-crates/cel/src/parse.rs HEIGHT_MAX count
+crates/api/cel/src/parse.rs HEIGHT_MAX count
     Chained operators and selections in CEL | It does not compile
-crates/cel/src/strings.rs PATTERN_BYTES_MAX bytes
+crates/api/cel/src/strings.rs PATTERN_BYTES_MAX bytes
     Compiled regular expression in CEL | Error
-crates/apiserver/src/custom/validate.rs PATTERN_BYTES_MAX bytes
+crates/control-plane/apiserver/src/custom/validate.rs PATTERN_BYTES_MAX bytes
     Compiled `pattern` of a schema | The object is rejected";
 
 const SCRIPTS: &str = "\
-crates/cluster/src/session/mod.rs RECORD_BYTES_MAX bytes
+crates/engine/cluster/src/session/mod.rs RECORD_BYTES_MAX bytes
     Events in memory, across all branches (approximate) | Rewinding replays the rest
-crates/cluster/src/session/branch.rs CHECKPOINTS_MAX count
+crates/engine/cluster/src/session/branch.rs CHECKPOINTS_MAX count
     Checkpoints in memory; fewer in large clusters | Rewinding replays further
-crates/cluster/src/session/loading.rs LOADED_COMMANDS_MAX count
+crates/engine/cluster/src/session/loading.rs LOADED_COMMANDS_MAX count
     Commands in a script or link, counting shared ones once per branch | The next branch fails
-crates/scenario/src/link/mod.rs TEXT_MAX bytes
+crates/engine/scenario/src/link/mod.rs TEXT_MAX bytes
     Script opened in the page, or decoded from a link | It does not open
-crates/presenter/src/document/open.rs STEPS_MAX count
+crates/host/presenter/src/document/open.rs STEPS_MAX count
     Directives of a script opened in the page | It does not open
 page/src/workspace/address.rs HASH_MAX characters
     Session in the address bar | The address only names the stored session; **Share** has a link
 page/src/storage/sessions.rs UNEDITED_MAX count
     Stored sessions without an edit, for Back and Reload | The oldest is deleted
-crates/ui-model/src/share.rs SAFE_LINK_CHARS characters
+crates/ui/ui-model/src/share.rs SAFE_LINK_CHARS characters
     Shared link | **Share** warns that chat apps may truncate it
 page/src/workspace/files.rs FILES_MAX count
     Files opened at once | The rest are skipped
 page/src/workspace/files.rs BYTES_MAX bytes
     File opened in the page | It is skipped
-crates/scenario/src/directive.rs WAIT_HOURS_MAX hours
+crates/engine/scenario/src/directive.rs WAIT_HOURS_MAX hours
     One `wait` | Parse error
-crates/scenario/src/run/mod.rs COMMAND_MAX seconds
+crates/engine/scenario/src/run/mod.rs COMMAND_MAX seconds
     One command in a script | It is interrupted
-crates/scenario/src/run/mod.rs GOAL_MAX seconds
+crates/engine/scenario/src/run/mod.rs GOAL_MAX seconds
     One goal in a script | The goal fails
-crates/presenter/src/work.rs STEP_MAX seconds
+crates/host/presenter/src/work.rs STEP_MAX seconds
     One step forward in the page | The search for the next step ends
-crates/scenario/src/migration/mod.rs WAIT_MAX seconds
+crates/engine/scenario/src/migration/mod.rs WAIT_MAX seconds
     Wait for the previous line, in a session of another version | The next action runs anyway
-crates/cluster/src/session/context.rs NAMES_MAX count
+crates/engine/cluster/src/session/context.rs NAMES_MAX count
     Generated names recorded for one saved command | Another version does not bind the rest
-crates/player/src/hand_in.rs EVENTS_MAX count
+crates/teach/player/src/hand_in.rs EVENTS_MAX count
     Events in the replay of one hand-in (approximate) | Its row has an error
-crates/view/src/grading/mod.rs HAND_INS_MAX count
+crates/ui/view/src/grading/mod.rs HAND_INS_MAX count
     Hand-ins in the page's table | The rest are left out
-crates/view/src/grading/records.rs RECORDS_MAX count
+crates/ui/view/src/grading/records.rs RECORDS_MAX count
     Rows of a form's export | The file gets one row with an error
-crates/view/src/grading/records.rs COLUMNS_MAX count
+crates/ui/view/src/grading/records.rs COLUMNS_MAX count
     Columns of a form's export | The rest join the last column
-crates/view/src/grading/mod.rs NAME_MAX characters
+crates/ui/view/src/grading/mod.rs NAME_MAX characters
     Learner's name | It is cut
 page/src/embed/api.rs TEXT_MAX bytes
     Text passed to an embedded cluster | Error
@@ -149,213 +149,213 @@ page/src/embed/api.rs STEPS_MAX count
     Steps in one call to an embedded cluster | Error";
 
 const TUTORIALS: &str = "\
-crates/view/src/tutorial.rs TEXT_BYTES_MAX bytes
+crates/ui/view/src/tutorial.rs TEXT_BYTES_MAX bytes
     A page, a block, or one of the author's files | Not opened or not read
-crates/view/src/tutorial.rs BLOCKS_MAX count
+crates/ui/view/src/tutorial.rs BLOCKS_MAX count
     Code blocks of a page | Error
-crates/view/src/tutorial.rs LISTED_MAX count
+crates/ui/view/src/tutorial.rs LISTED_MAX count
     Files in the listing of a repository | The rest cannot be read
-crates/tutorial/src/author_files.rs FILES_MAX count
+crates/teach/tutorial/src/author_files.rs FILES_MAX count
     The author's files that are read for one page | The rest are missing, with a note
-crates/tutorial/src/author_files.rs BYTES_MAX bytes
+crates/teach/tutorial/src/author_files.rs BYTES_MAX bytes
     Their total size | The rest are missing, with a note
-crates/tutorial/src/author_files.rs COMMAND_FILES_MAX count
+crates/teach/tutorial/src/author_files.rs COMMAND_FILES_MAX count
     The author's files that one command reads | The rest are missing, with a note
-crates/tutorial/src/author_files.rs SEARCHED_MAX count
+crates/teach/tutorial/src/author_files.rs SEARCHED_MAX count
     Files in which the creation of a namespace is sought | The namespace is not added unasked";
 
 const TOOLS: &str = "\
-crates/userland/src/net/url.rs URLS_MAX count
+crates/node/userland/src/net/url.rs URLS_MAX count
     URLs of one `curl` | Error
-crates/userland/src/net/cookies.rs COOKIES_MAX count
+crates/node/userland/src/net/cookies.rs COOKIES_MAX count
     Cookies of one `curl` | The oldest are dropped
-crates/userland/src/tools/jq/run/strings.rs GROUPS_MAX count
+crates/node/userland/src/tools/jq/run/strings.rs GROUPS_MAX count
     Groups in a regular expression of `jq` | Error
-crates/sim/src/budget/mod.rs DEPTH_MAX levels
+crates/base/sim/src/budget/mod.rs DEPTH_MAX levels
     Nesting in the shell, `jq`, `awk`, `test`, JSONPath and Go templates | The command fails
-crates/sim/src/budget/mod.rs STEPS_MAX steps
+crates/base/sim/src/budget/mod.rs STEPS_MAX steps
     Work of one `jq`, `awk`, `sed` or output template | The command fails
-crates/sim/src/budget/mod.rs BYTES_MAX bytes
+crates/base/sim/src/budget/mod.rs BYTES_MAX bytes
     Data that one command builds | The command fails
-crates/userland/src/tools/mod.rs LINES_MAX lines
+crates/node/userland/src/tools/mod.rs LINES_MAX lines
     Input of a tool that keeps every line, such as `sort` | The command fails
-crates/userland/src/shell/state.rs VARIABLES_MAX count
+crates/node/userland/src/shell/state.rs VARIABLES_MAX count
     Shell variables | The assignment fails
-crates/userland/src/shell/work/mod.rs WORK_MAX count
+crates/node/userland/src/shell/work/mod.rs WORK_MAX count
     Pending commands of a shell, as in recursive functions | The shell aborts
-crates/userland/src/shell/jobs.rs JOBS_MAX count
+crates/node/userland/src/shell/jobs.rs JOBS_MAX count
     Jobs of a shell | The oldest finished job is forgotten
-crates/userland/src/machine/mod.rs PROCESSES_MAX count
+crates/node/userland/src/machine/mod.rs PROCESSES_MAX count
     Processes in the terminal or in one pod | `fork` fails
-crates/userland/src/regex/mod.rs CAPTURES_MAX count
+crates/node/userland/src/regex/mod.rs CAPTURES_MAX count
     Capturing groups in a regular expression | Later groups do not capture
-crates/cli-runtime/src/printers/go_template/format.rs WIDTH_MAX characters
+crates/clients/cli-runtime/src/printers/go_template/format.rs WIDTH_MAX characters
     Width in a Go template's `printf` | The command fails
-crates/images/src/apache_bench.rs REQUESTS_MAX count
+crates/node/images/src/apache_bench.rs REQUESTS_MAX count
     Requests of `ab` | The command fails
-crates/images/src/apache_bench.rs CONCURRENCY_MAX count
+crates/node/images/src/apache_bench.rs CONCURRENCY_MAX count
     Concurrency of `ab` | The command fails
-crates/images/src/one_liners.rs PI_DIGITS_MAX count
+crates/node/images/src/one_liners.rs PI_DIGITS_MAX count
     Digits of pi from Perl's `bpi` | The container fails";
 
 const FILES: &str = "\
-crates/machines/src/tools/journal.rs ENTRIES_MAX count
+crates/node/machines/src/tools/journal.rs ENTRIES_MAX count
     Entries in a machine's journal | The oldest are dropped
-crates/machines/src/nfs/exports.rs EXPORTS_MAX count
+crates/node/machines/src/nfs/exports.rs EXPORTS_MAX count
     NFS exports of a machine | `exportfs` fails
-crates/ui-model/src/console.rs LINES_MAX lines
+crates/ui/ui-model/src/console.rs LINES_MAX lines
     Terminal scrollback in the page | The oldest are dropped
-crates/cli-runtime/src/screen.rs LINES_MAX lines
+crates/clients/cli-runtime/src/screen.rs LINES_MAX lines
     Terminal scrollback in a script | The oldest are dropped
-crates/terminal/src/lib.rs QUEUED_MAX lines
+crates/clients/terminal/src/lib.rs QUEUED_MAX lines
     Input pasted or typed ahead | The input is refused
-crates/terminal/src/shells.rs SHELLS_MAX count
+crates/clients/terminal/src/shells.rs SHELLS_MAX count
     Shells in the terminal | A button's command waits for a free one
-crates/terminal/src/completion.rs OPTIONS_MAX count
+crates/clients/terminal/src/completion.rs OPTIONS_MAX count
     Completions offered | The rest are not shown
-crates/userland/src/files.rs FILES_MAX count
+crates/node/userland/src/files.rs FILES_MAX count
     Files and directories in the terminal, or in one machine, container or volume | The write fails
-crates/sim/src/budget/mod.rs BYTES_MAX bytes
+crates/base/sim/src/budget/mod.rs BYTES_MAX bytes
     One file | The write fails
-crates/cli-runtime/src/files.rs BYTES_MAX bytes
+crates/clients/cli-runtime/src/files.rs BYTES_MAX bytes
     Text in all files of the terminal, or of one machine | No space left on device
-crates/images/src/disk.rs BYTES_MAX bytes
+crates/node/images/src/disk.rs BYTES_MAX bytes
     Text in all files of one container or volume | No space left on device
-crates/userland/src/files.rs PATH_MAX bytes
+crates/node/userland/src/files.rs PATH_MAX bytes
     Path of a file | The write fails
-crates/userland/src/files.rs LINKS_MAX count
+crates/node/userland/src/files.rs LINKS_MAX count
     Symbolic links followed in one path | The path does not resolve
-crates/machines/src/tools/containers.rs UNMANAGED_MAX count
+crates/node/machines/src/tools/containers.rs UNMANAGED_MAX count
     Containers started with `docker`, `nerdctl` or `ctr` on one machine | The command fails
-crates/machines/src/systemd.rs ARGS_MAX count
+crates/node/machines/src/systemd.rs ARGS_MAX count
     Arguments of a systemd unit's command | The rest are ignored
-crates/images/src/container.rs LOG_MAX bytes
+crates/node/images/src/container.rs LOG_MAX bytes
     Log of one container | The oldest lines are dropped
-crates/cluster/src/logs.rs LINES_MAX lines
+crates/engine/cluster/src/logs.rs LINES_MAX lines
     Log collector | The oldest are dropped
-crates/cluster/src/logs.rs BYTES_MAX bytes
+crates/engine/cluster/src/logs.rs BYTES_MAX bytes
     Text in the log collector | The oldest lines are dropped
-crates/apiserver/src/audit/mod.rs LINES_MAX requests
+crates/control-plane/apiserver/src/audit/mod.rs LINES_MAX requests
     Audit log of the running API server | The oldest are dropped";
 
 const STRESS: &str = "\
-crates/load/src/input/mod.rs OBJECTS_MAX count
+crates/check/load/src/input/mod.rs OBJECTS_MAX count
     Applied objects of a [unit](../../check/repositories.md#units) | The unit is not tested
-crates/load/src/unit.rs WORKLOADS_MAX count
+crates/check/load/src/unit.rs WORKLOADS_MAX count
     Tested workloads of a unit | The unit is not tested; choose some with `--workload`
-crates/protocol/src/stress/pool.rs WORKERS_MAX count
+crates/ui/protocol/src/stress/pool.rs WORKERS_MAX count
     Web Workers of a test in the page | Further cores stay idle
-crates/stress/src/limits.rs PODS_MAX count
+crates/check/stress/src/limits.rs PODS_MAX count
     Pods of a workload and of those that run with it | The workload is not tested
-crates/stress/src/limits.rs WORKERS_MAX count
+crates/check/stress/src/limits.rs WORKERS_MAX count
     Workers | Error; replace those of a dump with `--workers`
-crates/stress/src/limits.rs SEEDS_MAX count
+crates/check/stress/src/limits.rs SEEDS_MAX count
     Seeds | Error
-crates/stress/src/limits.rs RATE_MAX count
+crates/check/stress/src/limits.rs RATE_MAX count
     Requests a second | Error
-crates/stress/src/tested/traffic.rs PORTS_MAX count
+crates/check/stress/src/tested/traffic.rs PORTS_MAX count
     Ports of a workload that are tested at rest | The rest get no requests
-crates/stress/src/tested/entry/mod.rs ROUTES_MAX count
+crates/check/stress/src/tested/entry/mod.rs ROUTES_MAX count
     Ingresses and routes that lead to one port | The rest get no requests
-crates/stress/src/tested/entry/callers.rs CALLERS_MAX count
+crates/check/stress/src/tested/entry/callers.rs CALLERS_MAX count
     Callers that a request passes before the tested workload | Requests enter at the farthest of those
-crates/stress/src/change/request_paths.rs REQUEST_PATHS_MAX count
+crates/check/stress/src/change/request_paths.rs REQUEST_PATHS_MAX count
     Routes, callers and ports of a workload that get requests during a change | The report lists the rest
-crates/stress/src/release.rs JOBS_MAX count
+crates/check/stress/src/release.rs JOBS_MAX count
     Jobs that run during an update | The rest do not run
-crates/output/src/markdown/mod.rs BYTES_MAX bytes
+crates/check/output/src/markdown/mod.rs BYTES_MAX bytes
     Report as Markdown | It is cut, and says so
-crates/output/src/markdown/mod.rs LINK_MAX bytes
+crates/check/output/src/markdown/mod.rs LINK_MAX bytes
     Link in that report | The `--link` flag takes its place
-crates/stress/src/fix/mod.rs ROUNDS_MAX count
+crates/check/stress/src/fix/mod.rs ROUNDS_MAX count
     Rounds of `--fix` | The remaining findings are listed
-crates/repository/src/files.rs BYTES_MAX bytes
+crates/check/repository/src/files.rs BYTES_MAX bytes
     File, chart or kustomization that `orrery check` reads | It is not tested
-crates/userland/src/files.rs FILES_MAX count
+crates/node/userland/src/files.rs FILES_MAX count
     Files of a chart or a kustomization | It is not tested
-crates/repository/src/reader/mod.rs TOTAL_BYTES_MAX bytes
+crates/check/repository/src/reader/mod.rs TOTAL_BYTES_MAX bytes
     All units together | The rest are not tested
-crates/repository/src/walk.rs ENTRIES_MAX count
+crates/check/repository/src/walk.rs ENTRIES_MAX count
     Files and folders that `orrery check` looks at | The rest are not tested";
 
 const PODS: &str = "\
-crates/cluster/src/traffic/steady/command.rs RATE_MAX count
+crates/engine/cluster/src/traffic/steady/command.rs RATE_MAX count
     Requests a second of all steady traffic | `traffic start` fails
-crates/cluster/src/traffic/steady/command.rs STREAMS_MAX count
+crates/engine/cluster/src/traffic/steady/command.rs STREAMS_MAX count
     Streams of steady traffic | `traffic start` fails
-crates/cluster/src/traffic/steady/command.rs CONNECTIONS_MAX count
+crates/engine/cluster/src/traffic/steady/command.rs CONNECTIONS_MAX count
     Keep-alive connections of one stream | `traffic start` fails
-crates/cluster/src/traffic/steady/plan.rs ROUTES_MAX count
+crates/engine/cluster/src/traffic/steady/plan.rs ROUTES_MAX count
     Hosts and paths of one stream | `traffic start` fails
-crates/images/src/calls.rs CALLS_MAX count
+crates/node/images/src/calls.rs CALLS_MAX count
     Calls of a pod | A longer list is an error. Beyond that many from all sources, the rest are left out
-crates/app/src/calls/mentions.rs BYTES_MAX bytes
+crates/engine/app/src/calls/mentions.rs BYTES_MAX bytes
     Variables, arguments and files of a container that are searched for addresses | No calls are assumed from the rest
-crates/app/src/calls/inputs.rs ITEMS_MAX count
+crates/engine/app/src/calls/inputs.rs ITEMS_MAX count
     Variables, arguments or files of a container that are searched, of each kind | No calls are assumed from the rest
-crates/app/src/calls/inputs.rs TEXT_BYTES_MAX bytes
+crates/engine/app/src/calls/inputs.rs TEXT_BYTES_MAX bytes
     One value or file that is searched for addresses | Calls in it can be missed
-crates/app/src/calls/mentions.rs MENTIONS_MAX count
+crates/engine/app/src/calls/mentions.rs MENTIONS_MAX count
     Addresses that are read from one container | No calls are assumed from the rest
-crates/app/src/calls/resolve.rs COMPARED_MAX count
+crates/engine/app/src/calls/resolve.rs COMPARED_MAX count
     Services of the namespace, and of the cluster, that are searched for a near miss or a cluster IP | The rest are not found
-crates/cluster/src/traffic/state.rs DELETED_SERVICES_MAX count
+crates/engine/cluster/src/traffic/state.rs DELETED_SERVICES_MAX count
     Deleted Services that are remembered | An assumed call to a later one is taken to work
-crates/diagnosis/src/entry.rs SERVICES_MAX count
+crates/advice/diagnosis/src/entry.rs SERVICES_MAX count
     Backends of an Ingress or an HTTPRoute whose pods *Why* diagnoses | The rest only show their endpoints
-crates/cluster/src/traffic/server_calls.rs DEPTH_MAX count
+crates/engine/cluster/src/traffic/server_calls.rs DEPTH_MAX count
     Depth of the calls for one request | Deeper calls are not made, and the request counts as `truncated`
-crates/cluster/src/traffic/spans.rs SPANS_MAX count
+crates/engine/cluster/src/traffic/spans.rs SPANS_MAX count
     Hops of one request; optional calls stop at half of it | The request counts as `truncated`
-crates/cluster/src/traffic/server_calls.rs IN_FLIGHT_MAX count
+crates/engine/cluster/src/traffic/server_calls.rs IN_FLIGHT_MAX count
     Requests and calls in flight | No calls are made, and the requests count as `truncated`
-crates/images/src/profile/mod.rs FILES_MAX count
+crates/node/images/src/profile/mod.rs FILES_MAX count
     Image profiles in a cluster | Error
-crates/images/src/profile/parse.rs FILE_BYTES_MAX bytes
+crates/node/images/src/profile/parse.rs FILE_BYTES_MAX bytes
     Image profile | Error
-crates/images/src/profile/parse.rs ENTRIES_MAX count
+crates/node/images/src/profile/parse.rs ENTRIES_MAX count
     Entries of an image profile | Error
-crates/cluster/src/traffic/connections.rs IDLE_MAX count
+crates/engine/cluster/src/traffic/connections.rs IDLE_MAX count
     Idle connections of programs in pods | The oldest are closed
-crates/images/src/requests.rs BACKLOG_MAX count
+crates/node/images/src/requests.rs BACKLOG_MAX count
     Requests that wait for one container's CPU | New connections get no answer
-crates/dns/src/corefile.rs TOKENS_MAX count
+crates/node/dns/src/corefile.rs TOKENS_MAX count
     Tokens in a Corefile, with its imports | Error
-crates/cluster/src/traffic/dns.rs SERVERS_MAX count
+crates/engine/cluster/src/traffic/dns.rs SERVERS_MAX count
     DNS servers that one query reaches | The query fails
-crates/addons/src/nginx/access.rs BUCKETS_MAX count
+crates/node/addons/src/nginx/access.rs BUCKETS_MAX count
     Rate limit counters of ingress-nginx | All are reset
-crates/images/src/assumed/mod.rs ITEMS_MAX count
+crates/node/images/src/assumed/mod.rs ITEMS_MAX count
     Assumed ports or files of a container | The rest are not assumed
-crates/images/src/nginx/syntax.rs DIRECTIVES_MAX count
+crates/node/images/src/nginx/syntax.rs DIRECTIVES_MAX count
     Directives of an nginx configuration | nginx does not start
-crates/images/src/nginx/proxy.rs HOSTS_MAX count
+crates/node/images/src/nginx/proxy.rs HOSTS_MAX count
     `proxy_pass` directives of an nginx configuration | Status 502
-crates/cluster/src/traffic/kubectl.rs PER_POD_MAX count
+crates/engine/cluster/src/traffic/kubectl.rs PER_POD_MAX count
     kubectl processes in a pod | Error
-crates/userland/src/net/fetch.rs REDIRECTS_MAX count
+crates/node/userland/src/net/fetch.rs REDIRECTS_MAX count
     Redirects that `curl` follows | Error
-crates/kubelet/src/container_env/variables.rs ARG_MAX bytes
+crates/node/kubelet/src/container_env/variables.rs ARG_MAX bytes
     Expansion of a container's `$(VAR)` references | The container fails: argument list too long
-crates/kubelet/src/configmap_secret.rs OBJECTS_MAX count
+crates/node/kubelet/src/configmap_secret.rs OBJECTS_MAX count
     Objects, such as ConfigMaps and Secrets, that one pod refers to | The rest are not watched
-crates/kubelet/src/server/mod.rs STREAMS_MAX count
+crates/node/kubelet/src/server/mod.rs STREAMS_MAX count
     Open requests to one kubelet, such as `logs` and `exec` | Status 429
-crates/kubelet/src/server/exec.rs INPUT_MAX bytes
+crates/node/kubelet/src/server/exec.rs INPUT_MAX bytes
     Buffered input of `kubectl exec` | The command fails
-crates/kubelet/src/server/forward.rs BUFFER_MAX bytes
+crates/node/kubelet/src/server/forward.rs BUFFER_MAX bytes
     Request through `kubectl port-forward` | It is rejected
-crates/addons/src/http.rs PROXY_HOPS_MAX count
+crates/node/addons/src/http.rs PROXY_HOPS_MAX count
     Ingress and Gateway proxies that one request passes | Status 502
-crates/addons/src/http.rs PROXY_PATH_BYTES_MAX bytes
+crates/node/addons/src/http.rs PROXY_PATH_BYTES_MAX bytes
     Path of a proxied request | Status 502";
 
 const SERVE: &str = "\
-crates/cluster/src/external_clients.rs LINES_MAX count
+crates/engine/cluster/src/external_clients.rs LINES_MAX count
     Connections | No more are served
 src/serve/connection.rs HEADER_BYTES_MAX bytes
     Request line and headers | Status 431
-crates/manifest/src/read/mod.rs BYTES_MAX bytes
+crates/api/manifest/src/read/mod.rs BYTES_MAX bytes
     Request body | Status 413
 src/serve/connection.rs BODY_TIMEOUT seconds
     Real time to send a body | The request fails
@@ -365,7 +365,7 @@ src/serve/protobuf/mod.rs DEPTH_MAX levels
     Nesting of a protobuf body | The request fails
 src/serve/bridge.rs CHUNKS_MAX chunks
     Unread output of one response | The client is disconnected
-crates/cluster/src/external_clients.rs BYTES_MAX bytes
+crates/engine/cluster/src/external_clients.rs BYTES_MAX bytes
     Buffered responses of all clients | The oldest are dropped
 src/serve/websocket.rs MESSAGE_MAX bytes
     WebSocket message from a client | The connection closes
@@ -381,65 +381,65 @@ src/serve/line_discipline.rs LINE_MAX bytes
     Line typed in `exec -it` | Further keys are ignored";
 
 const VIEWS: &str = "\
-crates/presenter/src/traffic/targets.rs OBJECTS_MAX count
+crates/host/presenter/src/traffic/targets.rs OBJECTS_MAX count
     Objects of one kind that **Send users** offers | Type `traffic start`
-crates/presenter/src/traffic/targets.rs PODS_MAX pods
+crates/host/presenter/src/traffic/targets.rs PODS_MAX pods
     Cluster in which **Send users** offers a pod without a workload or a Service | Type `kubectl expose`
-crates/diagnosis/src/placeholders.rs OBJECTS_MAX count
+crates/advice/diagnosis/src/placeholders.rs OBJECTS_MAX count
     Placeholders that one click creates | Click again
-crates/diagnosis/src/application.rs OBJECTS_MAX count
+crates/advice/diagnosis/src/application.rs OBJECTS_MAX count
     Workloads, and other objects, that Details examines | It says so; select the others
-crates/diagnosis/src/application.rs PODS_MAX count
+crates/advice/diagnosis/src/application.rs PODS_MAX count
     Pods whose workloads Details examines | It says so
-crates/diagnosis/src/lacks.rs TYPOS_MAX count
+crates/advice/diagnosis/src/lacks.rs TYPOS_MAX count
     Missing objects that Details names as possible typos | The editor marks all of them
-crates/diagnosis/src/rules.rs OBJECTS_MAX count
+crates/advice/diagnosis/src/rules.rs OBJECTS_MAX count
     Objects of one kind that Details compares with a missing name | It suggests none of the others
-crates/diagnosis/src/trial.rs EVENTS_MAX count
+crates/advice/diagnosis/src/trial.rs EVENTS_MAX count
     Events of the trial of a remedy | Its button is offered without a verdict
-crates/view/src/stored/mod.rs OBJECTS_MAX count
+crates/ui/view/src/stored/mod.rs OBJECTS_MAX count
     Objects from which the picture of etcd draws those that fit | It counts the others; **Objects** lists them
-crates/view/src/stored/mod.rs CHILDREN_MAX count
+crates/ui/view/src/stored/mod.rs CHILDREN_MAX count
     Pods of one owner in the picture of etcd | It counts the others
-crates/presenter/src/stored/command.rs REQUESTS_MAX count
+crates/host/presenter/src/stored/command.rs REQUESTS_MAX count
     Requests of one command line that the map follows | It says *at least*
-crates/presenter/src/stored/command.rs ANSWERED_MAX count
+crates/host/presenter/src/stored/command.rs ANSWERED_MAX count
     Objects in the answers to those requests | It says *at least*
-crates/presenter/src/editor/dry_run.rs OBJECTS_MAX count
+crates/host/presenter/src/editor/dry_run.rs OBJECTS_MAX count
     Objects of a file that get the server's verdict in the editor | It says so
-crates/repair/src/indentation/document.rs LINES_MAX lines
+crates/advice/repair/src/indentation/document.rs LINES_MAX lines
     Document whose indentation the editor restores | It offers no fix
-crates/diagnosis/src/workload.rs PODS_MAX count
+crates/advice/diagnosis/src/workload.rs PODS_MAX count
     Pods that a workload's diagnosis examines | The rest are not examined
-crates/presenter/src/panel/tables.rs ROWS_MAX rows
+crates/host/presenter/src/panel/tables.rs ROWS_MAX rows
     Tables tab, at a time | The rest are not shown
-crates/presenter/src/panel/usage.rs NODES_MAX nodes
+crates/host/presenter/src/panel/usage.rs NODES_MAX nodes
     Usage tab, at a time | The rest are not shown
-crates/presenter/src/panel/logs.rs LINES_MAX lines
+crates/host/presenter/src/panel/logs.rs LINES_MAX lines
     Logs tab | Only the latest matches are shown
-crates/cluster/src/logs.rs CONTAINERS_MAX containers
+crates/engine/cluster/src/logs.rs CONTAINERS_MAX containers
     Search in the Logs tab without a collector | The rest are not searched
-crates/presenter/src/panel/cloud.rs ROWS_MAX rows
+crates/host/presenter/src/panel/cloud.rs ROWS_MAX rows
     Cloud tab | The rest are not shown
-crates/presenter/src/panel/machine.rs CONTAINERS_MAX containers
+crates/host/presenter/src/panel/machine.rs CONTAINERS_MAX containers
     Machine panel | The rest are not shown
-crates/view/src/network/grid.rs COLUMNS_MAX columns
+crates/ui/view/src/network/grid.rs COLUMNS_MAX columns
     Nodes in a Service's close-up | The last column holds the rest
-crates/presenter/src/network/grid.rs REQUESTS_MAX rows
+crates/host/presenter/src/network/grid.rs REQUESTS_MAX rows
     Requests in a Service's close-up | The rest are not shown
-crates/presenter/src/network/grid.rs RULE_SERVICES_MAX count
+crates/host/presenter/src/network/grid.rs RULE_SERVICES_MAX count
     Services whose rules are listed for a node | The rest are not shown
-crates/presenter/src/inspector/causes.rs CAUSES_MAX count
+crates/host/presenter/src/inspector/causes.rs CAUSES_MAX count
     Causes shown for an event | The middle of the chain is left out
 page/src/compare.rs ROWS_MAX rows
     Differences in a branch comparison | The rest are not shown
-crates/presenter/src/pod_detail/mod.rs DETAILS_MAX count
+crates/host/presenter/src/pod_detail/mod.rs DETAILS_MAX count
     Pods whose cards show their containers | The rest show a name and a status
-crates/presenter/src/pod_detail/milestones.rs MILESTONES_MAX count
+crates/host/presenter/src/pod_detail/milestones.rs MILESTONES_MAX count
     Milestones of a pod's close-up | Only the latest are shown
-crates/presenter/src/editor/server.rs PODS_MAX count
+crates/host/presenter/src/editor/server.rs PODS_MAX count
     Pods among which the editor checks a selector | It gives no warning
-crates/presenter/src/editor/mod.rs DIAGNOSTICS_MAX count
+crates/host/presenter/src/editor/mod.rs DIAGNOSTICS_MAX count
     Errors and warnings in the editor | The rest are not shown";
 
 /// Evaluates integers with `*` and `<<`, round floats such as `5e6`, and `Duration::from_secs`.

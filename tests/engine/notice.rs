@@ -13,13 +13,13 @@ const SOURCE_DIRS: [&str; 4] = ["crates", "page/src", "src", "style"];
 const CODE: [&str; 8] = [".case", ".css", ".js", ".md", ".mjs", ".rs", ".support", ".toml"];
 /// The data files that were written for Orrery.
 const OWN_DATA: [&str; 9] = [
-    "crates/cluster/src/addons/cloud-manager.yaml",
-    "crates/helm/src/charts/redis.txt",
-    "crates/helm/src/charts/web.txt",
-    "crates/images/src/images/conventions.txt",
-    "crates/images/src/images/servers.txt",
-    "crates/scenario/src/link/dictionary.txt",
-    "crates/userland/src/tools/jq/yq.jq",
+    "crates/engine/cluster/src/addons/cloud-manager.yaml",
+    "crates/clients/helm/src/charts/redis.txt",
+    "crates/clients/helm/src/charts/web.txt",
+    "crates/node/images/src/images/conventions.txt",
+    "crates/node/images/src/images/servers.txt",
+    "crates/engine/scenario/src/link/dictionary.txt",
+    "crates/node/userland/src/tools/jq/yq.jq",
     "page/src/icons.svg",
     "style/icon.svg",
 ];

@@ -55,7 +55,7 @@ function checked(replayed) {
   return BigInt(hash).toString(16).padStart(16, "0");
 }
 
-const dictionary = readFileSync(url("crates/scenario/src/link/dictionary.txt"));
+const dictionary = readFileSync(url("crates/engine/scenario/src/link/dictionary.txt"));
 const scenarios = recordHashes("scenarios");
 const links = recordHashes("links");
 const sessions = ["constant", "fork", ...Array.from({ length: RANDOM_SESSIONS }, (_, at) => `session-${at}`)];

@@ -60,7 +60,7 @@ fn file_of(lesson: &Lesson<'_>) -> String {
 
 fn record(engine: &BindgenOutput, bundle: &Path, files: &[(&str, PathBuf)]) -> Result<()> {
     let mut node = tools::node()?;
-    node.arg("crates/wasm/record.mjs").arg(engine.directory.join(&engine.name)).arg(bundle);
+    node.arg("crates/host/wasm/record.mjs").arg(engine.directory.join(&engine.name)).arg(bundle);
     for (name, file) in files {
         node.arg(name).arg(file);
     }

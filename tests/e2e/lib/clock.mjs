@@ -12,7 +12,7 @@
 
 /** Runs in the page before its own scripts, and defines `testClock`. */
 export function installClock() {
-  /** The most time that a frame makes up for: `OWED_MAX` in crates/protocol/src/pace.rs. */
+  /** The most time that a frame makes up for: `OWED_MAX` in crates/ui/protocol/src/pace.rs. */
   const FRAME_MS = 100;
   /** Time passes this many times slower within a frame, which multiplies the engine's budget. */
   const SLOWDOWN = 25;

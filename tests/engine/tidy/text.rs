@@ -194,17 +194,17 @@ mod tests {
 
     #[test]
     fn files_start_with_a_module_comment() {
-        expect("crates/sim/src/a.rs", "//! What it is.\n", &[]);
-        expect("crates/sim/src/a.rs", "\n//! What it is.\n", &[(1, "open the file")]);
+        expect("crates/base/sim/src/a.rs", "//! What it is.\n", &[]);
+        expect("crates/base/sim/src/a.rs", "\n//! What it is.\n", &[(1, "open the file")]);
         expect("xtask/src/a.rs", "fn main() {}\n", &[(1, "open the file")]);
     }
 
     #[test]
     fn files_have_at_most_700_lines_before_tests() {
         let full = format!("//! x\n{}", "// x\n".repeat(699));
-        expect("crates/sim/src/a.rs", &full, &[]);
-        expect("crates/sim/src/a.rs", &format!("{full}#[cfg(test)]\n{full}"), &[]);
-        expect("crates/sim/src/a.rs", &format!("{full}// x\n"), &[(701, "split the file")]);
+        expect("crates/base/sim/src/a.rs", &full, &[]);
+        expect("crates/base/sim/src/a.rs", &format!("{full}#[cfg(test)]\n{full}"), &[]);
+        expect("crates/base/sim/src/a.rs", &format!("{full}// x\n"), &[(701, "split the file")]);
     }
 
     #[test]

@@ -26,7 +26,7 @@ const BANNED: &[(&str, &str)] = &[
 ];
 /// Paths where banned names are allowed: the page, binaries, benchmarks and real-time code.
 const EXEMPT_PATHS: [&str; 6] =
-    ["page/", "src/bin/", "crates/bench/", "crates/wasm/", "src/serve/", "xtask/"];
+    ["page/", "src/bin/", "crates/dev/bench/", "crates/host/wasm/", "src/serve/", "xtask/"];
 
 pub(super) fn check(path: &str, text: &str) -> Vec<Finding> {
     let Ok(tokens) = TokenStream::from_str(text) else {
@@ -202,10 +202,10 @@ mod tests {
         let function = |lines: usize| format!("fn f() {{\n{}}}", "a;\n".repeat(lines - 2));
         check("xtask/src/a.rs", &function(100), &[]);
         check("xtask/src/a.rs", &function(101), &[(1, "`f` has 101 lines")]);
-        check("crates/sim/src/a.rs", &format!("{LONG_MATCH}{}", function(101)), &[]);
-        check("crates/sim/src/a.rs", &format!("// long: \n{}", function(101)), &[(2, "split it")]);
+        check("crates/base/sim/src/a.rs", &format!("{LONG_MATCH}{}", function(101)), &[]);
+        check("crates/base/sim/src/a.rs", &format!("// long: \n{}", function(101)), &[(2, "split it")]);
         check(
-            "crates/sim/src/a.rs",
+            "crates/base/sim/src/a.rs",
             &format!("trait T {{ fn g(); }}\n{}", function(101)),
             &[(2, "`f`")],
         );
@@ -216,36 +216,36 @@ mod tests {
     #[test]
     fn nondeterministic_types_are_banned_in_the_engine() {
         check(
-            "crates/sim/src/a.rs",
+            "crates/base/sim/src/a.rs",
             "use std::collections::{BTreeMap, HashMap};",
             &[(1, "HashMap")],
         );
         check("tests/engine/a.rs", "let start = Instant::now();", &[(1, "time is an argument")]);
         check("page/src/a.rs", "use std::collections::HashMap;", &[]);
-        check("crates/api/src/a.rs", "/// Unlike a HashMap.\nconst A: &str = \"Instant\";", &[]);
+        check("crates/api/api/src/a.rs", "/// Unlike a HashMap.\nconst A: &str = \"Instant\";", &[]);
     }
 
     #[test]
     fn a_let_binds_one_value() {
-        check("crates/sim/src/a.rs", "let (a, b) = (1, 2);", &[(1, "one `let` each")]);
-        check("crates/sim/src/a.rs", "let (a, b) = pair(1, 2);", &[]);
-        check("crates/sim/src/a.rs", "let (Some(a), Some(b)) = (x, y) else { return };", &[]);
+        check("crates/base/sim/src/a.rs", "let (a, b) = (1, 2);", &[(1, "one `let` each")]);
+        check("crates/base/sim/src/a.rs", "let (a, b) = pair(1, 2);", &[]);
+        check("crates/base/sim/src/a.rs", "let (Some(a), Some(b)) = (x, y) else { return };", &[]);
     }
 
     #[test]
     fn no_test_is_ignored() {
-        check("crates/sim/src/a.rs", "#[test]\n#[ignore = \"slow\"]\nfn f() {}", &[(2, "ignored")]);
-        check("crates/sim/src/a.rs", "#[cfg_attr(miri, ignore)]\nfn f() {}", &[(1, "ignored")]);
+        check("crates/base/sim/src/a.rs", "#[test]\n#[ignore = \"slow\"]\nfn f() {}", &[(2, "ignored")]);
+        check("crates/base/sim/src/a.rs", "#[cfg_attr(miri, ignore)]\nfn f() {}", &[(1, "ignored")]);
     }
 
     #[test]
     fn only_string_literals_may_be_wide() {
         let prose = "words ".repeat(20);
         let many = "a + ".repeat(30);
-        check("crates/sim/src/a.rs", &format!("const A: &str = \"{prose}\";"), &[]);
-        check("crates/sim/src/a.rs", &format!("const A: u8 = {many}a;"), &[(1, "break the line")]);
+        check("crates/base/sim/src/a.rs", &format!("const A: &str = \"{prose}\";"), &[]);
+        check("crates/base/sim/src/a.rs", &format!("const A: u8 = {many}a;"), &[(1, "break the line")]);
         check(
-            "crates/sim/src/a.rs",
+            "crates/base/sim/src/a.rs",
             &format!("/// \"{prose}\"\nfn f() {{}}"),
             &[(1, "break the line")],
         );

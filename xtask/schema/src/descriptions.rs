@@ -1,7 +1,7 @@
 //! Generates the API reference descriptions from the same OpenAPI document as the field table.
 //!
 //! They total half a megabyte, so they go in a separate file that the page loads when idle. The
-//! format is documented with its parser, in crates/api/src/schema/descriptions.rs.
+//! format is documented with its parser, in crates/api/api/src/schema/descriptions.rs.
 
 use std::collections::BTreeMap;
 

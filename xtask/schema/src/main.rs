@@ -96,12 +96,12 @@ fn generate(root: &Path, openapi: &Path) -> Result<(), String> {
     let generator = Generator { definitions, discovery };
     let resources = generator.resources();
     let types = generator.types(&resources)?;
-    write(root, "crates/api/src/schema/table.txt", &generator.type_table(&types)?)?;
-    write(root, "crates/api/src/schema/packages.txt", &packages(&types))?;
-    write(root, "crates/api/src/schema/descriptions.txt", &generator.descriptions(&types))?;
+    write(root, "crates/api/api/src/schema/table.txt", &generator.type_table(&types)?)?;
+    write(root, "crates/api/api/src/schema/packages.txt", &packages(&types))?;
+    write(root, "crates/api/api/src/schema/descriptions.txt", &generator.descriptions(&types))?;
     let supplement = supplement::table(&generator.definitions, &types);
-    write(root, "crates/api/src/schema/supplement.json", &supplement)?;
-    let table = "crates/api/src/registry/table.rs";
+    write(root, "crates/api/api/src/schema/supplement.json", &supplement)?;
+    let table = "crates/api/api/src/registry/table.rs";
     write(root, table, &generator.resource_table(&resources, &types))?;
     format(root, table)
 }

@@ -1,7 +1,7 @@
 //! Generates the supplement: what the OpenAPI document says and the field table does not.
 //!
 //! The apiserver derives its documents from both. The contents are documented with `SUPPLEMENT`, in
-//! crates/api/src/schema/mod.rs.
+//! crates/api/api/src/schema/mod.rs.
 
 use std::collections::BTreeMap;
 

@@ -107,7 +107,7 @@ fn ours() -> BTreeMap<String, Fields> {
         // `k8s-openapi` does not distinguish MicroTime from Time.
         text[..end].replace('m', if text.starts_with('m') { "t" } else { "m" })
     };
-    let table = include_str!("../../../crates/api/src/schema/table.txt");
+    let table = include_str!("../../../crates/api/api/src/schema/table.txt");
     let read = |line: &str| {
         let mut tokens = line.split(' ');
         let name = tokens.next().unwrap_or_default().to_owned();

@@ -1,4 +1,4 @@
-//! Tests that `crates/workspace-hack` is current.
+//! Tests that `crates/dev/workspace-hack` is current.
 
 use std::collections::BTreeSet;
 
@@ -25,7 +25,7 @@ fn every_cargo_command_builds_the_engine_with_the_same_features() {
         differing.retain(|line| engine.contains(&package(line)));
         assert!(
             differing.is_empty(),
-            "with {selection}, {differing:?} lack features; add them to crates/workspace-hack"
+            "with {selection}, {differing:?} lack features; add them to crates/dev/workspace-hack"
         );
     }
 }

@@ -41,9 +41,16 @@ fn changed_files() -> Result<String> {
 
 /// Returns the flags that select the crates of these files.
 fn package_flags(files: &str) -> BTreeSet<String> {
-    let names = files.lines().filter_map(|file| file.strip_prefix("crates/")?.split('/').next());
-    let exists = |name: &&str| tools::root().join("crates").join(name).join("Cargo.toml").is_file();
-    names.filter(exists).map(|name| format!("--package=orrery-{name}")).collect()
+    files.lines().filter_map(crate_of).map(|name| format!("--package=orrery-{name}")).collect()
+}
+
+/// Returns the name of the crate that holds a file, unless that crate was deleted.
+fn crate_of(file: &str) -> Option<&str> {
+    let mut folders = file.strip_prefix("crates/")?.split('/');
+    let group = folders.next()?;
+    let name = folders.next()?;
+    let manifest = tools::root().join(format!("crates/{group}/{name}/Cargo.toml"));
+    manifest.is_file().then_some(name)
 }
 
 #[cfg(test)]
@@ -52,7 +59,8 @@ mod tests {
 
     #[test]
     fn each_changed_crate_is_selected_once_unless_it_was_deleted() {
-        let files = "README.md\ncrates/dns/src/a.rs\ncrates/dns/Cargo.toml\ncrates/gone/src/lib.rs";
+        let files = "crates/node/README.md\ncrates/node/dns/src/a.rs\ncrates/node/dns/Cargo.toml\n\
+                     crates/node/gone/src/lib.rs";
         assert_eq!(package_flags(files), ["--package=orrery-dns".to_owned()].into());
     }
 }

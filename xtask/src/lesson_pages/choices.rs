@@ -1,6 +1,6 @@
 //! The choices of a question, without the keys that only its command and the player need.
 //!
-//! Invariant: the rule is that of `headlines` in crates/player/src/view.rs.
+//! Invariant: the rule is that of `headlines` in crates/teach/player/src/view.rs.
 
 use super::text::Block;
 

@@ -35,7 +35,7 @@ spec:
 const INTRODUCTION: Texts = [
     "# Rules
 
-<!-- Generated from crates/rules. -->
+<!-- Generated from crates/advice/rules. -->
 
 The API server accepts a Service whose selector has a typo, and every request to it then fails. These rules find such
 faults between objects, without running anything. The [editor](../../use/editor.md) shows them before you press *Apply*, and
@@ -48,7 +48,7 @@ Each example changes this file. The faulty version has the `-` lines in place of
 `---` adds objects.",
     "# 규칙
 
-<!-- Generated from crates/rules. -->
+<!-- Generated from crates/advice/rules. -->
 
 셀렉터에 오타가 있는 서비스도 API 서버는 허용하지만, 그 서비스로 가는 요청은 모두 실패합니다. 여기 있는 규칙은 오브젝트 사이의 이런 문제를
 실행하지 않고 찾아냅니다. [편집기](../../use/editor.ko.md)는 *적용*을 누르기 전에 알려 주고, [`orrery check`](../../check/stress-test.md)도

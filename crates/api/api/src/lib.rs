@@ -119,5 +119,5 @@ pub use value::{Fields, Str, Value};
 extern crate self as orrery_api;
 #[cfg(test)]
 #[allow(dead_code, unreachable_pub)]
-#[path = "../../testkit/src/fixtures.rs"]
+#[path = "../../../dev/testkit/src/fixtures.rs"]
 mod testkit;

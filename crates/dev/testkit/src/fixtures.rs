@@ -26,7 +26,7 @@ pub fn is_rewriting() -> bool {
 
 /// Returns the root of the checkout.
 pub fn checkout() -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join("../..")
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("../../..")
 }
 
 /// Parses all documents of a YAML stream.

@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use std::fs;
 use std::sync::Mutex;
 
-const PATH: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../tests/known_failures");
+const PATH: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../tests/known_failures");
 const INDENT: &str = "    ";
 
 /// Serializes the tests that rewrite the file.

@@ -15,38 +15,38 @@ const ADDONS: &[(&str, &[(&str, &str)])] = &[
     (
         "csi-hostpath",
         &[
-            ("csi-hostpath.yaml", include_str!("../../../examples/csi-hostpath.yaml")),
-            ("csi-disk.yaml", include_str!("../../../examples/csi-disk.yaml")),
+            ("csi-hostpath.yaml", include_str!("../../../../examples/csi-hostpath.yaml")),
+            ("csi-disk.yaml", include_str!("../../../../examples/csi-disk.yaml")),
         ],
     ),
     (
         "csi-snapshots",
-        &[("csi-snapshots.yaml", include_str!("../../../examples/csi-snapshots.yaml"))],
+        &[("csi-snapshots.yaml", include_str!("../../../../examples/csi-snapshots.yaml"))],
     ),
     (
         "csi-disk",
         &[
-            ("csi-disk.yaml", include_str!("../../../examples/csi-disk.yaml")),
-            ("class.yaml", include_str!("../../../examples/class.yaml")),
+            ("csi-disk.yaml", include_str!("../../../../examples/csi-disk.yaml")),
+            ("class.yaml", include_str!("../../../../examples/class.yaml")),
         ],
     ),
-    ("metallb", &[("metallb.yaml", include_str!("../../../examples/metallb.yaml"))]),
-    ("metallb-pool", &[("metallb-pool.yaml", include_str!("../../../examples/metallb-pool.yaml"))]),
+    ("metallb", &[("metallb.yaml", include_str!("../../../../examples/metallb.yaml"))]),
+    ("metallb-pool", &[("metallb-pool.yaml", include_str!("../../../../examples/metallb-pool.yaml"))]),
     (
         "ingress-nginx",
-        &[("ingress-nginx.yaml", include_str!("../../../examples/ingress-nginx.yaml"))],
+        &[("ingress-nginx.yaml", include_str!("../../../../examples/ingress-nginx.yaml"))],
     ),
-    ("gateway-api", &[("gateway-api.yaml", include_str!("../../../examples/gateway-api.yaml"))]),
-    ("logging", &[("logging.yaml", include_str!("../../../examples/logging.yaml"))]),
-    ("calico", &[("calico.yaml", include_str!("../../../examples/calico.yaml"))]),
-    ("flannel", &[("flannel.yaml", include_str!("../../../examples/flannel.yaml"))]),
+    ("gateway-api", &[("gateway-api.yaml", include_str!("../../../../examples/gateway-api.yaml"))]),
+    ("logging", &[("logging.yaml", include_str!("../../../../examples/logging.yaml"))]),
+    ("calico", &[("calico.yaml", include_str!("../../../../examples/calico.yaml"))]),
+    ("flannel", &[("flannel.yaml", include_str!("../../../../examples/flannel.yaml"))]),
     (
         "website-operator",
-        &[("website-operator.yaml", include_str!("../../../examples/website-operator.yaml"))],
+        &[("website-operator.yaml", include_str!("../../../../examples/website-operator.yaml"))],
     ),
     (
         "metrics-server",
-        &[("metrics-server.yaml", include_str!("../../../examples/metrics-server.yaml"))],
+        &[("metrics-server.yaml", include_str!("../../../../examples/metrics-server.yaml"))],
     ),
 ];
 

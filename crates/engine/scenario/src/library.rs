@@ -1,25 +1,25 @@
 //! Names the library's larger manifests by their hash, so that a link need not contain them.
 //!
 //! Invariant: a hash that a release wrote resolves in every later one. Before you edit one of these
-//! manifests, copy it to `crates/scenario/src/retired` and list the copy here.
+//! manifests, copy it to `crates/engine/scenario/src/retired` and list the copy here.
 
 use orrery_bundle::escape;
 use orrery_sim::Fingerprint;
 
 pub(crate) const MANIFESTS: [&str; 16] = [
-    include_str!("../../../examples/calico.yaml"),
-    include_str!("../../../examples/class.yaml"),
-    include_str!("../../../examples/csi-disk.yaml"),
-    include_str!("../../../examples/csi-hostpath.yaml"),
-    include_str!("../../../examples/csi-snapshots.yaml"),
-    include_str!("../../../examples/flannel.yaml"),
-    include_str!("../../../examples/gateway.yaml"),
-    include_str!("../../../examples/gateway-api.yaml"),
-    include_str!("../../../examples/ingress.yaml"),
-    include_str!("../../../examples/ingress-nginx.yaml"),
-    include_str!("../../../examples/logging.yaml"),
-    include_str!("../../../examples/metallb.yaml"),
-    include_str!("../../../examples/metrics-server.yaml"),
+    include_str!("../../../../examples/calico.yaml"),
+    include_str!("../../../../examples/class.yaml"),
+    include_str!("../../../../examples/csi-disk.yaml"),
+    include_str!("../../../../examples/csi-hostpath.yaml"),
+    include_str!("../../../../examples/csi-snapshots.yaml"),
+    include_str!("../../../../examples/flannel.yaml"),
+    include_str!("../../../../examples/gateway.yaml"),
+    include_str!("../../../../examples/gateway-api.yaml"),
+    include_str!("../../../../examples/ingress.yaml"),
+    include_str!("../../../../examples/ingress-nginx.yaml"),
+    include_str!("../../../../examples/logging.yaml"),
+    include_str!("../../../../examples/metallb.yaml"),
+    include_str!("../../../../examples/metrics-server.yaml"),
     include_str!("retired/flannel-e15ab4fe.yaml"),
     include_str!("retired/ingress-nginx-7a0346ce.yaml"),
     include_str!("retired/ingress-nginx-ea067de3.yaml"),

@@ -47,7 +47,7 @@ fn names(blocks: &[Block], expected: &str) {
 
 #[test]
 fn kinds_follow_the_shared_table() {
-    let table = include_str!("../../../tests/tutorials/kinds.json");
+    let table = include_str!("../../../../tests/tutorials/kinds.json");
     for row in serde_json::from_str::<Vec<serde_json::Value>>(table).unwrap() {
         let field = |name: &str| row[name].as_str().unwrap().to_owned();
         let block = Block {

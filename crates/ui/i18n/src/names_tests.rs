@@ -37,7 +37,7 @@ fn read_all(path: &Path) -> String {
 fn no_text_has_a_second_name_for_an_action() {
     let texts = read_all(Path::new("src")).replace(include_str!("names_tests.rs"), "");
     // A term that a lesson defines is followed by its English form, and is no control.
-    let lessons = read_all(Path::new("../../examples/lessons")).replace("**(", "(");
+    let lessons = read_all(Path::new("../../../examples/lessons")).replace("**(", "(");
     let mut errors = Vec::new();
     for (name, others) in NAMES {
         assert!(texts.contains(&format!("\"{name}\"")), "no text is {name}");

@@ -72,7 +72,7 @@ fn the_lessons_teach_the_same_changes() {
     ] {
         for lang in ["en", "ko"] {
             let root = env!("CARGO_MANIFEST_DIR");
-            let file = format!("{root}/../../examples/lessons/{lesson}.{lang}.md");
+            let file = format!("{root}/../../../examples/lessons/{lesson}.{lang}.md");
             let text = std::fs::read_to_string(&file).unwrap().replace(' ', "");
             for key in keys.split(' ') {
                 let line = format!("{key}:{}", advice.at(key).to_json().replace('"', ""));

@@ -39,7 +39,7 @@ fn shuffled(value: &Value, rng: &mut Rng) -> String {
 }
 
 fn examples() -> Vec<String> {
-    let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../../examples");
+    let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../examples");
     let mut paths: BTreeSet<_> =
         std::fs::read_dir(folder).unwrap().map(|it| it.unwrap().path()).collect();
     paths.retain(|path| path.extension().is_some_and(|it| it == "yaml"));

@@ -306,7 +306,7 @@ fn atomic_types_match_openapi() {
     let element = Element::parse("k:{\"name\":\"a\"}").unwrap().unwrap();
     let containers = Shape::object(Resource::PODS.ty()).field("spec").unwrap().field("containers");
     assert!(containers.unwrap().child(&element).declares_field("image"));
-    let atomic = include_str!("../../../../tests/recordings/openapi/atomic-types.txt").lines();
+    let atomic = include_str!("../../../../../tests/recordings/openapi/atomic-types.txt").lines();
     let listed = ATOMIC.iter().map(|key| {
         let ty = named(key).unwrap();
         format!("{}.{}", ty.package, ty.name)

@@ -5,7 +5,7 @@ use sha2::{Digest, Sha256};
 use super::*;
 
 /// Links written by earlier versions, with their scripts.
-const SAMPLES: &str = include_str!("../../../../tests/recordings/links.txt");
+const SAMPLES: &str = include_str!("../../../../../tests/recordings/links.txt");
 
 /// Parses the samples: each is a link, followed by its script's lines prefixed with `| `.
 fn samples() -> Vec<(&'static str, String)> {

@@ -20,7 +20,7 @@ use orrery_view::subject::{ObjectId, Subject};
 const LINES_MAX: usize = 150;
 /// Maximum number of recent records searched for component lines.
 const RECORDS_MAX: usize = 200_000;
-const COLLECTOR: &str = include_str!("../../../../examples/logging.yaml");
+const COLLECTOR: &str = include_str!("../../../../../examples/logging.yaml");
 
 /// A log line: its time, seek target, source and text.
 type LogMatch = (Time, SeekTo, Cell, String);

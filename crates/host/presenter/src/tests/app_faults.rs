@@ -9,7 +9,7 @@ use super::*;
 fn shop() -> Page {
     let mut page = Page::new();
     page.run("kubectl create namespace shop");
-    let text = std::fs::read_to_string("../../examples/three-tier.yaml").unwrap();
+    let text = std::fs::read_to_string("../../../examples/three-tier.yaml").unwrap();
     let text = text.replace("\nmetadata:\n", "\nmetadata:\n  namespace: shop\n");
     page.perform(Intent::Apply { file: "shop.yaml".into(), text });
     page.play(60);

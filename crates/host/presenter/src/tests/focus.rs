@@ -39,7 +39,7 @@ fn sheets(view: &PlayerView) -> Vec<String> {
 /// Every later version must play this lesson.
 #[test]
 fn a_step_shows_fields_a_nodes_rules_and_a_tab_also_after_it_was_saved() {
-    let text = include_str!("../../../../tests/scenarios/lesson-with-fields.case");
+    let text = include_str!("../../../../../tests/scenarios/lesson-with-fields.case");
     let workspace = Workspace { selected: Some(Subject::Script), ..Workspace::default() };
     let saved = Page::opened(text).host.save(&workspace, OpenAt::Current).script;
     for views in [views(text), views(&saved)] {
@@ -89,7 +89,7 @@ fn a_step_cites_output_and_asks_for_the_optional_parts() {
 
 #[test]
 fn each_step_has_the_picture_that_it_chose() {
-    let step = play(include_str!("../../../../tests/scenarios/lesson-with-picture.case"));
+    let step = play(include_str!("../../../../../tests/scenarios/lesson-with-picture.case"));
     let expected = Focus {
         parts: Some(vec![Part::Containers, Part::Image]),
         nodes: vec!["node-1".into()],

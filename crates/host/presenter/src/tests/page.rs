@@ -214,7 +214,7 @@ impl<H: Host> Page<H> {
     }
 
     pub(super) fn apply(&mut self, name: &str) {
-        let text = std::fs::read_to_string(format!("../../examples/{name}.yaml")).unwrap();
+        let text = std::fs::read_to_string(format!("../../../examples/{name}.yaml")).unwrap();
         self.apply_text(&format!("{name}.yaml"), &text);
     }
 

@@ -235,7 +235,7 @@ fn first_fix(problem: &Diagnostic) -> Option<FixChoice> {
 
 #[test]
 fn an_example_with_several_mistakes_comes_to_run() {
-    let text = std::fs::read_to_string("../../examples/deployment.yaml").unwrap();
+    let text = std::fs::read_to_string("../../../examples/deployment.yaml").unwrap();
     let text = text.replace("apps/v1", "apps/v1beta2").replace("replicas:", "replica:");
     let text = text.replace("\nmetadata:\n", "\nmetadata:\n  namespace: new\n");
     assert_eq!(User::try_paste(&format!("Try this:\n\n```yaml\n{text}```\n")), Ok(()));

@@ -125,7 +125,7 @@ fn the_verdict_on_a_mutated_example_is_the_result_of_applying_it() {
     for seed in orrery_testkit::seeds("VERDICT", 6) {
         println!("ORRERY_VERDICT_SEED={seed}");
         let name = EXAMPLES[seed as usize % EXAMPLES.len()];
-        let text = std::fs::read_to_string(format!("../../examples/{name}.yaml")).unwrap();
+        let text = std::fs::read_to_string(format!("../../../examples/{name}.yaml")).unwrap();
         let mut rng = Rng::new(seed);
         let mut page = Page::new();
         assert_eq!(page.edit(&text).verdict, Verdict::Accepted, "{name}");

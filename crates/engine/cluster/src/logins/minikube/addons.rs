@@ -15,11 +15,11 @@ use super::{exiting, table};
 use crate::Cluster;
 use crate::logins::script::{Outcome, echo, kubectl, printed, run_script};
 
-const INGRESS: &str = include_str!("../../../../../examples/ingress-nginx.yaml");
+const INGRESS: &str = include_str!("../../../../../../examples/ingress-nginx.yaml");
 const ADMISSION: &str = include_str!("ingress-admission.yaml");
-const METRICS: &str = include_str!("../../../../../examples/metrics-server.yaml");
-const METALLB: &str = include_str!("../../../../../examples/metallb.yaml");
-const POOL: &str = include_str!("../../../../../examples/metallb-pool.yaml");
+const METRICS: &str = include_str!("../../../../../../examples/metrics-server.yaml");
+const METALLB: &str = include_str!("../../../../../../examples/metallb.yaml");
+const POOL: &str = include_str!("../../../../../../examples/metallb-pool.yaml");
 
 /// The edits that make the library's ingress-nginx serve every Ingress at the primary node.
 const INGRESS_EDITS: [(&str, &str); 8] = [
