@@ -12,6 +12,7 @@ pub mod controllers;
 pub mod dns;
 pub(crate) mod etcd;
 pub mod kubelet;
+pub(crate) mod lang;
 pub(crate) mod manifest;
 pub(crate) mod scenario;
 pub mod scheduler;

@@ -46,19 +46,19 @@ fn write_rows(page: &mut String, owner: &str, source: &str) {
         if !line.trim_start().starts_with("#[deprecated") {
             continue;
         }
-        if lines[at + 1].trim() == "|lang|" {
-            // One attribute covers all the methods of a `forward!` block.
-            let block: String = lines[at + 2..].concat();
-            for method in block.split('}').next().unwrap().split_terminator(';') {
-                let old = name(method);
-                let new = method.split("lang.").nth(1).unwrap().split('(').next().unwrap();
-                writeln!(page, "| `{owner}` | `Lang::{old}` | renamed to `{new}` |").unwrap();
-            }
-        } else {
-            let item = item_path(&lines[..at + 2]);
-            let note = line.split('"').nth(1).expect("the note is on the attribute's line");
-            writeln!(page, "| `{owner}` | `{item}` | {note} |").unwrap();
-        }
+        let item = item_path(&lines[..at + 2]);
+        let note = line.split('"').nth(1).expect("the note is on the attribute's line");
+        writeln!(page, "| `{owner}` | `{item}` | {note} |").unwrap();
+    }
+}
+
+/// Appends a row for each line `OLD(…) -> TYPE = NEW;` of the renamed methods of `Lang`.
+fn write_lang_rows(page: &mut String, source: &str) {
+    let (_, block) = source.split_once("\nrenamed! {").expect("the list of methods");
+    for method in block.trim_end_matches(['}', '\n']).split_terminator(';') {
+        let old = name(method);
+        let new = method.rsplit("= ").next().unwrap();
+        writeln!(page, "| `orrery::stress` | `Lang::{old}` | renamed to `{new}` |").unwrap();
     }
 }
 
@@ -67,7 +67,9 @@ fn the_page_of_renamed_items_is_current() {
     let mut page = INTRODUCTION.to_owned();
     page.push_str("\n## Items\n\n| Module | Item | Change |\n|---|---|---|\n");
     crate::tidy::walk(&checkout().join("src/compat"), "orrery", &mut |path, source| {
-        if let Some(module) = path.strip_suffix(".rs") {
+        if path.ends_with("lang/renamed.rs") {
+            write_lang_rows(&mut page, source);
+        } else if let Some(module) = path.strip_suffix(".rs") {
             write_rows(&mut page, &module.trim_end_matches("/mod").replace('/', "::"), source);
         }
     });
@@ -75,7 +77,7 @@ fn the_page_of_renamed_items_is_current() {
     page.push_str("| Crate | Method | Change |\n|---|---|---|\n");
     crate::tidy::walk(&checkout().join("crates"), "", &mut |path, source| {
         if path.ends_with(".rs") {
-            write_rows(&mut page, path.split('/').next().unwrap(), source);
+            write_rows(&mut page, path.split('/').nth(1).unwrap(), source);
         }
     });
     crate::manual::assert_generated("renamed.md", &page);

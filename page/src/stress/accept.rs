@@ -11,7 +11,7 @@ use crate::widgets::Button;
 use orrery_i18n::stress::actions as labels;
 use orrery_i18n::{Lang, chrome, in_each};
 use orrery_protocol::stress::Request;
-use orrery_view::stress::{Finding, Source};
+use orrery_report::{Finding, Source};
 
 /// The state of the open form.
 #[derive(Clone)]

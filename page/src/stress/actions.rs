@@ -15,7 +15,7 @@ use crate::text::t;
 use crate::widgets::{Button, ButtonKind};
 use orrery_i18n::stress::actions as labels;
 use orrery_i18n::{stress::page as stress_texts, workspace};
-use orrery_view::stress::{Finding, Row, RunId};
+use orrery_report::{Finding, Row, RunId};
 
 fn worst_of(row: &Row) -> Option<RunId> {
     let (_, seed) = row.runs.iter().zip(1..).min_by_key(|(it, _)| Reverse((it.mark, it.failed)))?;

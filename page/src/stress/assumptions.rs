@@ -11,7 +11,7 @@ use crate::page::page;
 use crate::text::t;
 use orrery_i18n::stress::actions as labels;
 use orrery_i18n::{Texts, stress as texts, traffic};
-use orrery_view::stress::{Options, Range, Sigterm};
+use orrery_report::{Options, Range, Sigterm};
 
 /// The unit of a field, in microseconds.
 type Unit = (f64, &'static Texts);

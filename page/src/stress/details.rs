@@ -17,8 +17,8 @@ use crate::text::label;
 use crate::widgets::{IconButton, diff};
 use orrery_i18n::stress::actions as labels;
 use orrery_i18n::{Texts, stress as texts};
+use orrery_report::{Disruption, Finding, Proposal, Row};
 use orrery_view::editor::Caret;
-use orrery_view::stress::{Disruption, Finding, Proposal, Row};
 
 #[component]
 pub(super) fn Details(selection: Selection) -> impl IntoView {

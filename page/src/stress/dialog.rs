@@ -19,7 +19,7 @@ use crate::text::t;
 use crate::widgets::{Button, Modal};
 use orrery_i18n::stress::actions as labels;
 use orrery_i18n::{Texts, chrome, stress as texts};
-use orrery_view::stress::Report;
+use orrery_report::Report;
 
 /// The `id` of the form of assumptions, which the button that runs the test again submits.
 pub(super) const FORM: &str = "stress-assumptions";

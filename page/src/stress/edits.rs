@@ -14,7 +14,7 @@ use crate::text::t;
 use crate::widgets::Button;
 use orrery_i18n::stress::actions as labels;
 use orrery_i18n::{Bilingual, Lang, in_each, workspace};
-use orrery_view::stress::{Finding, Report, Source};
+use orrery_report::{Finding, Report, Source};
 
 #[derive(Clone)]
 pub(super) struct Edit {

@@ -9,7 +9,7 @@ use crate::page::{Page, page};
 use orrery_i18n::Texts;
 use orrery_i18n::stress as texts;
 use orrery_i18n::stress::actions as labels;
-use orrery_view::stress::{Finding, Severity};
+use orrery_report::{Finding, Severity};
 
 pub(super) fn finding_id(finding: usize) -> String {
     format!("stress-finding-{finding}")

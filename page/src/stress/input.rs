@@ -11,8 +11,8 @@ use crate::widgets::Button;
 use orrery_i18n::stress::actions as labels;
 use orrery_i18n::stress::page as stress_texts;
 use orrery_protocol::stress::Input;
+use orrery_report::Source;
 use orrery_view::library::script_of;
-use orrery_view::stress::Source;
 
 /// Returns the files with the texts that the editor has. A closed file keeps its text.
 pub(super) fn as_edited(page: Page, files: &[Source]) -> Vec<Source> {

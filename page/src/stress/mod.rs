@@ -33,8 +33,8 @@ use crate::page::{Page, page};
 use crate::text::Message;
 use orrery_i18n::Texts;
 use orrery_protocol::stress::{Input, Results};
+use orrery_report::{Finding, Options, Progress, Report};
 use orrery_view::Bilingual;
-use orrery_view::stress::{Finding, Options, Progress, Report};
 use runner::Runner;
 use selection::Selection;
 

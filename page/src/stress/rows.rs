@@ -10,7 +10,7 @@ use crate::page::page;
 use crate::panel::prose;
 use crate::text::t;
 use orrery_i18n::stress as texts;
-use orrery_view::stress::{Disruption, Mark, Report, Row, RowState};
+use orrery_report::{Disruption, Mark, Report, Row, RowState};
 
 pub(super) fn row_id(row: usize) -> String {
     format!("stress-row-{row}")

@@ -7,7 +7,7 @@ use leptos::prelude::*;
 use super::with_report;
 use crate::dom;
 use crate::page::Page;
-use orrery_view::stress::{Finding, Report};
+use orrery_report::{Finding, Report};
 
 #[derive(Clone, PartialEq, Eq)]
 struct FindingId {

@@ -15,7 +15,7 @@ use crate::text::{label, t};
 use crate::widgets::{Button, IconButton, diff};
 use orrery_i18n::stress::actions as labels;
 use orrery_i18n::{Message, chrome, workspace};
-use orrery_view::stress::{ProposalStep, Source, StepFile};
+use orrery_report::{ProposalStep, Source, StepFile};
 
 /// The steps that the user is taking.
 #[derive(Clone, PartialEq)]

@@ -6,7 +6,7 @@ use web_sys::KeyboardEvent;
 use super::watch::open_run;
 use crate::page::page;
 use orrery_i18n::stress::page as stress_texts;
-use orrery_view::stress::{Mark, Row, Run, RunId};
+use orrery_report::{Mark, Row, Run, RunId};
 
 pub(super) fn mark(mark: Mark) -> impl IntoView {
     view! { <span class="mark" data-mark=mark.name()></span> }

@@ -11,7 +11,7 @@ use crate::page::{Page, page};
 use crate::panel::prose;
 use orrery_i18n::stress::actions as labels;
 use orrery_i18n::{Lang, Texts, stress as texts};
-use orrery_view::stress::{Disruption, Mark, Report, Row, Severity, Source};
+use orrery_report::{Disruption, Mark, Report, Row, Severity, Source};
 
 /// Returns the title of the dialog.
 pub(super) fn title(page: Page) -> String {

@@ -11,8 +11,8 @@ use crate::widgets::{Button, IconButton};
 use orrery_i18n::stress::actions as labels;
 use orrery_i18n::{Lang, in_each, stress as texts, workspace};
 use orrery_protocol::stress::Request;
+use orrery_report::{RunId, Source};
 use orrery_view::Bilingual;
-use orrery_view::stress::{RunId, Source};
 
 /// The run that was opened last.
 #[derive(Default)]

@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 
-use orrery_view::stress::DiffLine;
+use orrery_report::DiffLine;
 
 /// The lines of a diff, each after its sign.
 pub fn diff(lines: &[DiffLine]) -> AnyView {

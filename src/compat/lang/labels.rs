@@ -1,8 +1,9 @@
 //! The released methods that return a constant text.
 
-use crate::{
-    Lang, chrome, compare, course, dashboards, manifests, network, operations, overview, panels,
-    raft, released, share, stage, stress, timebar, traffic, workspace,
+use super::{Lang, unshown};
+use orrery_i18n::{
+    chrome, compare, course, dashboards, diagnosis, manifests, network, operations, overview,
+    panels, raft, share, stage, stress, timebar, traffic, workspace,
 };
 
 /// Forwards each `method = CONSTANT` to that constant of the module.
@@ -11,7 +12,6 @@ macro_rules! forward {
         #[doc(hidden)]
         impl Lang {
             $($(
-                #[cfg_attr(clippy, deprecated(note = "use the message that it forwards to"))]
                 pub const fn $method(self) -> &'static str {
                     use $module as texts;
                     texts::$constant[self as usize]
@@ -110,6 +110,8 @@ forward! {
         cloud_add = CLOUD_ADD, cloud_start = CLOUD_START, cloud_stop = CLOUD_STOP,
         cloud_delete_route = CLOUD_DELETE_ROUTE, cloud_inject_fault = CLOUD_INJECT_FAULT,
         cloud_clear_faults = CLOUD_CLEAR_FAULTS, advice_title = ADVICE_TITLE,
+    }
+    diagnosis {
         advice_sold_out = ADVICE_SOLD_OUT, advice_no_machines = ADVICE_NO_MACHINES,
         advice_other_zone = ADVICE_OTHER_ZONE, advice_unbound = ADVICE_UNBOUND,
         advice_attached = ADVICE_ATTACHED, advice_full_disk = ADVICE_FULL_DISK,
@@ -199,7 +201,7 @@ forward! {
         raft_free_disk = FREE_DISK, raft_corrupt = CORRUPT, raft_wipe = WIPE,
         raft_learner = LEARNER, raft_actions = ACTIONS, raft_pick = PICK,
     }
-    released::unshown {
+    unshown {
         show_workloads = SHOW_WORKLOADS, view_placement = VIEW_PLACEMENT, toggle_left = TOGGLE_LEFT,
         toggle_right = TOGGLE_RIGHT, toggle_dock = TOGGLE_DOCK, maximize_dock = MAXIMIZE_DOCK,
         resize_dock = RESIZE_DOCK, welcome = WELCOME, start_yaml = START_YAML,

@@ -1,11 +1,6 @@
-//! The released methods of `Lang`, which only forward to the messages. They cannot move to another
-//! crate, and none is added. Clippy warns if the product calls one.
+//! The released methods of `Lang` that take arguments, or that return a `String`.
 
-#![allow(deprecated, reason = "an earlier name forwards to the later one")]
-
-mod labels;
-mod unshown;
-
+use orrery_report::{Disruption, Progress, Run};
 use orrery_view::compare::{DiffMark, SubjectState};
 use orrery_view::document::{Imported, OpenError};
 use orrery_view::inspector::StageView;
@@ -16,26 +11,25 @@ use orrery_view::overview::{Cell, Overview, PodState, Totals};
 use orrery_view::pod::PodDisplayState;
 use orrery_view::raft::{MemberAction, MessageAction, SafetyInvariant, StabilityWarning};
 use orrery_view::story::{ActivityEvent, Actor, Explanation, Sentence, WriteStage};
-use orrery_view::stress::{Disruption, Progress, Run};
 use orrery_view::traffic::failure::Party;
 use orrery_view::walkthrough::StepContent;
 use smol_str::SmolStr;
 
-use crate::{
-    Lang, ProblemKind, chrome, compare, course, dashboards, document, machine, network, operations,
+use super::{Lang, unshown};
+use orrery_i18n::{
+    ProblemKind, chrome, compare, course, dashboards, document, machine, network, operations,
     overview, panels, raft, share, stage, story, stress, timebar, traffic, workspace,
 };
 
-/// Defines a method for each `fn name(arguments) -> Type = body;`, with `self` under a given name.
+/// Defines a method for each `fn name(arguments) -> Type = body;`. `body` has the language by a name.
 macro_rules! forward {
-    (#[$attribute:meta] |$lang:ident|
+    (|$lang:ident|
      $($($word:ident)+ ($($arg:ident: $ty:ty),*) -> $output:ty = $body:expr;)*) => {
         #[doc(hidden)]
         impl Lang {
             $(
-                #[$attribute]
                 pub $($word)+(self, $($arg: $ty),*) -> $output {
-                    let $lang = self;
+                    let $lang = self.internal();
                     $body
                 }
             )*
@@ -44,7 +38,6 @@ macro_rules! forward {
 }
 
 forward! {
-    #[cfg_attr(clippy, deprecated(note = "use the message that it forwards to"))]
     |lang|
     fn cluster_summary(masters: usize, workers: usize, seed: u64) -> String =
         chrome::cluster_summary(masters, workers, seed).text(lang);
@@ -65,7 +58,7 @@ forward! {
     fn machine_logged_in(name: &str) -> String = dashboards::machine_logged_in(name).plain(lang);
     fn machine_healthy(name: &str) -> String = dashboards::machine_healthy(name).plain(lang);
     fn machine_go_to(file: &str, line: usize) -> String =
-        dashboards::machine_go_to(file, line).plain(lang);
+        machine::go_to(file, line).plain(lang);
     fn machine_calls(call: &str, pod: &str) -> String =
         dashboards::machine_calls(call, pod).plain(lang);
     fn drill_fixed(name: &str) -> String = dashboards::drill_fixed(name).plain(lang);
@@ -245,49 +238,4 @@ forward! {
     fn party_state(party: &Party, is_on: bool, has_pod: bool) -> &'static str =
         traffic::party_state(party, is_on, has_pod)[lang];
     fn files_rejected(names: &[String]) -> String = workspace::files_rejected(names).plain(lang);
-}
-
-forward! {
-    #[deprecated(note = "renamed; see docs/reference/generated/renamed.md")]
-    |lang|
-    fn grain_message() -> &'static str = lang.step_message();
-    fn grain_write() -> &'static str = lang.step_write();
-    fn grain_action() -> &'static str = lang.step_action();
-    fn grain_tick() -> &'static str = lang.step_tick();
-    fn grain_tick_hint() -> &'static str = lang.step_tick_hint();
-    fn grain_phase() -> &'static str = lang.step_phase();
-    fn grain_phase_hint() -> &'static str = lang.step_phase_hint();
-    fn grain_term() -> &'static str = lang.step_term();
-    fn grain_term_hint() -> &'static str = lang.step_term_hint();
-    fn grain_message_hint() -> &'static str = lang.step_message_hint();
-    fn grain_write_hint() -> &'static str = lang.step_write_hint();
-    fn grain_action_hint() -> &'static str = lang.step_action_hint();
-    fn grain_commit() -> &'static str = lang.step_commit();
-    fn grain_commit_hint() -> &'static str = lang.step_commit_hint();
-    fn deed(event: &ActivityEvent) -> Sentence = lang.event(event);
-    fn answer(explanation: &Explanation) -> Sentence = lang.explanation(explanation);
-    fn marker_trouble() -> &'static str = lang.marker_unschedulable();
-    fn hand_scale() -> &'static str = lang.action_scale();
-    fn hand_delete_pod() -> &'static str = lang.action_delete_pod();
-    fn hand_delete() -> &'static str = lang.action_delete();
-    fn hand_heal_all() -> &'static str = lang.action_heal_all();
-    fn hand_heal_all_hint() -> &'static str = lang.action_heal_all_hint();
-    fn hand_stop(host: &str) -> String = lang.action_stop(host);
-    fn hand_stop_leader(host: &str) -> String = lang.action_stop_leader(host);
-    fn hand_start(host: &str) -> String = lang.action_start(host);
-    fn hand_restart(host: &str) -> String = lang.action_restart(host);
-    fn hand_isolate(host: &str) -> String = lang.action_isolate(host);
-    fn hand_cut(a: &str, b: &str) -> String = lang.action_cut(a, b);
-    fn hand_heal(a: &str, b: &str) -> String = lang.action_heal(a, b);
-    fn raft_said() -> &'static str = lang.raft_log_lines();
-    fn raft_luck() -> &'static str = lang.raft_timer_jitter();
-    fn raft_troupe() -> &'static str = lang.raft_sandbox_members();
-    fn raft_hands() -> &'static str = lang.raft_actions();
-    fn raft_unrest(warning: StabilityWarning) -> String = lang.raft_stability_warning(warning);
-    fn raft_known(matched: u64, next: u64) -> String = lang.raft_progress(matched, next);
-    const fn lamp(invariant: SafetyInvariant) -> &'static str = lang.invariant(invariant);
-    const fn lamp_reason(invariant: SafetyInvariant) -> &'static str =
-        lang.invariant_reason(invariant);
-    const fn message_deed(action: MessageAction) -> &'static str = lang.message_action(action);
-    const fn member_deed(action: MemberAction) -> &'static str = lang.member_action(action);
 }

@@ -4,9 +4,9 @@
 
 use orrery_view::compare::DiffMark;
 
-use crate::{Message, Texts};
+use orrery_lang::{Message, Texts};
 
-crate::texts! {
+orrery_lang::texts! {
     ONLY_HERE = "only on this branch", "이 브랜치에만 있음";
     DIFFERS = "differs on the other branch", "다른 브랜치와 상태가 다름";
     SHOW_WORKLOADS = "See your pods on the map", "맵에서 파드 보기";

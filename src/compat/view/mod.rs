@@ -4,10 +4,45 @@
 //! copy of `examples/`.
 
 pub use orrery_protocol::{pace, remote, worker};
-pub use orrery_ui_model::{actions, announce, console, keys, share};
+pub use orrery_ui_model::{console, keys, share};
 pub use orrery_view::*;
 
-pub use orrery_i18n as i18n;
+pub use orrery_report as stress;
+
+pub mod actions {
+    use orrery_view::picture::Picture;
+    use orrery_view::subject::Subject;
+
+    use super::i18n::Lang;
+
+    pub use orrery_ui_model::actions::*;
+
+    pub fn actions_for(picture: &Picture, subject: &Subject, lang: Lang) -> Vec<MenuGroup> {
+        orrery_ui_model::actions::actions_for(picture, subject, lang.internal())
+    }
+
+    pub fn break_menu(picture: &Picture, lang: Lang) -> Vec<MenuGroup> {
+        orrery_ui_model::actions::break_menu(picture, lang.internal())
+    }
+}
+
+pub mod announce {
+    use orrery_view::pod::PodView;
+
+    use super::i18n::Lang;
+
+    pub use orrery_ui_model::announce::*;
+
+    pub fn pods_sentence<'a>(pods: impl Iterator<Item = &'a PodView>, lang: Lang) -> String {
+        orrery_ui_model::announce::pods_sentence(pods, lang.internal())
+    }
+}
+
+pub mod i18n {
+    pub use orrery_i18n::*;
+
+    pub use crate::compat::lang::Lang;
+}
 
 pub mod editor {
     pub use orrery_view::editor::*;
@@ -42,9 +77,18 @@ pub mod panel {
     pub use orrery_view::editor::is_on_machine;
 }
 
+use host::Host as _;
+
 /// Implements `Host` for a wrapper by forwarding to its field.
 macro_rules! forward_host {
     ($wrapper:ty) => {
+        impl $wrapper {
+            /// Builds a panel, like the trait's method, in the library's `Lang`.
+            pub fn panel(&mut self, topic: &panel::Topic, lang: i18n::Lang) -> panel::Panel {
+                self.0.panel(topic, lang.internal())
+            }
+        }
+
         impl host::Host for $wrapper {
             fn send(&mut self, intent: intent::Intent) {
                 self.0.send(intent);
@@ -64,7 +108,7 @@ macro_rules! forward_host {
             fn logs(&self, subject: &subject::Subject) -> String {
                 self.0.logs(subject)
             }
-            fn panel(&mut self, topic: &panel::Topic, lang: i18n::Lang) -> panel::Panel {
+            fn panel(&mut self, topic: &panel::Topic, lang: orrery_lang::Lang) -> panel::Panel {
                 self.0.panel(topic, lang)
             }
             fn export(&self) -> String {
@@ -177,7 +221,7 @@ pub mod float {
 
 #[deprecated(note = "renamed to `actions`")]
 pub mod hands {
-    pub use orrery_ui_model::actions::*;
+    pub use super::actions::*;
 
     #[deprecated(note = "renamed to `MenuAction`")]
     pub use orrery_ui_model::actions::MenuAction as Act;
@@ -189,7 +233,7 @@ pub mod hands {
     pub type HandGroup = MenuGroup;
 
     #[deprecated(note = "renamed to `actions_for`")]
-    pub use orrery_ui_model::actions::actions_for as hands_for;
+    pub use super::actions::actions_for as hands_for;
 }
 
 #[deprecated(note = "renamed to `editor`")]
@@ -261,5 +305,5 @@ pub mod subject {
 
 #[deprecated(note = "renamed to `i18n`")]
 pub mod words {
-    pub use orrery_i18n::*;
+    pub use super::i18n::*;
 }

@@ -203,7 +203,11 @@ mod tests {
         check("xtask/src/a.rs", &function(100), &[]);
         check("xtask/src/a.rs", &function(101), &[(1, "`f` has 101 lines")]);
         check("crates/base/sim/src/a.rs", &format!("{LONG_MATCH}{}", function(101)), &[]);
-        check("crates/base/sim/src/a.rs", &format!("// long: \n{}", function(101)), &[(2, "split it")]);
+        check(
+            "crates/base/sim/src/a.rs",
+            &format!("// long: \n{}", function(101)),
+            &[(2, "split it")],
+        );
         check(
             "crates/base/sim/src/a.rs",
             &format!("trait T {{ fn g(); }}\n{}", function(101)),
@@ -222,7 +226,11 @@ mod tests {
         );
         check("tests/engine/a.rs", "let start = Instant::now();", &[(1, "time is an argument")]);
         check("page/src/a.rs", "use std::collections::HashMap;", &[]);
-        check("crates/api/api/src/a.rs", "/// Unlike a HashMap.\nconst A: &str = \"Instant\";", &[]);
+        check(
+            "crates/api/api/src/a.rs",
+            "/// Unlike a HashMap.\nconst A: &str = \"Instant\";",
+            &[],
+        );
     }
 
     #[test]
@@ -234,8 +242,16 @@ mod tests {
 
     #[test]
     fn no_test_is_ignored() {
-        check("crates/base/sim/src/a.rs", "#[test]\n#[ignore = \"slow\"]\nfn f() {}", &[(2, "ignored")]);
-        check("crates/base/sim/src/a.rs", "#[cfg_attr(miri, ignore)]\nfn f() {}", &[(1, "ignored")]);
+        check(
+            "crates/base/sim/src/a.rs",
+            "#[test]\n#[ignore = \"slow\"]\nfn f() {}",
+            &[(2, "ignored")],
+        );
+        check(
+            "crates/base/sim/src/a.rs",
+            "#[cfg_attr(miri, ignore)]\nfn f() {}",
+            &[(1, "ignored")],
+        );
     }
 
     #[test]
@@ -243,7 +259,11 @@ mod tests {
         let prose = "words ".repeat(20);
         let many = "a + ".repeat(30);
         check("crates/base/sim/src/a.rs", &format!("const A: &str = \"{prose}\";"), &[]);
-        check("crates/base/sim/src/a.rs", &format!("const A: u8 = {many}a;"), &[(1, "break the line")]);
+        check(
+            "crates/base/sim/src/a.rs",
+            &format!("const A: u8 = {many}a;"),
+            &[(1, "break the line")],
+        );
         check(
             "crates/base/sim/src/a.rs",
             &format!("/// \"{prose}\"\nfn f() {{}}"),

@@ -5,8 +5,8 @@
 use orrery_api::types::{Node, Pod};
 use orrery_api::{Object, Resource};
 use orrery_cluster::Component;
-use orrery_i18n::application as texts;
-use orrery_i18n::diagnosis::{DRILL, Fault};
+use orrery_finding_texts::application as texts;
+use orrery_finding_texts::diagnosis::{DRILL, Fault};
 use orrery_sim::SharedSort;
 
 use super::applied::{self, Manifests, Refusal};

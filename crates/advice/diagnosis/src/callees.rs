@@ -2,7 +2,7 @@
 
 use orrery_api::{Codec, Key, Object, Resource, Value};
 use orrery_app::{Call, Template, calls_of, workloads_behind};
-use orrery_i18n::{application as labels, rules as findings};
+use orrery_finding_texts::{application as labels, rules as findings};
 use orrery_images::behavior::Behavior;
 
 use super::lacks::Need;

@@ -42,22 +42,20 @@ pub(crate) fn diagnose(ctx: Context<'_>, claim: &Object) -> Option<Diagnosis> {
     } else if has_volume(ctx, &value) {
         ctx.diagnosis(texts::claim_binding())
     } else if class_name.is_empty() {
-        ctx.diagnosis(texts::no_class(name)).fix(orrery_i18n::dashboards::ADVICE_NO_CLASS[ctx.lang])
+        ctx.diagnosis(texts::no_class(name)).fix(texts::ADVICE_NO_CLASS[ctx.lang])
     } else if class.is_none() {
-        ctx.diagnosis(texts::class_missing(class_name))
-            .fix(orrery_i18n::dashboards::ADVICE_NO_CLASS[ctx.lang])
+        ctx.diagnosis(texts::class_missing(class_name)).fix(texts::ADVICE_NO_CLASS[ctx.lang])
     } else if provisioner == NO_PROVISIONER {
         ctx.diagnosis(texts::no_volume(name, class_name))
     } else if failure.is_some() {
-        ctx.diagnosis(texts::provisioning(name, provisioner))
-            .fix(orrery_i18n::dashboards::ADVICE_NO_DISK[ctx.lang])
+        ctx.diagnosis(texts::provisioning(name, provisioner)).fix(texts::ADVICE_NO_DISK[ctx.lang])
     } else if is_new && (has_driver || event.is_none())
         || volumes::waits_for_consumer(class.as_ref()) && !is_selected
     {
         ctx.diagnosis(texts::claim_binding())
     } else {
         ctx.diagnosis(texts::no_driver(name, provisioner))
-            .fix(orrery_i18n::dashboards::ADVICE_NO_PROVISIONER[ctx.lang])
+            .fix(texts::ADVICE_NO_PROVISIONER[ctx.lang])
     };
     let needs_volume = volume.is_empty() && (class.is_none() || provisioner == NO_PROVISIONER);
     let found =

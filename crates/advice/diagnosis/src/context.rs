@@ -6,7 +6,7 @@ use orrery_api::types::{Event, EventBody};
 use orrery_api::{Key, Object, Resource, Timestamp};
 use orrery_apiserver::key_of;
 use orrery_cluster::{Cluster, Record, Session};
-use orrery_i18n::{Lang, Message, Texts};
+use orrery_lang::{Lang, Message, Texts};
 use orrery_scheduler::{self as scheduler, explain::Decision};
 use orrery_sim::SharedSort;
 

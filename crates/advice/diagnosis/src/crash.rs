@@ -2,8 +2,8 @@
 
 use orrery_api::{Object, Resource};
 use orrery_app::Template;
-use orrery_i18n::app_faults::{self as texts, CRASH_CODE, CRASH_KEY};
-use orrery_i18n::diagnosis::Fault;
+use orrery_finding_texts::app_faults::{self as texts, CRASH_CODE, CRASH_KEY};
+use orrery_finding_texts::diagnosis::Fault;
 
 use super::{Context, Diagnosis, Severity, shell};
 

@@ -4,7 +4,7 @@ use smol_str::SmolStr;
 
 use orrery_api::{Object, Resource, Value};
 use orrery_cluster::Cluster;
-use orrery_i18n::{Bilingual, Lang, in_each};
+use orrery_lang::{Bilingual, Lang, in_each};
 
 use super::resource_of;
 use super::texts::{self, Fault};

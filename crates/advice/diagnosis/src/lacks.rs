@@ -4,7 +4,7 @@
 
 use orrery_api::{Object, Resource, Value};
 use orrery_app::template_path;
-use orrery_i18n::application as texts;
+use orrery_finding_texts::application as texts;
 use orrery_terminal::results::Failure;
 
 use super::applied::{self, Refusal};

@@ -59,7 +59,8 @@ mod zones;
 
 use orrery_api::{Object, Resource, Str};
 use orrery_cluster::Cluster;
-use orrery_i18n::{diagnosis as texts, shorten};
+use orrery_finding_texts::diagnosis as texts;
+use orrery_lang::shorten;
 use orrery_machines::diagnosis::ProblemKind;
 use placeholders::Placeholders;
 
@@ -67,7 +68,7 @@ pub use calls::{CallNote, call_notes};
 pub use context::Context;
 pub use node::is_cut_off;
 pub use orrery_app::ObjectRef;
-pub use orrery_i18n::diagnosis::Severity;
+pub use orrery_finding_texts::diagnosis::Severity;
 pub use orrery_rules::pairs;
 pub use placeholders::is_placeholder_secret;
 pub use scheduling::{Shortage, taint};

@@ -1,7 +1,7 @@
 //! Describes a fault in a machine's files or services.
 
 use orrery_cluster::Cluster;
-use orrery_i18n::{Lang, shorten};
+use orrery_lang::{Lang, shorten};
 use orrery_machines::diagnosis::{Finding, ProblemKind};
 use orrery_sim::HostId;
 
@@ -21,13 +21,17 @@ pub struct FindingText {
 /// Describes a finding on `host`.
 pub fn describe(cluster: &Cluster, host: HostId, finding: &Finding, lang: Lang) -> FindingText {
     let machine = cluster.topology().name(host);
-    let (title, text) =
-        orrery_i18n::machine::problem(text_key(finding.kind), &finding.program, machine, lang);
+    let (title, text) = orrery_finding_texts::machine::problem(
+        text_key(finding.kind),
+        &finding.program,
+        machine,
+        lang,
+    );
     let remedy = finding.location.as_ref().and_then(|(path, line)| {
         let name = format!("{machine}:{path}");
         let text = cluster.terminal().file(&name)?.to_string();
         let label =
-            orrery_i18n::dashboards::machine_go_to(path.rsplit('/').next()?, *line).plain(lang);
+            orrery_finding_texts::machine::go_to(path.rsplit('/').next()?, *line).plain(lang);
         Some((label, Remedy::OpenFile { name, text, line: *line }))
     });
     let is_harmless = matches!(finding.kind, ProblemKind::IgnoredFlag | ProblemKind::NotJoined);
@@ -42,8 +46,8 @@ pub fn drill_fault(cluster: &Cluster, lang: Lang) -> Option<FindingText> {
     Some(describe(cluster, host, &finding?, lang))
 }
 
-const fn text_key(kind: ProblemKind) -> orrery_i18n::ProblemKind {
-    use orrery_i18n::ProblemKind as Text;
+const fn text_key(kind: ProblemKind) -> orrery_finding_texts::machine::ProblemKind {
+    use orrery_finding_texts::machine::ProblemKind as Text;
     match kind {
         ProblemKind::NotJoined => Text::NotJoined,
         ProblemKind::Stopped => Text::Stopped,

@@ -1,7 +1,7 @@
 //! The images of a workload that no registry has, as things that the cluster lacks.
 
 use orrery_api::Value;
-use orrery_i18n::application as labels;
+use orrery_finding_texts::application as labels;
 use orrery_kubelet::cri::{Reference, resolve};
 
 use super::lacks::{Need, pod_spec};

@@ -1,7 +1,7 @@
 //! Diagnosis of objects that do nothing without an add-on, each with the commands that add it.
 
 use orrery_api::{Object, Resource, Value};
-use orrery_i18n::application;
+use orrery_finding_texts::application;
 
 use super::lacks::Need;
 use super::texts::Fault;
@@ -113,7 +113,7 @@ fn install(ctx: Context<'_>, addon: &Addon, document: &Value, fault: Fault) -> N
 }
 
 fn need(ctx: Context<'_>, what: &str, document: &Value, line: String, fault: Fault) -> Need {
-    let kind = orrery_i18n::story::kind_name(document.at("kind").text(), ctx.lang);
+    let kind = orrery_lang::kind_name(document.at("kind").text(), ctx.lang);
     let label = application::addon_for(what, kind, document.at("metadata").at("name").text());
     Need::new(ctx.format(label), line, vec![ctx.diagnosis(fault)])
 }
@@ -189,7 +189,7 @@ fn address(ctx: Context<'_>, document: &Value, namespace: Option<&str>) -> Optio
     let waits = namespace.is_none_or(|namespace| {
         ctx.list(Resource::SERVICES, namespace).any(|it| lacks_address(&it.to_value()))
     });
-    let kind = orrery_i18n::story::kind_name(document.at("kind").text(), ctx.lang);
+    let kind = orrery_lang::kind_name(document.at("kind").text(), ctx.lang);
     let fault = texts::no_controller_address(document.at("metadata").at("name").text(), kind);
     (waits && lacks_balancer(ctx)).then(|| install(ctx, &METALLB, document, fault))
 }

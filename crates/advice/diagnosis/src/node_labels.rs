@@ -2,7 +2,7 @@
 
 use orrery_api::types::{Node, PodSpec};
 use orrery_api::{Codec, Object, Resource, Value};
-use orrery_i18n::application;
+use orrery_finding_texts::application;
 
 use super::lacks::{Need, pod_spec};
 use super::{Context, ZONE, node, pairs, shell, texts};

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use orrery_api::types::{Lease, Node, Pod, ReplicaSet, Taint};
 use orrery_api::{Object, Resource};
 use orrery_cluster::Component;
-use orrery_i18n::Message;
+use orrery_lang::Message;
 use orrery_sim::{Duration, HostId};
 
 use super::{Context, is_drill_unsolved, node, texts};

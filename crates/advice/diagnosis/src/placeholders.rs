@@ -2,7 +2,7 @@
 
 use orrery_api::{Object, Resource, Value, base64, volumes};
 use orrery_app::{near_miss, references};
-use orrery_i18n::application;
+use orrery_finding_texts::application;
 use orrery_kubelet::cri::Reference;
 use orrery_sim::Fingerprint;
 
@@ -300,7 +300,7 @@ impl<'a> Placeholders<'a> {
         let commands: Vec<String> = self.missing.iter().map(|it| self.command(it)).collect();
         found.placeholders = self.missing.iter().map(|it| self.label(it)).collect();
         let line = [&commands, then].concat().join(" && ");
-        found.remedies.splice(0..0, self.ctx.run(orrery_i18n::application::PROVIDE, line));
+        found.remedies.splice(0..0, self.ctx.run(orrery_finding_texts::application::PROVIDE, line));
         found
     }
 

@@ -54,9 +54,9 @@ fn failed(ctx: Context<'_>, object: &Object, pod: &Pod) -> Option<Diagnosis> {
             let found = ctx.diagnosis(texts::evicted_memory(node));
             container::with_override(ctx, object, None, "memory", found)
         }
-        "Evicted" => ctx
-            .diagnosis(texts::evicted_disk(node))
-            .fix(orrery_i18n::dashboards::ADVICE_FULL_DISK[ctx.lang]),
+        "Evicted" => {
+            ctx.diagnosis(texts::evicted_disk(node)).fix(texts::ADVICE_FULL_DISK[ctx.lang])
+        }
         "DeadlineExceeded" => ctx.diagnosis(texts::deadline()),
         _ => ctx.diagnosis(texts::rejected(node, reason)),
     };
@@ -108,9 +108,9 @@ fn setup_fault(ctx: Context<'_>, object: &Object, pod: &Pod) -> Option<Diagnosis
             let found = ctx.diagnosis(texts::no_csi_driver(volume, &pod.spec.node_name));
             stand_ins::volume(ctx, object, volume, found)
         }
-        "FailedAttachVolume" if message.contains("Multi-Attach") => ctx
-            .diagnosis(texts::multi_attach(volume))
-            .fix(orrery_i18n::dashboards::ADVICE_ATTACHED[ctx.lang]),
+        "FailedAttachVolume" if message.contains("Multi-Attach") => {
+            ctx.diagnosis(texts::multi_attach(volume)).fix(texts::ADVICE_ATTACHED[ctx.lang])
+        }
         "FailedMount" | "FailedAttachVolume" => {
             stand_ins::volume(ctx, object, volume, ctx.diagnosis(texts::mount(volume)))
         }

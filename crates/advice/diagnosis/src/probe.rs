@@ -2,7 +2,7 @@
 
 use orrery_api::Value;
 use orrery_api::types::{ContainerStateTerminated, EventBody};
-use orrery_i18n::shorten;
+use orrery_lang::shorten;
 
 use super::container::{PodContainer, with_override};
 use super::{Context, Diagnosis, texts, upstream};

@@ -61,18 +61,18 @@ fn classify(ctx: Context<'_>, object: &Object, pod: &Pod, message: &str) -> Diag
             ctx.diagnosis(texts::spread_label(keys.min_by_key(labeled).unwrap_or_default()))
         }
         () if has("topology spread") => ctx.diagnosis(texts::spread()),
-        () if has("PersistentVolume's node affinity") => ctx
-            .diagnosis(texts::volume_zone())
-            .fix(orrery_i18n::dashboards::ADVICE_OTHER_ZONE[ctx.lang]),
+        () if has("PersistentVolume's node affinity") => {
+            ctx.diagnosis(texts::volume_zone()).fix(texts::ADVICE_OTHER_ZONE[ctx.lang])
+        }
         () if has("available persistent volumes") => ctx.diagnosis(texts::volume_elsewhere()),
         () if has("max volume count") => ctx.diagnosis(texts::volume_count()),
         () if has("ReadWriteOncePod") => ctx.diagnosis(texts::volume_exclusive()),
         () if has("Insufficient ") => insufficient(ctx, object, message),
         () if has("Too many pods") => ctx.diagnosis(texts::too_many_pods()),
         () if has("free ports") => ctx.diagnosis(texts::host_port()),
-        () if has("unbound immediate") => ctx
-            .diagnosis(texts::claim_binding())
-            .fix(orrery_i18n::dashboards::ADVICE_UNBOUND[ctx.lang]),
+        () if has("unbound immediate") => {
+            ctx.diagnosis(texts::claim_binding()).fix(texts::ADVICE_UNBOUND[ctx.lang])
+        }
         () => no_candidate(ctx, pod).unwrap_or_else(|| ctx.diagnosis(texts::unschedulable())),
     }
 }
@@ -151,10 +151,10 @@ fn with_autoscaler(ctx: Context<'_>, object: &Object, found: Diagnosis) -> Diagn
     let reasons = ["FailedToScaleUpGroup", "NotTriggerScaleUp", "TriggeredScaleUp"];
     let Some(event) = ctx.last_event(object, &reasons) else { return found };
     match event.reason.as_str() {
-        "FailedToScaleUpGroup" => found.fix(orrery_i18n::dashboards::ADVICE_SOLD_OUT[ctx.lang]),
+        "FailedToScaleUpGroup" => found.fix(texts::ADVICE_SOLD_OUT[ctx.lang]),
         "TriggeredScaleUp" => found.fix(&ctx.format(texts::SCALING_UP)),
         _ if event.message.contains("max node group size") => {
-            found.fix(orrery_i18n::dashboards::ADVICE_NO_MACHINES[ctx.lang])
+            found.fix(texts::ADVICE_NO_MACHINES[ctx.lang])
         }
         _ => found,
     }

@@ -229,7 +229,7 @@ fn balancer(ctx: Context<'_>, object: &Object, service: &Service) -> Option<Diag
     Some(match ctx.last_event(object, &failures) {
         Some(event) if event.reason == failures[0] => {
             let found = ctx.diagnosis(texts::balancer_failed()).evidence(&event.message);
-            found.fix(orrery_i18n::dashboards::ADVICE_NO_BALANCER[ctx.lang])
+            found.fix(texts::ADVICE_NO_BALANCER[ctx.lang])
         }
         Some(event) => ctx.diagnosis(texts::no_address()).evidence(&event.message),
         None if ctx.last_event(object, &["EnsuringLoadBalancer"]).is_some() => {

@@ -4,7 +4,7 @@ use orrery_api::types::Pod;
 use orrery_api::{Fields, Object, Resource, Value, volumes};
 use orrery_app::references::required_config;
 use orrery_app::{Template, template_path};
-use orrery_i18n::Texts;
+use orrery_lang::Texts;
 
 use super::container::PodContainer;
 use super::{Context, Diagnosis, Remedy, local_image, missing_images, placeholders, shell, texts};

@@ -6,7 +6,8 @@
 use orrery_api::Object;
 use orrery_cluster::steady::Failure;
 use orrery_cluster::{Cluster, Command};
-use orrery_i18n::{Lang, Message, application as texts};
+use orrery_finding_texts::application as texts;
+use orrery_lang::{Lang, Message};
 use orrery_sim::{Duration, Time};
 use orrery_terminal::{RunState, ShellAction};
 

@@ -4,9 +4,9 @@ use orrery_api::types::{Container, Pod, Service};
 use orrery_api::{Key, Object, Resource};
 use orrery_app::{Call, calls_of_pod};
 use orrery_cluster::Cluster;
-use orrery_i18n::Lang;
 use orrery_images::assumed::probes;
 use orrery_images::behavior::Behavior;
+use orrery_lang::Lang;
 
 use super::{Context, Diagnosis, ObjectRef, service, texts};
 

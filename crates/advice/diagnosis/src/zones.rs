@@ -1,7 +1,7 @@
 //! Diagnosis of pods that ask for zones in a cluster that has none.
 
 use orrery_api::{Object, Resource, Value};
-use orrery_i18n::application;
+use orrery_finding_texts::application;
 use orrery_rules::references::has_text;
 
 use super::lacks::{Need, pod_spec};

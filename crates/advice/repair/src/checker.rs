@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use orrery_i18n::repair as say;
+use orrery_finding_texts::repair as say;
 use orrery_manifest::{
     BYTES_MAX, Diagnoser, Diagnostic, Document, Issue, Severity, Span, SyntaxError, artifacts, read,
 };

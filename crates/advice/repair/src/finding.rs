@@ -1,6 +1,6 @@
 //! Findings and their fixes, as the editor shows them.
 
-use orrery_i18n::{Bilingual, Lang, Message};
+use orrery_lang::{Bilingual, Lang, Message};
 use orrery_manifest::{Severity, Span};
 
 use crate::repair::Repair;

@@ -3,7 +3,8 @@
 use std::ops::Range;
 
 use orrery_api::{Resource, Value, decode};
-use orrery_i18n::{Message, repair as say};
+use orrery_finding_texts::repair as say;
+use orrery_lang::Message;
 use orrery_manifest::{SyntaxError, read};
 
 use crate::checker::{Part, RootCause};

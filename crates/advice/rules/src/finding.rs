@@ -3,7 +3,8 @@
 use orrery_api::{Path, Value};
 use orrery_app::Breakage;
 use orrery_edit::Edit;
-use orrery_i18n::{Lang, Message, repair};
+use orrery_finding_texts::repair;
+use orrery_lang::{Lang, Message};
 
 use crate::application::Manifest;
 

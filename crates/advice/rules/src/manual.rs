@@ -1,6 +1,6 @@
 //! The manual's list of rules, and the manifests of its examples.
 
-use orrery_i18n::{Lang, Texts};
+use orrery_lang::{Lang, Texts};
 
 use crate::{RULES, Rule};
 

@@ -1,8 +1,8 @@
 //! The helpers of each rule's tests, and what holds for all rules.
 
 use orrery_api::Value;
-use orrery_i18n::Lang;
 use orrery_images::profile::Profiles;
+use orrery_lang::Lang;
 use orrery_sim::Rng;
 
 pub(crate) use crate::manual::WEB;

@@ -7,15 +7,12 @@
 //!
 //! Invariant: a message compiles only if each language uses exactly the declared arguments.
 
-use orrery_view::Bilingual;
-use orrery_view::story::{Sentence, TextSpan};
-use orrery_view::subject::{ObjectId, Subject};
 use std::fmt::Display;
 
 use smol_str::SmolStr;
 
 use crate::josa::Josa;
-use crate::{Lang, Texts};
+use crate::{Bilingual, Lang, Texts};
 
 /// The most characters that a brief message shows of an argument.
 const ARGUMENT_MAX: usize = 160;
@@ -28,6 +25,18 @@ const PARTICLES: [(&str, Josa); 5] = [
     ("으로", Josa::Toward),
 ];
 
+/// How a part of a template is marked.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Markup {
+    Plain,
+    /// In backticks: a name or a command.
+    Code,
+    /// In asterisks: the key phrase.
+    Strong,
+    /// In brackets.
+    Link,
+}
+
 /// The templates of a message in both languages, with the values of its arguments.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Message {
@@ -38,8 +47,9 @@ pub struct Message {
 }
 
 impl Message {
+    /// Creates a message for a macro, which has checked the templates against `names`.
     #[inline(never)]
-    pub(crate) fn new(templates: &Texts, names: &'static str, values: &[&dyn Display]) -> Self {
+    pub fn new(templates: &Texts, names: &'static str, values: &[&dyn Display]) -> Self {
         Self {
             templates: *templates,
             names,
@@ -69,29 +79,25 @@ impl Message {
         crate::in_each(|lang| self.brief(lang).into())
     }
 
-    /// Returns the text as spans: backticks enclose code, asterisks the key phrase, and brackets a
-    /// link. The links lead to `subjects` in turn, and then to the nodes that they name.
-    pub(crate) fn sentence(&self, lang: Lang, subjects: &[Subject]) -> Sentence {
+    /// Returns the text in parts, each with the markup that encloses it in the template.
+    pub fn parts(&self, lang: Lang) -> Vec<(Markup, SmolStr)> {
         const MARKS: [char; 4] = ['`', '*', '[', ']'];
-        let mut subjects = subjects.iter().cloned();
         let mut whole = String::new();
-        let mut spans = Sentence::new();
+        let mut parts = Vec::new();
         for (at, part) in self.templates[lang].split_inclusive(MARKS).enumerate() {
             let start = whole.len();
             self.fill(part.trim_end_matches(MARKS), &mut whole, &str::to_owned);
             let text = SmolStr::new(&whole[start..]);
-            spans.push(match at % 2 {
+            let markup = match at % 2 {
                 0 if text.is_empty() => continue,
-                0 => TextSpan::Text(text),
-                _ if part.ends_with('`') => TextSpan::Mono(text),
-                _ if part.ends_with('*') => TextSpan::Strong(text),
-                _ => {
-                    let subject = subjects.next().unwrap_or_else(|| ObjectId::node(&text).into());
-                    TextSpan::Link(text, subject)
-                }
-            });
+                0 => Markup::Plain,
+                _ if part.ends_with('`') => Markup::Code,
+                _ if part.ends_with('*') => Markup::Strong,
+                _ => Markup::Link,
+            };
+            parts.push((markup, text));
         }
-        spans
+        parts
     }
 
     fn format(&self, lang: Lang, argument_max: usize) -> String {
@@ -143,7 +149,7 @@ pub fn shorten(text: &str, max: usize) -> String {
 }
 
 /// Returns whether the templates together use all of `names`, and no other argument.
-pub(crate) const fn uses_exactly(mut templates: &[&str], names: &[&str]) -> bool {
+pub const fn uses_exactly(mut templates: &[&str], names: &[&str]) -> bool {
     let mut used = 0_u32;
     while let [template, others @ ..] = templates {
         templates = others;

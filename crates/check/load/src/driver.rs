@@ -10,7 +10,7 @@ use orrery_bundle::escape;
 use orrery_cluster::{Cluster, Command, Config, Moment, Session};
 use orrery_diagnosis::Context;
 use orrery_diagnosis::applied::apply_line;
-use orrery_i18n::Lang;
+use orrery_lang::Lang;
 use orrery_manifest::to_yaml;
 
 /// The longest time that anything is waited for.

@@ -1,8 +1,8 @@
 //! The units of a repository, each of which is tested by itself.
 
 use crate::Gap;
-use orrery_i18n::Message;
-use orrery_view::stress::{Options, Source, Surroundings};
+use orrery_lang::Message;
+use orrery_report::{Options, Source, Surroundings};
 
 /// The most workloads that one test takes.
 pub const WORKLOADS_MAX: usize = 50;

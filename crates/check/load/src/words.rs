@@ -2,9 +2,9 @@
 
 use std::fmt;
 
-use orrery_i18n::{Lang, Message};
+use orrery_lang::{Lang, Message};
 
-pub use orrery_i18n::{Bilingual as Words, in_both as both, in_each};
+pub use orrery_lang::{Bilingual as Words, in_both as both, in_each};
 
 /// Returns a message in one language, in full.
 pub fn say(lang: Lang, message: impl Into<Message>) -> String {

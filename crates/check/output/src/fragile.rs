@@ -3,10 +3,10 @@
 use std::collections::BTreeSet;
 
 use super::{open_findings, workload};
-use orrery_i18n::Texts;
-use orrery_i18n::stress::output;
+use orrery_finding_texts::stress::output;
+use orrery_lang::Texts;
 use orrery_load::words::push_new;
-use orrery_view::stress::{Finding, Report};
+use orrery_report::{Finding, Report};
 
 pub(super) struct FragileRow<'a> {
     pub workload: &'a str,

@@ -1,7 +1,7 @@
 //! A report as JSON. Scripts read these fields, so none may be renamed or removed.
 
 use super::{Watch, diff, document, link_notice, name, summary, workload};
-use orrery_i18n::Lang;
+use orrery_lang::Lang;
 use orrery_view::stress as view;
 use serde::Serialize;
 

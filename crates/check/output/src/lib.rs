@@ -10,9 +10,10 @@ mod sarif;
 mod summary;
 mod text;
 
-use orrery_i18n::{Lang, Texts, stress as texts};
+use orrery_finding_texts::stress as texts;
+use orrery_lang::{Lang, Texts};
 use orrery_load::words::say;
-use orrery_view::stress::{DiffLine, Disruption, Finding, Report, Row};
+use orrery_report::{DiffLine, Disruption, Finding, Report, Row};
 use serde::Serialize;
 
 pub use fragile::is_folded;

@@ -4,12 +4,12 @@
 use std::collections::BTreeMap;
 
 use super::{diff, marks, title, word, workload};
-use orrery_i18n::stress::{self as texts, output};
-use orrery_i18n::{Lang, Message};
+use orrery_finding_texts::stress::{self as texts, output};
+use orrery_lang::{Lang, Message};
 use orrery_load::words::say;
+use orrery_report::{Finding, Proposal, ProposalStep, Report, Row, RunId};
 use orrery_stress::Cause;
 use orrery_stress::weight;
-use orrery_view::stress::{Finding, Proposal, ProposalStep, Report, Row, RunId};
 
 pub(super) enum Part {
     Sentence(String),

@@ -1,10 +1,10 @@
 //! The summary of a report: its verdict, what qualifies that, and its lists of notes.
 
 use super::{name, open_findings, title, word};
-use orrery_i18n::stress::{self as texts, output};
-use orrery_i18n::{Lang, Texts};
+use orrery_finding_texts::stress::{self as texts, output};
+use orrery_lang::{Lang, Texts};
 use orrery_load::words::{push_new, say};
-use orrery_view::stress::{Disruption, Finding, Report, Row, RowState, Severity};
+use orrery_report::{Disruption, Finding, Report, Row, RowState, Severity};
 
 /// The most workloads that a sentence names.
 const NAMES_MAX: usize = 5;
@@ -23,11 +23,11 @@ pub(super) fn verdict(report: &Report, lang: Lang) -> String {
             of_change(word(lang, output::NOTHING_RAN))
         }
         _ if !report.progress.has_rows => {
-            return orrery_i18n::stress::page::incomplete(open).text(lang);
+            return orrery_finding_texts::stress::page::incomplete(open).text(lang);
         }
         Some(_) if open == 0 => of_change(word(lang, output::NOTHING_NEW)),
         Some(_) => of_change(&texts::count(lang, open, output::findings)),
-        None => orrery_i18n::stress::page::result(open).text(lang),
+        None => orrery_finding_texts::stress::page::result(open).text(lang),
     };
     let mut counts = Vec::new();
     for severity in Severity::ALL {

@@ -4,11 +4,11 @@ use super::fragile;
 use super::parts::{Part, Parts};
 use super::summary::{self, List};
 use super::{Watch, marks, name, open_findings, place, printable, title, word};
-use orrery_i18n::Lang;
-use orrery_i18n::stress::{self as texts, output};
+use orrery_finding_texts::stress::{self as texts, output};
+use orrery_lang::Lang;
 use orrery_load::words::say;
+use orrery_report::{Excerpt, Finding, Mark, Report, RowState, Severity};
 use orrery_stress::assumptions;
-use orrery_view::stress::{Excerpt, Finding, Mark, Report, RowState, Severity};
 
 const WIDTH: usize = 80;
 /// The longest name of a workload that shares a line with its marks.

@@ -8,8 +8,8 @@ use super::walk::matches;
 use crate::failure::{Failure, FailureKind};
 use crate::platform::shell_word;
 use orrery_load::Rendered;
+use orrery_report::{Recipe, Source, Tool};
 use orrery_userland::{gzip, tar_members};
-use orrery_view::stress::{Recipe, Source, Tool};
 
 pub(super) const INDEX: &str = "Chart.yaml";
 /// The most missing values that an error names.

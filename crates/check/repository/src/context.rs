@@ -8,7 +8,7 @@ use super::chart;
 use super::files::{self, identity};
 use super::part::Part;
 use orrery_load::{KUSTOMIZATIONS, Repository, Unit};
-use orrery_view::stress::Source;
+use orrery_report::Source;
 
 pub(super) struct Context {
     /// The folder in which the units are looked for.
@@ -84,7 +84,7 @@ fn inputs(unit: &Unit) -> BTreeSet<PathBuf> {
     let mut all: BTreeSet<PathBuf> = unit.sources.iter().map(of).collect();
     if let Some(recipe) = unit.sources.iter().find_map(|it| it.recipe.as_ref()) {
         all.extend(recipe.files.iter().map(of));
-        if recipe.tool == orrery_view::stress::Tool::Helm {
+        if recipe.tool == orrery_report::Tool::Helm {
             for unused in chart::other_values(recipe.directory.as_ref()) {
                 all.remove(&identity(&unused));
             }

@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 
 use crate::Renderer;
 use crate::files::{self, absolute, name};
-use orrery_view::stress::{Recipe, Source};
+use orrery_report::{Recipe, Source};
 
 /// Its paths start at the working directory.
 #[derive(Clone, Default, PartialEq)]

@@ -9,8 +9,8 @@ use crate::files::name;
 use crate::units::{environment_of, words};
 use orrery_load::input::{Input, Links, ObjectId};
 use orrery_load::{Repository, Unit};
+use orrery_report::Options;
 use orrery_sim::SharedSort;
-use orrery_view::stress::Options;
 
 /// One unit in both versions.
 #[derive(Default)]

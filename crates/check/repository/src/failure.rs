@@ -1,7 +1,8 @@
 //! Why a part of a repository was not read. Units with one cause share a sentence.
 
 use crate::reader::PATHS_MAX;
-use orrery_i18n::{Message, stress as texts};
+use orrery_finding_texts::stress as texts;
+use orrery_lang::Message;
 use orrery_load::words::push_new;
 
 pub(crate) struct Failure {

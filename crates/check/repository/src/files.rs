@@ -5,9 +5,9 @@ use std::io::{Read, stdin};
 use std::path::{Path, PathBuf};
 
 use crate::platform::Platform;
+use orrery_report::{Recipe, Source, Tool};
 use orrery_sim::SharedSort;
 use orrery_userland::files::FILES_MAX;
-use orrery_view::stress::{Recipe, Source, Tool};
 
 /// The most bytes of a file, and of all files of a chart or a kustomization.
 pub(crate) const BYTES_MAX: usize = 32 << 20;

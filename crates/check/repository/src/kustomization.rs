@@ -10,7 +10,7 @@ use crate::{chart, gitignore};
 use orrery_api::Value;
 use orrery_load::{GapKind, KUSTOMIZATIONS, Rendered};
 use orrery_manifest as manifest;
-use orrery_view::stress::{Recipe, Tool};
+use orrery_report::{Recipe, Tool};
 
 /// The fields that hold paths, in a kustomization or in the configuration of a built-in plugin.
 const PATH_FIELDS: &str = "resources bases components crds configurations generators transformers \

@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use super::files::{absolute, name};
 use orrery_api::{Resource, Value};
 use orrery_manifest as manifest;
-use orrery_view::stress::Source;
+use orrery_report::Source;
 
 const WORKLOADS: [&str; 4] = ["Deployment", "StatefulSet", "DaemonSet", "Rollout"];
 /// The kinds that can act on the pods of a namespace without naming them.

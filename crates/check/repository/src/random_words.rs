@@ -1,7 +1,7 @@
 //! Replaces the words that differ between two runs of a command, such as a chart's random password.
 //! Otherwise every commit would seem to change them.
 
-use orrery_i18n::stress as texts;
+use orrery_finding_texts::stress as texts;
 use orrery_load::{Gap, GapKind};
 use orrery_sim::Fingerprint;
 

@@ -88,5 +88,5 @@ fn capture(pipe: Option<impl Read + Send + 'static>) -> JoinHandle<Vec<u8>> {
 fn cause(errors: &str) -> String {
     let error = errors.split_once("Error: ").or(errors.split_once("error: "));
     let cause = crate::kustomization::cause(error.map_or(errors, |it| it.1).trim());
-    orrery_i18n::shorten(cause, ERROR_MAX).to_string()
+    orrery_lang::shorten(cause, ERROR_MAX).to_string()
 }

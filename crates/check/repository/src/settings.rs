@@ -6,8 +6,8 @@ use super::files::absolute;
 use super::values::Values;
 use orrery_load::Unit;
 use orrery_manifest::{Document, read};
+use orrery_report::Source;
 use orrery_scenario::user_file;
-use orrery_view::stress::Source;
 
 pub const FILE: &str = "orrery.yaml";
 

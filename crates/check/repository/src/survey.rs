@@ -7,8 +7,8 @@ use crate::walk::{Kind, Walk};
 use crate::{Declared, Request, files, part};
 use orrery_load::Repository;
 use orrery_load::words::push_new;
+use orrery_report::Recipe;
 use orrery_sim::SharedSort;
-use orrery_view::stress::Recipe;
 
 pub struct Survey {
     pub units: Vec<Declared>,

@@ -12,7 +12,7 @@ use std::path::Path;
 use super::files::name;
 use super::part::Part;
 use crate::Declared;
-use orrery_i18n::stress::since as texts;
+use orrery_finding_texts::stress::since as texts;
 use orrery_load::environment::ENVIRONMENTS;
 use orrery_load::{Duplicate, GapKind, Unit, WORKLOADS_MAX};
 use orrery_sim::SharedSort;
@@ -351,7 +351,7 @@ fn set_environments(parts: &mut [Part]) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use orrery_view::stress::Source;
+    use orrery_report::Source;
 
     /// Groups files, each given as `PATH=KIND:NAME`. Every object differs from its namesakes.
     fn check(files: &str, expected: &[&str]) {

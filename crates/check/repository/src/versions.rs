@@ -13,9 +13,9 @@ use super::reader::{self, Reader};
 use super::scratch::inside;
 use super::settings::Settings;
 use super::snapshot::Snapshot;
-use orrery_i18n::stress::{changed_command, since as texts, some_of};
+use orrery_finding_texts::stress::{changed_command, since as texts, some_of};
 use orrery_load::Repository;
-use orrery_view::stress::{Options, Recipe};
+use orrery_report::{Options, Recipe};
 
 /// Reads the paths, and their old version if the request names one.
 pub fn read(request: &Request, options: &Options, helm: &Recipe) -> Result<Repository, String> {

@@ -6,7 +6,8 @@ use std::path::{Path, PathBuf};
 use super::files::{self, absolute, identity, name};
 use super::gitignore::Rules;
 use super::{Declared, Renderer, chart, kustomization};
-use orrery_i18n::{Message, stress as texts};
+use orrery_finding_texts::stress as texts;
+use orrery_lang::Message;
 use orrery_load::KUSTOMIZATIONS;
 use orrery_userland::glob;
 

@@ -4,13 +4,14 @@ use super::StressTest;
 use super::cause::Cause;
 use super::names::Name;
 use orrery_api::{Path, Value};
-use orrery_i18n::{Lang, Message, stress as texts};
+use orrery_finding_texts::stress as texts;
+use orrery_lang::{Lang, Message};
 use orrery_load::input::{Input, Item};
 use orrery_load::words::{Error, push_new};
 use orrery_manifest::read;
+use orrery_report::{Acceptance, Options};
 use orrery_scenario::user_file::ACCEPT_PREFIX;
 use orrery_userland::glob::matches_text;
-use orrery_view::stress::{Acceptance, Options};
 
 /// Returns `text` with the annotation that accepts a finding, given by its
 /// [name](crate::Finding::name). Returns `None` if the text lacks the workload or cannot be edited.

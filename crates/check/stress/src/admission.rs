@@ -1,7 +1,7 @@
 //! Offers the whole input to an API server once, to find what it refuses.
 
 use orrery_api::{Object, Value};
-use orrery_i18n::stress as texts;
+use orrery_finding_texts::stress as texts;
 use orrery_load::driver::Driver;
 use orrery_load::input::{Input, Item, Line, Notes, make_room};
 use orrery_load::words::{Error, Words, in_each};

@@ -57,7 +57,7 @@ use std::sync::Arc;
 use baseline::Baseline;
 use limits::PODS_MAX;
 use names::Name;
-use orrery_i18n::stress as texts;
+use orrery_finding_texts::stress as texts;
 use orrery_load::WORKLOADS_MAX;
 use orrery_load::input::{Input, Item, Notes};
 use orrery_sim::SharedSort;
@@ -69,9 +69,9 @@ use tested::TestedWorkload;
 pub use accept::with_acceptance;
 pub use cause::Cause;
 pub use limits::check as check_options;
-pub use orrery_i18n::Lang;
+pub use orrery_lang::Lang;
 pub use orrery_load::words::Error;
-pub use orrery_view::stress::{
+pub use orrery_report::{
     Acceptance, ChangeSummary, Combined, DiffLine, Disruption, Excerpt, Finding, Mark, Options,
     Progress, Proposal, ProposalStep, Range, Recipe, Replacement, Report, Row, RowState, Run,
     RunId, Severity, Sigterm, Source, StepFile, Tool,

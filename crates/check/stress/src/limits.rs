@@ -4,10 +4,10 @@
 use std::time::Duration;
 
 use orrery_api::Quantity;
-use orrery_i18n::stress as texts;
-use orrery_i18n::{Message, Texts};
+use orrery_finding_texts::stress as texts;
+use orrery_lang::{Message, Texts};
 use orrery_load::words::{Error, in_each, say};
-use orrery_view::stress::{Options, Range};
+use orrery_report::{Options, Range};
 
 /// The most pods of one run.
 pub(crate) const PODS_MAX: i64 = 200;

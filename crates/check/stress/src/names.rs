@@ -5,11 +5,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::accept;
 use super::change::{Pair, Versions};
 use orrery_api::{Resource, Value};
-use orrery_i18n::{Message, stress as texts};
+use orrery_finding_texts::stress as texts;
+use orrery_lang::Message;
 use orrery_load::input::{Input, Item};
 use orrery_load::words::Error;
+use orrery_report::{Acceptance, Options};
 use orrery_userland::glob;
-use orrery_view::stress::{Acceptance, Options};
 
 /// The most names that an error offers.
 const OFFERED_MAX: usize = 20;

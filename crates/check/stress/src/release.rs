@@ -11,14 +11,14 @@ use super::tested::TestedWorkload;
 use super::verdict::Pace;
 use orrery_api::{Codec, IntOrString, Resource, Value};
 use orrery_cluster::Command;
-use orrery_i18n::stress as texts;
+use orrery_finding_texts::stress as texts;
 use orrery_images::Reference;
 use orrery_load::driver::Driver;
 use orrery_load::input::{Input, Item, Job, Notes};
 use orrery_load::words::{Words, both};
 use orrery_manifest::to_yaml;
+use orrery_report::Disruption;
 use orrery_sim::SharedSort;
-use orrery_view::stress::Disruption;
 
 const HELM_POLICY: &str = "helm.sh/hook-delete-policy";
 const ARGO_POLICY: &str = "argocd.argoproj.io/hook-delete-policy";

@@ -13,10 +13,11 @@ use super::score::Score;
 use super::table::{Executor, RunTable};
 use super::testbed::Testbed;
 use super::tested::TestedWorkload;
-use orrery_i18n::Message;
-use orrery_i18n::{Texts, stress::advice as texts};
+use orrery_finding_texts::stress::advice as texts;
+use orrery_lang::Message;
+use orrery_lang::Texts;
 use orrery_load::input::{Input, Notes};
-use orrery_view::stress::{Mark, Source};
+use orrery_report::{Mark, Source};
 
 /// A candidate, as the user makes it, with its runs.
 pub(crate) struct Attempt {

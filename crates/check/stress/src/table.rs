@@ -12,11 +12,12 @@ use super::tested::{Start, TestedWorkload};
 use super::verdict::{self, Impact};
 use super::{release, run};
 use crate::tested::MILD_SEED;
-use orrery_i18n::{Texts, stress as texts};
+use orrery_finding_texts::stress as texts;
+use orrery_lang::Texts;
 use orrery_load::driver::Driver;
 use orrery_load::input::Line;
-use orrery_view::stress::Mark;
-use orrery_view::stress::{Disruption, Severity};
+use orrery_report::Mark;
+use orrery_report::{Disruption, Severity};
 use std::borrow::Cow;
 
 /// Calls a job once with each number below the count, on any threads, and returns when all have.

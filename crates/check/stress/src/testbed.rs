@@ -8,11 +8,11 @@ use super::workers::{self, CONTROL_PLANE};
 use orrery_api::types::Pod;
 use orrery_api::{Resource, Value};
 use orrery_cluster::{Config, Machine, Style};
-use orrery_i18n::stress as texts;
+use orrery_finding_texts::stress as texts;
 use orrery_load::driver::Driver;
 use orrery_load::input::{Input, Item, Notes};
 use orrery_load::words::Error;
-use orrery_view::stress::Options;
+use orrery_report::Options;
 
 /// The time until the control plane answers and the nodes have registered.
 const BOOT: Duration = Duration::from_secs(15);

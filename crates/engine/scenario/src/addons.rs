@@ -31,7 +31,10 @@ const ADDONS: &[(&str, &[(&str, &str)])] = &[
         ],
     ),
     ("metallb", &[("metallb.yaml", include_str!("../../../../examples/metallb.yaml"))]),
-    ("metallb-pool", &[("metallb-pool.yaml", include_str!("../../../../examples/metallb-pool.yaml"))]),
+    (
+        "metallb-pool",
+        &[("metallb-pool.yaml", include_str!("../../../../examples/metallb-pool.yaml"))],
+    ),
     (
         "ingress-nginx",
         &[("ingress-nginx.yaml", include_str!("../../../../examples/ingress-nginx.yaml"))],

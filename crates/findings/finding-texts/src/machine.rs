@@ -28,6 +28,7 @@ pub enum ProblemKind {
 }
 
 crate::texts! {
+    go_to(file: &str, line: usize) = "{file}, line {line}", "{file} {line}행 열기";
     not_joined(host: &str) = "{host} has not joined a cluster",
         "{host}: 아직 클러스터에 속하지 않았습니다";
     NOT_JOINED = "Run kubeadm init on the master, then kubeadm join.",

@@ -1,4 +1,6 @@
 //! A stress test's `options` and its `report`, which the page, the command and the library share.
+//!
+//! Invariant: they are plain data. Nothing here runs a cluster or words a finding.
 
 mod options;
 mod recipe;

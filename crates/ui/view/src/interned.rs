@@ -9,8 +9,7 @@ use std::sync::{Mutex, PoisonError};
 use serde::{Deserialize, Deserializer};
 use smol_str::SmolStr;
 
-/// A text in English and Korean.
-pub type Texts = crate::Bilingual<&'static str>;
+pub use orrery_lang::Texts;
 
 /// A constant label. The alias keeps serde's derive from borrowing the field from its input.
 pub type Label = &'static str;

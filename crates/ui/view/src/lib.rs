@@ -9,7 +9,6 @@
 //! - `overview`: a large cluster, counted by node.
 //! - `app`: the application. `network`: Service traffic. `raft`: etcd members.
 //! - `clock`, `timebar`: time; `stream`: the Activity log; `inspector`: the Details panel.
-//! - `stress`: the options and the report of a stress test.
 //! - `compare`: branch comparison. `player`, `progress`: lessons with tasks.
 //! - `editor`, `library`, `highlight`, `vi`: editor text; `document`: saving and opening sessions.
 //! - `map`, `geometry`, `app_layout`, `float`, `layout`, `embed`: geometry.
@@ -73,7 +72,6 @@ pub mod source_line;
 pub mod stored;
 pub mod story;
 pub mod stream;
-pub mod stress;
 pub mod subject;
 pub mod timebar;
 pub mod traffic;
@@ -82,5 +80,4 @@ pub mod tutorial;
 pub mod vi;
 pub mod walkthrough;
 
-/// A text in English and in Korean. Index it with a `Lang` of `orrery_i18n`.
-pub type Bilingual<T = String> = [T; 2];
+pub use orrery_lang::Bilingual;

@@ -3,6 +3,7 @@
 //! A machine's real state (`power`) is separate from its Node status (`condition`): a dead node
 //! still reads Ready for fifty seconds, and the page shows that.
 
+pub use orrery_lang::amount::{bytes, cores};
 use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
 
@@ -241,28 +242,6 @@ impl MasterView {
 pub struct BalancerView {
     /// Each master, and whether its apiserver passed the last health check.
     pub backends: Vec<(SmolStr, bool)>,
-}
-
-/// Formats millicores compactly: `500m`, `1.5`, `2`.
-pub fn cores(amount_milli: u64) -> String {
-    match (amount_milli / 1000, amount_milli % 1000) {
-        (0, 0) => "0".to_string(),
-        (0, milli) => format!("{milli}m"),
-        (whole, 0) => whole.to_string(),
-        (whole, milli) => format!("{whole}.{}", milli / 100),
-    }
-}
-
-/// Formats bytes compactly: `256Mi`, `1.5Gi`.
-pub fn bytes(amount: u64) -> String {
-    const MI: u64 = 1 << 20;
-    const GI: u64 = 1 << 30;
-    match amount {
-        0 => "0".to_string(),
-        small if small < GI => format!("{}Mi", small / MI),
-        large if large % GI == 0 => format!("{}Gi", large / GI),
-        large => format!("{}.{}Gi", large / GI, large % GI * 10 / GI),
-    }
 }
 
 /// Formats requested and allocatable millicores as cores: `0.75/2`.

@@ -7,7 +7,7 @@ use smol_str::SmolStr;
 
 use crate::Bilingual;
 use crate::editor::{Caret, Diagnostic, FileView};
-use crate::stress::DiffLine;
+use orrery_report::DiffLine;
 
 /// What applying a file would do.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]

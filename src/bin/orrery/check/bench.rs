@@ -4,8 +4,8 @@ use std::fs;
 
 use crate::args::{self, Command};
 use orrery::bench::Figure;
-use orrery::stress::{Lang, Options, Source, StressTest};
 use orrery_repository::scratch::Scratch;
+use orrery_stress::{Lang, Options, Source, StressTest};
 
 pub(crate) const NAMES: [&str; 7] = [
     "stress-test",

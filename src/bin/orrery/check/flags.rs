@@ -8,8 +8,8 @@ use super::config::{Config, ConfigFlags};
 use super::helm_flags::HelmFlags;
 use clap::builder::{NonEmptyStringValueParser, PossibleValuesParser, TypedValueParser};
 use clap::{ArgAction, ArgMatches, Args, ValueEnum};
-use orrery::stress::{Disruption, Options, Range, Severity, Sigterm};
 use orrery_api::{Quantity, parse_duration};
+use orrery_stress::{Disruption, Options, Range, Severity, Sigterm};
 
 const INPUT: &str = "Input";
 const OUTPUT: &str = "Output";

@@ -61,8 +61,11 @@ pub(crate) fn init(flags: &Flags) -> crate::CommandResult {
             top.display()
         ));
     }
-    let count =
-        orrery_i18n::stress::count(Lang::En, survey.units.len(), orrery_i18n::stress::since::units);
+    let count = orrery_finding_texts::stress::count(
+        Lang::En,
+        survey.units.len(),
+        orrery_finding_texts::stress::since::units,
+    );
     println!("Orrery found {count} in {}.", top.display());
     create(FILE, &settings(&survey.units))?;
     if create(WORKFLOW, &workflow(&flags.action))? && flags.action.starts_with(UNKNOWN_REPOSITORY) {

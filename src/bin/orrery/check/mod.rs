@@ -17,8 +17,8 @@ use std::io::{IsTerminal, Write, stderr};
 
 use clap::ArgMatches;
 use orrery::scenario::link;
-use orrery::stress::{Lang, Progress, Report, RunId, StressTest};
 use orrery_output::run_name;
+use orrery_stress::{Lang, Progress, Report, RunId, StressTest};
 use orrery_stress::{Options, Recipe, Suite};
 
 use crate::threads::{cores, in_parallel};
@@ -44,7 +44,11 @@ pub(crate) fn check(flags: &Flags, matches: &ArgMatches) -> crate::CommandResult
     if let Some(run) = &flags.link {
         println!("{}", only_link(suite, run, flags)?);
         if stderr().is_terminal() {
-            _ = writeln!(stderr(), "{}", Lang::En.pick(&orrery_i18n::stress::LINK_CONTENTS));
+            _ = writeln!(
+                stderr(),
+                "{}",
+                Lang::En.pick(&orrery_finding_texts::stress::LINK_CONTENTS)
+            );
         }
         return Ok(true);
     }

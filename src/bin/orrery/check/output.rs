@@ -6,8 +6,8 @@ use std::path::{Path, PathBuf};
 
 use annotate_snippets::{AnnotationKind, Group, Level, Renderer, Snippet};
 use clap::Args;
-use orrery::stress::{self, Excerpt, Lang, Report};
 use orrery_output::{TextStyle, run_name, styled_text};
+use orrery_stress::{Excerpt, Lang, Report};
 
 use super::flags::{FailOn, Flags, Format};
 use orrery_repository::files;
@@ -43,8 +43,8 @@ pub(super) fn print(
     let style = TextStyle { is_verbose: flags.report.verbose, snippet };
     let output = match flags.output {
         Format::Text => styled_text(report, Lang::En, &as_flag, style),
-        Format::Markdown => stress::markdown(report, Lang::En, &as_link),
-        Format::Json => stress::json(report, &as_link),
+        Format::Markdown => orrery_output::markdown(report, Lang::En, &as_link),
+        Format::Json => orrery_output::json(report, &as_link),
         Format::Sarif => sarif(report.clone()),
     };
     print!("{output}");
@@ -85,5 +85,5 @@ fn sarif(mut report: Report) -> String {
             proposal.file = from_root(Path::new(&proposal.file));
         }
     }
-    stress::sarif(&report, Lang::En)
+    orrery_output::sarif(&report, Lang::En)
 }

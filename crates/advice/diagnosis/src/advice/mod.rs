@@ -11,11 +11,12 @@ use std::time::Duration;
 use orrery_api::types::{ObjectMeta, PodSpec};
 use orrery_api::{Codec, Value};
 use orrery_cluster::ZONE_LABEL;
-use orrery_i18n::{Texts, stress::advice as texts};
+use orrery_finding_texts::stress::advice as texts;
 use orrery_images::behavior::Behavior;
 use orrery_images::facts::Property;
 use orrery_images::profile::Profiles;
 use orrery_images::{Protocol, Reference, conventions};
+use orrery_lang::Texts;
 
 /// The shortest sleep that is advised, in seconds: real load balancers are slower than rules.
 pub const SLEEP_MIN: i64 = 5;

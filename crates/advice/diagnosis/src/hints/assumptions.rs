@@ -5,9 +5,10 @@
 
 use orrery_api::types::{Container, Pod};
 use orrery_api::{Object, Resource};
-use orrery_i18n::{Message, hints as texts};
+use orrery_finding_texts::hints as texts;
 use orrery_images::behavior::Behavior;
 use orrery_images::{Decline, is_sidecar};
+use orrery_lang::Message;
 use orrery_terminal::results::{Effect, Read, Results};
 
 use super::{HintKind, RunHint};

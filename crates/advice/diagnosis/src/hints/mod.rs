@@ -10,7 +10,8 @@ mod surroundings;
 use orrery_api::types::Pod;
 use orrery_api::{Object, Resource, Value, volumes};
 use orrery_cluster::Cluster;
-use orrery_i18n::{Bilingual, Lang, Message, hints as texts};
+use orrery_finding_texts::hints as texts;
+use orrery_lang::{Bilingual, Lang, Message};
 use orrery_terminal::{Detour, DetourKind, Hint, Line, Run, ShellView, Stream};
 
 pub use self::nodes::machine_like;

@@ -3,7 +3,8 @@
 use orrery_api::types::Pod;
 use orrery_api::{Object, Resource, Value};
 use orrery_cluster::Cluster;
-use orrery_i18n::{Lang, Message, hints as texts};
+use orrery_finding_texts::hints as texts;
+use orrery_lang::{Lang, Message};
 
 use super::{Role, RunHint};
 use crate::{Context, lacks, shell};

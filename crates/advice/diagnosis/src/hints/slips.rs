@@ -3,9 +3,10 @@
 use std::cmp::Ordering;
 
 use orrery_api::Resource;
-use orrery_i18n::{Message, hints as texts};
+use orrery_finding_texts::hints as texts;
 use orrery_kubectl::command::{self, ResolvedCommand};
 use orrery_kubectl::{flags, help};
+use orrery_lang::Message;
 use orrery_rules::near_miss::is_slip;
 use orrery_sim::SharedSort;
 use orrery_terminal::results::{Cause, MissingProgram};

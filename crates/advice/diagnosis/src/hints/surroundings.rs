@@ -2,7 +2,7 @@
 
 use orrery_api::types::Pod;
 use orrery_api::{Object, Resource};
-use orrery_i18n::hints as texts;
+use orrery_finding_texts::hints as texts;
 use orrery_rules::near_miss::is_slip;
 use orrery_terminal::Run;
 use orrery_terminal::results::Cause;

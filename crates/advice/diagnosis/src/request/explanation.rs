@@ -4,10 +4,10 @@ use orrery_api::types::{Container, Pod};
 use orrery_api::{Object, Resource, Str, Value};
 use orrery_cluster::CallError;
 use orrery_cluster::steady::{Cause, Symptom};
-use orrery_i18n::diagnosis::request as texts;
-use orrery_i18n::{Bilingual, Lang, Message, Texts, in_each};
+use orrery_finding_texts::diagnosis::request as texts;
 use orrery_images::Protocol;
 use orrery_images::behavior::{Behavior, Origin};
+use orrery_lang::{Bilingual, Lang, Message, Texts, in_each};
 
 use super::repair::{needs_second_replica, obstacle};
 use super::root_cause::{Outage, RootCause};
@@ -236,7 +236,7 @@ fn fix(findings: &Findings, workload: Option<&Object>) -> (Texts, Option<(Change
         (Cause::InFlightAtExit | Cause::ContainerDown, _) => texts::FIX_CRASH,
         (Cause::NotListeningYet, _) => texts::FIX_PROBE_PORT,
         (Cause::ServerHung, _) => texts::FIX_HUNG,
-        (Cause::CpuStarved, _) => orrery_i18n::stress::advice::MORE_CPU,
+        (Cause::CpuStarved, _) => orrery_finding_texts::stress::advice::MORE_CPU,
         (Cause::SlowResponse, _) => texts::FIX_SLOW,
         (Cause::NodeLost, _) => texts::FIX_NODE,
         (Cause::NoEndpoints, _) => texts::FIX_ENDPOINTS,

@@ -4,8 +4,8 @@ use orrery_api::Object;
 use orrery_app::{SourceKind, top_owner};
 use orrery_cluster::Cluster;
 use orrery_cluster::steady::{Plan, Span, Symptom, Way};
-use orrery_i18n::diagnosis::request as texts;
-use orrery_i18n::{Bilingual, Message};
+use orrery_finding_texts::diagnosis::request as texts;
+use orrery_lang::{Bilingual, Message};
 use orrery_sim::HostId;
 
 use super::Findings;

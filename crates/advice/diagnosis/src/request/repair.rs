@@ -2,10 +2,11 @@
 
 use orrery_api::{Object, Resource, Value};
 use orrery_app::Template;
-use orrery_i18n::diagnosis::request as texts;
-use orrery_i18n::{Bilingual, Lang, Message, app_faults, in_each};
+use orrery_finding_texts::app_faults;
+use orrery_finding_texts::diagnosis::request as texts;
 use orrery_images::Protocol;
 use orrery_images::behavior::Behavior;
+use orrery_lang::{Bilingual, Lang, Message, in_each};
 
 use super::Findings;
 use super::root_cause::{Outage, RootCause};

@@ -6,9 +6,9 @@ use orrery_api::{Key, Object, Path, Resource, Str};
 use orrery_app::{Location, ObjectRef, Rule, Template, rules_of, top_owner, workloads_behind};
 use orrery_cluster::steady::{Cause, Symptom};
 use orrery_cluster::{CallError, Cluster};
-use orrery_i18n::diagnosis::request::exits_by_annotation;
-use orrery_i18n::{Bilingual, Lang, Message, in_each};
+use orrery_finding_texts::diagnosis::request::exits_by_annotation;
 use orrery_images::overrides;
+use orrery_lang::{Bilingual, Lang, Message, in_each};
 
 use super::Findings;
 use crate::{Context, Diagnosis, callees, crash, entry, failing_upstream, node, service, texts};

@@ -3,7 +3,7 @@
 use orrery_api::schema::Ty;
 use orrery_api::{Path, Value};
 use orrery_edit::Edit;
-use orrery_i18n::repair as say;
+use orrery_finding_texts::repair as say;
 use orrery_manifest::Issue;
 use orrery_sim::SharedSort;
 

@@ -2,7 +2,7 @@
 
 use orrery_api::{Path, Resource, Value, decode};
 use orrery_edit::Edit;
-use orrery_i18n::repair as say;
+use orrery_finding_texts::repair as say;
 use orrery_manifest::Issue;
 
 use super::{Object, entries, is_slip, meant, versions};

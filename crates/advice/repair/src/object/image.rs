@@ -1,6 +1,6 @@
 //! Image names that the API server accepts and the kubelet refuses.
 
-use orrery_i18n::repair as say;
+use orrery_finding_texts::repair as say;
 use orrery_images::Reference;
 
 use super::{Object, below, selector};

@@ -16,7 +16,8 @@ use std::collections::BTreeSet;
 use orrery_api::schema::{Ty, Type};
 use orrery_api::{Path, Resource, Status, Step, Value, decode};
 use orrery_edit::{Edit, has, value_at};
-use orrery_i18n::{Message, repair as say};
+use orrery_finding_texts::repair as say;
+use orrery_lang::Message;
 use orrery_manifest::{Diagnostic, Issue, Severity, Span};
 use orrery_rules::near_miss::is_slip;
 

@@ -1,7 +1,7 @@
 //! Patches and fragments, which are not wrong, but need the manifest that they belong to.
 
 use orrery_api::{Path, Status};
-use orrery_i18n::repair as say;
+use orrery_finding_texts::repair as say;
 use orrery_manifest::Issue;
 
 use super::{Object, below, name_of, selector};

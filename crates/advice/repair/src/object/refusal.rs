@@ -2,7 +2,8 @@
 
 use orrery_api::{Cause, Path, Status, Step, Value};
 use orrery_edit::Edit;
-use orrery_i18n::{Message, repair as say};
+use orrery_finding_texts::repair as say;
+use orrery_lang::Message;
 use orrery_manifest::Severity;
 
 use super::{Object, below, entries, has, is_scalar, is_slip, item, meant, name_of, parent};

@@ -1,7 +1,7 @@
 //! The findings of `orrery_rules`, at their lines. None keeps the text from being applied.
 
 use orrery_api::Value;
-use orrery_i18n::{Message, in_each};
+use orrery_lang::{Message, in_each};
 use orrery_manifest::Severity;
 use orrery_rules::Context;
 

@@ -2,7 +2,7 @@
 
 use orrery_api::{Cause, Path, Status, Value};
 use orrery_edit::Edit;
-use orrery_i18n::repair as say;
+use orrery_finding_texts::repair as say;
 
 use super::{Object, entries, shown};
 use crate::{Finding, Server};

@@ -4,7 +4,7 @@ use orrery_api::decode::DecodeError;
 use orrery_api::schema::Ty;
 use orrery_api::{Fields, Path, Quantity, Value, base64};
 use orrery_edit::Edit;
-use orrery_i18n::repair as say;
+use orrery_finding_texts::repair as say;
 
 use super::{Object, below, entries, is_scalar, name_of, parent, selector, shown};
 use crate::{Finding, Fix, text};

@@ -4,7 +4,7 @@
 
 use orrery_api::{Path, Resource, Value};
 use orrery_edit::Edit;
-use orrery_i18n::repair as say;
+use orrery_finding_texts::repair as say;
 use orrery_manifest::Issue;
 
 use super::{Object, below, name_of};

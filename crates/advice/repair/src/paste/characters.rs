@@ -1,6 +1,6 @@
 //! Characters that a web page or a word processor put in place of plain ones.
 
-use orrery_i18n::repair as say;
+use orrery_finding_texts::repair as say;
 use orrery_manifest::artifacts::{Artifact, Found, Lookalike};
 
 use crate::checker::RootCause;

@@ -1,6 +1,6 @@
 //! What stands before every line: line numbers, the `>` of a quotation or the `+` of a diff.
 
-use orrery_i18n::repair as say;
+use orrery_finding_texts::repair as say;
 
 use crate::repair::Repair;
 use crate::{Finding, Fix, text};

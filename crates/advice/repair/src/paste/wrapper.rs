@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use orrery_i18n::repair as say;
+use orrery_finding_texts::repair as say;
 use orrery_manifest::artifacts::Lookalike;
 use orrery_manifest::{Document, read};
 

@@ -10,7 +10,7 @@ mod placeholders;
 mod render;
 pub(crate) mod suggest;
 
-use orrery_i18n::repair as say;
+use orrery_finding_texts::repair as say;
 use orrery_manifest::artifacts::{self, Artifact, Found};
 
 use crate::checker::{RootCause, is_profile};

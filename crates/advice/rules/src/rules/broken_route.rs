@@ -5,7 +5,7 @@
 use orrery_api::{Key, Resource, Value};
 use orrery_app::{Breakage, BrokenReference, broken_backends, glob_prefix, rules_of};
 use orrery_edit::value_at;
-use orrery_i18n::{diagnosis, rules as texts};
+use orrery_finding_texts::{diagnosis, rules as texts};
 
 use crate::application::{Application, Manifest};
 use crate::near_miss::{is_near, is_near_unused};

@@ -3,7 +3,7 @@
 //! Models the conditions `AbleToScale` and `ScalingActive` of pkg/controller/podautoscaler.
 
 use orrery_api::{Resource, Value};
-use orrery_i18n::{diagnosis, rules as texts};
+use orrery_finding_texts::{diagnosis, rules as texts};
 
 use crate::application::{Application, Manifest};
 use crate::near_miss::is_near_unused;

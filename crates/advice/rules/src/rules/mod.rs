@@ -7,7 +7,7 @@ mod never_serves;
 mod selects_no_pod;
 mod wrong_address;
 
-use orrery_i18n::Texts;
+use orrery_lang::Texts;
 
 pub use selects_no_pod::pairs;
 

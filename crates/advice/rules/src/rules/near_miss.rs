@@ -3,7 +3,7 @@
 use orrery_api::{Key, Resource, Value};
 use orrery_app::references::{Reference, containers};
 use orrery_app::{Breakage, ObjectRef};
-use orrery_i18n::{diagnosis, rules as texts};
+use orrery_finding_texts::{diagnosis, rules as texts};
 
 use crate::application::{Application, Manifest};
 use crate::near_miss::{is_near, is_slip};
@@ -193,7 +193,7 @@ fn is_copied(object: &Manifest) -> bool {
 #[cfg(test)]
 mod tests {
     use crate::tests::{WEB, findings};
-    use orrery_i18n::Lang;
+    use orrery_lang::Lang;
 
     #[test]
     fn a_reference_that_misses_an_object_of_the_files_is_a_fault() {

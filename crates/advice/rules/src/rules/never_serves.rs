@@ -1,7 +1,7 @@
 //! A Service that sends requests to a port on which its pods do not listen.
 
 use orrery_api::Value;
-use orrery_i18n::{diagnosis, rules as texts};
+use orrery_finding_texts::{diagnosis, rules as texts};
 
 use crate::application::{Application, Manifest, is_named_by, target_of};
 use crate::{Finding, Rule, Severity};

@@ -1,7 +1,7 @@
 //! A Service that selects no pod.
 
 use orrery_api::{Path, Resource, StrMap};
-use orrery_i18n::{diagnosis, repair, rules as texts};
+use orrery_finding_texts::{diagnosis, repair, rules as texts};
 use orrery_sim::SharedSort;
 
 use crate::application::{Application, Manifest, is_named_by, target_of};

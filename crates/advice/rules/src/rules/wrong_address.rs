@@ -2,7 +2,8 @@
 
 use orrery_api::{Resource, Value};
 use orrery_app::{Call, SourceKind, Sources, Template, calls_of};
-use orrery_i18n::{Message, diagnosis, rules as texts};
+use orrery_finding_texts::{diagnosis, rules as texts};
+use orrery_lang::Message;
 
 use crate::application::{Application, Manifest};
 use crate::{Finding, Rule, Severity};
@@ -106,7 +107,7 @@ fn wrong_port(
 #[cfg(test)]
 mod tests {
     use crate::tests::{WEB, findings};
-    use orrery_i18n::{Lang, Message};
+    use orrery_lang::{Lang, Message};
 
     #[test]
     fn a_call_needs_its_service_and_its_port() {

@@ -4,7 +4,7 @@ use super::{Custom, Input, Item};
 use crate::Unit;
 use orrery_api::Value;
 use orrery_manifest::read;
-use orrery_view::stress::Source;
+use orrery_report::Source;
 
 /// The spec of an Application, or of the template of an ApplicationSet.
 #[derive(Clone, Copy)]

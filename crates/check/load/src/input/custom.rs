@@ -3,7 +3,7 @@
 use super::item::field_mut;
 use super::{Input, Item, Place};
 use orrery_api::{Key, Resource, Step, Value};
-use orrery_i18n::stress::{self as texts, supply};
+use orrery_finding_texts::stress::{self as texts, supply};
 
 /// The label that Argo adds to a Rollout's pods and to the selectors of its Services.
 const ROLLOUT_HASH: &str = "rollouts-pod-template-hash";

@@ -5,10 +5,11 @@ use crate::words::{Words, in_each, say};
 use orrery_api::{Path, Resource, Value};
 use orrery_app::{Breakage, ObjectRef};
 use orrery_diff::{EditCosts, edit_distance};
-use orrery_i18n::{Message, stress::at_rest as texts};
+use orrery_finding_texts::stress::at_rest as texts;
 use orrery_images::profile::Profiles;
+use orrery_lang::Message;
+use orrery_report::Surroundings;
 use orrery_rules::{Context, Finding, Live, Severity};
-use orrery_view::stress::Surroundings;
 
 /// A finding of a rule, with the places of its objects.
 #[derive(Clone)]

@@ -2,7 +2,7 @@
 
 use super::item::containers_mut;
 use super::{Item, Notes};
-use orrery_i18n::stress::supply as texts;
+use orrery_finding_texts::stress::supply as texts;
 use orrery_images::profile::Profiles;
 use orrery_kubelet::cri::{Reference, catalog_images, resolve};
 use orrery_rules::near_miss::is_slip;

@@ -8,7 +8,7 @@ use orrery_cluster::Command;
 use orrery_cluster::portable::stripped;
 use orrery_diagnosis::applied;
 use orrery_diagnosis::shell::{namespace_flag, word};
-use orrery_i18n::Lang;
+use orrery_lang::Lang;
 
 /// The most rounds in which placeholders are created.
 const PLACEHOLDER_ROUNDS: usize = 10;

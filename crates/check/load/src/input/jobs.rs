@@ -6,7 +6,7 @@ use std::cmp::Reverse;
 
 use super::{Input, Item, is_certain};
 use orrery_api::{Resource, Value};
-use orrery_i18n::stress::supply as texts;
+use orrery_finding_texts::stress::supply as texts;
 use orrery_images::behavior::Behavior;
 use orrery_images::conventions::STOP_COMMANDS;
 use orrery_images::facts::Property;

@@ -40,12 +40,12 @@ use super::words::Error;
 use orrery_api::{Key, Resource, Step, Value};
 use orrery_cluster::Machine;
 use orrery_cluster::portable::{Creator, Import, creator, stripped};
-use orrery_i18n::stress as texts;
+use orrery_finding_texts::stress as texts;
 use orrery_images::profile::Profiles;
 use orrery_manifest::{Document, read};
+use orrery_report::{Options, Source, Surroundings};
 use orrery_scenario::user_file;
 use orrery_sim::VecSet;
-use orrery_view::stress::{Options, Source, Surroundings};
 
 pub use custom::Custom;
 pub use findings::RuleFinding;

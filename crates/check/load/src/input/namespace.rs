@@ -2,7 +2,7 @@
 
 use super::Place;
 use orrery_api::Value;
-use orrery_view::stress::{Source, Tool};
+use orrery_report::{Source, Tool};
 
 fn namespace_of(object: &Value) -> &str {
     object.at("metadata").at("namespace").text()

@@ -1,7 +1,7 @@
 //! What a report lists beside its result: what the test added, and what it does not cover.
 
 use crate::words::{Words, both, push_new, say};
-use orrery_i18n::{Lang, Message};
+use orrery_lang::{Lang, Message};
 
 /// The most names that one note shows.
 const NAMES_MAX: usize = 3;

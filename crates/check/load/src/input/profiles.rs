@@ -8,13 +8,13 @@ use crate::words::Error;
 use orrery_api::types::{ObjectMeta, PodSpec};
 use orrery_api::{Codec, Value};
 use orrery_app::references::containers;
-use orrery_i18n::stress as texts;
+use orrery_finding_texts::stress as texts;
 use orrery_images::behavior::{Behavior, Origin};
 use orrery_images::facts::Property;
 use orrery_images::profile::Profiles;
 use orrery_manifest::{read_with_strict_booleans, to_yaml};
+use orrery_report::Source;
 use orrery_scenario::user_file;
-use orrery_view::stress::Source;
 
 /// The keys of a profile that make a program depend on other pods.
 const DEPENDENCIES: [&str; 4] =

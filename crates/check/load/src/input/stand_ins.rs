@@ -4,7 +4,7 @@
 use super::item::{containers_mut, field_mut, items_mut};
 use super::{Item, Notes};
 use orrery_api::{Key, Quantity, Resource, Value};
-use orrery_i18n::stress as texts;
+use orrery_finding_texts::stress as texts;
 use orrery_sim::SharedSort;
 
 /// Fields of a pod that need a program which is not simulated.

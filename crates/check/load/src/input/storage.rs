@@ -4,7 +4,7 @@ use super::item::{field_mut, items_mut};
 use super::stand_ins::has;
 use super::{Input, Item, Notes};
 use orrery_api::{Key, Resource, Value, volumes};
-use orrery_i18n::stress as texts;
+use orrery_finding_texts::stress as texts;
 use orrery_images::Reference;
 
 /// The driver of the add-on `csi-disk`.

@@ -2,7 +2,7 @@
 
 use orrery_api::Value;
 use orrery_manifest::{BYTES_MAX, read};
-use orrery_view::stress::Source;
+use orrery_report::Source;
 
 /// A document, or an item of a list as kubectl prints it.
 #[derive(Default)]

@@ -14,7 +14,7 @@ use std::sync::Arc;
 use super::words::{Error, Words, both};
 use orrery_api::discovery;
 use orrery_manifest::read;
-use orrery_view::stress::{Recipe, Source, Tool};
+use orrery_report::{Recipe, Source, Tool};
 use workstation::Workstation;
 
 pub use large::split_large;

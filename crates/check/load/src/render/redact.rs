@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use crate::input::scan::{Scanner, names_credential};
 use orrery_api::{Value, base64};
 use orrery_manifest::read;
-use orrery_view::stress::Recipe;
+use orrery_report::Recipe;
 
 const MASK: &str = "…";
 /// The words before and after each place where a message quotes its input. Without the latter,

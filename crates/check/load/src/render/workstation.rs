@@ -7,7 +7,7 @@ use crate::driver::Driver;
 use crate::words::Error;
 use orrery_cluster::{Command, Config};
 use orrery_diagnosis::shell::word;
-use orrery_view::stress::Recipe;
+use orrery_report::Recipe;
 
 /// The terminal's working directory, which stands for the root of the user's files.
 const ROOT: &str = "/home/user";

@@ -2,7 +2,7 @@
 //! GitHub makes links and mentions even of text that has backslashes.
 
 use crate::printable;
-use orrery_i18n::shorten;
+use orrery_lang::shorten;
 
 /// The most characters of one text.
 const TEXT_MAX: usize = 2_000;

@@ -13,11 +13,11 @@ use super::summary::{self, List};
 use super::{Watch, link_notice, marks, name, open_findings, place, run_name, title, word};
 use escape::{block, cell, code, inline};
 use orrery_diagnosis::shell;
-use orrery_i18n::Lang;
-use orrery_i18n::stress::{self as texts, output};
+use orrery_finding_texts::stress::{self as texts, output};
+use orrery_lang::Lang;
 use orrery_load::words::say;
+use orrery_report::{Finding, Mark, Report};
 use orrery_stress::assumptions;
-use orrery_view::stress::{Finding, Mark, Report};
 
 /// The most bytes of a report. A comment takes 65,536 characters, and its poster may add some.
 const BYTES_MAX: usize = 60 << 10;
@@ -178,7 +178,9 @@ fn details(finding: &Finding, parts: Vec<Part>) -> String {
 fn worst_run(report: &Report, finding: &Finding, link: Option<String>, lang: Lang) -> String {
     match link {
         _ if finding.runs == 0 => String::new(),
-        Some(link) => format!("- [{}](<{link}>)\n", orrery_i18n::stress::page::OPEN_WORST[lang]),
+        Some(link) => {
+            format!("- [{}](<{link}>)\n", orrery_finding_texts::stress::page::OPEN_WORST[lang])
+        }
         None => {
             let how = say(lang, output::add_link(&shell::word(&run_name(report, finding))));
             format!("- **{}**: {}\n", word(lang, texts::WATCH), inline(&how))
@@ -188,10 +190,10 @@ fn worst_run(report: &Report, finding: &Finding, link: Option<String>, lang: Lan
 
 fn table(report: &Report, lang: Lang) -> String {
     let columns = [
-        orrery_i18n::stress::page::DISRUPTION[lang],
-        orrery_i18n::stress::page::WORKLOAD[lang],
+        orrery_finding_texts::stress::page::DISRUPTION[lang],
+        orrery_finding_texts::stress::page::WORKLOAD[lang],
         word(lang, texts::SEED_COUNT),
-        orrery_i18n::stress::page::VERDICT[lang],
+        orrery_finding_texts::stress::page::VERDICT[lang],
     ];
     let mut out = format!("{}\n\n| {} |\n|---|---|---|---|\n", report.setup, columns.join(" | "));
     for row in &report.rows {

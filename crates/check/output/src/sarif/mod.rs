@@ -4,12 +4,12 @@ mod schema;
 
 use super::parts::{Part, Parts};
 use super::{document, name, open_findings, printable, summary, word, workload};
-use orrery_i18n::Lang;
-use orrery_i18n::stress::{self as texts, output};
+use orrery_finding_texts::stress::{self as texts, output};
+use orrery_lang::Lang;
 use orrery_load::words::say;
+use orrery_report::{Finding, Proposal, Report, Severity};
 use orrery_sim::Fingerprint;
 use orrery_stress::Cause;
-use orrery_view::stress::{Finding, Proposal, Report, Severity};
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 use schema::{
     Alert, ArtifactChange, ArtifactLocation, Driver, Fingerprints, Fix, Invocation, Location, Log,

@@ -6,7 +6,7 @@ use std::path::Path;
 use crate::files::name;
 use crate::{Declared, kustomization};
 use orrery_api::Value;
-use orrery_i18n::stress as texts;
+use orrery_finding_texts::stress as texts;
 use orrery_load::{Gap, GapKind};
 use orrery_manifest::to_yaml;
 

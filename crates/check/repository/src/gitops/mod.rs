@@ -11,9 +11,10 @@ use std::path::{Path, PathBuf};
 use crate::Declared;
 use crate::files::{absolute, name};
 use orrery_api::Value;
-use orrery_i18n::{Message, stress as texts};
+use orrery_finding_texts::stress as texts;
+use orrery_lang::Message;
 use orrery_manifest::to_yaml;
-use orrery_view::stress::Source;
+use orrery_report::Source;
 
 const ARGO_FINALIZER: &str = "resources-finalizer.argocd.argoproj.io";
 

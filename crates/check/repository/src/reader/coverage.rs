@@ -11,8 +11,8 @@ use crate::files::{self, identity, name};
 use crate::snapshot::{Snapshot, is_index, is_template};
 use crate::walk::{self, Kind};
 use crate::{chart, part};
-use orrery_i18n::Message;
-use orrery_i18n::stress::{since as texts, some_of};
+use orrery_finding_texts::stress::{since as texts, some_of};
+use orrery_lang::Message;
 
 /// Why a changed path was not judged.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]

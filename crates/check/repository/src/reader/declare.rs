@@ -11,7 +11,7 @@ use crate::{chart, gitops};
 use orrery_api::Value;
 use orrery_load::input::DEFAULT_CLASS;
 use orrery_load::words::push_new;
-use orrery_view::stress::{Recipe, Source};
+use orrery_report::{Recipe, Source};
 
 /// The key of Argo CD's ConfigMap that has the flags of kustomize.
 const BUILD_OPTIONS: &str = "kustomize.buildOptions";

@@ -21,11 +21,12 @@ use super::{Declared, Values, chart, kustomization, units};
 use crate::failure::{self, Failure};
 use crate::gitops::{self, SourcePath};
 use dropped::Deployer;
-use orrery_i18n::{Message, stress as texts};
+use orrery_finding_texts::stress as texts;
+use orrery_lang::Message;
 use orrery_load::{Repository, split_large};
 use orrery_manifest::BYTES_MAX;
+use orrery_report::{Recipe, Source};
 use orrery_scenario::user_file;
-use orrery_view::stress::{Recipe, Source};
 use unchanged::Fingerprint;
 
 /// The most paths that a note names.

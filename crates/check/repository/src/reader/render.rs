@@ -10,7 +10,7 @@ use crate::walk::{Found, Kind};
 use crate::{Declared, Renderer, chart, kustomization, random_words};
 use orrery_load::environment::PRODUCTION;
 use orrery_load::{Rendered, sources_of_output};
-use orrery_view::stress::{Recipe, Tool};
+use orrery_report::{Recipe, Tool};
 
 impl Reader<'_> {
     /// Returns the files of values that the settings or a declaration give to a chart.

@@ -9,7 +9,7 @@ use crate::context::Context;
 use crate::files::{self, absolute, identity};
 use crate::walk::{Found, Kind};
 use crate::{chart, kustomization};
-use orrery_view::stress::Options;
+use orrery_report::Options;
 
 #[derive(PartialEq)]
 pub(super) struct Fingerprint {

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use orrery_api::{Codec, Quantity};
 use orrery_load::input::Item;
-use orrery_view::stress::Options;
+use orrery_report::Options;
 
 /// Returns whether the user has left the load to the test.
 pub(super) fn is_assumed(options: &Options) -> bool {

@@ -11,13 +11,13 @@ use std::time::Duration;
 use super::majority;
 use super::tested::TestedWorkload;
 use orrery_api::{Resource, Value, parse_duration};
-use orrery_i18n::stress as texts;
+use orrery_finding_texts::stress as texts;
 use orrery_images::behavior::{Behavior, Fact, Origin};
 use orrery_images::facts::Property;
 use orrery_images::overrides::{self, PREFIX};
 use orrery_load::input::{Input, Item, Notes};
 use orrery_proxy::DELAY_ANNOTATION;
-use orrery_view::stress::{Options, Range, Sigterm};
+use orrery_report::{Options, Range, Sigterm};
 
 /// The keys of the pod annotations that are drawn. A well-known server keeps its own behavior for
 /// the last three.

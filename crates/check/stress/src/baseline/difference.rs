@@ -12,8 +12,8 @@ use crate::observer::Outcome;
 use crate::run;
 use crate::search::weight;
 use crate::table::{Executor, RunTable};
+use orrery_report::{Disruption, Mark};
 use orrery_sim::VecSet;
-use orrery_view::stress::{Disruption, Mark};
 
 /// The replays that must all do better.
 const REPLAYS: usize = 24;

@@ -18,10 +18,10 @@ use super::testbed::Testbed;
 use super::tested::TestedWorkload;
 use super::{StressTest, admission};
 use difference::Difference;
-use orrery_i18n::stress::since as texts;
+use orrery_finding_texts::stress::since as texts;
 use orrery_load::input::{Input, Notes};
 use orrery_load::words::Error;
-use orrery_view::stress::{Disruption, Mark, Options};
+use orrery_report::{Disruption, Mark, Options};
 
 /// How a finding of the new version relates to the old version.
 #[derive(Clone, Copy, PartialEq, Eq)]

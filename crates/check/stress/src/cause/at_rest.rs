@@ -3,7 +3,7 @@
 use super::Definition;
 use super::changed_fields::{ADDRESSES, POD_FAULTS, POD_LABELS, PORTS, SELECTORS, STILL_NAMED};
 use crate::proposal::Aim;
-use orrery_i18n::stress::{self as texts, advice};
+use orrery_finding_texts::stress::{self as texts, advice};
 
 pub(super) const SELECTS_NO_POD: Definition = Definition {
     changed_fields: SELECTORS,

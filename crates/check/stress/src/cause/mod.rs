@@ -15,9 +15,9 @@ use crate::change::Change;
 use crate::proposal::Candidate;
 use crate::tested::TestedWorkload;
 use crate::verdict::Impact;
-use orrery_i18n::{Message, Texts};
+use orrery_lang::{Message, Texts};
 use orrery_load::input::Item;
-use orrery_view::stress::{Mark, Severity};
+use orrery_report::{Mark, Severity};
 
 /// Explains a cause, given the workload's name and the lag of the nodes.
 type Explanation = fn(&str, &str) -> Message;

@@ -4,8 +4,8 @@ use super::Definition;
 use super::changed_fields::{
     ADDRESSES, ENV, IMAGE, POD_FAULTS, PORTS, REPLICAS, ROUTES, SELECTORS,
 };
-use orrery_i18n::stress::transition as texts;
-use orrery_view::stress::Severity;
+use orrery_finding_texts::stress::transition as texts;
+use orrery_report::Severity;
 
 pub(super) const APPLY_REFUSED: Definition = Definition {
     severity_in_change: |_, _| Severity::Error,

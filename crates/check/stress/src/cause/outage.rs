@@ -6,8 +6,8 @@ use crate::proposal::Aim;
 use crate::release;
 use crate::tested::TestedWorkload;
 use orrery_api::Value;
-use orrery_i18n::stress::{self as texts, advice};
-use orrery_view::stress::{Mark, Severity};
+use orrery_finding_texts::stress::{self as texts, advice};
+use orrery_report::{Mark, Severity};
 
 pub(super) const RECREATED_BY_TOOL: Definition = Definition {
     severity: |it| match it.mark {

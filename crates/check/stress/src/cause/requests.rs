@@ -7,8 +7,8 @@ use crate::release;
 use crate::tested::TestedWorkload;
 use crate::verdict::Impact;
 use orrery_api::Resource;
-use orrery_i18n::Texts;
-use orrery_i18n::stress::{self as texts, advice};
+use orrery_finding_texts::stress::{self as texts, advice};
+use orrery_lang::Texts;
 
 pub(super) const NO_PROBE: Definition = Definition {
     missing: "readinessProbe",

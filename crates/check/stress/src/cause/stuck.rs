@@ -3,8 +3,8 @@
 use super::Definition;
 use super::changed_fields::{NODE_SELECTOR, POD_FAULTS, REPLICAS, STILL_NAMED};
 use crate::tested::TestedWorkload;
-use orrery_i18n::stress::{self as texts, advice};
-use orrery_view::stress::Severity;
+use orrery_finding_texts::stress::{self as texts, advice};
+use orrery_report::Severity;
 
 pub(super) const BUDGET_BLOCKS: Definition = Definition {
     severity: |_| Severity::Error,

@@ -7,7 +7,7 @@ use crate::tested::{is_shared, may_be_allowed, ports};
 use orrery_api::Value;
 use orrery_cluster::CallError;
 use orrery_cluster::steady::{Cause as RequestCause, Failure, Symptom};
-use orrery_i18n::stress::transition as texts;
+use orrery_finding_texts::stress::transition as texts;
 use orrery_load::input::Item;
 use orrery_load::words::{Words, both, in_each};
 

@@ -5,7 +5,7 @@
 use super::revision::Revision;
 use super::versions::{is_volatile, written};
 use orrery_api::{Key, Quantity, Resource, Value, volumes};
-use orrery_i18n::stress::transition as texts;
+use orrery_finding_texts::stress::transition as texts;
 use orrery_load::input::{Input, Item, Notes, is_dumped};
 
 const LAST_APPLIED: &str = "kubectl.kubernetes.io/last-applied-configuration";

@@ -4,8 +4,8 @@ use super::judge::Step;
 use super::live_fields::{grows, last_applied};
 use super::versions::written;
 use orrery_api::{Key, Object, Resource};
-use orrery_i18n::Message;
-use orrery_i18n::stress::transition as texts;
+use orrery_finding_texts::stress::transition as texts;
+use orrery_lang::Message;
 use orrery_load::driver::Driver;
 use orrery_load::input::{Item, is_dumped};
 

@@ -16,7 +16,7 @@ use crate::tested::{Controller, Rules, TestedWorkload, last_line, master};
 use orrery_api::{Key, Resource, Value};
 use orrery_cluster::steady::{Failure, Symptom};
 use orrery_diagnosis::shell::{namespace_flag, word};
-use orrery_i18n::stress::{self as report, transition as texts};
+use orrery_finding_texts::stress::{self as report, transition as texts};
 use orrery_load::driver::{Driver, PATIENCE};
 use orrery_load::input::{Item, Notes, Route};
 

@@ -18,11 +18,11 @@ use crate::run::Jobs;
 use crate::tested::{LATE_LISTENER, MILD_SEED};
 use orrery_api::{Key, Resource};
 use orrery_diagnosis::shell::{namespace_flag, word};
-use orrery_i18n::stress::{self as report, transition as texts};
+use orrery_finding_texts::stress::{self as report, transition as texts};
 use orrery_load::driver::Driver;
 use orrery_load::input::Item;
 use orrery_load::words::{Words, both, in_each, say};
-use orrery_view::stress::Disruption;
+use orrery_report::Disruption;
 
 /// The time for which an old version that does not work runs before the change.
 const BROKEN_START: Duration = Duration::from_secs(30);

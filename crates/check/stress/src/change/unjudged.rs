@@ -3,7 +3,8 @@
 use super::diff::{self, Diff};
 use orrery_api::{Resource, Value};
 use orrery_app::{custom_routes, generated};
-use orrery_i18n::{Message, stress::since as texts};
+use orrery_finding_texts::stress::since as texts;
+use orrery_lang::Message;
 use orrery_load::input::{Input, Item};
 use orrery_rules::references::has_field;
 

@@ -7,11 +7,11 @@ use std::sync::Arc;
 
 use super::diff;
 use orrery_api::{Resource, Value};
-use orrery_i18n::stress::transition as texts;
+use orrery_finding_texts::stress::transition as texts;
 use orrery_load::input::{Input, Item, Notes, Place, Placeholders, ingress_class, is_dumped};
 use orrery_load::words::Error;
 use orrery_manifest::{read, to_yaml};
-use orrery_view::stress::{Options, Source, Tool};
+use orrery_report::{Options, Source, Tool};
 
 /// The annotations, each with a part of its value, for which a tool does not prune an object.
 const KEPT: [(&str, &str); 6] = [

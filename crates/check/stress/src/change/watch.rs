@@ -15,7 +15,7 @@ use orrery_cluster::{CallError, Moment, Time};
 use orrery_load::driver::{Driver, PATIENCE, TICK};
 use orrery_load::input::{Input, Item};
 use orrery_load::words::Words;
-use orrery_view::stress::{Mark, Run};
+use orrery_report::{Mark, Run};
 
 /// The time after a rollout, beyond the start-up time, from which failures count as persistent.
 const PERSISTENT: Duration = Duration::from_secs(60);

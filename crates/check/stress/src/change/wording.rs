@@ -3,10 +3,10 @@
 use crate::cause::Cause;
 use crate::observer::Outcome;
 use crate::table::RunTable;
-use orrery_i18n::Lang;
-use orrery_i18n::stress::{self as report, transition as texts};
+use orrery_finding_texts::stress::{self as report, transition as texts};
+use orrery_lang::Lang;
 use orrery_load::words::say;
-use orrery_view::stress::{Disruption, Mark};
+use orrery_report::{Disruption, Mark};
 
 /// Returns the verdict of a row; `None` if the usual one is true.
 pub(crate) fn verdict(outcomes: &[&Outcome], disruption: Disruption, lang: Lang) -> Option<String> {

@@ -9,10 +9,10 @@ mod unit;
 use crate::proposal::apply_together;
 use crate::{StressTest, Suite};
 use orrery_api::Value;
-use orrery_i18n::stress::fix as texts;
-use orrery_i18n::{Lang, Texts};
+use orrery_finding_texts::stress::fix as texts;
+use orrery_lang::{Lang, Texts};
 use orrery_load::words::{Error, say};
-use orrery_view::stress::{Report, Source};
+use orrery_report::{Report, Source};
 use unit::{AutomaticFix, TestedUnit};
 
 /// The most rounds of one unit.

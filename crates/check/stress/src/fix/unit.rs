@@ -8,11 +8,11 @@ use crate::proposal::Candidate;
 use crate::score::Score;
 use crate::search::Search;
 use orrery_api::Value;
-use orrery_i18n::stress::advice::NO_CHANGE;
-use orrery_i18n::stress::fix as texts;
-use orrery_i18n::{Message, Texts};
+use orrery_finding_texts::stress::advice::NO_CHANGE;
+use orrery_finding_texts::stress::fix as texts;
+use orrery_lang::{Message, Texts};
 use orrery_load::input::Input;
-use orrery_view::stress::{Options, Source};
+use orrery_report::{Options, Source};
 
 /// A finding that is not accepted.
 pub(super) struct OpenFinding {

@@ -10,7 +10,7 @@ use orrery_api::labels::Selector;
 use orrery_api::types::LabelSelector;
 use orrery_api::{Codec, Key, Resource, Value};
 use orrery_cluster::Machine;
-use orrery_i18n::stress::at_rest as texts;
+use orrery_finding_texts::stress::at_rest as texts;
 use orrery_load::input::{Input, Item, Notes};
 use orrery_rules::references::{has_text, has_word};
 use room::Room;

@@ -8,7 +8,7 @@ use crate::{majority, release};
 use orrery_api::Resource;
 use orrery_api::types::Event;
 use orrery_load::driver::Driver;
-use orrery_view::stress::Disruption;
+use orrery_report::Disruption;
 
 /// Returns what is known before the disruption.
 pub(super) fn at_start(

@@ -20,11 +20,11 @@ use orrery_api::types::Pod;
 use orrery_api::{Key, Object, Resource};
 use orrery_cluster::steady::{Cause as RequestCause, Failure, Span, Symptom};
 use orrery_cluster::{CallError, Moment, Time};
-use orrery_i18n::stress as texts;
+use orrery_finding_texts::stress as texts;
 use orrery_load::driver::Driver;
 use orrery_load::words::{Words, both, in_each};
+use orrery_report::{Disruption, Mark, Run};
 use orrery_sim::{SharedSort, VecMap};
-use orrery_view::stress::{Disruption, Mark, Run};
 
 pub(crate) use outcome::{Incident, Outcome};
 

@@ -9,7 +9,7 @@ use crate::run::StuckJob;
 use crate::tested::Trouble;
 use orrery_cluster::Moment;
 use orrery_load::words::Words;
-use orrery_view::stress::{Mark, Run};
+use orrery_report::{Mark, Run};
 
 /// The failures of one run that have one cause.
 #[derive(Clone, Debug, Serialize, Deserialize)]

@@ -7,8 +7,8 @@ use crate::tested::TestedWorkload;
 use orrery_api::{Key, Resource, Value};
 use orrery_cluster::ZONE_LABEL;
 use orrery_diagnosis::advice::{self, Obstacle};
-use orrery_i18n::Texts;
-use orrery_i18n::stress::advice as texts;
+use orrery_finding_texts::stress::advice as texts;
+use orrery_lang::Texts;
 use orrery_load::input::Item;
 
 impl TestedWorkload {

@@ -3,7 +3,7 @@
 use crate::tested::TestedWorkload;
 use orrery_api::{Key, Resource};
 use orrery_diagnosis::advice::{self, Obstacle};
-use orrery_i18n::stress::at_rest as texts;
+use orrery_finding_texts::stress::at_rest as texts;
 use orrery_images::conventions::{Server, WORKER_NAMES};
 use orrery_images::facts::Property;
 use orrery_load::input::{Notes, is_certain};

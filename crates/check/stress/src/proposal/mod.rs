@@ -18,12 +18,12 @@ use std::sync::Arc;
 
 use orrery_api::{Path, Step, Value};
 use orrery_edit::value_at;
-use orrery_i18n::stress::advice::{self as texts, ProposalText};
-use orrery_i18n::{Message, Texts};
+use orrery_finding_texts::stress::advice::{self as texts, ProposalText};
+use orrery_lang::{Message, Texts};
 use orrery_load::input::{Input, Item, Place, Placeholders};
 use orrery_manifest::read;
+use orrery_report::{Source, Tool};
 use orrery_rules::references::has_field;
-use orrery_view::stress::{Source, Tool};
 
 pub(crate) use place::in_container;
 pub(crate) use text::apply_together;

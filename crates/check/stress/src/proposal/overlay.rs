@@ -6,11 +6,11 @@
 use super::{Applied, Edit, Goal, Rewrite, counterpart, id, objects, parse};
 use orrery_api::{Path, Step, Value};
 use orrery_edit::value_at;
-use orrery_i18n::stress::advice as texts;
+use orrery_finding_texts::stress::advice as texts;
 use orrery_load::input::{Line, Place};
 use orrery_load::render;
 use orrery_manifest::to_yaml;
-use orrery_view::stress::{Recipe, Source};
+use orrery_report::{Recipe, Source};
 
 /// Makes a candidate in the shared base that defines its object at `origin`.
 pub(super) fn edit_base(goal: &Goal<'_>, recipe: &Recipe, origin: &Line) -> Option<Applied> {

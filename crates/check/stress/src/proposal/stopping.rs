@@ -5,7 +5,7 @@ use super::{Candidate, Edit, POD};
 use crate::tested::TestedWorkload;
 use orrery_api::Value;
 use orrery_diagnosis::advice::{self, SLEEP_MIN};
-use orrery_i18n::stress::advice::{self as texts, ProposalText};
+use orrery_finding_texts::stress::advice::{self as texts, ProposalText};
 use orrery_rules::references::has_text;
 
 const DEFAULT_GRACE: i64 = 30;

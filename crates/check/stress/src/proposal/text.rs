@@ -4,7 +4,7 @@ use super::{Candidate, Edit, id};
 use orrery_edit::value_at;
 use orrery_load::input::Place;
 use orrery_manifest::read;
-use orrery_view::stress::Source;
+use orrery_report::Source;
 
 /// Makes each candidate that is for a plain manifest and does not conflict with an earlier one.
 /// Returns the indexes of those.

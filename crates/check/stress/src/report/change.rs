@@ -3,10 +3,10 @@
 use crate::StressTest;
 use crate::baseline::Standing;
 use crate::cause::Cause;
-use orrery_i18n::stress::{count, since as texts, some_of, workloads};
-use orrery_i18n::{Lang, Message};
+use orrery_finding_texts::stress::{count, since as texts, some_of, workloads};
+use orrery_lang::{Lang, Message};
 use orrery_load::words::{push_new, say};
-use orrery_view::stress::ChangeSummary;
+use orrery_report::ChangeSummary;
 
 /// The most findings, units or objects that a sentence names.
 const NAMES_MAX: usize = 3;

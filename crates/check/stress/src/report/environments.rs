@@ -1,7 +1,7 @@
 //! Joins the findings that several environments have from one line of a base or a chart.
 
 use crate::names::Name;
-use orrery_view::stress::{Finding, Report};
+use orrery_report::{Finding, Report};
 
 fn is_alike(one: &Finding, other: &Finding) -> bool {
     one.cause == other.cause

@@ -3,10 +3,10 @@
 //! A template or a patch is no object that `input::secrets` could read. So this goes by keys and
 //! indentation, and hides all free text, whether it looks like a password or not.
 
-use orrery_i18n::shorten;
+use orrery_lang::shorten;
 use orrery_load::input::Input;
 use orrery_load::input::scan::{Scanner, names_credential};
-use orrery_view::stress::Excerpt;
+use orrery_report::Excerpt;
 
 /// The most lines before the finding's own.
 const CONTEXT: usize = 2;

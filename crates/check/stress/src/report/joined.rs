@@ -3,10 +3,11 @@
 use super::{ClusterSize, setup, sort_findings, summary};
 use crate::StressTest;
 use crate::names::Name;
-use orrery_i18n::{Lang, stress as texts};
+use orrery_finding_texts::stress as texts;
+use orrery_lang::Lang;
 use orrery_load::words::{Words, push_new, say};
+use orrery_report::{Finding, Options, Progress, Report, RowState};
 use orrery_sim::SharedSort;
-use orrery_view::stress::{Finding, Options, Progress, Report, RowState};
 
 /// The most units that a note names.
 const UNITS_MAX: usize = 3;

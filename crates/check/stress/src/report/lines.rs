@@ -7,10 +7,10 @@ use std::ops::Range;
 use crate::patch;
 use crate::proposal::Rewrite;
 use orrery_diff::Block;
-use orrery_i18n::shorten;
-use orrery_i18n::stress::advice::ALSO_IN_FLAGS;
+use orrery_finding_texts::stress::advice::ALSO_IN_FLAGS;
+use orrery_lang::shorten;
 use orrery_load::input::Input;
-use orrery_view::stress::{DiffLine, Replacement};
+use orrery_report::{DiffLine, Replacement};
 
 /// The most characters that a line of a change shows. JSON can have a whole file on one line.
 const LINE_MAX: usize = 200;

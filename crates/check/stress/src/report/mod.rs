@@ -14,10 +14,11 @@ use super::StressTest;
 use super::accept::Usage;
 use super::baseline::Standing;
 use super::cause::Cause;
-use orrery_i18n::{Lang, Message, stress as texts};
+use orrery_finding_texts::stress as texts;
+use orrery_lang::{Lang, Message};
 use orrery_load::words::{push_new, say};
+use orrery_report::{Finding, Mark, Options, Range, Report, Row, RowState, RunId};
 use orrery_sim::SharedSort;
-use orrery_view::stress::{Finding, Mark, Options, Range, Report, Row, RowState, RunId};
 
 pub(crate) use change::Tally;
 pub(crate) use joined::Joined;

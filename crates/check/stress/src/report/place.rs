@@ -4,9 +4,9 @@ use super::excerpt;
 use crate::StressTest;
 use crate::cause::Cause;
 use crate::table::RunTable;
-use orrery_i18n::Lang;
+use orrery_lang::Lang;
 use orrery_load::input::Line;
-use orrery_view::stress::Excerpt;
+use orrery_report::Excerpt;
 
 pub(super) struct Place {
     pub file: String,

@@ -6,9 +6,10 @@ use crate::StressTest;
 use crate::proposal::apply_together;
 use crate::search::{Attempt, Search, weight};
 use crate::table::RunTable;
-use orrery_i18n::{Lang, stress as texts};
+use orrery_finding_texts::stress as texts;
+use orrery_lang::Lang;
 use orrery_load::words::say;
-use orrery_view::stress::{Combined, Mark, Proposal, Row, RunId};
+use orrery_report::{Combined, Mark, Proposal, Row, RunId};
 
 /// Returns the files with all proposals of a finished test. Of two that conflict, the one for the
 /// more severe finding wins.

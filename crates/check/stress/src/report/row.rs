@@ -7,10 +7,11 @@ use crate::change::wording;
 use crate::observer::Outcome;
 use crate::table::RunTable;
 use orrery_api::Resource;
-use orrery_i18n::{Lang, stress as texts};
+use orrery_finding_texts::stress as texts;
+use orrery_lang::Lang;
 use orrery_load::words::say;
+use orrery_report::{Disruption, Mark, Row, RowState};
 use orrery_sim::SharedSort;
-use orrery_view::stress::{Disruption, Mark, Row, RowState};
 
 /// Returns a row without its findings, and the causes of its failures, the main one first.
 pub(super) fn build(

@@ -7,11 +7,11 @@ use crate::change::advice::{Rehearsal, Release};
 use crate::proposal::Rewrite;
 use crate::table::RunTable;
 use orrery_diagnosis::shell::{namespace_flag, word};
-use orrery_i18n::stress::{self as report, steps as texts};
-use orrery_i18n::{Lang, Message};
+use orrery_finding_texts::stress::{self as report, steps as texts};
+use orrery_lang::{Lang, Message};
 use orrery_load::input::Input;
 use orrery_load::words::say;
-use orrery_view::stress::{DiffLine, Proposal, ProposalStep, StepFile};
+use orrery_report::{DiffLine, Proposal, ProposalStep, StepFile};
 
 pub(super) fn build(
     original: &RunTable,

@@ -15,10 +15,10 @@ use orrery_api::types::Pod;
 use orrery_api::{Object, Resource, Timestamp};
 use orrery_cluster::{Command, Time};
 use orrery_diagnosis::shell::word;
-use orrery_i18n::stress as texts;
+use orrery_finding_texts::stress as texts;
 use orrery_load::driver::{Driver, PATIENCE, TICK};
 use orrery_load::words::{Words, both, in_each};
-use orrery_view::stress::Disruption;
+use orrery_report::Disruption;
 
 pub(crate) use jobs::{Jobs, StuckJob};
 

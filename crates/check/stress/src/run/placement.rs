@@ -11,7 +11,7 @@ use orrery_api::{Key, Object, Quantity, Resource, Value};
 use orrery_cluster::Machine;
 use orrery_load::driver::{Driver, PATIENCE};
 use orrery_load::input::Item;
-use orrery_view::stress::Disruption;
+use orrery_report::Disruption;
 
 /// The pods that the earlier rollouts of a run replace. Few pods end up together most easily, and
 /// they get the most rollouts.

@@ -9,11 +9,11 @@ use crate::StressTest;
 use crate::change::{Versions, is_chart};
 use crate::names::Name;
 use crate::report::Tally;
-use orrery_i18n::stress::{self, since as texts};
+use orrery_finding_texts::stress::{self, since as texts};
 use orrery_load::input::Input;
 use orrery_load::words::{Error, Words, both, in_each, push_new, say};
 use orrery_load::{Duplicate, Gap, GapKind};
-use orrery_view::stress::Source;
+use orrery_report::Source;
 
 /// A unit whose files differ. Either version may have none.
 pub(super) struct Changed {

@@ -14,11 +14,12 @@ use super::names::{self, Name};
 use super::report::{Joined, Tally};
 use super::{StressTest, baseline, checked};
 use change::Changed;
-use orrery_i18n::{Lang, stress as texts};
+use orrery_finding_texts::stress as texts;
+use orrery_lang::Lang;
 use orrery_load::input::Input;
 use orrery_load::words::{Error, Words, both, in_each, push_new};
 use orrery_load::{Gap, Repository, Unit};
-use orrery_view::stress::{Options, Report, Source};
+use orrery_report::{Options, Report, Source};
 
 /// Returns whether another unit tests a workload of this one.
 fn is_companion(unit: &Unit, name: &Name, input: &Input) -> bool {

@@ -12,13 +12,13 @@ use crate::change::{Versions, diff};
 use crate::names::Name;
 use orrery_api::Value;
 use orrery_cluster::Config;
-use orrery_i18n::stress::{self as texts, at_rest, since};
-use orrery_i18n::{Lang, Message, Texts};
+use orrery_finding_texts::stress::{self as texts, at_rest, since};
+use orrery_lang::{Lang, Message, Texts};
 use orrery_load::driver::Driver;
 use orrery_load::input::{Input, Line, fingerprint, identity_error, variables};
 use orrery_load::words::{Error, Words, both, push_new};
 use orrery_manifest::{read, to_yaml};
-use orrery_view::stress::{Finding, Options, Severity, Source, Tool};
+use orrery_report::{Finding, Options, Severity, Source, Tool};
 
 /// The time until the API server of a bare cluster answers.
 const BOOT: Duration = Duration::from_secs(5);

@@ -4,9 +4,10 @@
 
 use crate::names::Name;
 use orrery_api::Resource;
-use orrery_i18n::{Message, stress as texts};
+use orrery_finding_texts::stress as texts;
+use orrery_lang::Message;
 use orrery_load::input::{Input, Item};
-use orrery_view::stress::Source;
+use orrery_report::Source;
 
 /// The kinds that act on a workload, and for which the test supplies no placeholder.
 const NEEDED: [Resource; 4] = [

@@ -9,13 +9,13 @@ use orrery_api::{Key, Resource, Str, Value};
 use orrery_app::{Call, Callee, SourceKind, Workload};
 use orrery_cluster::CallError;
 use orrery_cluster::steady::{Cause as RequestCause, Failure, Symptom};
-use orrery_i18n::stress::at_rest as texts;
+use orrery_finding_texts::stress::at_rest as texts;
 use orrery_images::conventions::{DNS_PEERS, UPSTREAM_KEYS};
 use orrery_images::overrides::PREFIX;
 use orrery_load::input::{Input, Item};
 use orrery_network_policy::{Refusal, Way};
+use orrery_report::Severity;
 use orrery_rules::references::has_text;
-use orrery_view::stress::Severity;
 
 /// The longest name of an annotation after its prefix.
 const NAME_MAX: usize = 63;
@@ -268,7 +268,7 @@ impl TestedWorkload {
         }
     }
 
-    pub(super) fn wrong_address(&self, call: &Call, evidence: orrery_i18n::Message) -> Fault {
+    pub(super) fn wrong_address(&self, call: &Call, evidence: orrery_lang::Message) -> Fault {
         let location = &call.source.location;
         let item = self.input.item(location.object.resource, &location.object.key);
         let place = &item.unwrap_or(self.workload()).place;

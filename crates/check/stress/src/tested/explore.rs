@@ -10,7 +10,7 @@ use crate::cause::Cause;
 use crate::limits::PODS_MAX;
 use orrery_api::types::Pod;
 use orrery_api::{Object, Resource};
-use orrery_i18n::stress::{self as report, at_rest as texts};
+use orrery_finding_texts::stress::{self as report, at_rest as texts};
 use orrery_load::driver::Driver;
 use orrery_load::input::{Item, Notes};
 use orrery_load::words::{Words, both, in_each, say};

@@ -4,10 +4,10 @@ use super::{TestedWorkload, calls};
 use crate::cause::Cause;
 use orrery_api::{Path, Value};
 use orrery_app::Breakage;
-use orrery_i18n::Message;
+use orrery_lang::Message;
 use orrery_load::input::{Place, RuleFinding};
 use orrery_load::words::{Words, both, push_new};
-use orrery_view::stress::Severity;
+use orrery_report::Severity;
 
 /// The length from which the evidence of a fault takes no further sentence.
 const EVIDENCE_MAX: usize = 1000;

@@ -4,7 +4,7 @@
 use super::{TestedWorkload, ports};
 use orrery_api::{Object, Resource, Value};
 use orrery_app::{Call, Graph, Manifests, SourceKind, Sources};
-use orrery_i18n::stress::entry as texts;
+use orrery_finding_texts::stress::entry as texts;
 use orrery_images::conventions::{API_NAMES, BROWSER_KEYS, INJECTION_KEYS, VAGUE_WORDS};
 use orrery_load::input::{Input, Item};
 use orrery_rules::references::has_field;

@@ -8,12 +8,12 @@ use crate::cause::Cause;
 use orrery_api::labels::Selector;
 use orrery_api::types::LabelSelector;
 use orrery_api::{Codec, Key, Resource, Value};
-use orrery_i18n::stress::at_rest as texts;
+use orrery_finding_texts::stress::at_rest as texts;
 use orrery_images::conventions::{Convention, INGRESS_PEERS, MONITORING_PEERS};
 use orrery_load::input::{Item, Route};
 use orrery_load::words::in_each;
+use orrery_report::Severity;
 use orrery_rules::references::{has_field, has_text};
-use orrery_view::stress::Severity;
 
 /// Returns whether a label that a peer selects has one of the words, in its key or its value.
 fn names(peer: &Value, words: Convention) -> bool {

@@ -6,7 +6,7 @@ use orrery_api::types::LabelSelector;
 use orrery_api::{Codec, Key, Resource, StrMap, Value};
 use orrery_app::Call;
 use orrery_app::references::containers;
-use orrery_i18n::stress::at_rest as texts;
+use orrery_finding_texts::stress::at_rest as texts;
 use orrery_images::Protocol;
 use orrery_images::Reference;
 use orrery_images::conventions::{

@@ -208,7 +208,7 @@ impl TestedWorkload {
     /// Returns whether the workload's fault, or the evidence for it, is a limit of the simulation.
     pub(super) fn has_met_limit(&self, driver: &Driver) -> bool {
         let workload = self.workload();
-        let ctx = driver.context(orrery_i18n::Lang::En);
+        let ctx = driver.context(orrery_lang::Lang::En);
         let object = ctx.get(workload.resource, workload.namespace(), workload.name());
         let found = object.and_then(|it| diagnose(ctx, it)).filter(Diagnosis::is_fault);
         found.is_some_and(|it| it.is_limit || self.input.was_declined(workload, driver))

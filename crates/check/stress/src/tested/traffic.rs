@@ -13,10 +13,10 @@ use orrery_app::Callee;
 use orrery_cluster::CallError;
 use orrery_cluster::steady::{Cause as RequestCause, Failure, Symptom};
 use orrery_diagnosis::shell::{namespace_flag, word};
-use orrery_i18n::stress::{self as report, at_rest as texts};
+use orrery_finding_texts::stress::{self as report, at_rest as texts};
 use orrery_load::driver::Driver;
 use orrery_load::input::{Item, Notes};
-use orrery_view::stress::Severity;
+use orrery_report::Severity;
 
 /// The most ports of one workload that are tested.
 const PORTS_MAX: usize = 16;

@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use super::cause::Cause;
 use orrery_cluster::steady::Cause as RequestCause;
-use orrery_view::stress::{Disruption, Mark, Severity};
+use orrery_report::{Disruption, Mark, Severity};
 
 /// The shortest time of failed requests that counts as down while too few pods work.
 const DOWN_MIN: Duration = Duration::from_secs(1);

@@ -5,11 +5,11 @@ mod size;
 use orrery_api::Value;
 use orrery_cluster::{Machine, ZONE_LABEL};
 use orrery_diagnosis::shell::word;
-use orrery_i18n::stress as texts;
+use orrery_finding_texts::stress as texts;
 use orrery_load::input::{Input, Item, Notes};
 use orrery_load::words::push_new;
+use orrery_report::Options;
 use orrery_sim::VecMap;
-use orrery_view::stress::Options;
 
 const HOSTNAME: &str = "kubernetes.io/hostname";
 pub(crate) const CONTROL_PLANE: &str = "node-role.kubernetes.io/control-plane";

@@ -4,9 +4,9 @@ use crate::limits::WORKERS_MAX;
 use orrery_api::labels::Selector;
 use orrery_api::types::{LabelSelector, PodSpec};
 use orrery_api::{Codec, Quantity, Resource, Value, resources};
-use orrery_i18n::stress::supply as texts;
+use orrery_finding_texts::stress::supply as texts;
 use orrery_load::input::{Input, Item, Notes};
-use orrery_view::stress::Options;
+use orrery_report::Options;
 
 /// The largest request that is taken at its word, in thousandths. `cpu: 100` and `memory: 256Gi`
 /// have the wrong unit.

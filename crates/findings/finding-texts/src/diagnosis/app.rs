@@ -42,7 +42,7 @@ crate::texts! {
         "이미지 프로파일 `{line}`에 `{setting}` 설정이 있습니다.";
 }
 
-crate::texts! {
+crate::faults! {
     no_callee(workload: &str, address: &str, source: &str): Failed,
         "`{workload}` calls `{address}`, which names no Service",
         "`{workload}`에서 호출하는 `{address}`에 해당하는 서비스가 없습니다",

@@ -4,6 +4,7 @@ mod app;
 mod needs;
 mod node;
 mod pod;
+mod remedies;
 pub mod request;
 mod scheduling;
 mod service;
@@ -12,13 +13,14 @@ mod workload;
 use std::fmt::Display;
 
 use crate::{Message, Texts};
-use orrery_view::node::{bytes, cores};
+use orrery_lang::amount::{bytes, cores};
 use smol_str::{SmolStr, ToSmolStr};
 
 pub use app::*;
 pub use needs::*;
 pub use node::*;
 pub use pod::*;
+pub use remedies::*;
 pub use scheduling::*;
 pub use service::*;
 pub use workload::*;

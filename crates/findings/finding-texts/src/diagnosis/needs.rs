@@ -13,7 +13,7 @@ crate::texts! {
         "오토스케일러 `{autoscaler}`{이} 레플리카를 {replicas}개로 바꿨습니다. 허용 범위는 {min}~{max}개입니다.";
 }
 
-crate::texts! {
+crate::faults! {
     no_zones(label: &str): Failed,
         "The pods need zones, but no node has the label `{label}`",
         "파드에 가용 영역이 필요하지만 `{label}` 레이블이 있는 노드가 없습니다",

@@ -24,7 +24,7 @@ crate::texts! {
     uncordon(node: &str) = "Uncordon {node}", "{node} uncordon";
 }
 
-crate::texts! {
+crate::faults! {
     powered_off(node: &str): Unknown,
         "Node `{node}` is powered off",
         "노드 `{node}`의 전원이 꺼져 있습니다",

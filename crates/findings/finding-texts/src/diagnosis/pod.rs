@@ -37,7 +37,7 @@ crate::texts! {
     REMOVE_FINALIZERS = "Remove finalizers", "파이널라이저 제거";
 }
 
-crate::texts! {
+crate::faults! {
     image_tag(repository: &str, tag: &str): Failed,
         "Image `{repository}` has no tag `{tag}`",
         "이미지 `{repository}`에 `{tag}` 태그가 없습니다",

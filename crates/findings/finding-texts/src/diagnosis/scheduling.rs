@@ -7,7 +7,7 @@ crate::texts! {
     SCALING_UP = "The cluster autoscaler is adding a node.", "클러스터 오토스케일러가 노드를 추가하고 있습니다.";
 }
 
-crate::texts! {
+crate::faults! {
     gated(gate: &str): NotReady,
         "Scheduling gate `{gate}` holds the pod back",
         "스케줄링 게이트 `{gate}` 때문에 파드가 대기 중입니다",

@@ -7,7 +7,7 @@ crate::texts! {
     NO_LABEL = "(no such label)", "(레이블 없음)";
 }
 
-crate::texts! {
+crate::faults! {
     no_selector(service: &str): NotReady,
         "Service `{service}` has no selector and no EndpointSlice",
         "서비스 `{service}`에 셀렉터도 엔드포인트슬라이스도 없습니다",

@@ -17,7 +17,7 @@ crate::texts! {
     ROLL_BACK = "Roll back", "롤백";
 }
 
-crate::texts! {
+crate::faults! {
     namespace_missing(namespace: &str): Failed,
         "Namespace `{namespace}` does not exist, so its objects were refused",
         "네임스페이스 `{namespace}`{이} 없어 오브젝트 생성이 거부되었습니다",

@@ -1,6 +1,6 @@
 //! The page's words for testing a change, and for acting on a report.
 
-use orrery_view::stress::{Mark, Run};
+use orrery_report::{Mark, Run};
 
 use crate::Message;
 

@@ -9,7 +9,7 @@ pub struct ProposalText {
     pub cost: Message,
 }
 
-crate::texts! {
+crate::proposals! {
     add_sleep(seconds: i64) =
         "Wait {seconds} s in a `preStop` hook before the app gets SIGTERM.",
         "앱이 SIGTERM을 받기 전에 `preStop` 훅에서 {seconds}초 기다립니다.",

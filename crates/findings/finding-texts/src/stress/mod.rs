@@ -21,7 +21,7 @@ pub mod transition;
 use std::time::Duration;
 
 use crate::{Lang, Message, Texts};
-use orrery_view::stress::{Disruption, Mark, Severity, Sigterm};
+use orrery_report::{Disruption, Mark, Severity, Sigterm};
 
 pub use causes::*;
 pub use report::*;

@@ -1,6 +1,6 @@
 //! The labels of the stress test in the page.
 
-use orrery_view::stress::{Disruption, Progress, Run};
+use orrery_report::{Disruption, Progress, Run};
 
 use crate::{Lang, Message};
 

@@ -6,8 +6,8 @@ use super::{Reviewer, caret};
 use crate::context::Context;
 use orrery_i18n::shorten;
 use orrery_protocol::host::Change;
+use orrery_report::DiffLine;
 use orrery_view::review::{FixChoice, FixPreview, FixRequest};
-use orrery_view::stress::DiffLine;
 
 /// Maximum number of lines of a preview.
 const LINES_MAX: usize = 400;

@@ -6,6 +6,7 @@ use orrery_view::story::{
 use orrery_view::subject::{Location, ObjectId, Part, Subject};
 
 use super::{count, verbatim};
+use crate::sentence::sentence;
 use crate::{Lang, Message, Texts, counted, raft, story};
 
 crate::texts! {
@@ -117,7 +118,11 @@ pub(super) fn sentence(event: &ActivityEvent, lang: Lang) -> Sentence {
         E::Arrived(from, to, label) => return route(from, to, label, None, lang),
         E::Lost(from, to, label) => return route(from, to, label, Some(LOST), lang),
         E::Woke(Location::Part(host, _), reason @ WakeReason::SyncProxyRules) => {
-            return proxy_woke(host, super::timers::wake_reason(*reason)[lang]).sentence(lang, &[]);
+            return sentence(
+                &proxy_woke(host, super::timers::wake_reason(*reason)[lang]),
+                lang,
+                &[],
+            );
         }
         // One process stands in for all kubelets of a bare cluster.
         E::Woke(_, reason @ WakeReason::SeeToNodes) => {
@@ -140,7 +145,7 @@ pub(super) fn sentence(event: &ActivityEvent, lang: Lang) -> Sentence {
         E::Explained(Some(stage), text) => in_stage(raft::write_stage(*stage)[lang], &text[lang]),
         E::Said(actor, text) => said(&story::actor(actor, lang), text),
     };
-    message.sentence(lang, &subjects(event))
+    sentence(&message, lang, &subjects(event))
 }
 
 /// Returns the objects and components that an event's sentence links to.

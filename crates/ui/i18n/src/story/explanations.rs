@@ -3,6 +3,7 @@
 use orrery_view::story::{Deciding, Explanation, Sentence};
 
 use super::{count, verbatim};
+use crate::sentence::sentence;
 use crate::{Lang, stage, story};
 
 crate::texts! {
@@ -84,5 +85,5 @@ pub(super) fn sentence(explanation: &Explanation, lang: Lang) -> Sentence {
         }
         E::StoppedByYou => STOPPED.into(),
     };
-    message.sentence(lang, &[])
+    sentence(&message, lang, &[])
 }

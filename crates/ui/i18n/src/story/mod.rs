@@ -8,6 +8,7 @@ mod names;
 mod steps;
 mod timers;
 
+pub use orrery_lang::kind_name;
 use orrery_view::story::{ActivityEvent, Actor, Explanation, Sentence, TextSpan};
 
 use super::{Lang, counted};
@@ -67,11 +68,6 @@ pub fn event(event: &ActivityEvent, lang: Lang) -> Sentence {
 /// Returns the sentence of an explanation.
 pub fn explanation(explanation: &Explanation, lang: Lang) -> Sentence {
     explanations::sentence(explanation, lang)
-}
-
-/// Returns the name of a kind as it is written in prose.
-pub fn kind_name(kind: &str, lang: Lang) -> &str {
-    if lang == Lang::Ko { names::korean_kind(kind) } else { kind }
 }
 
 /// Returns an actor's name, as the subject of a sentence.

@@ -8,7 +8,7 @@ mod schedule;
 use serde::{Deserialize, Serialize};
 
 use orrery_i18n::Bilingual;
-use orrery_view::stress::{Options, Progress, Report, RunId, Source};
+use orrery_report::{Options, Progress, Report, RunId, Source};
 
 pub use pool::{Pool, worker_count};
 

@@ -10,7 +10,7 @@ use super::schedule::Schedule;
 use super::{Input, Outcome, Request, Response, Status};
 use crate::remote::{self, decode, encode};
 use crate::worker::Port;
-use orrery_view::stress::{Options, Progress};
+use orrery_report::{Options, Progress};
 
 /// The most workers of a test. Each has a memory of its own.
 const WORKERS_MAX: usize = 4;

@@ -5,8 +5,8 @@ use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 
 use orrery::manifest::BYTES_MAX;
-use orrery_i18n::Texts;
-use orrery_i18n::stress::fix as texts;
+use orrery_finding_texts::stress::fix as texts;
+use orrery_lang::Texts;
 use orrery_repository::files;
 use orrery_stress::{Source, patch};
 

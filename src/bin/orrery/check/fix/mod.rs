@@ -10,7 +10,7 @@ use super::{outcome, play, printable, versions};
 use budgets::Budgets;
 use clap::Args;
 use file::{Original, Update};
-use orrery_i18n::stress::fix as texts;
+use orrery_finding_texts::stress::fix as texts;
 use orrery_repository::files;
 use orrery_stress::fix::{self, FileId, Fixes, Note};
 use orrery_stress::{Lang, Options, Recipe, Source, Suite};

@@ -18,9 +18,10 @@ use crate::driver::{Driver, PATIENCE};
 use crate::words::{in_each, say};
 use orrery_api::{Resource, Value};
 use orrery_app::references::containers;
-use orrery_i18n::{Message, Texts, stress::supply as texts};
+use orrery_finding_texts::stress::supply as texts;
 use orrery_images::assumed::is_addon;
 use orrery_images::{Image, ResolvedImage};
+use orrery_lang::{Message, Texts};
 use orrery_scenario::user_file::template_path;
 use script::Script;
 

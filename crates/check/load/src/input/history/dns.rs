@@ -3,7 +3,7 @@
 
 use crate::input::{Input, Item};
 use orrery_api::{Resource, Value};
-use orrery_i18n::stress::since as texts;
+use orrery_finding_texts::stress::since as texts;
 use orrery_images::conventions::HOST_KEYS;
 use orrery_rules::Severity;
 

@@ -4,8 +4,8 @@
 use crate::input::{Input, Item};
 use orrery_api::{Resource, Value};
 use orrery_app::generated;
-use orrery_i18n::diagnosis;
-use orrery_i18n::stress::{since as texts, some_of};
+use orrery_finding_texts::diagnosis;
+use orrery_finding_texts::stress::{since as texts, some_of};
 use orrery_rules::Severity;
 
 /// The most files of a volume that a finding lists.

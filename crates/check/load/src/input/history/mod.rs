@@ -13,8 +13,9 @@ use orrery_api::{Key, Path, Resource};
 use orrery_app::near_miss::{is_slip, stem};
 use orrery_app::references::Reference;
 use orrery_app::{Breakage, ObjectRef, generated};
-use orrery_i18n::stress::{at_rest, since as texts};
-use orrery_i18n::{Message, diagnosis};
+use orrery_finding_texts::diagnosis;
+use orrery_finding_texts::stress::{at_rest, since as texts};
+use orrery_lang::Message;
 use orrery_rules::{Finding, Severity};
 
 fn finding(rule: &'static str, severity: Severity, field: &str, headline: Message) -> Finding {

@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::input::{Input, Item};
 use orrery_api::{Resource, Value};
-use orrery_i18n::stress::since as texts;
+use orrery_finding_texts::stress::since as texts;
 use orrery_images::behavior::Behavior;
 use orrery_images::overrides::PREFIX;
 use orrery_rules::references::has_text;

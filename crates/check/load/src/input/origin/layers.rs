@@ -7,7 +7,7 @@ use orrery_api::labels::Selector;
 use orrery_api::{Codec, Step, StrMap, Value};
 use orrery_edit::value_at;
 use orrery_manifest::{Document, read};
-use orrery_view::stress::Source;
+use orrery_report::Source;
 
 /// The most kustomizations that are read, and how deep they may nest.
 const VISITS_MAX: usize = 1000;

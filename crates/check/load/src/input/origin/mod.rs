@@ -6,7 +6,7 @@ mod template;
 use super::{Input, Place};
 use orrery_api::{Path, Step, Value};
 use orrery_edit::value_at;
-use orrery_view::stress::Source;
+use orrery_report::Source;
 
 /// A line of one of the user's files.
 #[derive(Clone, PartialEq, Eq, Debug)]

@@ -15,10 +15,10 @@ use super::item::field_mut;
 use super::{Input, Item, Notes, Place};
 use crate::words::Error;
 use orrery_api::{Resource, Step, Value, base64};
-use orrery_i18n::stress as texts;
+use orrery_finding_texts::stress as texts;
 use orrery_manifest::SyntaxError;
+use orrery_report::Source;
 use orrery_rules::references::has_text;
-use orrery_view::stress::Source;
 
 const MASK: &str = "placeholder";
 /// The annotation in which kubectl repeats an object.

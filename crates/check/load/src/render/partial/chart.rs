@@ -2,9 +2,9 @@
 
 use super::{Gap, GapKind, parse, retain};
 use orrery_api::Value;
-use orrery_i18n::stress as texts;
+use orrery_finding_texts::stress as texts;
 use orrery_manifest::to_yaml;
-use orrery_view::stress::{Recipe, Source};
+use orrery_report::{Recipe, Source};
 
 /// Removes the dependencies that `charts/` lacks.
 pub(in crate::render) fn reduce(recipe: &mut Recipe) -> Vec<Gap> {

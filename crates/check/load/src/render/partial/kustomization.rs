@@ -7,9 +7,10 @@ use super::{
 use crate::KUSTOMIZATIONS;
 use crate::input::fingerprint;
 use orrery_api::Value;
-use orrery_i18n::{Message, stress as texts};
+use orrery_finding_texts::stress as texts;
+use orrery_lang::Message;
 use orrery_manifest::to_yaml;
-use orrery_view::stress::{Recipe, Source};
+use orrery_report::{Recipe, Source};
 
 /// The fields that only annotate or check the output, or concern custom resources and charts.
 const WITHOUT_EFFECT: [&str; 5] = ["buildMetadata", "validators", "crds", "openapi", "helmGlobals"];

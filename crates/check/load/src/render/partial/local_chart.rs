@@ -4,7 +4,7 @@ use super::{file_from, path_from};
 use crate::render::render_partly;
 use orrery_api::Value;
 use orrery_manifest::to_yaml;
-use orrery_view::stress::{Recipe, Source};
+use orrery_report::{Recipe, Source};
 
 /// The fields of an entry that are honored, or that make no difference to a test.
 const FIELDS: [&str; 9] = [

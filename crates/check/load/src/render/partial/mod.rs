@@ -11,9 +11,9 @@ pub(super) mod patches;
 
 use super::KUSTOMIZATIONS;
 use orrery_api::Value;
-use orrery_i18n::Message;
+use orrery_lang::Message;
 use orrery_manifest::read;
-use orrery_view::stress::{Recipe, Source};
+use orrery_report::{Recipe, Source};
 
 /// A part of a unit that was not rendered.
 #[derive(Clone, PartialEq)]

@@ -2,9 +2,9 @@
 
 use super::{Gap, GapKind, documents, documents_of, file_from, is_index, parse, retain};
 use orrery_api::Value;
-use orrery_i18n::stress as texts;
+use orrery_finding_texts::stress as texts;
 use orrery_manifest::to_yaml;
-use orrery_view::stress::{Recipe, Source};
+use orrery_report::{Recipe, Source};
 
 const LISTS: [&str; 3] = ["patchesStrategicMerge", "patches", "patchesJson6902"];
 const GENERATORS: [&str; 2] = ["configMapGenerator", "secretGenerator"];

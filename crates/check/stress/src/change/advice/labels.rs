@@ -3,7 +3,7 @@
 use super::draft::Edit;
 use super::plan::{Situation, StepEdit, TemporaryEdit};
 use orrery_api::{Str, Value};
-use orrery_i18n::stress::steps as texts;
+use orrery_finding_texts::stress::steps as texts;
 use orrery_load::input::Item;
 
 const LABELS: &str = "spec.template.metadata.labels";

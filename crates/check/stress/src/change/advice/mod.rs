@@ -13,9 +13,9 @@ mod ports;
 use super::{Change, Versions};
 use crate::cause::Cause;
 use crate::table::{Executor, RunTable};
-use orrery_i18n::Texts;
-use orrery_i18n::stress::steps as texts;
-use orrery_view::stress::Disruption;
+use orrery_finding_texts::stress::steps as texts;
+use orrery_lang::Texts;
+use orrery_report::Disruption;
 use plan::Situation;
 
 pub(crate) use plan::{Plan, Release};

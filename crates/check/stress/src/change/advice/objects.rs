@@ -4,9 +4,9 @@ use super::draft::Edit;
 use super::plan::{Situation, StepEdit, TemporaryEdit, written};
 use crate::change::references::{self, Reference};
 use orrery_api::{Path, Resource};
-use orrery_i18n::stress::steps as texts;
+use orrery_finding_texts::stress::steps as texts;
 use orrery_load::input::Item;
-use orrery_view::stress::Tool;
+use orrery_report::Tool;
 
 /// The most objects that a sentence names.
 const NAMES_MAX: usize = 4;
@@ -42,7 +42,7 @@ impl Situation<'_> {
         let edits = items.iter().map(|it| Edit::keep(self.old, it)).collect::<Option<_>>()?;
         let labels: Vec<String> = items.iter().map(|it| it.label()).collect();
         let labels: Vec<&str> = labels.iter().map(String::as_str).collect();
-        let names = orrery_i18n::stress::some_of(&labels, NAMES_MAX);
+        let names = orrery_finding_texts::stress::some_of(&labels, NAMES_MAX);
         Some(StepEdit::new(texts::keep_objects(&names), edits).until(texts::remove_objects(&names)))
     }
 

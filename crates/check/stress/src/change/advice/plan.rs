@@ -6,8 +6,8 @@ use super::draft::{Edit, edited};
 use crate::cause::Cause;
 use crate::tested::Fault;
 use orrery_api::{Path, Resource};
-use orrery_i18n::stress::steps as texts;
-use orrery_i18n::{Message, Texts};
+use orrery_finding_texts::stress::steps as texts;
+use orrery_lang::{Message, Texts};
 use orrery_load::input::{Input, Item};
 
 /// One workload in both versions.

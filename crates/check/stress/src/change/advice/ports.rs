@@ -5,7 +5,7 @@ use super::labels::selects;
 use super::plan::{Situation, StepEdit, TemporaryEdit, written};
 use crate::tested::ports::{container_at, target_of};
 use orrery_api::{Resource, Value};
-use orrery_i18n::stress::steps as texts;
+use orrery_finding_texts::stress::steps as texts;
 use orrery_load::input::Item;
 
 #[derive(Default)]

@@ -11,8 +11,8 @@ use super::{Change, references};
 use crate::cause::Cause;
 use orrery_api::{Path, Value};
 use orrery_edit::value_at;
-use orrery_i18n::stress::steps as texts;
-use orrery_i18n::{Message, shorten};
+use orrery_finding_texts::stress::steps as texts;
+use orrery_lang::{Message, shorten};
 use orrery_load::input::{Input, Line, Place};
 use rank::Clues;
 

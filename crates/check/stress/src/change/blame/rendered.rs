@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use crate::change::diff::FieldDiff;
 use orrery_api::{Step, Value};
-use orrery_view::stress::{Recipe, Source};
+use orrery_report::{Recipe, Source};
 
 /// The most changed lines that are compared with a field.
 const LINES_MAX: usize = 2000;

@@ -5,8 +5,8 @@ use orrery_api::patch::apply_merge;
 use orrery_api::{Path, Step, Value};
 use orrery_edit::value_at;
 use orrery_load::default_values;
+use orrery_report::{Recipe, Source};
 use orrery_sim::SharedSort;
-use orrery_view::stress::{Recipe, Source};
 
 /// The most keys in the name of a value.
 const DEPTH_MAX: usize = 6;

@@ -9,10 +9,10 @@ use super::{Applied, Edit, Goal, Rewrite, counterpart, has_labels, id, objects};
 use knobs::Knobs;
 use orrery_api::{Path, Step, Value};
 use orrery_edit::value_at;
-use orrery_i18n::stress::advice as texts;
+use orrery_finding_texts::stress::advice as texts;
 use orrery_load::input::{Input, Place};
 use orrery_load::render;
-use orrery_view::stress::{Recipe, Source};
+use orrery_report::{Recipe, Source};
 
 /// The most sets of values that are rendered for one edit.
 const GUESSES_MAX: usize = 8;

@@ -17,7 +17,7 @@ use orrery_api::{Resource, Str};
 use orrery_cluster::CallError;
 use orrery_cluster::steady::{Cause as RequestCause, Failure, Symptom};
 use orrery_diagnosis::shell::{namespace_flag, word};
-use orrery_i18n::stress::entry as texts;
+use orrery_finding_texts::stress::entry as texts;
 use orrery_load::driver::Driver;
 use orrery_load::input::Notes;
 
