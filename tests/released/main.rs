@@ -1,35 +1,13 @@
 //! API compatibility with earlier releases.
 //!
-//! The modules named after commits reference every public item of those releases, so this test
-//! fails to compile if one is removed. Never edit them. The tests below exercise the deprecated
-//! wrappers.
+//! `items` names every public item of those releases, so this test fails to compile if one is
+//! removed. The tests below exercise the deprecated wrappers.
 
 #![allow(deprecated)]
 
 #[rustfmt::skip]
-#[allow(clippy::all)]
-#[path = "016989c.rs"]
-mod release_016989c;
-#[rustfmt::skip]
-#[allow(clippy::all)]
-#[path = "0fc4dc6.rs"]
-mod release_0fc4dc6;
-#[rustfmt::skip]
-#[allow(clippy::all)]
-#[path = "34af7ba8.rs"]
-mod release_34af7ba8;
-#[rustfmt::skip]
-#[allow(clippy::all)]
-#[path = "66505834.rs"]
-mod release_66505834;
-#[rustfmt::skip]
-#[allow(clippy::all)]
-#[path = "6e42e19d.rs"]
-mod release_6e42e19d;
-#[rustfmt::skip]
-#[allow(clippy::all)]
-#[path = "887ba909.rs"]
-mod release_887ba909;
+#[allow(unused)]
+mod items;
 
 use std::time::Duration;
 
@@ -108,4 +86,19 @@ fn errors_work_with_the_question_mark_operator() {
     assert_eq!(open("no link").unwrap_err().to_string(), "this is not a link, or it is damaged");
     let error = open(&orrery::scenario::link::write("AAAA!")).unwrap_err();
     assert_eq!(error.to_string(), "illegal base64 data at input byte 4");
+}
+
+#[test]
+fn the_library_has_one_language_type_for_reports_and_for_the_page() {
+    use orrery::stress::{Lang, Options, StressTest};
+    use orrery::view::{announce, words};
+
+    let korean: words::Lang = Lang::Ko;
+    assert_eq!((korean.tag(), korean.other(), korean.close()), ("ko", Lang::En, "닫기"));
+    assert_eq!(Lang::En.pods_count(2), "2 pods");
+    let sentence = |lang| announce::pods_sentence(std::iter::empty(), lang);
+    assert_ne!(sentence(Lang::En), sentence(korean));
+    let error = StressTest::new(Vec::new(), Options::default()).err().unwrap();
+    assert_eq!(error.message(Lang::En), error.to_string());
+    assert_ne!(error.message(korean), error.to_string());
 }

@@ -34,12 +34,12 @@ impl fmt::Display for Finding {
 /// Directories that contain no project sources.
 const SKIPPED_DIRS: [&str; 5] = ["target", "dist", "dist.staging", "node_modules", ".git"];
 
-/// The directory of the generated files that list the API of each release. They are never edited.
-const FROZEN: &str = "tests/released/";
+/// The list of released items, which is long and has the names of its time.
+const RELEASED_ITEMS: &str = "tests/released/items.rs";
 
 /// Returns all findings in one file, sorted by line.
 fn check(path: &str, text: &str) -> Vec<Finding> {
-    if path.strip_prefix(FROZEN).is_some_and(|name| name != "main.rs") {
+    if path == RELEASED_ITEMS {
         return Vec::new();
     }
     let mut findings = text::check(path, text);
