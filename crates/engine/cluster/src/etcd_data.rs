@@ -33,6 +33,12 @@ pub(crate) struct DatabaseFile {
 const SLACK: u64 = 4 * GROWTH;
 
 impl Cluster {
+    /// Returns whether a master's etcd member has never run. At the cluster's birth the members
+    /// start together, whatever kubeadm's flags say, so they load no data directory.
+    pub(super) fn is_first_start(&self, at: u8) -> bool {
+        self.incarnation(crate::Component::Etcd(at)) == 0
+    }
+
     /// Gives a master's etcd member, before it starts, the data that its flags point to.
     ///
     /// # Errors

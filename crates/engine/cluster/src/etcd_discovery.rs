@@ -96,8 +96,6 @@ impl Cluster {
     /// Resolves the first of a member's peer URLs.
     fn peer_address(&self, urls: &[Text]) -> Option<Address> {
         let (_, name, port) = endpoints(urls.first()?).next()?;
-        let host =
-            self.topology.host(name).or_else(|| self.topology.host_at(name.parse().ok()?))?;
-        Some(Address::new(host, port))
+        Some(Address::new(self.topology.resolve(name)?, port))
     }
 }

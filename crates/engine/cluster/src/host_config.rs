@@ -207,8 +207,7 @@ impl Cluster {
         self.create_host_paths(host, name);
         self.startup_failure(host, name).map_or(Ok(()), Err)?;
         if let Component::Etcd(at) = component {
-            // At the cluster's birth the members start together, whatever kubeadm's flags say.
-            if self.incarnation(component) > 0 || self.awaits_installation {
+            if !self.is_first_start(at) || self.awaits_installation {
                 self.load_data_dir(at)?;
             }
             if let Some(tuning) = self.tuning_from_flags(host) {
@@ -334,8 +333,7 @@ impl Cluster {
         let url = format!("https://{name}:{port}");
         let urls = self.server_urls(host);
         let known = urls.iter().find(|(known, _)| *known == *url).map(|(_, address)| *address);
-        let has_ip = |host: &HostId| *self.topology.ip(*host) == *name;
-        let found = self.topology.host(&name).or_else(|| self.topology.hosts().find(has_ip));
+        let found = self.topology.resolve(&name);
         // An unknown host maps to a closed port.
         let closed = Address::new(self.topology.balancer(), 1);
         known.or(found.map(|to| Address::new(to, port))).unwrap_or(closed)

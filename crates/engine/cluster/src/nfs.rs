@@ -32,9 +32,7 @@ impl Cluster {
     /// Returns the master or worker that has this name or address.
     #[doc(hidden)]
     pub fn machine_called(&self, name: &str) -> Option<HostId> {
-        let has_ip = |host: &HostId| self.topology.ip(*host).as_str() == name;
-        let found = self.topology.host(name).or_else(|| self.topology.hosts().find(has_ip));
-        found.filter(|host| *host < self.topology.balancer())
+        self.topology.resolve(name).filter(|host| *host < self.topology.balancer())
     }
 
     /// Returns the machine that `from` means by a name or an address.

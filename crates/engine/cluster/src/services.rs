@@ -243,11 +243,9 @@ impl Cluster {
         sink: &mut AnySink,
     ) {
         let is_up = self.sim.network.is_up(self.topology.address(component).host);
-        // At the cluster's birth the members start together, whatever kubeadm's flags say.
-        let has_run = self.incarnation(component) > 0;
         if let Component::Etcd(at) = component
             && is_up
-            && has_run
+            && !self.is_first_start(at)
             && !self.is_running(component)
             && let Err(failure) = self.load_data_dir(at)
         {

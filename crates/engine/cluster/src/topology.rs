@@ -197,6 +197,11 @@ impl Topology {
         self.hosts().find(|host| self.ipv4(*host) == Some(ip))
     }
 
+    /// Returns the host with this name, or else the first with this address.
+    pub(crate) fn resolve(&self, name: &str) -> Option<HostId> {
+        self.host(name).or_else(|| self.host_at(name.parse().ok()?))
+    }
+
     /// Returns the host named `name`.
     pub fn host(&self, name: &str) -> Option<HostId> {
         let at = self.by_name.partition_point(|host| self.name(*host).as_str() < name);
