@@ -100,7 +100,7 @@ impl StressTest {
 
 /// The reason why a stress test cannot run. It displays in English.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Error(orrery_load::Error);
+pub struct Error(orrery_stress::Error);
 
 impl Error {
     /// Returns the message in a language.
@@ -131,11 +131,6 @@ pub fn markdown(report: &Report, lang: Lang, watch: Watch<'_>) -> String {
 pub fn sarif(report: &Report, lang: Lang) -> String {
     orrery_output::sarif(report, lang.internal())
 }
-pub use orrery_stress::{
-    Acceptance, ChangeSummary, Combined, DiffLine, Disruption, Error, Excerpt, Executor, Finding,
-    Lang, Mark, Options, Progress, Proposal, ProposalStep, Range, Replacement, Report, Row,
-    RowState, Run, RunId, Severity, Sigterm, Source, StepFile, StressTest, with_acceptance,
-};
 
 /// Returns the output of `kubectl kustomize DIRECTORY`, named after the kustomization's file.
 /// `files` are all that it reads, with relative paths.

@@ -156,7 +156,7 @@ impl BenchRun {
         if name == KEYSTROKE {
             let page = self.page;
             // The Raft view, in which the frame benchmarks end, has no editor.
-            page.show_view(Centre::Cluster);
+            page.show_view(Centre::Map);
             return keystrokes::measure(page, self.engine.benchmarks(), move |samples| {
                 let p95 = match samples {
                     [] => f64::INFINITY,
@@ -218,7 +218,7 @@ fn on_frame(frames: StoredValue<FrameSamples, LocalStorage>, spent_ms: f64) {
     let name = frames.with_value(|frames| frames.name);
     if members.is_none() && count == STARTUP_FRAMES {
         let has_users = has_traffic || name == PLOT_FRAMES;
-        page.centre.set(if has_users { Centre::App } else { Centre::Cluster });
+        page.centre.set(if has_users { Centre::App } else { Centre::Map });
         if matches!(name, CARD_FRAMES | PLOT_FRAMES) {
             page.store.focus.update(|focus| _ = focus.set("only", CARD_PARTS));
         }

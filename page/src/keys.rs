@@ -36,7 +36,7 @@ pub fn listen(page: Page) {
             "?" => true,
             _ if page.learn.is_open.get_untracked() => false,
             // Space activates any other element that has the focus.
-            " " => dom::closest(&event, "body, #stage").map(Into::into) == event.target(),
+            " " => dom::closest(&event, "body, #centre").map(Into::into) == event.target(),
             key => matches!(key, "," | "." | "k" | "K"),
         };
         if is_shortcut {

@@ -8,7 +8,7 @@ use crate::dom;
 use crate::page::{Page, page};
 use crate::text::t;
 use crate::widgets::{Button, ButtonKind, Modal, number};
-use orrery_i18n::{Message, application, chrome, inspector, operations, stage};
+use orrery_i18n::{Message, application, chrome, cluster, inspector, operations};
 use orrery_ui_model::actions::MenuAction;
 use orrery_ui_model::intent::Intent;
 use orrery_ui_model::operations::{images_to_try, set_image_command};
@@ -84,7 +84,7 @@ pub fn SetImageDialog(
             {current.into_iter().enumerate().map(field).collect_view()}
             {hint}
             <div>
-                <p class="keys__note">{t(&stage::RUNS_IN_TERMINAL)}</p>
+                <p class="keys__note">{t(&cluster::RUNS_IN_TERMINAL)}</p>
                 <p class="dialog__command">{command}</p>
             </div>
             <div class="dialog__foot">

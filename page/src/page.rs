@@ -30,7 +30,7 @@ pub enum Centre {
     App,
     /// Pods on their nodes.
     #[default]
-    Cluster,
+    Map,
     /// The close-up of a Service, which has no tab.
     Network,
     /// Objects by owner.
@@ -41,13 +41,13 @@ pub enum Centre {
 
 impl Centre {
     /// All views.
-    pub const ALL: [Self; 5] = [Self::App, Self::Cluster, Self::Network, Self::Raft, Self::Objects];
+    pub const ALL: [Self; 5] = [Self::App, Self::Map, Self::Network, Self::Raft, Self::Objects];
 
     /// Returns the value of the `view` query parameter; `None` for the default view.
     pub const fn slug(self) -> Option<&'static str> {
         match self {
             Self::App => Some("app"),
-            Self::Cluster => None,
+            Self::Map => None,
             Self::Network => Some("network"),
             Self::Objects => Some("objects"),
             Self::Raft => Some("raft"),
@@ -59,7 +59,7 @@ impl Centre {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum LayoutPanel {
     /// The cluster view.
-    Stage,
+    Centre,
     Editor,
     Terminal,
     Activity,
@@ -70,7 +70,7 @@ impl LayoutPanel {
     /// Returns the value of `data-panel`.
     pub const fn slug(self) -> &'static str {
         match self {
-            Self::Stage => "stage",
+            Self::Centre => "centre",
             Self::Editor => "editor",
             Self::Terminal => "terminal",
             Self::Activity => "record",
@@ -214,7 +214,7 @@ impl Page {
         }
         close_up::end_zoom(self);
         self.centre.set(centre);
-        self.layout.panel.set(LayoutPanel::Stage);
+        self.layout.panel.set(LayoutPanel::Centre);
         self.end_comparison();
     }
 
@@ -229,7 +229,7 @@ impl Page {
     pub fn show_panel(self, panel: LayoutPanel) {
         let is_raft = untrack(|| self.centre.get() == Centre::Raft && !self.store.has_lesson());
         if panel == LayoutPanel::Editor && is_raft && !self.embed {
-            self.show_view(Centre::Cluster);
+            self.show_view(Centre::Map);
         }
         if panel == LayoutPanel::Editor {
             self.layout.wants_editor.set(true);
@@ -345,7 +345,7 @@ impl Page {
             self.show_details();
         } else if is_trace {
             self.layout.close_details();
-            self.layout.panel.set(LayoutPanel::Stage);
+            self.layout.panel.set(LayoutPanel::Centre);
         }
     }
 

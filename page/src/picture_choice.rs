@@ -11,10 +11,10 @@ use crate::widgets::Button;
 use orrery_i18n::focus as texts;
 use orrery_ui_model::intent::Intent;
 use orrery_view::citation::{self, Citation};
-use orrery_view::component::Component;
+use orrery_view::close_up::Component;
 use orrery_view::focus::{Focus, Part, SETTINGS};
 use orrery_view::pod::PodView;
-use orrery_view::pod_detail::PodDetail;
+use orrery_view::pod_card::PodCardView;
 use orrery_view::subject::ObjectId;
 
 /// Keeps the store's choice and citations up to date, and opens the chosen close-up.
@@ -100,7 +100,7 @@ fn citations(page: Page) -> Vec<Citation> {
     if focus.highlighted.is_empty() {
         return Vec::new();
     }
-    let of_pod = |pod: &PodView, detail: Option<&PodDetail>| {
+    let of_pod = |pod: &PodView, detail: Option<&PodCardView>| {
         let containers = detail.into_iter().flat_map(|it| &it.containers);
         let images: Vec<_> = containers.map(|it| it.image.clone()).collect();
         citation::of_pod(&focus, pod, &images)
@@ -112,7 +112,7 @@ fn citations(page: Page) -> Vec<Citation> {
     page.store.picture.with_value(|picture| {
         let pods = picture.pods.values().filter(|pod| !pod.is_system());
         let shown = pods.filter(|pod| pod.node.as_ref().is_none_or(|it| focus.shows_node(it)));
-        shown.flat_map(|pod| of_pod(pod, page.store.pod_details.get(&pod.id).as_deref())).collect()
+        shown.flat_map(|pod| of_pod(pod, page.store.pod_cards.get(&pod.id).as_deref())).collect()
     })
 }
 

@@ -69,7 +69,7 @@ fn has_edits(page: Page) -> bool {
 /// Asks for the story of the Apply that was just sent. The engine knows whether it is the first.
 pub fn play_first(page: Page) {
     let can_skip = !page.embed || document().get_element_by_id(PLAY_BUTTON).is_some();
-    if !can_skip || page.centre.get_untracked() != Centre::Cluster {
+    if !can_skip || page.centre.get_untracked() != Centre::Map {
         return;
     }
     // Skip is offered at once, even if the engine has yet to load.
@@ -130,10 +130,10 @@ pub fn follow(page: Page) {
 
 fn show_picture(page: Page) {
     if !page.embed && page.centre.get() != Centre::Raft {
-        page.show_view(Centre::Cluster);
+        page.show_view(Centre::Map);
     }
     page.layout.close_details();
-    page.layout.panel.set(LayoutPanel::Stage);
+    page.layout.panel.set(LayoutPanel::Centre);
 }
 
 /// Opens Details after the story of the first Apply, once it has something to show.

@@ -95,7 +95,7 @@ pub fn notify(page: Page, notice: Notice) {
     let compare: ToastAction =
         (&chrome::COMPARE_BRANCHES, Arc::new(move || page.send(Intent::Compare(Some(left)))));
     let can_compare =
-        matches!(notice, Notice::Branched(_)) && page.centre.get_untracked() == Centre::Cluster;
+        matches!(notice, Notice::Branched(_)) && page.centre.get_untracked() == Centre::Map;
     let action = match notice {
         Notice::AppliedWhilePaused => Some(play_action(page)),
         _ => can_compare.then_some(compare),

@@ -21,7 +21,7 @@ pub struct UrlParams {
     pub dark: bool,
     /// The view shown in the center.
     pub centre: Centre,
-    /// Whether the Placement view is a table.
+    /// Whether the map is a table.
     pub table: bool,
     /// The path that the Learn view shows, if that is open.
     pub learn: Option<Path>,
@@ -71,7 +71,7 @@ pub fn param(name: &str) -> String {
 
 /// Returns the parameters for the present tab of one of these views, and `others`; may be empty.
 pub fn view_params(panes: &[Pane], others: Vec<(&'static str, String)>) -> String {
-    let picture = if panes.contains(&Pane::App) { Pane::App } else { Pane::Placement };
+    let picture = if panes.contains(&Pane::App) { Pane::App } else { Pane::Map };
     let wanted = [(Pane::Objects, "tab"), (picture, "as")].into_iter();
     let tabs = wanted.filter(|(pane, _)| panes.contains(pane)).map(|(_, name)| (name, param(name)));
     let set = tabs.chain(others).filter(|(_, value)| !value.is_empty());
@@ -81,7 +81,7 @@ pub fn view_params(panes: &[Pane], others: Vec<(&'static str, String)>) -> Strin
 
 /// Returns whether an address must name the Cluster view, because one with users opens App.
 pub fn pins_cluster(page: Page) -> bool {
-    page.centre.get_untracked() == Centre::Cluster && page.store.traffic.is_on.get_untracked()
+    page.centre.get_untracked() == Centre::Map && page.store.traffic.is_on.get_untracked()
 }
 
 /// Returns the value of `view` that opens the present view.

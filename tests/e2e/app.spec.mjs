@@ -111,7 +111,7 @@ test("Send users gives a ReplicaSet a Service, and a node port lets them in from
     await run(page, "kubectl cordon node-1 node-2 node-3; kubectl scale replicaset shop --replicas=4");
     await playUntil(page, page.locator("button.app-pill"));
     await resize(page, sizes.phone);
-    await page.locator("#tab-stage").click();
+    await page.locator("#tab-centre").click();
     await page.locator(".app-card__calls").first().waitFor();
     await idle(page);
     assert.deepEqual(await overlapping(page, ".app-pill", ".app-card__calls"), []);

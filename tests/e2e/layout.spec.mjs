@@ -15,7 +15,7 @@ const laptop = { size: sizes.laptop, waitFor: ".page:not([data-booting]) .cm-con
 const web = link("cluster teaching\n$ kubectl create deployment web --image=nginx --replicas=2\nwait 20s\n");
 
 /** @param {Page} page */
-const picture = (page) => page.locator("#stage").boundingBox();
+const picture = (page) => page.locator("#centre").boundingBox();
 
 /** Runs in the page: returns the visible texts that are smaller than 12 px. */
 function smallTexts() {
@@ -74,7 +74,7 @@ test("a laptop has 23 lines, 100 columns, at most 25 controls, no small text, an
     await press(page, "Use the whole height");
     assert.equal((await page.locator(".page__console").boundingBox())?.height, 570);
     await openView(page, "Cluster");
-    await page.locator("#stage").waitFor();
+    await page.locator("#centre").waitFor();
     await page.locator(".split--rows").press("Home");
     await page.locator('[data-terminal="closed"] #terminal-input').waitFor();
   }));
@@ -144,7 +144,7 @@ test("a phone starts with one press, has three tabs and a limit on workers, and 
     await apply(page, "apiVersion: v1\nkind: Pot\nmetadata: {name: a}");
     await see(page, ".apply-report", 'no matches for kind "Pot"');
     await apply(page, "apiVersion: v1\nkind: Namespace\nmetadata: {name: a}");
-    await page.locator("#stage").waitFor();
+    await page.locator("#centre").waitFor();
     const before = await picture(page);
     await page.locator(".pod__face").first().press("Enter");
     await page.locator(".page__details").waitFor();
@@ -157,7 +157,7 @@ test("a phone starts with one press, has three tabs and a limit on workers, and 
 
     for (const size of [sizes.tablet, { width: 1024, height: 700 }]) {
       await resize(page, size);
-      assert.deepEqual(await hidden(page, "#stage, #apply, #terminal-input, #main-menu", 4), []);
+      assert.deepEqual(await hidden(page, "#centre, #apply, #terminal-input, #main-menu", 4), []);
     }
 
     await press(page, "English");

@@ -26,34 +26,34 @@ test("a task is pinned above the editor, and the picture keeps its size while th
   playground.visit({ size: sizes.laptop, hash: twoTasks, waitFor: ".player__count" }, async (page) => {
     await see(page, ".cm-line", "kind: Namespace");
     assert.deepEqual(await hidden(page, "#player-heading, .player__check, #apply", 3), []);
-    let before = await page.locator("#stage").boundingBox();
+    let before = await page.locator("#centre").boundingBox();
     await assertAccessible(page);
     await press(page, "Apply");
     await solved(page).waitFor();
     await page.locator("#lesson-tab[aria-current]").waitFor();
     await page.locator(".player :focus").waitFor();
-    assert.deepEqual(await page.locator("#stage").boundingBox(), before);
+    assert.deepEqual(await page.locator("#centre").boundingBox(), before);
 
     await press(foot(page), "Next");
     await page.locator("#player-heading:focus").press("Tab");
-    before = await page.locator("#stage").boundingBox();
+    before = await page.locator("#centre").boundingBox();
     await page.keyboard.press("Enter");
     await page.locator("#terminal-input:focus").waitFor();
     await run(page, "kubectl create namespace c");
     await see(page, ".player__check--broken", "Press Reset");
     await eventually(async () => assert.match(String(await hidden(page, ".player__check--broken")), /is scrolled to$/));
-    assert.deepEqual(await page.locator("#stage").boundingBox(), before);
+    assert.deepEqual(await page.locator("#centre").boundingBox(), before);
   }));
 
 test("on a phone, a task opens the editor or the terminal, and the picture returns once it is solved", () =>
   playground.visit({ lang: "ko", size: sizes.phone, hash: twoTasks, waitFor: ".player__count" }, async (page) => {
     await press(page, "적용");
     await solved(page).waitFor();
-    await page.locator("#stage").waitFor();
+    await page.locator("#centre").waitFor();
     await press(foot(page), "다음");
     await run(page, "kubectl create namespace b");
     await solved(page).waitFor();
-    await page.locator("#stage").waitFor();
+    await page.locator("#centre").waitFor();
     assert.deepEqual(await hidden(page, ".player__foot .button", 2), []);
     await page.setViewportSize({ width: 844, height: 390 });
     assert.ok(await page.locator(".player__body").evaluate((it) => it.clientHeight > 200));

@@ -35,7 +35,7 @@ test("Objects prices a cloud, and its tabs fit a phone", () =>
     await see(sheet, "h2", "$0.4800");
     await run(page, "kubectl run web --image=nginx", "pod/web created");
     await page.setViewportSize(sizes.phone);
-    await page.locator("#tab-stage").click();
+    await page.locator("#tab-centre").click();
     for (const { tab, search, text } of [
       { tab: "Tables", search: "web", text: "Running" },
       { tab: "Usage", search: "node-2", text: "2000m" },

@@ -132,7 +132,7 @@ wait 20s`;
     await playUntil(page, page.locator(".map .bars").nth(2));
 
     await chooseFromMenu(page, /table/i);
-    await see(page, ".stage__table tr", /web-.*10\.244\.\d+\.\d+.*node-2/);
+    await see(page, ".map-view__table tr", /web-.*10\.244\.\d+\.\d+.*node-2/);
   });
 });
 
@@ -178,7 +178,7 @@ for (const [index, name] of (isExhaustive ? await lessons("lessons") : Object.ke
     playground.visit(embedded(name, "placement", lang), async (page) => {
       const problems = [];
       await walk(page, async (step) => {
-        problems.push(...(await misfits(page, step, ".stage", rules(subjects[name]?.[step]))));
+        problems.push(...(await misfits(page, step, ".map-view", rules(subjects[name]?.[step]))));
       });
       assert.deepEqual(problems, []);
     }));

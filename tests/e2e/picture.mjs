@@ -48,7 +48,7 @@ function scriptOf(...steps) {
 
 /** @param {number} replicas */
 const web = (replicas) => `kubectl create deployment web --image=nginx:1.27 --replicas=${replicas}`;
-const STAGE = ".page__stage";
+const CENTRE = ".page__centre";
 const APP = { query: { view: "app" } };
 const SMALL_WINDOW = { size: { width: 1100, height: 600 } };
 
@@ -62,7 +62,7 @@ const PICTURES = {
       await page.locator(".steps__go").nth(4).click();
     },
   },
-  "start/drain": { script: scriptOf(web(3), 20, "kubectl drain node-2 --ignore-daemonsets", 20), clip: STAGE },
+  "start/drain": { script: scriptOf(web(3), 20, "kubectl drain node-2 --ignore-daemonsets", 20), clip: CENTRE },
   "start/tutorial": {
     manualPage: "getting-started",
     options: { paused: false },
@@ -74,7 +74,7 @@ const PICTURES = {
       }
     },
   },
-  "use/map": { script: scriptOf(web(30), 30, "kubectl set image deployment/web nginx=nginx:1.28", 5), clip: STAGE },
+  "use/map": { script: scriptOf(web(30), 30, "kubectl set image deployment/web nginx=nginx:1.28", 5), clip: CENTRE },
   "use/editor": {
     async act(page) {
       await paste(page, firstBlock("editor"));
@@ -97,15 +97,15 @@ $ kubectl exec shop -- rm /tmp/ready
 wait 6s
 `,
     act: (page) => pods(page).dblclick(),
-    clip: STAGE,
+    clip: CENTRE,
   },
   "use/traffic": {
     script: scriptOf(web(3), "kubectl expose deployment web --port=80", 20, "traffic start web", 15, "kubectl rollout restart deployment web", 3),
     options: APP,
-    clip: STAGE,
+    clip: CENTRE,
   },
-  "use/app": { script: scriptOf(firstBlock("app"), 20, "kubectl scale deployment db --replicas=0", 5), options: { ...APP, size: { width: 1366, height: 500 } }, clip: STAGE },
-  "use/ingress": { script: scriptOf(firstBlock("add-ons"), "traffic start ingress/web", 20), options: APP, clip: STAGE },
+  "use/app": { script: scriptOf(firstBlock("app"), 20, "kubectl scale deployment db --replicas=0", 5), options: { ...APP, size: { width: 1366, height: 500 } }, clip: CENTRE },
+  "use/ingress": { script: scriptOf(firstBlock("add-ons"), "traffic start ingress/web", 20), options: APP, clip: CENTRE },
   "use/raft": {
     options: { query: { view: "raft" } },
     async act(page) {
@@ -113,18 +113,18 @@ wait 6s
       await idle(page);
       await page.locator("#time-next").click();
     },
-    clip: STAGE,
+    clip: CENTRE,
   },
   "use/terminal": {
     script: scriptOf(web(3), 20),
     act: (page) => run(page, "kubectl get pods -o wide", "NOMINATED"),
-    clip: `${STAGE}, .page__console`,
+    clip: `${CENTRE}, .page__console`,
   },
   "use/large": {
     script: `cluster bare qps=1000\nnodes 1000 zones=5\n$ ${web(10_000)}\nwait 60s\n`,
     options: { realTime: true },
     act: (page) => page.locator(".large__size", { hasText: "10,000" }).waitFor(),
-    clip: STAGE,
+    clip: CENTRE,
   },
   "use/lesson": {
     options: { ...SMALL_WINDOW, hash: "example=first-deployment" },

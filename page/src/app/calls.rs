@@ -242,7 +242,7 @@ pub fn show_calls(page: Page, caller: ObjectId) {
     } else if page.centre.get_untracked() == Centre::App {
         // The details may cover the diagram.
         page.send(Intent::Select(None));
-        page.layout.panel.set(LayoutPanel::Stage);
+        page.layout.panel.set(LayoutPanel::Centre);
     } else {
         return page.select(caller.into());
     }

@@ -208,7 +208,7 @@ fn foot(page: Page, scene: Scene, card: &CardView) -> AnyView {
     let more = (more > 0).then(|| {
         let show_table = move |_| {
             page.layout.as_table.set(true);
-            dom::focus_soon("stage");
+            dom::focus_soon("centre");
         };
         view! {
             <button type="button" class="app-chip" on:click=show_table>

@@ -8,7 +8,7 @@ use crate::actions::open_context_menu;
 use crate::derived::{distinct, memo};
 use crate::map::meters::meters;
 use crate::page::Page;
-use orrery_i18n::{app as texts, stage, traffic};
+use orrery_i18n::{app as texts, cluster, traffic};
 use orrery_view::focus;
 use orrery_view::node::{ComponentState, NodeCondition, Power, WorkerView};
 use orrery_view::pod::PodId;
@@ -39,8 +39,8 @@ fn state(page: Page, name: &SmolStr, pods: &[PodId]) -> Option<(&'static str, St
     let is_silent = condition == NodeCondition::Unreachable
         || cells.any(|cell| cell.with(|pod| pod.is_last_reported));
     let (slug, fact) = match (power, worker.as_ref().and_then(broken_part)) {
-        (Power::Off, _) => ("off", stage::POWER_OFF_SHORT[lang].to_owned()),
-        (Power::Starting, _) => ("unwell", stage::POWER_STARTING[lang].to_owned()),
+        (Power::Off, _) => ("off", cluster::POWER_OFF_SHORT[lang].to_owned()),
+        (Power::Starting, _) => ("unwell", cluster::POWER_STARTING[lang].to_owned()),
         (_, Some(part)) => ("unwell", texts::component_is_down(part.short()).text(lang)),
         _ if is_silent => ("unwell", texts::SILENT[lang].to_owned()),
         _ => return Some((if status == "Ready" { "ready" } else { "unwell" }, status.to_owned())),
@@ -67,7 +67,7 @@ pub(super) fn all(page: Page, name: &SmolStr, pods: Memo<Vec<PodId>>) -> AnyView
         // A deleted pod may still be drawn.
         store.pods.track_keys();
         let stored = pods.get().iter().filter_map(|id| store.pods.cell(id)).count();
-        stage::pods_count(stored).text(page.lang.get())
+        cluster::pods_count(stored).text(page.lang.get())
     });
     let metered = move || {
         let is_asked = store.focus.with(|it| it.asks_for(focus::Part::Meters));

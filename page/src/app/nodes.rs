@@ -68,7 +68,7 @@ fn pods_in(nodes: &[Slots]) -> Vec<PodId> {
 /// Returns whether one of `pods` is known to have a probe that is drawn.
 fn has_probe(page: Page, pods: &[PodId]) -> bool {
     let focus = page.store.focus.get();
-    pods.iter().filter_map(|id| page.store.pod_details.get(id)).any(|pod| {
+    pods.iter().filter_map(|id| page.store.pod_cards.get(id)).any(|pod| {
         let mut probes = pod.containers.iter().flat_map(|it| &it.probes);
         probes.any(|probe| focus.shows(Part::of_probe(probe.kind)))
     })
@@ -158,9 +158,9 @@ pub(super) fn Nodes(scene: Scene) -> impl IntoView {
     });
     Effect::new(move || {
         let is_wanted = needs_details.get();
-        untrack(|| page.send(Intent::PodDetails(is_wanted)));
+        untrack(|| page.send(Intent::PodCards(is_wanted)));
     });
-    on_cleanup(move || page.send(Intent::PodDetails(false)));
+    on_cleanup(move || page.send(Intent::PodCards(false)));
     let names =
         memo(move || nodes.with(|all| all.iter().map(|it| it.0.clone()).collect::<Vec<_>>()));
     view! {

@@ -4,7 +4,7 @@ use leptos::prelude::*;
 
 use crate::derived::{distinct, memo};
 use crate::page::{Page, page};
-use orrery_i18n::{Texts, app, stage, traffic};
+use orrery_i18n::{Texts, app, cluster, traffic};
 use orrery_view::focus::Part;
 use orrery_view::node::MasterView;
 use orrery_view::pod::PodView;
@@ -66,7 +66,7 @@ fn absent_pods(page: Page) -> Vec<(String, Subject)> {
     for id in store.app.get().cards.iter().filter_map(|card| card.object.as_ref()) {
         let refused = store.objects.cell(id).and_then(|cell| cell.with(|it| it.uncreated.clone()));
         let text =
-            refused.map(|it| format!("{}: {} ×{}", id.name, stage::NOT_CREATED[lang], it.count));
+            refused.map(|it| format!("{}: {} ×{}", id.name, cluster::NOT_CREATED[lang], it.count));
         all.extend(text.map(|text| (text, id.clone().into())));
     }
     all

@@ -65,7 +65,7 @@ pub fn menu(page: Page) -> Vec<Group> {
     let compare = |branch: &BranchView| {
         let id = branch.id;
         let on_choose = Arc::new(move || {
-            page.show_view(Centre::Cluster);
+            page.show_view(Centre::Map);
             page.send(Intent::Compare(Some(id)));
         });
         Item { on_choose, ..switch(branch) }

@@ -16,7 +16,7 @@ use orrery_ui_model::caption::{emphasized, pods_state};
 use orrery_ui_model::intent::Intent;
 use orrery_ui_model::panel::Topic;
 use orrery_view::clock::SeekTo;
-use orrery_view::component::Component;
+use orrery_view::close_up::Component;
 use orrery_view::format::columns;
 use orrery_view::stored::CommandEffects;
 use orrery_view::story::{ActivityEvent, Sentence, plain};

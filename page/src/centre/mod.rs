@@ -34,13 +34,12 @@ pub fn CentrePanel() -> impl IntoView {
     let has_component = distinct(move || page.store.component.with(Option::is_some));
     let is_zoomed =
         distinct(move || page.store.close_up.with(Option::is_some) || has_component.get());
-    let placement = move || page.centre.get() == Centre::Cluster && !is_comparing.get();
+    let is_map = move || page.centre.get() == Centre::Map && !is_comparing.get();
     let is_app = move || centre.get() == Centre::App && !is_comparing.get();
     let is_sampled = distinct(move || page.store.overview.get().is_some_and(|it| it.is_sampled));
-    let is_table =
-        move || page.layout.as_table.get() && (placement() || is_app()) && !is_zoomed.get();
+    let is_table = move || page.layout.as_table.get() && (is_map() || is_app()) && !is_zoomed.get();
     let is_incomplete =
-        move || is_sampled.get() && !placement() && !is_app() && page.centre.get() != Centre::Raft;
+        move || is_sampled.get() && !is_map() && !is_app() && page.centre.get() != Centre::Raft;
     let is_run = distinct(move || is_watching(page));
     let sheets =
         memo(move || page.store.lesson.get().map(|it| it.sheets.clone()).unwrap_or_default());
@@ -52,7 +51,7 @@ pub fn CentrePanel() -> impl IntoView {
                 <div class="centre__bar">
                     <caption::Caption/>
                     <branches::Branches/>
-                    <Show when=placement><ShowEverything/></Show>
+                    <Show when=is_map><ShowEverything/></Show>
                     <Show when=move || is_app() && !is_zoomed.get()><AppTools/></Show>
                     <Show when=is_table>
                         <Button on_click=move |_| page.layout.as_table.set(false)>
@@ -69,14 +68,14 @@ pub fn CentrePanel() -> impl IntoView {
             {move || match centre.get() {
                 Centre::Raft => view! { <RaftSandbox/> }.into_any(),
                 _ if is_comparing.get() => view! { <Compare/> }.into_any(),
-                Centre::App | Centre::Cluster if has_component.get() => {
+                Centre::App | Centre::Map if has_component.get() => {
                     view! { <ComponentCloseUp/> }.into_any()
                 }
-                Centre::App | Centre::Cluster if is_zoomed.get() => {
+                Centre::App | Centre::Map if is_zoomed.get() => {
                     view! { <CloseUp/> }.into_any()
                 }
                 Centre::App => has_engine().then(|| view! { <AppPanel/> }).into_any(),
-                Centre::Cluster => view! { <ClusterMap/> }.into_any(),
+                Centre::Map => view! { <ClusterMap/> }.into_any(),
                 Centre::Network => has_engine().then(|| view! { <Network/> }).into_any(),
                 Centre::Objects => has_engine().then(|| view! { <Dashboard/> }).into_any(),
             }}

@@ -8,10 +8,10 @@ use crate::derived::memo;
 use crate::page::{Centre, page};
 use crate::pod_card::render::{picture, ticks};
 use crate::widgets::Button;
-use orrery_i18n::component as texts;
-use orrery_ui_model::component;
+use orrery_i18n::close_up as texts;
+use orrery_ui_model::close_up;
 use orrery_ui_model::pod_card::Context;
-use orrery_view::component::Component;
+use orrery_view::close_up::Component;
 
 #[component]
 pub fn ComponentCloseUp() -> impl IntoView {
@@ -35,12 +35,12 @@ pub fn ComponentCloseUp() -> impl IntoView {
     };
     let on_key = crate::dom::on_escape(move || leave_zoom(page));
     let ticks = ticks(page, Signal::stored(true));
-    let headline = move |cx: Context| Some(component::headline(cx, &*shown.get()?));
+    let headline = move |cx: Context| Some(close_up::headline(cx, &*shown.get()?));
     let inside = move |cx: Context| {
         ticks.track();
-        Some(component::picture(cx, &*shown.get()?))
+        Some(close_up::picture(cx, &*shown.get()?))
     };
-    let title = move || shown.get().map(|it| component::title(&it, page.lang.get()));
+    let title = move || shown.get().map(|it| close_up::title(&it, page.lang.get()));
     view! {
         <div class="close-up close-up--component" on:keydown=on_key>
             <div class="close-up__bar">

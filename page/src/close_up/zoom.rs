@@ -10,7 +10,7 @@ use crate::widgets::menu::{Group, Item};
 use orrery_i18n::pod_card as texts;
 use orrery_ui_model::intent::Intent;
 use orrery_ui_model::keys::latin_key;
-use orrery_view::component::Component;
+use orrery_view::close_up::Component;
 use orrery_view::geometry::roving::MapKey;
 use orrery_view::subject::{ObjectId, Subject};
 
@@ -81,11 +81,11 @@ fn open(page: Page, intent: Intent) {
         let opener = document().active_element().map(|it| it.id());
         page.close_up.opener.set_value(opener.unwrap_or_default());
     }
-    if !matches!(page.centre.get_untracked(), Centre::App | Centre::Cluster) {
-        page.show_view(Centre::Cluster);
+    if !matches!(page.centre.get_untracked(), Centre::App | Centre::Map) {
+        page.show_view(Centre::Map);
     }
     page.end_comparison();
-    page.layout.panel.set(LayoutPanel::Stage);
+    page.layout.panel.set(LayoutPanel::Centre);
     page.send(intent);
     page.after_response(Box::new(|| dom::focus_soon(super::BACK)));
 }
@@ -117,7 +117,7 @@ pub fn end_zoom(page: Page) {
     }
 }
 
-/// Closes the close-up, and focuses what opened it, or else its pod, or else the stage.
+/// Closes the close-up, and focuses what opened it, or else its pod, or else the centre.
 pub fn leave_zoom(page: Page) {
     if !is_open(page) {
         return;
@@ -125,7 +125,7 @@ pub fn leave_zoom(page: Page) {
     let pod = page.store.close_up.get_untracked().map(|it| MapKey::Pod(it.pod.id.clone()));
     let opener = page.close_up.opener.try_update_value(std::mem::take).unwrap_or_default();
     let restore = move || {
-        dom::focus("stage");
+        dom::focus("centre");
         pod.iter().for_each(|it| dom::focus(&it.dom_id()));
         dom::focus(&opener);
     };

@@ -34,8 +34,8 @@ pub fn show_map_after_apply(page: Page) {
         }
         let show = move || {
             if output.get() == seen && hides_map() {
-                page.layout.panel.set(LayoutPanel::Stage);
-                crate::dom::focus_soon("stage");
+                page.layout.panel.set(LayoutPanel::Centre);
+                crate::dom::focus_soon("centre");
             }
         };
         set_timeout(move || untrack(show), DELAY);

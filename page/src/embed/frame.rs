@@ -49,7 +49,7 @@ pub fn frame(workspace: Workspace, listed: Vec<Pane>, header: Option<AnyView>) -
         panes::tabs(page, panes),
         part(has_player, || view! { <div class="page__left"><Player/></div> }.into_any()),
         texts(page, panes),
-        part(has_view, || view! { <div class="page__stage"><CentrePanel/></div> }.into_any()),
+        part(has_view, || view! { <div class="page__centre"><CentrePanel/></div> }.into_any()),
         part(memo(move || !has_view.get() && panes.has_terminal.get()), || {
             view! { <div class="embed__console" data-theme="dark"><Console/></div> }.into_any()
         }),
@@ -66,7 +66,7 @@ pub fn frame(workspace: Workspace, listed: Vec<Pane>, header: Option<AnyView>) -
         <IconSprite/>
         <div
             class="page embed"
-            id="stage"
+            id="centre"
             tabindex="-1"
             data-front=front
             data-figure=super::is_figure().then_some("")

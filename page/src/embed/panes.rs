@@ -34,7 +34,7 @@ impl Panes {
             let has_users = store.traffic.is_on.get() || page.centre.get() == Centre::App;
             let is_edited = page.layout.wants_editor.get() || store.editing.with(Option::is_some);
             let needs = [
-                (Pane::App, has_users && listed.contains(&Pane::Placement) && !store.has_lesson()),
+                (Pane::App, has_users && listed.contains(&Pane::Map) && !store.has_lesson()),
                 (Pane::Yaml, is_edited),
                 (Pane::Terminal, has_terminal.get()),
                 (Pane::Activity, wanted(page) == Pane::Activity),
@@ -90,7 +90,7 @@ pub fn tabs(page: Page, panes: Panes) -> AnyView {
 pub const fn pane_of(centre: Centre) -> Pane {
     match centre {
         Centre::App => Pane::App,
-        Centre::Cluster => Pane::Placement,
+        Centre::Map => Pane::Map,
         Centre::Network => Pane::Network,
         Centre::Raft => Pane::Raft,
         Centre::Objects => Pane::Objects,
@@ -104,7 +104,7 @@ fn wanted(page: Page) -> Pane {
         LayoutPanel::Terminal => Pane::Terminal,
         LayoutPanel::Activity => Pane::Activity,
         LayoutPanel::Inspector => Pane::Inspector,
-        LayoutPanel::Stage => pane_of(page.centre.get()),
+        LayoutPanel::Centre => pane_of(page.centre.get()),
     }
 }
 
@@ -122,7 +122,7 @@ pub fn show(page: Page, pane: Pane) {
         Pane::Activity => page.layout.panel.set(LayoutPanel::Activity),
         _ => {
             page.layout.close_details();
-            page.layout.panel.set(LayoutPanel::Stage);
+            page.layout.panel.set(LayoutPanel::Centre);
         }
     }
 }

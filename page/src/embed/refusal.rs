@@ -22,7 +22,7 @@ pub fn open_in_editor(page: Page) {
             }
         } else if was_refused == Some(true) {
             page.layout.wants_editor.set(false);
-            page.layout.panel.set(LayoutPanel::Stage);
+            page.layout.panel.set(LayoutPanel::Centre);
             untrack(|| page.send(Intent::Play));
         }
         is_refused.get()

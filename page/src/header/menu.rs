@@ -116,10 +116,10 @@ pub fn view(page: Page, lang: Lang) -> Group {
         Item::new(if is_on { turn_off } else { turn_on }, move || state.set(!is_on))
     };
     let mut items = Vec::new();
-    if matches!(page.centre.get(), Centre::Cluster | Centre::App) {
+    if matches!(page.centre.get(), Centre::Map | Centre::App) {
         items.push(switch(page.layout.as_table, texts::AS_TABLE[lang], texts::AS_PICTURE[lang]));
     }
-    if page.centre.get() == Centre::Cluster {
+    if page.centre.get() == Centre::Map {
         let state = page.store.wants_system_pods;
         items.push(switch(state, texts::SHOW_SYSTEM_PODS[lang], texts::HIDE_SYSTEM_PODS[lang]));
     }

@@ -15,7 +15,7 @@ use orrery_i18n::{chrome, course, raft, share};
 
 /// The views that have a tab, each with its label.
 const VIEWS: [(Centre, Message); 4] = [
-    (Centre::Cluster, &chrome::PANEL_STAGE),
+    (Centre::Map, &chrome::PANEL_MAP),
     (Centre::App, &orrery_i18n::app::APP),
     (Centre::Raft, &raft::VIEW_RAFT),
     (Centre::Objects, &chrome::VIEW_OBJECTS),

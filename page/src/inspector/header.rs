@@ -87,8 +87,8 @@ pub fn close_button(page: Page) -> Option<AnyView> {
     let close = move |_| {
         page.send(Intent::Select(None));
         page.layout.wants_overview.set(false);
-        page.layout.panel.set(LayoutPanel::Stage);
-        dom::focus_soon("stage");
+        page.layout.panel.set(LayoutPanel::Centre);
+        dom::focus_soon("centre");
     };
     page.embed.then(|| {
         let label = label(&chrome::CLOSE);

@@ -10,7 +10,7 @@ use crate::derived::memo;
 use crate::dom;
 use crate::page::{Page, page};
 use crate::text::t;
-use orrery_i18n::{inspector as texts, operations, stage};
+use orrery_i18n::{cluster, inspector as texts, operations};
 use orrery_ui_model::actions::scale_command;
 use orrery_ui_model::intent::Intent;
 use orrery_view::format::parse_grouped;
@@ -119,7 +119,7 @@ pub fn Replicas(id: ObjectId) -> impl IntoView {
     view! {
         <section class="inspector__section replicas">
             <header>
-                <label for=ID>{t(&stage::SCALE_REPLICAS)}</label>
+                <label for=ID>{t(&cluster::SCALE_REPLICAS)}</label>
                 <input
                     class="replicas__number"
                     inputmode="numeric"

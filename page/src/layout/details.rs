@@ -50,7 +50,7 @@ pub fn follow_selection(page: Page) -> Memo<bool> {
 fn close(page: Page) {
     page.layout.close_details();
     if page.layout.panel.get_untracked() == LayoutPanel::Inspector {
-        page.layout.panel.set(LayoutPanel::Stage);
+        page.layout.panel.set(LayoutPanel::Centre);
     }
 }
 
@@ -85,7 +85,7 @@ pub fn DetailsSheet() -> impl IntoView {
             page.send(Intent::Select(None));
         }
         request_animation_frame(move || {
-            dom::focus("stage");
+            dom::focus("centre");
             dom::focus(&opener);
         });
     };

@@ -57,7 +57,7 @@ fn reveal_panel(page: Page) {
         }
         LayoutPanel::Terminal | LayoutPanel::Activity => layout.open_terminal(),
         LayoutPanel::Inspector => layout.wants_details.set(true),
-        LayoutPanel::Stage => {
+        LayoutPanel::Centre => {
             if before.is_some() && layout.terminal.get_untracked() == TerminalSize::Full {
                 layout.terminal.set(TerminalSize::Open);
             }
@@ -103,7 +103,7 @@ pub fn Layout() -> impl IntoView {
                 <LeftColumn has_player=has_player is_covered=shows_details/>
                 <Show when=move || shows_details.get()><DetailsSheet/></Show>
                 {left::divider(layout)}
-                <div class="page__stage" id="stage" tabindex="-1"><CentrePanel/></div>
+                <div class="page__centre" id="centre" tabindex="-1"><CentrePanel/></div>
                 <div class="page__toasts"><Toasts/></div>
                 <div class="page__time"><TimeBar/><FirstApply/></div>
                 <TerminalRow/>
@@ -123,11 +123,11 @@ fn SkipLink() -> impl IntoView {
     let page = page();
     let go = move |event: web_sys::MouseEvent| {
         event.prevent_default();
-        page.layout.panel.set(LayoutPanel::Stage);
-        dom::focus("stage");
+        page.layout.panel.set(LayoutPanel::Centre);
+        dom::focus("centre");
         if let Some(key) = page.map.focus.get_untracked() {
             dom::focus(&key.dom_id());
         }
     };
-    view! { <a class="skip" href="#stage" on:click=go>{t(&chrome::SKIP_TO_MAP)}</a> }
+    view! { <a class="skip" href="#centre" on:click=go>{t(&chrome::SKIP_TO_MAP)}</a> }
 }

@@ -15,7 +15,7 @@ use orrery_i18n::{chrome, layout as texts, manual, panels};
 
 const TABS: [(LayoutPanel, &str); 3] = [
     (LayoutPanel::Editor, "file"),
-    (LayoutPanel::Stage, "map"),
+    (LayoutPanel::Centre, "map"),
     (LayoutPanel::Terminal, "terminal"),
 ];
 
@@ -23,7 +23,7 @@ const TABS: [(LayoutPanel, &str); 3] = [
 pub fn PanelBar() -> impl IntoView {
     let page = page();
     let current = move || match page.layout.panel.get() {
-        LayoutPanel::Inspector => LayoutPanel::Stage,
+        LayoutPanel::Inspector => LayoutPanel::Centre,
         LayoutPanel::Activity => LayoutPanel::Terminal,
         panel => panel,
     };
@@ -34,7 +34,7 @@ pub fn PanelBar() -> impl IntoView {
                 manual::TUTORIAL[page.lang.get()]
             }
             LayoutPanel::Editor => texts::EDITOR[page.lang.get()],
-            LayoutPanel::Stage => texts::MAP[page.lang.get()],
+            LayoutPanel::Centre => texts::MAP[page.lang.get()],
             _ => panels::TERMINAL[page.lang.get()],
         };
         view! {
@@ -68,8 +68,8 @@ pub fn FirstApply() -> impl IntoView {
     let page = page();
     let is_offered = memo(move || {
         page.layout.is_phone.get()
-            && page.layout.panel.get() == LayoutPanel::Stage
-            && page.centre.get() == Centre::Cluster
+            && page.layout.panel.get() == LayoutPanel::Centre
+            && page.centre.get() == Centre::Map
             && !page.store.shells.has_lines()
             && page.engine.queued.with(Vec::is_empty)
             && !page.store.is_guided()
@@ -78,7 +78,7 @@ pub fn FirstApply() -> impl IntoView {
     });
     let apply = move |_| {
         editor::apply(page);
-        dom::focus("stage");
+        dom::focus("centre");
     };
     view! {
         <Show when=move || is_offered.get()>

@@ -80,7 +80,7 @@ impl LayoutState {
         let terminal = TerminalSize::ALL.get(usize::from(terminal)).copied();
         let state = Self {
             is_embed,
-            panel: RwSignal::new(LayoutPanel::Stage),
+            panel: RwSignal::new(LayoutPanel::Centre),
             shows_activity: RwSignal::new(false),
             as_table: RwSignal::new(params.table),
             width: memo(move || window.get().0),

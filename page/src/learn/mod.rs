@@ -57,7 +57,7 @@ pub fn show_learn(page: Page, is_shown: bool) {
     }
     url::write(&[("learn", None)], false);
     page.learn.is_open.set(false);
-    dom::focus_soon("stage");
+    dom::focus_soon("centre");
 }
 
 /// Shows the title and summary of the course's lesson in `document` while the engine loads.

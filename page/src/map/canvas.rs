@@ -10,7 +10,7 @@ use crate::dom;
 use crate::page::Page;
 use crate::store::{ViewStore, set_if_changed};
 use crate::text::t;
-use orrery_i18n::{map as texts, stage};
+use orrery_i18n::{cluster, map as texts};
 use orrery_view::map::Form;
 use orrery_view::map::floor::{Detail, NAMED_MAX};
 use orrery_view::pod::PodView;
@@ -45,7 +45,7 @@ pub(super) fn canvas(page: Page, is_still: bool) -> AnyView {
         format!("--columns:{columns};--rows:{}", nodes.div_ceil(columns))
     };
     let title = move || {
-        stage::map_title(store.masters.len(), store.workers.len(), store.pods.len())
+        cluster::map_title(store.masters.len(), store.workers.len(), store.pods.len())
             .text(page.lang.get())
     };
     let invitation = move || {
@@ -58,10 +58,10 @@ pub(super) fn canvas(page: Page, is_still: bool) -> AnyView {
         move || (hidden.get() > 0).then(|| texts::hidden_pods(hidden.get()).text(page.lang.get()));
     view! {
         <div
-            class="stage__port"
+            class="map-view__port"
             node_ref=viewport
             role="graphics-document"
-            aria-roledescription=t(&stage::CLUSTER_MAP)
+            aria-roledescription=t(&cluster::CLUSTER_MAP)
             aria-label=title
             on:keydown=move |event| keyboard::handle(page, &event)
         >

@@ -11,7 +11,7 @@ use crate::derived::memo;
 use crate::dom;
 use crate::icons::Icon;
 use crate::page::Page;
-use orrery_i18n::{map as texts, stage};
+use orrery_i18n::{cluster, map as texts};
 use orrery_ui_model::component_status::{PartStatus, Tone};
 use orrery_view::geometry::roving::MapKey;
 use orrery_view::map::floor::Detail;
@@ -73,7 +73,7 @@ pub(super) fn rack(page: Page, scene: Scene) -> AnyView {
         let healthy = backends.iter().filter(|(_, is_healthy)| *is_healthy).count();
         Label {
             location: Location::Balancer,
-            name: stage::BALANCER[page.lang.get()].to_owned(),
+            name: cluster::BALANCER[page.lang.get()].to_owned(),
             note: format!("{healthy}/{}", backends.len()),
             tone: if healthy == backends.len() { Tone::Plain } else { Tone::Impaired },
         }
@@ -138,7 +138,7 @@ fn label(page: Page, master: &MasterView, part: Part) -> Label {
     let status = PartStatus::of_master(master, part, lang);
     let note = match &master.etcd {
         Some(etcd) if part == Part::Etcd => {
-            format!("{}\n{} {}", status.state, stage::TERM[lang], etcd.term)
+            format!("{}\n{} {}", status.state, cluster::TERM[lang], etcd.term)
         }
         _ => status.state.to_owned(),
     };

@@ -4,7 +4,7 @@ use leptos::prelude::*;
 
 use crate::derived::memo;
 use crate::page::{Page, page};
-use orrery_i18n::stage;
+use orrery_i18n::cluster;
 use orrery_view::focus::Part;
 use orrery_view::node::{Bar, WorkerView, bytes_of, cores_of};
 
@@ -45,7 +45,7 @@ pub fn BarLine(
             })
             .collect_view()
     };
-    let tip = move || format!("{name}: {}", stage::requested(&value()).plain(page.lang.get()));
+    let tip = move || format!("{name}: {}", cluster::requested(&value()).plain(page.lang.get()));
     view! {
         <span class="bars__name">{name}</span>
         <span class="bars__bar" data-tip=tip>{segments}</span>

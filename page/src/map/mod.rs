@@ -46,14 +46,14 @@ pub fn ClusterMap() -> impl IntoView {
     system_pods::provide(page);
     let is_drawn = move || !page.store.is_large.get() && !page.layout.as_table.get();
     let asks = memo(move || is_drawn() && page.store.focus.with(Focus::asks_for_cards));
-    page.request_while(asks, Intent::PodDetails);
-    on_cleanup(move || page.send(Intent::PodDetails(false)));
+    page.request_while(asks, Intent::PodCards);
+    on_cleanup(move || page.send(Intent::PodCards(false)));
     view! {
-        <section class="stage" aria-label=t(&chrome::PANEL_STAGE)>
+        <section class="map-view" aria-label=t(&chrome::PANEL_MAP)>
             {move || if page.store.is_large.get() {
                 view! { <overview::LargeMap/> }.into_any()
             } else if page.layout.as_table.get() {
-                view! { <table::PlacementTable/> }.into_any()
+                view! { <table::MapTable/> }.into_any()
             } else {
                 canvas::canvas(page, false)
             }}

@@ -11,8 +11,8 @@ use crate::actions::open_context_menu;
 use crate::derived::memo;
 use crate::dom;
 use crate::page::Page;
+use orrery_i18n::cluster;
 use orrery_i18n::focus::EMPTY_NODE;
-use orrery_i18n::stage;
 use orrery_ui_model::component_status::{PartStatus, Tone};
 use orrery_ui_model::map::{HostState, Note, PodTally};
 use orrery_view::focus::Focus;
@@ -80,12 +80,11 @@ impl Host {
         match self.page.store.workers.cell(&name) {
             Some(it) => {
                 let status = it.with(|it| it.has_node.then(|| it.status()));
-                let status = status.unwrap_or(stage::UNREGISTERED[lang]);
-                stage::worker_name(&name, status, self.pods.with(Vec::len)).plain(lang)
+                let status = status.unwrap_or(cluster::UNREGISTERED[lang]);
+                cluster::worker_name(&name, status, self.pods.with(Vec::len)).plain(lang)
             }
-            None => {
-                stage::master_name(&name, stage::power(self.state.get().power)[lang]).plain(lang)
-            }
+            None => cluster::master_name(&name, cluster::power(self.state.get().power)[lang])
+                .plain(lang),
         }
     }
 
@@ -95,7 +94,7 @@ impl Host {
         let subject = move || Subject::node(&name.get_value());
         let open_menu = move |event| open_context_menu(page, &event, &subject(), &name.get_value());
         let condition = move || match state.get().is_unregistered {
-            true => Some(stage::UNREGISTERED[page.lang.get()]),
+            true => Some(cluster::UNREGISTERED[page.lang.get()]),
             false => state.get().condition.map(NodeCondition::label),
         };
         view! {
@@ -111,7 +110,7 @@ impl Host {
             >
                 <b class="map__hostname"><bdi>{name.get_value().to_string()}</bdi></b>
                 <span class="map__condition">{condition}</span>
-                <b class="map__count">{move || stage::pods_count(pods.with(Vec::len)).text(page.lang.get())}</b>
+                <b class="map__count">{move || cluster::pods_count(pods.with(Vec::len)).text(page.lang.get())}</b>
             </button>
         }
         .into_any()

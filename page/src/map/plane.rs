@@ -12,7 +12,7 @@ use crate::dom;
 use crate::page::Page;
 use crate::stored::{CommandPill, Stored};
 use crate::text::t;
-use orrery_i18n::{map as texts, stage, traffic};
+use orrery_i18n::{cluster, map as texts, traffic};
 use orrery_ui_model::component_status::Tone;
 use orrery_view::geometry::roving::MapKey;
 use orrery_view::map::Form;
@@ -29,7 +29,7 @@ pub(super) fn plane(page: Page, scene: Scene) -> AnyView {
     }
     let is_whole = memo(move || scene.form.get() != Form::Objects);
     view! {
-        <div class="map__plane" role="group" aria-label=t(&stage::CONTROL_PLANE)>
+        <div class="map__plane" role="group" aria-label=t(&cluster::CONTROL_PLANE)>
             {move || is_whole.get().then(|| programs(page, scene))}
             <div class="map__etcd">
                 <div class="map__drum" aria-hidden="true" inner_html=DRUM></div>
@@ -77,7 +77,7 @@ fn programs(page: Page, scene: Scene) -> AnyView {
     let is_unfolded = memo(move || scene.is_unfolded.get());
     view! {
         <p class="map__title">
-            <b>{t(&stage::CONTROL_PLANE)}</b>" "
+            <b>{t(&cluster::CONTROL_PLANE)}</b>" "
             <span>{move || texts::PLANE_ROLE[page.lang.get()]}</span>
         </p>
         {wire(page, scene, Wire::Kubectl, "kubectl", has_sent)}
@@ -114,7 +114,7 @@ fn component(page: Page, scene: Scene, part: Part) -> AnyView {
         let note = match part {
             _ if is_well => role,
             Part::Etcd => traffic::NO_ETCD_LEADER[lang],
-            Part::Apiserver => stage::PART_DOWN[lang],
+            Part::Apiserver => cluster::PART_DOWN[lang],
             _ => texts::NONE_ACTIVE[lang],
         };
         let host = working.or(masters.first()).map_or("", |it| it.name.as_str());

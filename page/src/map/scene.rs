@@ -156,7 +156,7 @@ fn cards(store: ViewStore, nodes: &[SmolStr]) -> Detail {
     let pods: Vec<PodId> = nodes.iter().flat_map(|node| pods_on(store, node)).collect();
     let cells = pods.iter().filter_map(|id| store.pods.cell(id));
     let containers = cells.map(|it| it.with_untracked(|pod| pod.ready.1)).fold(1, u16::max);
-    let has_probe = pods.iter().filter_map(|id| store.pod_details.get(id)).any(|pod| {
+    let has_probe = pods.iter().filter_map(|id| store.pod_cards.get(id)).any(|pod| {
         let mut probes = pod.containers.iter().flat_map(|it| &it.probes);
         probes.any(|it| focus.shows(Part::of_probe(it.kind)))
     });

@@ -30,7 +30,7 @@ pub fn StillMap(picture: Signal<Arc<Picture>>, marked: Signal<Vec<Subject>>) -> 
     });
     view! {
         <Provider value=still>
-            <div class="stage stage--still" inert=true>{super::canvas::canvas(still, true)}</div>
+            <div class="map-view map-view--still" inert=true>{super::canvas::canvas(still, true)}</div>
         </Provider>
     }
 }

@@ -5,7 +5,7 @@ use leptos::prelude::*;
 use crate::derived::distinct;
 use crate::page::{Page, page};
 use crate::text::t;
-use orrery_i18n::{map as texts, stage};
+use orrery_i18n::{cluster, map as texts};
 use orrery_view::subject::{ObjectId, Subject};
 
 /// Whether system pods are shown: the user asked for them, or a lesson's step is about one.
@@ -35,7 +35,7 @@ pub fn SystemPodsToggle() -> impl IntoView {
             type="button"
             id="system-pods"
             class="system-toggle"
-            data-tip=t(&stage::SYSTEM_PODS_HINT)
+            data-tip=t(&cluster::SYSTEM_PODS_HINT)
             on:click=move |_| wanted.set(!shown.get_untracked())
         >
             {move || state()[lang.get()]}

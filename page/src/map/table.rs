@@ -1,4 +1,4 @@
-//! The Placement view as a table: nodes with their pods, with the same data and actions as the map.
+//! The map as a table: nodes with their pods, with the same data and actions as the map.
 
 use std::collections::BTreeSet;
 
@@ -10,7 +10,7 @@ use crate::page::{Page, page};
 use crate::text::{Message, StateIcon, t};
 use crate::widgets::TreeGrid;
 use crate::widgets::treegrid::{Cells, RowKey};
-use orrery_i18n::{Lang, chrome, dashboards, stage};
+use orrery_i18n::{Lang, chrome, cluster, dashboards};
 use orrery_ui_model::component_status::{PartStatus, Tone};
 use orrery_view::node::{Bar, Power, WorkerView, bytes, bytes_of, cores, cores_of};
 use orrery_view::pod::{PodId, PodView};
@@ -18,14 +18,14 @@ use orrery_view::subject::{Part, Subject};
 use orrery_view::treegrid::Row;
 
 const HEADERS: &[Message] = &[
-    &stage::COLUMN_NAME,
-    &stage::COLUMN_STATUS,
-    &stage::COLUMN_READY,
-    &stage::COLUMN_RESTARTS,
+    &cluster::COLUMN_NAME,
+    &cluster::COLUMN_STATUS,
+    &cluster::COLUMN_READY,
+    &cluster::COLUMN_RESTARTS,
     &dashboards::COLUMN_IP,
     &dashboards::COLUMN_NODE,
-    &stage::COLUMN_REQUESTS,
-    &stage::COLUMN_OWNER,
+    &cluster::COLUMN_REQUESTS,
+    &cluster::COLUMN_OWNER,
 ];
 
 /// The key of a table row.
@@ -70,15 +70,15 @@ impl RowKey for Key {
 }
 
 #[component]
-pub fn PlacementTable() -> impl IntoView {
+pub fn MapTable() -> impl IntoView {
     let page = page();
     let closed = RwSignal::new(BTreeSet::new());
     let rows = memo(move || rows(page, &closed.get()));
     view! {
-        <div class="stage__table">
+        <div class="map-view__table">
             <super::system_pods::SystemPodsToggle/>
             <super::uncreated::UncreatedList/>
-            <TreeGrid label=&chrome::PANEL_STAGE headers=HEADERS rows=rows closed=closed/>
+            <TreeGrid label=&chrome::PANEL_MAP headers=HEADERS rows=rows closed=closed/>
         </div>
     }
 }
@@ -124,9 +124,9 @@ fn empty_cells(count: usize) -> impl Iterator<Item = AnyView> {
 
 fn unscheduled_cells(page: Page) -> Cells {
     let list = page.store.pods_of(None);
-    let count = move || stage::pods_count(list.with(Vec::len)).text(page.lang.get());
+    let count = move || cluster::pods_count(list.with(Vec::len)).text(page.lang.get());
     Cells {
-        name: view! { <strong>{t(&stage::UNSCHEDULED)}</strong> }.into_any(),
+        name: view! { <strong>{t(&cluster::UNSCHEDULED)}</strong> }.into_any(),
         rest: [text(count)].into_iter().chain(empty_cells(6)).collect(),
     }
 }
@@ -164,7 +164,7 @@ fn worker_cells(page: Page, name: &SmolStr) -> Cells {
         name: view! { <strong class="mono">{shown}</strong> }.into_any(),
         rest: vec![
             text(move || cell.with(|view| worker_status(view, page.lang.get()))),
-            text(move || stage::pods_count(list.with(Vec::len)).text(page.lang.get())),
+            text(move || cluster::pods_count(list.with(Vec::len)).text(page.lang.get())),
             empty_cell(),
             empty_cell(),
             empty_cell(),
@@ -178,7 +178,9 @@ fn worker_cells(page: Page, name: &SmolStr) -> Cells {
 pub fn worker_status(view: &WorkerView, lang: Lang) -> String {
     let mut status = view.status().to_string();
     match &view.components {
-        _ if view.power != Power::On => status += &format!(", {}", stage::power(view.power)[lang]),
+        _ if view.power != Power::On => {
+            status += &format!(", {}", cluster::power(view.power)[lang])
+        }
         Some(components) => {
             let all = Part::WORKER.map(|part| PartStatus::of_worker(components, part, lang));
             for part in all.iter().filter(|part| part.tone != Tone::Running) {

@@ -5,7 +5,7 @@ use leptos::prelude::*;
 use crate::derived::memo;
 use crate::page::page;
 use crate::text::StateIcon;
-use orrery_i18n::stage;
+use orrery_i18n::cluster;
 use orrery_view::object::UncreatedPods;
 use orrery_view::pod::PodDisplayState;
 use orrery_view::subject::ObjectId;
@@ -20,7 +20,7 @@ pub fn UncreatedList() -> impl IntoView {
         memo(move || objects.with_keys(|ids| ids.iter().filter_map(refused).collect::<Vec<_>>()));
     let row = move |(id, pods): (ObjectId, UncreatedPods)| {
         let lang = page.lang.get();
-        let label = format!("{}: {} ×{}", id.name, stage::NOT_CREATED[lang], pods.count);
+        let label = format!("{}: {} ×{}", id.name, cluster::NOT_CREATED[lang], pods.count);
         view! {
             <li>
                 <button type="button" class="with-look" on:click=move |_| page.select(id.clone().into())>

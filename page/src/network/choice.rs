@@ -32,7 +32,7 @@ pub fn look_inside(page: Page, service: ObjectId) {
     let centre = page.centre.get_untracked();
     if centre != Centre::Network {
         let opener = document().active_element().map(|it| it.id());
-        let origin = if centre == Centre::App { Centre::App } else { Centre::Cluster };
+        let origin = if centre == Centre::App { Centre::App } else { Centre::Map };
         page.network.opener.set_value(opener.unwrap_or_default());
         page.network.origin.set_value(Some(origin));
     }
@@ -46,7 +46,7 @@ pub fn leave(page: Page, origin: Centre) {
     let opener = page.network.opener.get_value();
     page.show_view(origin);
     let restore = move || {
-        dom::focus("stage");
+        dom::focus("centre");
         dom::focus(&opener);
     };
     // A picture draws its parts a frame after it has been measured.

@@ -46,7 +46,7 @@ pub fn Network() -> impl IntoView {
         untrack(|| page.send(Intent::Rules(node)));
     });
     // An embed that opens with the close-up has no other picture to go back to.
-    let origin = page.network.origin().or((!page.embed).then_some(Centre::Cluster));
+    let origin = page.network.origin().or((!page.embed).then_some(Centre::Map));
     let on_key = move |event: KeyboardEvent| match (event.key().as_str(), origin) {
         ("Escape", _) if expanded.with_untracked(Option::is_some) => {
             event.prevent_default();

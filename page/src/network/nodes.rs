@@ -10,7 +10,7 @@ use crate::map::glyph;
 use crate::page::{Page, page};
 use crate::panel::TopicPanel;
 use crate::text::t;
-use orrery_i18n::{network as texts, stage, traffic};
+use orrery_i18n::{cluster, network as texts, traffic};
 use orrery_ui_model::panel::Topic;
 use orrery_view::network::{NetworkView, PathHop, RulesSync, Wires};
 use orrery_view::node::Power;
@@ -112,7 +112,7 @@ fn Node(
         memo(move || worker.as_ref().is_some_and(|it| it.with(|it| it.power == Power::Off)));
     let is_ready = memo(move || column.get().is_some_and(|it| it.is_ready));
     let state = move || match is_ready.get() {
-        _ if is_off.get() => stage::POWER_OFF_SHORT[page.lang.get()],
+        _ if is_off.get() => cluster::POWER_OFF_SHORT[page.lang.get()],
         true => "Ready",
         false => "NotReady",
     };

@@ -6,7 +6,7 @@ use super::{Trace, network_memo};
 use crate::derived::memo;
 use crate::page::{Page, page};
 use crate::pod_card::PodCard;
-use orrery_i18n::{network, stage};
+use orrery_i18n::{cluster, network};
 use orrery_view::network::{GridPod, PathHop};
 use orrery_view::pod::PodDisplayState;
 use orrery_view::pod_card::CardSize;
@@ -29,7 +29,7 @@ pub fn Pods(row: Row, column: usize) -> impl IntoView {
         let lang = page.lang.get();
         cell.with(|cell| match cell.more {
             0 => None,
-            more if cell.pods.is_empty() => Some(stage::pods_count(more).text(lang)),
+            more if cell.pods.is_empty() => Some(cluster::pods_count(more).text(lang)),
             more => Some(network::more_pods(more).text(lang)),
         })
     };

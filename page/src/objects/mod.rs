@@ -9,16 +9,16 @@ use super::text::{Message, StateIcon, label, t};
 use super::widgets::treegrid::{Cells, RowKey};
 use super::widgets::{Empty, TreeGrid};
 use crate::derived::memo;
-use orrery_i18n::{chrome, dashboards, panels, stage};
+use orrery_i18n::{chrome, cluster, dashboards, panels};
 use orrery_view::object::{Leaf, NodeKey, tree_rows};
 use orrery_view::pod::{PodId, PodView};
 use orrery_view::rollout::color;
 use orrery_view::subject::{ObjectId, Subject};
 
 const HEADERS: &[Message] = &[
-    &stage::COLUMN_NAME,
-    &stage::COLUMN_READY,
-    &stage::COLUMN_STATUS,
+    &cluster::COLUMN_NAME,
+    &cluster::COLUMN_READY,
+    &cluster::COLUMN_STATUS,
     &dashboards::COLUMN_NODE,
     &dashboards::COLUMN_IP,
 ];

@@ -31,7 +31,7 @@ fn slider(page: Page, name: String, stops: Vec<(String, String)>, value: Memo<St
         page.send(Intent::Run(command));
         page.send(Intent::Play);
         // A phone shows one panel, and the effect is on the map.
-        page.layout.panel.set(LayoutPanel::Stage);
+        page.layout.panel.set(LayoutPanel::Centre);
     };
     view! {
         <div class="player__control">

@@ -43,7 +43,7 @@ pub fn change_phase(page: Page, step: &PlayerStep, before: Phase) {
         page.layout.close_details();
         page.layout.wants_editor.set(false);
         if page.layout.shows_one_panel() && !(step.is_action && has_asked_for_output(page)) {
-            page.layout.panel.set(LayoutPanel::Stage);
+            page.layout.panel.set(LayoutPanel::Centre);
             if spares_terminal(page) {
                 page.layout.fit_terminal(None);
             }
@@ -77,7 +77,7 @@ fn show_workplace(page: Page, step: &PlayerStep) {
         page.layout.panel.set(match has_file {
             true if is_working || !step.has_commands => LayoutPanel::Editor,
             false if is_working && !step.is_action => LayoutPanel::Terminal,
-            _ => LayoutPanel::Stage,
+            _ => LayoutPanel::Centre,
         });
     }
 }

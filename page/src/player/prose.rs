@@ -136,7 +136,7 @@ fn command(page: Option<Page>, code: &str) -> AnyView {
 
 fn run_line(page: Page, command: &str) {
     match shows_on_map(page, command) {
-        true => page.layout.panel.set(LayoutPanel::Stage),
+        true => page.layout.panel.set(LayoutPanel::Centre),
         false => page.show_panel(LayoutPanel::Terminal),
     }
     page.run_command(crate::console::shells::lesson_intent(page, command.to_owned()));

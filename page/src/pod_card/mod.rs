@@ -13,7 +13,7 @@ use crate::map::more::MoreButton;
 use crate::map::scene::{changed, is_selected, tab_stop};
 use crate::page::{Page, page};
 use crate::text::StateIcon;
-use orrery_i18n::{pod_card as texts, stage, traffic};
+use orrery_i18n::{cluster, pod_card as texts, traffic};
 use orrery_ui_model::pod_card::{Context, card, probe};
 use orrery_view::geometry::roving::MapKey;
 use orrery_view::pod::{PodDisplayState, PodId, PodView};
@@ -160,7 +160,7 @@ impl Card {
                 true => format!("{} {}", lang.pick(&texts::LAST_REPORTED), pod.status),
                 false => pod.status.to_string(),
             };
-            stage::pod_name(&pod.name, &status, &pod.owner.id.slash()).plain(lang)
+            cluster::pod_name(&pod.name, &status, &pod.owner.id.slash()).plain(lang)
         });
         match self.revision.get() {
             Some(Revision { number, is_old: true, .. }) => {
@@ -196,7 +196,7 @@ impl Card {
             let revision = revision.get().filter(|it| is_rolling.get() || it.number > 1);
             let tag = revision.map(|it| card::revision(cx, it, is_rolling.get()));
             let has_highlights = !cx.focus.highlighted.is_empty();
-            let detail = has_highlights.then(|| page.store.pod_details.get(&id)).flatten();
+            let detail = has_highlights.then(|| page.store.pod_cards.get(&id)).flatten();
             Some(pod.with(|pod| card::head(cx, pod, detail.as_deref(), size.get(), tag)))
         };
         picture(page, Box::new(draw))
@@ -206,7 +206,7 @@ impl Card {
         let Self { page, pod, size, traffic, .. } = self;
         let id = pod.with_untracked(|pod| pod.id.clone());
         let draw = move |cx: Context| {
-            let detail = page.store.pod_details.get(&id);
+            let detail = page.store.pod_cards.get(&id);
             card::service(cx, size.get(), detail.as_deref(), traffic.get())
         };
         picture(page, Box::new(draw))
@@ -215,7 +215,7 @@ impl Card {
     fn containers(self) -> AnyView {
         let Self { page, pod, size, .. } = self;
         let id = pod.with_untracked(|pod| pod.id.clone());
-        let detail = memo(move || page.store.pod_details.get(&id));
+        let detail = memo(move || page.store.pod_cards.get(&id));
         let has_countdown = memo(move || detail.get().is_some_and(|it| card::has_countdown(&it)));
         let ticks = ticks(page, has_countdown.into());
         let draw = move |cx: Context| {
@@ -233,7 +233,7 @@ impl Card {
 pub fn KubeletProbe(#[prop(into)] pods: Signal<Vec<PodId>>) -> impl IntoView {
     let page = page();
     let with_detail = move |id: &PodId| {
-        let detail = page.store.pod_details.get(id)?;
+        let detail = page.store.pod_cards.get(id)?;
         Some((page.store.pods.cell(id)?.get_untracked(), detail))
     };
     let draw = move |cx: Context| {

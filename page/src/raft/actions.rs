@@ -38,7 +38,7 @@ pub fn Actions(
                         label=label(&chrome::CLOSE)
                         on_click=move |_| {
                             page.send(Intent::Select(None));
-                            crate::dom::focus("stage");
+                            crate::dom::focus("centre");
                         }
                     />
                     {actions.into_iter().map(button).collect_view()}

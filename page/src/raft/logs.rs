@@ -7,7 +7,7 @@ use crate::derived::{distinct, memo};
 use crate::dom;
 use crate::page::page;
 use crate::text::t;
-use orrery_i18n::{Texts, raft, raft_labels as labels, stage};
+use orrery_i18n::{Texts, cluster, raft, raft_labels as labels};
 use orrery_view::raft::{LogCell, LogEdges, RaftMember, RaftView};
 
 /// The number of colors that terms cycle through.
@@ -201,7 +201,7 @@ fn Cell(
     let label = field(|cell| cell.label.to_string());
     let term = field(|cell| cell.term.to_string());
     let tip = memo(move || {
-        let term = stage::TERM[page.lang.get()];
+        let term = cluster::TERM[page.lang.get()];
         let describe = |(cell, _): &Entry| format!("{term} {}: {}", cell.term, cell.tells);
         entry.with(|entry| entry.as_ref().map(describe))
     });

@@ -7,7 +7,7 @@ use crate::derived::distinct;
 use crate::icons::Icon;
 use crate::page::{Page, page};
 use crate::text::Message;
-use orrery_i18n::{Lang, raft, raft_labels as labels, stage};
+use orrery_i18n::{Lang, cluster, raft, raft_labels as labels};
 use orrery_view::geometry::Point;
 use orrery_view::node::RaftRole;
 use orrery_view::raft::{RaftMember, RingLayout, Side};
@@ -23,10 +23,10 @@ fn role(member: &RaftMember) -> (&'static str, Message) {
         _ if !member.runs => ("member member--stopped member--down", &raft::STOPPED),
         _ if member.paused => ("member member--paused", &raft::PAUSED),
         _ if member.is_learner => ("member member--learner", &raft::LEARNER),
-        RaftRole::Leader => ("member member--leader", &stage::ROLE_LEADER),
-        RaftRole::Follower => ("member", &stage::ROLE_FOLLOWER),
-        RaftRole::Candidate => ("member member--candidate", &stage::ROLE_CANDIDATE),
-        RaftRole::PreCandidate => ("member member--pre-candidate", &stage::ROLE_PRE_CANDIDATE),
+        RaftRole::Leader => ("member member--leader", &cluster::ROLE_LEADER),
+        RaftRole::Follower => ("member", &cluster::ROLE_FOLLOWER),
+        RaftRole::Candidate => ("member member--candidate", &cluster::ROLE_CANDIDATE),
+        RaftRole::PreCandidate => ("member member--pre-candidate", &cluster::ROLE_PRE_CANDIDATE),
     }
 }
 
@@ -129,7 +129,7 @@ fn MemberLabel(
         </Show>
         <strong class="member__name">{move || state.with(|it| it.name.to_string())}</strong>
         <span class="member__role">{move || state.with(role).1[page.lang.get()]}</span>
-        <span class=colour>{move || format!("{} {}", stage::TERM[page.lang.get()], term())}</span>
+        <span class=colour>{move || format!("{} {}", cluster::TERM[page.lang.get()], term())}</span>
         {side}
         <span class="member__tag">{move || status.get()}</span>
     }

@@ -9,7 +9,7 @@ use web_sys::{HtmlElement, MouseEvent, PointerEvent};
 use crate::dom;
 use crate::page::Page;
 use crate::widgets::menu::{Group, Item};
-use orrery_i18n::{raft, stage};
+use orrery_i18n::{cluster, raft};
 use orrery_ui_model::intent::Intent;
 use orrery_view::geometry::Point;
 use orrery_view::raft::{RaftAction, RingLayout};
@@ -107,7 +107,9 @@ pub fn open_links_menu(page: Page, event: &MouseEvent, name: &SmolStr) {
             let a = name.clone();
             let b = member.name.clone();
             match raft.is_cut(at, other) || raft.is_cut(other, at) {
-                true => item(stage::action_heal(&a, &b).plain(lang), RaftAction::Mend(a, b), false),
+                true => {
+                    item(cluster::action_heal(&a, &b).plain(lang), RaftAction::Mend(a, b), false)
+                }
                 false => {
                     item(raft::block_link(&a, &b).plain(lang), RaftAction::CutOneWay(a, b), false)
                 }

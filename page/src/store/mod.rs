@@ -4,7 +4,7 @@
 //! or removed, so a pod that starts running updates only its own element.
 
 mod keyed;
-mod pod_details;
+mod pod_cards;
 mod shells;
 mod stored;
 mod traffic;
@@ -23,8 +23,8 @@ use orrery_ui_model::shells::FIRST_SHELL;
 use orrery_view::app::AppView;
 use orrery_view::citation::Citation;
 use orrery_view::clock::{BranchView, ClockView, StepSize};
+use orrery_view::close_up::ComponentView;
 use orrery_view::compare::Comparison;
-use orrery_view::component::ComponentView;
 use orrery_view::download::DownloadRequest;
 use orrery_view::editor::{ExampleGroup, ExampleView, FileView};
 use orrery_view::flight::{Flight, StepView};
@@ -38,7 +38,7 @@ use orrery_view::overview::Overview;
 use orrery_view::picture::{Cut, Picture, PictureChange};
 use orrery_view::player::PlayerView;
 use orrery_view::pod::{PodId, PodView};
-use orrery_view::pod_detail::CloseUp;
+use orrery_view::pod_card::CloseUp;
 use orrery_view::raft::{RaftView, SandboxMembers};
 use orrery_view::review::{FixPreview, Review};
 use orrery_view::rollout::Rollouts;
@@ -48,7 +48,7 @@ use orrery_view::subject::{ObjectId, Subject};
 use orrery_view::timebar::LanesView;
 
 pub use keyed::Keyed;
-pub use pod_details::PodDetails;
+pub use pod_cards::PodCards;
 pub use shells::{Shell, Shells};
 pub use stored::StoredSignals;
 pub use traffic::TrafficStore;
@@ -104,7 +104,7 @@ pub struct ViewStore {
     pub workers: Keyed<SmolStr, WorkerView>,
     /// The pods by UID.
     pub pods: Keyed<PodId, PodView>,
-    pub pod_details: PodDetails,
+    pub pod_cards: PodCards,
     /// The zoomed pod, if any.
     pub close_up: RwSignal<Option<Arc<CloseUp>>>,
     pub component: RwSignal<Option<Arc<ComponentView>>>,
@@ -171,7 +171,7 @@ pub struct ViewStore {
     pub download: RwSignal<Option<DownloadRequest>>,
     /// The example library.
     pub examples: RwSignal<Vec<ExampleGroup>>,
-    /// Whether the user has asked for system pods in the Placement view.
+    /// Whether the user has asked for system pods in the map.
     pub wants_system_pods: RwSignal<bool>,
     /// The open lesson.
     pub lesson: RwSignal<Option<Arc<PlayerView>>>,
@@ -278,7 +278,7 @@ impl ViewStore {
     pub fn apply(self, change: Change) -> Option<Change> {
         match change {
             Change::Picture(change) => self.apply_picture(change),
-            Change::PodDetail(id, detail) => self.pod_details.set(id, detail),
+            Change::PodCard(id, detail) => self.pod_cards.set(id, detail),
             Change::CloseUp(close_up) => self.close_up.set(close_up),
             Change::Component(view) => self.component.set(view),
             Change::Stored(contents) => self.stored.contents.set(contents),

@@ -6,21 +6,21 @@ use std::sync::Arc;
 use leptos::prelude::*;
 
 use orrery_view::pod::PodId;
-use orrery_view::pod_detail::PodDetail;
+use orrery_view::pod_card::PodCardView;
 
-type Cell = ArcRwSignal<Option<Arc<PodDetail>>>;
+type Cell = ArcRwSignal<Option<Arc<PodCardView>>>;
 
 /// The details that the engine has sent.
 #[derive(Clone, Copy, Default)]
-pub struct PodDetails {
+pub struct PodCards {
     cells: StoredValue<BTreeMap<PodId, Cell>>,
     /// Notifies the readers that found no details.
     added: Trigger,
 }
 
-impl PodDetails {
+impl PodCards {
     /// Returns a pod's details, and tracks them.
-    pub fn get(self, id: &PodId) -> Option<Arc<PodDetail>> {
+    pub fn get(self, id: &PodId) -> Option<Arc<PodCardView>> {
         let Some(cell) = self.cell(id) else {
             self.added.track();
             return None;
@@ -28,7 +28,7 @@ impl PodDetails {
         cell.get()
     }
 
-    pub(super) fn set(self, id: PodId, detail: Option<Arc<PodDetail>>) {
+    pub(super) fn set(self, id: PodId, detail: Option<Arc<PodCardView>>) {
         if let Some(cell) = self.cell(&id) {
             if detail.is_none() {
                 self.cells.update_value(|cells| _ = cells.remove(&id));

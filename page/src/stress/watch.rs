@@ -77,7 +77,7 @@ pub fn RunBar() -> impl IntoView {
     let title = move || page.stress.watched.with(|it| prose(&it.title[page.lang.get()]));
     let close = move |_| {
         leave(page);
-        dom::focus("stage");
+        dom::focus("centre");
     };
     let report = move |_| page.dialog.set(Some(Dialog::Stress));
     view! {

@@ -151,8 +151,8 @@ fn repair_button(page: Page, repair: &Repair, kind: ButtonKind) -> AnyView {
         page.act(MenuAction::Send(intent.clone()));
         page.send(Intent::Play);
         page.send(Intent::Select(None));
-        page.layout.panel.set(LayoutPanel::Stage);
-        dom::focus_soon("stage");
+        page.layout.panel.set(LayoutPanel::Centre);
+        dom::focus_soon("centre");
     };
     view! { <Button kind=kind on_click=press>{label}</Button> }.into_any()
 }

@@ -15,7 +15,7 @@ const VIEWS: [&str; 5] = ["app", "placement", "network", "raft", "objects"];
 pub fn view_for(page: Page, centre: Centre) -> Centre {
     let has_users =
         page.store.traffic.is_on.get_untracked() && !page.store.is_large.get_untracked();
-    if centre == Centre::Cluster && has_users { Centre::App } else { centre }
+    if centre == Centre::Map && has_users { Centre::App } else { centre }
 }
 
 /// Shows App once for each document, lesson step or start of users. The person may then leave it.
@@ -50,16 +50,16 @@ pub fn follow(page: Page) {
         }
         followed.set(Some(is_on));
         let follows = match step.get_untracked() {
-            Some((_, asks_for_placement)) => asks_for_placement,
+            Some((_, asks_for_map)) => asks_for_map,
             None => is_on && url::param("view").split(',').all(|name| name != "cluster"),
         };
-        let is_picture = matches!(page.centre.get_untracked(), Centre::App | Centre::Cluster);
+        let is_picture = matches!(page.centre.get_untracked(), Centre::App | Centre::Map);
         if follows
             && is_picture
             && !page.layout.as_table.get_untracked()
             && !untrack(|| store.has_trace())
         {
-            set_if_changed(page.centre, if is_on { Centre::App } else { Centre::Cluster });
+            set_if_changed(page.centre, if is_on { Centre::App } else { Centre::Map });
         }
     });
 }

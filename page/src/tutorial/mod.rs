@@ -65,7 +65,7 @@ pub fn start(workspace: Workspace) -> AnyView {
         page.send(Intent::SetGrain(StepSize::Action));
         crate::embed::api::start(workspace, Some(tutorial));
         Effect::new(move || crate::dom::set_root("data-dock", tutorial.layout.get()));
-        let panes = vec![Pane::Placement, Pane::Terminal, Pane::Time];
+        let panes = vec![Pane::Map, Pane::Terminal, Pane::Time];
         crate::embed::frame(workspace, panes, Some(header::header(tutorial)))
     })
 }

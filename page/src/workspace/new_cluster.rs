@@ -13,7 +13,7 @@ use crate::dom;
 use crate::text::{label, t};
 use crate::widgets::segmented::{Choice, titled};
 use crate::widgets::{Button, ButtonKind, Modal, Number, Segmented, number};
-use orrery_i18n::{Texts, chrome, dashboards, overview, stage, workspace};
+use orrery_i18n::{Texts, chrome, cluster, dashboards, overview, workspace};
 use orrery_view::document::{NewCluster, Provisioning};
 
 /// The master counts on offer.
@@ -74,10 +74,10 @@ pub fn NewClusterDialog(workspace: Workspace) -> impl IntoView {
         .map(|(at, (cpu, memory))| (at, Signal::stored(format!("{cpu} CPU, {memory} GiB"))));
     view! {
         <Modal title=label(&workspace::NEW_CLUSTER_TITLE)>
-            {line(titled("masters", &stage::MENU_MASTERS, MASTERS.map(count).into(), masters))}
+            {line(titled("masters", &cluster::MENU_MASTERS, MASTERS.map(count).into(), masters))}
             <Number
                 id="workers"
-                label=label(&stage::WORKERS)
+                label=label(&cluster::WORKERS)
                 value=workers
                 min=1
                 max=NewCluster::WORKERS_MAX.into()

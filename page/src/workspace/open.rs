@@ -136,7 +136,7 @@ impl Workspace {
             if !is_downloaded {
                 page.learn.awaited.set(Some(name));
                 // The progress is drawn over the map.
-                page.layout.panel.set(LayoutPanel::Stage);
+                page.layout.panel.set(LayoutPanel::Centre);
                 page.learn.download_lesson(&files).await;
             }
             if is_current() {

@@ -2,8 +2,8 @@
 
 use super::{Lang, unshown};
 use orrery_i18n::{
-    chrome, compare, course, dashboards, diagnosis, manifests, network, operations, overview,
-    panels, raft, share, stage, stress, timebar, traffic, workspace,
+    chrome, cluster, compare, course, dashboards, diagnosis, manifests, network, operations,
+    overview, panels, raft, share, stress, timebar, traffic, workspace,
 };
 
 /// Forwards each `method = CONSTANT` to that constant of the module.
@@ -30,7 +30,7 @@ forward! {
         file_menu = FILE_MENU, kubernetes_version = KUBERNETES_VERSION, apply_failed = APPLY_FAILED,
         trace = TRACE, vi_save = VI_SAVE, vi_discard = VI_DISCARD, vi_command = VI_COMMAND,
         vi_hint = VI_HINT, vi_unsaved = VI_UNSAVED, vi_not_simulated = VI_NOT_SIMULATED,
-        key_terminal = KEY_TERMINAL, panels = PANELS, panel_stage = PANEL_STAGE,
+        key_terminal = KEY_TERMINAL, panels = PANELS, panel_stage = PANEL_MAP,
         panel_terminal = PANEL_TERMINAL, panel_record = PANEL_RECORD, close = CLOSE,
         cancel = CANCEL, more = MORE, copy = COPY, copied = COPIED, download = DOWNLOAD,
         portable = PORTABLE, portable_title = PORTABLE_TITLE, portable_out = PORTABLE_OUT,
@@ -242,7 +242,7 @@ forward! {
         share_slides = SLIDES, share_image = IMAGE, share_from = FROM, share_to = TO,
         share_rendering = RENDERING,
     }
-    stage {
+    cluster {
         cluster_map = CLUSTER_MAP, control_plane = CONTROL_PLANE, workers = WORKERS,
         role_leader = ROLE_LEADER, role_follower = ROLE_FOLLOWER, role_candidate = ROLE_CANDIDATE,
         role_pre_candidate = ROLE_PRE_CANDIDATE, duty_active = DUTY_ACTIVE,

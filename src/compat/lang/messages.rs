@@ -17,8 +17,8 @@ use smol_str::SmolStr;
 
 use super::{Lang, unshown};
 use orrery_i18n::{
-    ProblemKind, chrome, compare, course, dashboards, document, machine, network, operations,
-    overview, panels, raft, share, stage, story, stress, timebar, traffic, workspace,
+    ProblemKind, chrome, cluster, compare, course, dashboards, document, machine, network,
+    operations, overview, panels, raft, share, story, stress, timebar, traffic, workspace,
 };
 
 /// Defines a method for each `fn name(arguments) -> Type = body;`. `body` has the language by a name.
@@ -177,28 +177,28 @@ forward! {
         share::contents(letters, commands, files, lang);
     fn share_long(letters: usize) -> String = share::long(letters).text(lang);
     fn pod_name(name: &str, status: &str, owner: &str) -> String =
-        stage::pod_name(name, status, owner).plain(lang);
+        cluster::pod_name(name, status, owner).plain(lang);
     fn worker_name(name: &str, status: &str, pods: usize) -> String =
-        stage::worker_name(name, status, pods).plain(lang);
-    fn master_name(name: &str, power: &str) -> String = stage::master_name(name, power).plain(lang);
-    fn pods_count(pods: usize) -> String = stage::pods_count(pods).text(lang);
-    fn requested(pair: &str) -> String = stage::requested(pair).plain(lang);
+        cluster::worker_name(name, status, pods).plain(lang);
+    fn master_name(name: &str, power: &str) -> String = cluster::master_name(name, power).plain(lang);
+    fn pods_count(pods: usize) -> String = cluster::pods_count(pods).text(lang);
+    fn requested(pair: &str) -> String = cluster::requested(pair).plain(lang);
     fn map_title(masters: usize, workers: usize, pods: usize) -> String =
-        stage::map_title(masters, workers, pods).text(lang);
-    fn action_stop(host: &str) -> String = stage::action_stop(host).plain(lang);
-    fn action_stop_leader(host: &str) -> String = stage::action_stop_leader(host).plain(lang);
-    fn action_start(host: &str) -> String = stage::action_start(host).plain(lang);
-    fn action_restart(host: &str) -> String = stage::action_restart(host).plain(lang);
-    fn action_isolate(host: &str) -> String = stage::action_isolate(host).plain(lang);
-    fn action_cut(a: &str, b: &str) -> String = stage::action_cut(a, b).plain(lang);
-    fn action_heal(a: &str, b: &str) -> String = stage::action_heal(a, b).plain(lang);
-    fn pods_live(counts: &str) -> String = stage::pods_live(counts).plain(lang);
+        cluster::map_title(masters, workers, pods).text(lang);
+    fn action_stop(host: &str) -> String = cluster::action_stop(host).plain(lang);
+    fn action_stop_leader(host: &str) -> String = cluster::action_stop_leader(host).plain(lang);
+    fn action_start(host: &str) -> String = cluster::action_start(host).plain(lang);
+    fn action_restart(host: &str) -> String = cluster::action_restart(host).plain(lang);
+    fn action_isolate(host: &str) -> String = cluster::action_isolate(host).plain(lang);
+    fn action_cut(a: &str, b: &str) -> String = cluster::action_cut(a, b).plain(lang);
+    fn action_heal(a: &str, b: &str) -> String = cluster::action_heal(a, b).plain(lang);
+    fn pods_live(counts: &str) -> String = cluster::pods_live(counts).plain(lang);
     fn waiting_live(name: &str, message: &str) -> String =
-        stage::waiting_live(name, message).plain(lang);
-    const fn power(power: Power) -> &'static str = stage::power(power)[lang as usize];
+        cluster::waiting_live(name, message).plain(lang);
+    const fn power(power: Power) -> &'static str = cluster::power(power)[lang as usize];
     const fn component_state(state: ComponentState) -> &'static str =
-        stage::component_state(state)[lang as usize];
-    const fn raft_role(role: RaftRole) -> &'static str = stage::raft_role(role)[lang as usize];
+        cluster::component_state(state)[lang as usize];
+    const fn raft_role(role: RaftRole) -> &'static str = cluster::raft_role(role)[lang as usize];
     fn spell_out_raft_label(label: &str) -> Option<String> =
         story::spell_out_raft_label(label, lang);
     fn event(event: &ActivityEvent) -> Sentence = story::event(event, lang);

@@ -116,7 +116,7 @@ fn an_acceptance_may_be_for_another_unit_or_an_excluded_workload() {
     let mut options = accepting(&["*:*@c", "no-budget:cart", "no-budget:web"]);
     options.excluded = vec!["cart".to_owned()];
     let suite = Suite::new(Repository { units, ..Repository::default() }, options).unwrap();
-    let report = suite.run(Lang::En, &mut StressTest::finish).unwrap();
+    let report = suite.run(Lang::En.internal(), &mut orrery_stress::StressTest::finish).unwrap();
     assert_eq!(open(&report), [BLUE, "single-replica:default/web@b"]);
     let unused = "`no-budget:web` is accepted, but these runs have no such finding.";
     assert_eq!(report.unused_acceptances, [unused]);

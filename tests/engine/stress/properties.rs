@@ -288,7 +288,7 @@ fn the_editor_and_the_command_agree_at_rest() {
         let Some(input) = load(&text).filter(|it| it.namespace == "default") else { continue };
         let mut shown = Checker::default().check(&text, &mut Offline);
         shown.retain(|it| it.rule.is_some());
-        let mut reported = input.notes.guesses(Lang::En);
+        let mut reported = input.notes.guesses(Lang::En.internal());
         reported.extend(input.findings.iter().map(|it| it.evidence[Lang::En].clone()));
         for finding in &shown {
             let sentence = &finding.sentence[Lang::En];

@@ -88,7 +88,7 @@ fn the_short_report_names_each_guess() {
         let found = report(&text, &[RollingUpdate], 1);
         assert_eq!(found.guesses.len(), 1, "{guess}");
         let style = TextStyle { is_verbose: false, snippet: |_| String::new() };
-        let short = styled_text(&found, Lang::En, &|_| None, style);
+        let short = styled_text(&found, Lang::En.internal(), &|_| None, style);
         assert!(short.split_whitespace().collect::<Vec<_>>().join(" ").contains(guess), "{short}");
     }
 }

@@ -2,7 +2,7 @@
 
 use super::{Watch, diff, document, link_notice, name, summary, workload};
 use orrery_lang::Lang;
-use orrery_view::stress as view;
+use orrery_report as report;
 use serde::Serialize;
 
 #[derive(Serialize)]
@@ -132,7 +132,7 @@ struct StepFile<'a> {
 }
 
 /// Formats a report as JSON. `watch` returns links.
-pub fn json(report: &view::Report, watch: Watch<'_>) -> String {
+pub fn json(report: &report::Report, watch: Watch<'_>) -> String {
     let findings = |is_accepted: bool| {
         let all = report.findings.iter().enumerate();
         let own = all.filter(|(_, it)| it.is_accepted == is_accepted);
@@ -163,8 +163,8 @@ pub fn json(report: &view::Report, watch: Watch<'_>) -> String {
     })
 }
 
-fn assumptions(options: &view::Options) -> Assumptions {
-    let range = |it: view::Range| [it.min.as_millis(), it.max.as_millis()];
+fn assumptions(options: &report::Options) -> Assumptions {
+    let range = |it: report::Range| [it.min.as_millis(), it.max.as_millis()];
     Assumptions {
         delay_ms: range(options.delay),
         keep_alive: options.keep_alive,
@@ -176,8 +176,8 @@ fn assumptions(options: &view::Options) -> Assumptions {
     }
 }
 
-fn row<'a>(report: &'a view::Report, row: &'a view::Row) -> Row<'a> {
-    let run = |it: &view::Run| Run {
+fn row<'a>(report: &'a report::Report, row: &'a report::Row) -> Row<'a> {
+    let run = |it: &report::Run| Run {
         failed: it.failed,
         mark: it.mark.name(),
         outage_ms: it.outage.as_millis(),
@@ -187,13 +187,13 @@ fn row<'a>(report: &'a view::Report, row: &'a view::Row) -> Row<'a> {
         disruption: row.disruption.name(),
         remark: &row.remark,
         runs: row.runs.iter().map(run).collect(),
-        tested: row.state == view::RowState::Tested,
+        tested: row.state == report::RowState::Tested,
         verdict: &row.verdict,
         workload: &report.workloads[row.workload],
     }
 }
 
-fn finding<'a>(report: &'a view::Report, index: usize, watch: Watch<'_>) -> Finding<'a> {
+fn finding<'a>(report: &'a report::Report, index: usize, watch: Watch<'_>) -> Finding<'a> {
     let finding = &report.findings[index];
     Finding {
         advice: &finding.advice,
@@ -226,7 +226,7 @@ fn finding<'a>(report: &'a view::Report, index: usize, watch: Watch<'_>) -> Find
     }
 }
 
-fn proposal<'a>(report: &'a view::Report, proposal: &'a view::Proposal) -> Proposal<'a> {
+fn proposal<'a>(report: &'a report::Report, proposal: &'a report::Proposal) -> Proposal<'a> {
     Proposal {
         also: &proposal.also,
         automatic: proposal.is_automatic,
@@ -244,7 +244,7 @@ fn proposal<'a>(report: &'a view::Report, proposal: &'a view::Proposal) -> Propo
     }
 }
 
-fn step(step: &view::ProposalStep) -> Step<'_> {
+fn step(step: &report::ProposalStep) -> Step<'_> {
     let files = step.files.iter().map(|it| StepFile {
         diff: diff(&it.diff),
         file: &it.name,

@@ -12,7 +12,7 @@
 //! - `presenter::derived` holds the state of one session, and is replaced whole with it.
 //!   `document::open` replays a document in slices before replacing the session. `compare` runs the
 //!   other branch as a second session.
-//! - `inspector`, `network`, `app`, `component`, `pod_detail` and each `panel` are built only while
+//! - `inspector`, `network`, `app`, `close_up`, `pod_card` and each `panel` are built only while
 //!   shown. Charts read checkpoints, so nothing is sampled. `panel::why` lays out a diagnosis.
 //! - `inspector::periodic` follows the written object where a chain of causes reaches a periodic
 //!   sync, because another object may have set the timer.
@@ -39,9 +39,9 @@
 mod activity;
 mod app;
 mod branches;
+mod close_up;
 mod command_events;
 mod compare;
-mod component;
 mod console;
 mod context;
 mod document;
@@ -59,7 +59,7 @@ mod network;
 mod panel;
 mod player;
 mod playhead;
-mod pod_detail;
+mod pod_card;
 mod presenter;
 mod raft;
 mod recorder;

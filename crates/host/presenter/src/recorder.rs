@@ -9,7 +9,7 @@ use orrery_sim::Duration;
 use orrery_ui_model::intent::Intent;
 use orrery_ui_model::panel::Topic;
 use orrery_view::clock::SeekTo;
-use orrery_view::component::Component;
+use orrery_view::close_up::Component;
 use orrery_view::focus::Part;
 use orrery_view::library::Library;
 use orrery_view::player::PlayerView;
@@ -104,7 +104,7 @@ impl Recorder {
             Intent::Network(view == "network"),
             Intent::Service(service.cloned()),
             Intent::Rules(Some(step.focus.rules.clone()).filter(|node| !node.is_empty())),
-            Intent::PodDetails(step.focus.asks_for_cards()),
+            Intent::PodCards(step.focus.asks_for_cards()),
             Intent::PodEnv(step.focus.asks_for(Part::Env)),
             Component::named(&step.focus.zoom).map_or(Intent::Zoom(None), Intent::ZoomComponent),
         ])

@@ -294,7 +294,7 @@ impl Walkthrough<'_> {
                 | Intent::Save { .. }
                 | Intent::Stream(_)
                 | Intent::Overview(_)
-                | Intent::PodDetails(_)
+                | Intent::PodCards(_)
                 | Intent::PodEnv(_)
                 | Intent::Zoom(_)
                 | Intent::ZoomComponent(_)

@@ -31,7 +31,7 @@ crate::texts! {
         "시뮬레이션하지 않는 명령입니다. :wq, :x, :q, :q!만 쓸 수 있습니다.";
     KEY_TERMINAL = "From anywhere: go to the terminal", "어디서나 터미널로 이동";
     PANELS = "Panels", "패널";
-    PANEL_STAGE = "Cluster", "클러스터";
+    PANEL_MAP = "Cluster", "클러스터";
     PANEL_TERMINAL = "Terminal", "터미널";
     PANEL_RECORD = "Activity", "동작 로그";
     CLOSE = "Close", "닫기";

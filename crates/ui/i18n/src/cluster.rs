@@ -1,4 +1,4 @@
-//! Messages for the stage: hosts, components, pods and their action menus.
+//! The states of hosts, components and pods, and their action menus, which all views share.
 
 use orrery_view::node::{ComponentState, Power, RaftRole};
 

@@ -5,7 +5,7 @@ use smol_str::SmolStr;
 use orrery_view::compare::SubjectState;
 use orrery_view::node::Duty;
 
-use crate::{Lang, Message, stage};
+use crate::{Lang, Message, cluster};
 
 crate::texts! {
     WITH = "Compare with", "비교 대상";
@@ -43,13 +43,13 @@ pub fn compared_same(same: usize) -> Message {
 pub fn state(state: &SubjectState, lang: Lang) -> SmolStr {
     let label = match state {
         SubjectState::Status(text) => return text.clone(),
-        SubjectState::Role(role) => stage::raft_role(*role)[lang],
-        SubjectState::Duty(Duty::Active) => stage::DUTY_ACTIVE[lang],
-        SubjectState::Duty(Duty::Standby) => stage::DUTY_STANDBY[lang],
-        SubjectState::Component(state) => stage::component_state(*state)[lang],
+        SubjectState::Role(role) => cluster::raft_role(*role)[lang],
+        SubjectState::Duty(Duty::Active) => cluster::DUTY_ACTIVE[lang],
+        SubjectState::Duty(Duty::Standby) => cluster::DUTY_STANDBY[lang],
+        SubjectState::Component(state) => cluster::component_state(*state)[lang],
         SubjectState::Running => STATE_RUNNING[lang],
-        SubjectState::Down => stage::PART_DOWN[lang],
-        SubjectState::Off => stage::POWER_OFF[lang],
+        SubjectState::Down => cluster::PART_DOWN[lang],
+        SubjectState::Off => cluster::POWER_OFF[lang],
     };
     label.into()
 }

@@ -15,9 +15,10 @@ pub mod behavior;
 pub mod blocks;
 pub mod caption;
 pub mod chrome;
-pub mod compare;
 #[doc(hidden)]
-pub mod component;
+pub mod close_up;
+pub mod cluster;
+pub mod compare;
 pub mod course;
 pub mod dashboards;
 pub mod dock;
@@ -49,7 +50,6 @@ mod sentence;
 pub mod sessions;
 pub mod share;
 pub mod shells;
-pub mod stage;
 pub mod stored;
 pub mod story;
 pub mod teaching;
@@ -109,6 +109,6 @@ mod tests {
         assert_eq!(crate::raft::summary(3, 2).text(Lang::En), "3 members, quorum 2");
         assert_eq!(crate::timebar::ready_of(0, 1).text(Lang::En), "0 of 1 pod ready");
         assert_eq!(crate::panels::record_rows(1).text(Lang::En), "1 row");
-        assert_eq!(crate::stage::map_title(1, 1, 0).text(Lang::En), "1 master, 1 worker, 0 pods");
+        assert_eq!(crate::cluster::map_title(1, 1, 0).text(Lang::En), "1 master, 1 worker, 0 pods");
     }
 }

@@ -5,7 +5,7 @@ use orrery_view::overview::grid::Group;
 use orrery_view::overview::{Cell, Overview, PodState, Totals};
 use orrery_view::pod::PodDisplayState;
 
-use crate::{Lang, Message, Texts, caption, stage};
+use crate::{Lang, Message, Texts, caption, cluster};
 
 crate::texts! {
     ALL_ZONES = "All zones", "전체 영역";
@@ -67,7 +67,7 @@ crate::texts! {
 
 /// Returns the name of a zone, which nodes without a zone label lack.
 pub fn zone_name(name: &str, lang: Lang) -> &str {
-    if name.is_empty() { stage::WORKERS[lang] } else { name }
+    if name.is_empty() { cluster::WORKERS[lang] } else { name }
 }
 
 /// Returns the label of pods in `state`. `has_old` means that a rollout is under way.
@@ -120,7 +120,7 @@ pub fn zone_load(totals: &Totals, lang: Lang) -> String {
 /// Describes a cell for its tooltip and for screen readers.
 pub fn cell_sentence(cell: &Cell, lang: Lang) -> String {
     let mut parts = vec![cell.name.to_string(), cell.status()];
-    parts.extend(cell.is_off.then(|| stage::POWER_OFF[lang].to_owned()));
+    parts.extend(cell.is_off.then(|| cluster::POWER_OFF[lang].to_owned()));
     parts.push(percent_full(cell.fullness.into()).text(lang));
     parts.push(pods_grouped(cell.pods_total()).text(lang));
     let states = PodState::ALL[1..].iter().filter(|state| cell.count(**state) > 0);

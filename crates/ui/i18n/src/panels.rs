@@ -1,4 +1,4 @@
-//! Messages for the panels around the stage: editor, terminal, Activity, Details and Objects.
+//! Messages for the panels around the centre: editor, terminal, Activity, Details and Objects.
 
 use orrery_view::inspector::StageView;
 

@@ -6,7 +6,7 @@ use orrery_view::subject::{ObjectId, Subject};
 
 /// Returns a message as spans. Its links lead to `subjects` in turn, and then to the nodes that
 /// they name.
-pub(crate) fn sentence(message: &Message, lang: Lang, subjects: &[Subject]) -> Sentence {
+pub(crate) fn spans(message: &Message, lang: Lang, subjects: &[Subject]) -> Sentence {
     let mut subjects = subjects.iter().cloned();
     let spans = message.parts(lang).into_iter().map(|(markup, text)| match markup {
         Markup::Plain => TextSpan::Text(text),

@@ -17,8 +17,8 @@ use orrery_ui_model::panel::{Panel, Topic};
 use orrery_view::Bilingual;
 use orrery_view::app::AppView;
 use orrery_view::clock::{BranchId, BranchView, ClockView, Speed};
+use orrery_view::close_up::ComponentView;
 use orrery_view::compare::Comparison;
-use orrery_view::component::ComponentView;
 use orrery_view::document::{Imported, OpenAt, OpenResult, SavedSession, Workspace};
 use orrery_view::download::DownloadRequest;
 use orrery_view::editor::{Caret, Diagnostic, ExampleGroup, FileView, Suggestions};
@@ -29,7 +29,7 @@ use orrery_view::overview::Overview;
 use orrery_view::picture::PictureChange;
 use orrery_view::player::PlayerView;
 use orrery_view::pod::PodId;
-use orrery_view::pod_detail::{CloseUp, PodDetail};
+use orrery_view::pod_card::{CloseUp, PodCardView};
 use orrery_view::raft::RaftView;
 use orrery_view::review::{FixPreview, Review};
 use orrery_view::rollout::Rollouts;
@@ -167,7 +167,7 @@ pub enum Change {
     Rollouts(Arc<Rollouts>),
     /// The details of a pod on the map, or `None` when they are no longer kept current.
     #[doc(hidden)]
-    PodDetail(PodId, Option<Arc<PodDetail>>),
+    PodCard(PodId, Option<Arc<PodCardView>>),
     /// The zoomed pod, or `None` when the close-up closes.
     #[doc(hidden)]
     CloseUp(Option<Arc<CloseUp>>),

@@ -295,7 +295,7 @@ const fn is_read_only(intent: &Intent) -> bool {
             | Intent::Select(_)
             | Intent::Stream(_)
             | Intent::Overview(_)
-            | Intent::PodDetails(_)
+            | Intent::PodCards(_)
             | Intent::PodEnv(_)
     )
 }

@@ -7,7 +7,7 @@ use smol_str::{SmolStr, format_smolstr};
 
 use crate::intent::Intent;
 use crate::operations;
-use orrery_i18n::{Lang, dashboards, overview, stage};
+use orrery_i18n::{Lang, cluster, dashboards, overview};
 use orrery_view::compare::{SubjectState, part_state};
 use orrery_view::document::NewCluster;
 use orrery_view::node::{ComponentState, MasterView, NodeComponents, Power, WorkerView};
@@ -111,15 +111,15 @@ fn menu<const N: usize>(groups: [Option<MenuGroup>; N]) -> Vec<MenuGroup> {
 pub fn break_menu(picture: &Picture, lang: Lang) -> Vec<MenuGroup> {
     let workers = picture.workers.values().take(6);
     let items = workers.map(|worker| power_item(&worker.name, worker.power, false, lang));
-    let nodes = MenuGroup::new(stage::MENU_NODES[lang], items);
+    let nodes = MenuGroup::new(cluster::MENU_NODES[lang], items);
     fault_groups(nodes, picture, !picture.workers.is_empty(), is_broken(picture), lang)
 }
 
 pub(crate) fn power_item(name: &SmolStr, power: Power, is_leader: bool, lang: Lang) -> MenuItem {
     match power {
         Power::Off => start(name, lang),
-        _ if is_leader => stop(stage::action_stop_leader(name).plain(lang), name),
-        _ => stop(stage::action_stop(name).plain(lang), name),
+        _ if is_leader => stop(cluster::action_stop_leader(name).plain(lang), name),
+        _ => stop(cluster::action_stop(name).plain(lang), name),
     }
 }
 
@@ -138,8 +138,8 @@ fn fault_groups(
     let power = |it: &MasterView| power_item(&it.name, it.power, it.leads(), lang);
     menu([
         first,
-        MenuGroup::new(stage::MENU_MASTERS[lang], picture.masters.values().map(power)),
-        MenuGroup::new(stage::MENU_LINKS[lang], master_links(picture, lang)),
+        MenuGroup::new(cluster::MENU_MASTERS[lang], picture.masters.values().map(power)),
+        MenuGroup::new(cluster::MENU_LINKS[lang], master_links(picture, lang)),
         MenuGroup::new(dashboards::DRILL_MENU[lang], drill),
         MenuGroup::new("", can_heal.then(|| heal_all(lang))),
     ])
@@ -151,10 +151,10 @@ pub fn large_break_menu(picture: &Picture, overview: &Overview, lang: Lang) -> V
         let target = format_smolstr!("zone/{}", zone.name);
         let item = match zone.cells.iter().all(|cell| cell.is_off) {
             true => MenuItem {
-                label: stage::action_start(&zone.name).plain(lang),
+                label: cluster::action_start(&zone.name).plain(lang),
                 ..start(&target, lang)
             },
-            false => stop(stage::action_stop(&zone.name).plain(lang), &target),
+            false => stop(cluster::action_stop(&zone.name).plain(lang), &target),
         };
         MenuItem { command: String::new(), ..item }
     };
@@ -178,13 +178,13 @@ pub fn is_broken(picture: &Picture) -> bool {
 }
 
 fn heal_all(lang: Lang) -> MenuItem {
-    let hint = stage::ACTION_HEAL_ALL_HINT[lang].to_string();
-    MenuItem::fault(stage::ACTION_HEAL_ALL[lang].to_string(), hint, Fault::HealAll)
+    let hint = cluster::ACTION_HEAL_ALL_HINT[lang].to_string();
+    MenuItem::fault(cluster::ACTION_HEAL_ALL[lang].to_string(), hint, Fault::HealAll)
 }
 
 fn pod_actions(picture: &Picture, pod: &PodView, lang: Lang) -> Vec<MenuGroup> {
     let command = format!("kubectl delete pod {}{}", pod.name, pod.object().namespace_flag());
-    let delete = MenuItem::run(stage::ACTION_DELETE_POD[lang], command).harmful();
+    let delete = MenuItem::run(cluster::ACTION_DELETE_POD[lang], command).harmful();
     let owner = picture.objects.get(&pod.owner.id).into_iter();
     let of_owner = owner.flat_map(|owner| operations::of_workload(owner, lang));
     menu([MenuGroup::new("", [delete]), MenuGroup::new(&pod.owner.id.slash(), of_owner)])
@@ -194,7 +194,7 @@ fn object_actions(object: &ObjectView, lang: Lang) -> Option<MenuGroup> {
     let id = &object.id;
     let mut items = operations::of_workload(object, lang);
     let command = format!("kubectl delete {id}{}", id.namespace_flag());
-    items.push(MenuItem::run(stage::ACTION_DELETE[lang], command).harmful());
+    items.push(MenuItem::run(cluster::ACTION_DELETE[lang], command).harmful());
     MenuGroup::new("", items)
 }
 
@@ -204,7 +204,7 @@ fn node_actions(picture: &Picture, name: &SmolStr, lang: Lang) -> Vec<MenuGroup>
     let scheduling = worker.and_then(|it| MenuGroup::new("", operations::of_node(it, lang)));
     let parts = Part::WORKER.into_iter().filter_map(|part| worker_action(worker?, part, lang));
     let [power, links] = host_actions(picture, name, lang);
-    menu([scheduling, power, MenuGroup::new(stage::MENU_COMPONENTS[lang], parts), links])
+    menu([scheduling, power, MenuGroup::new(cluster::MENU_COMPONENTS[lang], parts), links])
 }
 
 fn worker_action(worker: &WorkerView, part: Part, lang: Lang) -> Option<MenuItem> {
@@ -228,9 +228,11 @@ pub fn component_action(
     let location = Location::part(host, part);
     let (label, verb, signal, fault) = match starts {
         true => {
-            (stage::action_start(&name).plain(lang), "start", "CONT", Fault::StartPart(location))
+            (cluster::action_start(&name).plain(lang), "start", "CONT", Fault::StartPart(location))
         }
-        false => (stage::action_stop(&name).plain(lang), "stop", "STOP", Fault::StopPart(location)),
+        false => {
+            (cluster::action_stop(&name).plain(lang), "stop", "STOP", Fault::StopPart(location))
+        }
     };
     let command = match part {
         // The kubelet would restart a kube-proxy that exited.
@@ -253,8 +255,8 @@ fn host_actions(picture: &Picture, name: &SmolStr, lang: Lang) -> [Option<MenuGr
             let command = format!("ssh {name} sudo reboot");
             let fault = Fault::RestartHost(name.clone());
             vec![
-                MenuItem::fault(stage::action_restart(name).plain(lang), command, fault),
-                stop(stage::action_stop(name).plain(lang), name),
+                MenuItem::fault(cluster::action_restart(name).plain(lang), command, fault),
+                stop(cluster::action_stop(name).plain(lang), name),
                 MenuItem::run(dashboards::action_log_in(name).plain(lang), format!("ssh {name}")),
             ]
         }
@@ -268,12 +270,12 @@ fn host_actions(picture: &Picture, name: &SmolStr, lang: Lang) -> [Option<MenuGr
         picture.masters.keys().filter(|other| *other != name && !is_stand_in).filter(is_offered);
     let links = links.map(|other| link(picture, name, other, lang));
     let isolate = MenuItem::fault(
-        stage::action_isolate(name).plain(lang),
+        cluster::action_isolate(name).plain(lang),
         if is_stand_in { String::new() } else { format!("ssh {name} sudo ip link set eth0 down") },
         Fault::Isolate(name.clone()),
     );
     let links = links.chain(std::iter::once(isolate.harmful()));
-    [MenuGroup::new("", items), MenuGroup::new(stage::MENU_LINKS[lang], links)]
+    [MenuGroup::new("", items), MenuGroup::new(cluster::MENU_LINKS[lang], links)]
 }
 
 /// Returns the item that stops a component, or starts it if it is down.
@@ -296,11 +298,15 @@ pub(crate) fn process_action(
     let manifest = format!("{program}.yaml /etc/kubernetes");
     Some(if part_state(master, part) != SubjectState::Down {
         let command = format!("ssh {host} sudo mv /etc/kubernetes/manifests/{manifest}/");
-        MenuItem::fault(stage::action_stop(&name).plain(lang), command, Fault::StopPart(location))
+        MenuItem::fault(cluster::action_stop(&name).plain(lang), command, Fault::StopPart(location))
             .harmful()
     } else {
         let command = format!("ssh {host} sudo mv /etc/kubernetes/{manifest}/manifests/");
-        MenuItem::fault(stage::action_start(&name).plain(lang), command, Fault::StartPart(location))
+        MenuItem::fault(
+            cluster::action_start(&name).plain(lang),
+            command,
+            Fault::StartPart(location),
+        )
     })
 }
 
@@ -323,7 +329,11 @@ fn stop(label: String, name: &SmolStr) -> MenuItem {
 
 fn start(name: &SmolStr, lang: Lang) -> MenuItem {
     let command = format!("virsh start {name}");
-    MenuItem::fault(stage::action_start(name).plain(lang), command, Fault::StartHost(name.clone()))
+    MenuItem::fault(
+        cluster::action_start(name).plain(lang),
+        command,
+        Fault::StartHost(name.clone()),
+    )
 }
 
 /// Returns the item that cuts a link, or reconnects it if it is cut.
@@ -334,10 +344,10 @@ fn link(picture: &Picture, one: &SmolStr, other: &SmolStr, lang: Lang) -> MenuIt
     let one = one.clone();
     let other = other.clone();
     if cut {
-        let label = stage::action_heal(&one, &other).plain(lang);
+        let label = cluster::action_heal(&one, &other).plain(lang);
         MenuItem::fault(label, command, Fault::HealLink(one, other))
     } else {
-        let label = stage::action_cut(&one, &other).plain(lang);
+        let label = cluster::action_cut(&one, &other).plain(lang);
         MenuItem::fault(label, command, Fault::CutLink(one, other)).harmful()
     }
 }

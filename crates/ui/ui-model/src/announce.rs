@@ -5,7 +5,7 @@
 
 use std::time::Duration;
 
-use orrery_i18n::{Lang, chrome, stage};
+use orrery_i18n::{Lang, chrome, cluster};
 use orrery_view::order;
 use orrery_view::pod::{PodDisplayState, PodView};
 
@@ -35,10 +35,10 @@ pub fn pods_sentence<'a>(pods: impl Iterator<Item = &'a PodView>, lang: Lang) ->
     order::sort_by_key(&mut counts, |&(status, count)| (usize::MAX - count, status));
     let counts: Vec<String> =
         (counts.iter()).map(|(status, count)| format!("{count} {status}")).collect();
-    let mut sentence = stage::pods_live(&counts.join(", ")).plain(lang);
+    let mut sentence = cluster::pods_live(&counts.join(", ")).plain(lang);
     if let Some(pod) = unscheduled {
         sentence.push_str(". ");
-        sentence.push_str(&stage::waiting_live(&pod.name, &pod.message).plain(lang));
+        sentence.push_str(&cluster::waiting_live(&pod.name, &pod.message).plain(lang));
     }
     sentence
 }

@@ -2,7 +2,7 @@
 
 use smol_str::SmolStr;
 
-use orrery_i18n::{Lang, compare, stage};
+use orrery_i18n::{Lang, cluster, compare};
 use orrery_view::node::{ComponentState, Duty, MasterView, NodeComponents, RaftRole};
 use orrery_view::subject::Part;
 
@@ -42,8 +42,8 @@ impl PartStatus {
     /// Returns the status of a master's component.
     pub fn of_master(master: &MasterView, part: Part, lang: Lang) -> Self {
         let duty = |duty: Duty| match duty {
-            Duty::Active => (stage::DUTY_ACTIVE[lang], Tone::Active),
-            Duty::Standby => (stage::DUTY_STANDBY[lang], Tone::Standby),
+            Duty::Active => (cluster::DUTY_ACTIVE[lang], Tone::Active),
+            Duty::Standby => (cluster::DUTY_STANDBY[lang], Tone::Standby),
         };
         let running = match part {
             Part::Etcd => master.etcd.as_ref().map(|etcd| {
@@ -52,7 +52,7 @@ impl PartStatus {
                     RaftRole::Follower => Tone::Plain,
                     RaftRole::PreCandidate | RaftRole::Candidate => Tone::Impaired,
                 };
-                (stage::raft_role(etcd.role)[lang], tone)
+                (cluster::raft_role(etcd.role)[lang], tone)
             }),
             Part::Apiserver => {
                 master.apiserver.map(|_| (compare::STATE_RUNNING[lang], Tone::Plain))
@@ -60,7 +60,7 @@ impl PartStatus {
             Part::Scheduler => master.scheduler.map(duty),
             _ => master.controllers.map(duty),
         };
-        let (state, tone) = running.unwrap_or((stage::PART_DOWN[lang], Tone::Down));
+        let (state, tone) = running.unwrap_or((cluster::PART_DOWN[lang], Tone::Down));
         Self { name: SmolStr::new_static(part.short()), state, tone }
     }
 
@@ -75,6 +75,6 @@ impl PartStatus {
             }
             ComponentState::Stopped | ComponentState::Failed | ComponentState::NoPod => Tone::Down,
         };
-        Self { name: components.name(part), state: stage::component_state(state)[lang], tone }
+        Self { name: components.name(part), state: cluster::component_state(state)[lang], tone }
     }
 }

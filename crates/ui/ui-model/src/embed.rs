@@ -61,7 +61,7 @@ impl Arrangement {
 pub fn title(pane: Pane) -> &'static Texts {
     match pane {
         Pane::App => &orrery_i18n::app::APP,
-        Pane::Placement => &chrome::PANEL_STAGE,
+        Pane::Map => &chrome::PANEL_MAP,
         Pane::Network => &texts::SERVICE,
         Pane::Raft => &raft::VIEW_RAFT,
         Pane::Objects => &chrome::VIEW_OBJECTS,
@@ -97,7 +97,7 @@ mod tests {
     fn only_a_listed_editor_takes_the_left_column() {
         let places = |view| Arrangement::new(&Pane::parse(view), &[Pane::Yaml], true);
         assert_eq!(places("cluster,yaml").left, Some(Pane::Yaml));
-        assert_eq!(places("cluster,yaml").tabs, [Pane::Placement]);
-        assert_eq!(places("placement").tabs, [Pane::Placement, Pane::Yaml]);
+        assert_eq!(places("cluster,yaml").tabs, [Pane::Map]);
+        assert_eq!(places("placement").tabs, [Pane::Map, Pane::Yaml]);
     }
 }

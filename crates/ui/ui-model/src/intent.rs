@@ -11,7 +11,7 @@ use smol_str::SmolStr;
 use orrery_i18n::Lang;
 use orrery_view::app::{AppQuery, CallChoice};
 use orrery_view::clock::{BranchId, SeekTo, Speed, StepSize};
-use orrery_view::component::Component;
+use orrery_view::close_up::Component;
 use orrery_view::document::NewCluster;
 use orrery_view::download::DownloadFailure;
 use orrery_view::editor::FileView;
@@ -144,7 +144,7 @@ pub enum Intent {
     /// Changes the settings of the large map.
     Overview(OverviewQuery),
     /// Sets whether the map's pod cards are large enough to need details.
-    PodDetails(bool),
+    PodCards(bool),
     /// Sets whether the details of pods include their environment variables.
     PodEnv(bool),
     /// Opens or closes the close-up of a pod.
@@ -209,7 +209,7 @@ impl Intent {
                 | Self::Shell(_, ShellInput::Complete(_))
                 | Self::Stream(_)
                 | Self::Overview(_)
-                | Self::PodDetails(_)
+                | Self::PodCards(_)
                 | Self::PodEnv(_)
                 | Self::Zoom(_)
                 | Self::ZoomComponent(_)

@@ -9,7 +9,7 @@
 //! - `pod_card`: a pod, from its tile to its close-up.
 //! - `share`: links and embed snippets. `embed`: where an embed's panes stand.
 //!
-//! `pod_card` and `component` draw trees of styled elements, so their sentences and geometry are
+//! `pod_card` and `close_up` draw trees of styled elements, so their sentences and geometry are
 //! tested natively. `caption` describes the state of the cluster.
 //!
 //! Invariant: no Leptos and no browser here.
@@ -19,7 +19,7 @@ pub mod announce;
 pub mod app_faults;
 pub mod caption;
 #[doc(hidden)]
-pub mod component;
+pub mod close_up;
 pub mod component_status;
 pub mod console;
 pub mod embed;

@@ -3,7 +3,7 @@
 use smol_str::SmolStr;
 
 use crate::component_status::Tone;
-use orrery_i18n::{Lang, map as texts, pod_card::LAST_REPORTED, stage};
+use orrery_i18n::{Lang, cluster, map as texts, pod_card::LAST_REPORTED};
 use orrery_view::node::{MasterView, NodeCondition, Power, WorkerView};
 use orrery_view::picture::Cut;
 use orrery_view::pod::{PodDisplayState, PodView};
@@ -53,8 +53,8 @@ impl HostState {
         let mut add = |text: String, tone: Tone| notes.push(Note { text, tone, is_of_pods: false });
         match self.power {
             Power::On => {}
-            Power::Off => add(stage::POWER_OFF[lang].to_owned(), Tone::Down),
-            Power::Starting => add(stage::POWER_STARTING[lang].to_owned(), Tone::Impaired),
+            Power::Off => add(cluster::POWER_OFF[lang].to_owned(), Tone::Down),
+            Power::Starting => add(cluster::POWER_STARTING[lang].to_owned(), Tone::Impaired),
         }
         let own: Vec<&Cut> = cuts.iter().filter(|cut| cut.a == name || cut.b == name).collect();
         match own[..] {

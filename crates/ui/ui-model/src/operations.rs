@@ -3,7 +3,7 @@
 use smol_str::SmolStr;
 
 use crate::actions::{MenuAction, MenuItem, power_item, process_action};
-use orrery_i18n::{Lang, operations, stage};
+use orrery_i18n::{Lang, cluster, operations};
 use orrery_view::node::WorkerView;
 use orrery_view::object::ObjectView;
 use orrery_view::picture::Picture;
@@ -64,7 +64,9 @@ pub(crate) fn of_workload(object: &ObjectView, lang: Lang) -> Vec<MenuItem> {
     if object.can_scale() {
         let act =
             MenuAction::AskReplicas(id.clone(), object.ready.map_or(0, |(_, desired)| desired));
-        items.push(MenuItem { act, ..item(stage::ACTION_SCALE[lang], "scale", " --replicas=…") });
+        items.push(MenuItem {
+            act, ..item(cluster::ACTION_SCALE[lang], "scale", " --replicas=…")
+        });
     }
     if let Some((container, _)) = object.containers.first() {
         let act = MenuAction::AskImages(id.clone(), object.containers.clone());

@@ -5,7 +5,7 @@
 
 use std::fmt::Write as _;
 
-use orrery_i18n::{Lang, overview, stage};
+use orrery_i18n::{Lang, cluster, overview};
 use orrery_view::geometry::label::host_name;
 use orrery_view::overview::grid::{Grid, Placement};
 use orrery_view::overview::{Cell, Overview, PodState, Zone};
@@ -140,7 +140,7 @@ pub fn legend(overview: &Overview, lang: Lang) -> Vec<LegendEntry> {
     }
     let nodes = [
         ("hollow", "--ink-3", overview::NODES_OFF[lang], totals.off),
-        ("slash", "--ink-3", stage::CORDONED[lang], totals.cordoned),
+        ("slash", "--ink-3", cluster::CORDONED[lang], totals.cordoned),
         ("diamond", "--lost", "NotReady", totals.not_ready - totals.evicted),
         ("hollow-diamond", "--lost", overview::NODES_EVICTED[lang], totals.evicted),
     ];

@@ -2,7 +2,7 @@
 
 use smol_str::SmolStr;
 
-use orrery_i18n::{Lang, dashboards, overview, stage};
+use orrery_i18n::{Lang, cluster, dashboards, overview};
 use orrery_view::format::grouped;
 use orrery_view::overview::{Cell, Overview, PodCounts, PodState, Zone};
 
@@ -50,13 +50,13 @@ impl Table {
             let end = cells.len().min(first + PAGE);
             let node = |cell: &&Cell| {
                 let off = if cell.is_off {
-                    format!(", {}", stage::POWER_OFF[lang])
+                    format!(", {}", cluster::POWER_OFF[lang])
                 } else {
                     String::new()
                 };
                 row(&cell.name, vec![cell.status() + &off], cell.fullness.into(), cell.pods)
             };
-            table.headers = vec![dashboards::COLUMN_NODE[lang], stage::COLUMN_STATUS[lang]];
+            table.headers = vec![dashboards::COLUMN_NODE[lang], cluster::COLUMN_STATUS[lang]];
             table.rows = cells[first..end].iter().map(node).collect();
             (table.previous, table.next) =
                 (first.checked_sub(PAGE), (end < cells.len()).then_some(end));
@@ -74,7 +74,7 @@ impl Table {
             table.headers = vec![
                 overview::COLUMN_ZONE[lang],
                 overview::COLUMN_NODES[lang],
-                stage::COLUMN_STATUS[lang],
+                cluster::COLUMN_STATUS[lang],
             ];
             table.rows = overview.zones.iter().map(zone).collect();
         }

@@ -140,7 +140,7 @@ impl DisplayOptions {
     /// Returns the link to the full page.
     pub fn link(&self, page: &str, document: &str) -> String {
         let view = self.panes.iter().find(|pane| pane.is_view());
-        let view = view.filter(|view| **view != Pane::Placement || self.pins_cluster);
+        let view = view.filter(|view| **view != Pane::Map || self.pins_cluster);
         let view = view.map_or_else(String::new, |view| format!("view={}", self.name(*view)));
         url(page, &self.query(view), document)
     }
@@ -157,7 +157,7 @@ impl DisplayOptions {
     }
 
     fn name(&self, pane: Pane) -> &'static str {
-        if pane == Pane::Placement && self.pins_cluster { "cluster" } else { pane.slug() }
+        if pane == Pane::Map && self.pins_cluster { "cluster" } else { pane.slug() }
     }
 
     fn query(&self, view_params: String) -> String {
@@ -187,7 +187,7 @@ mod tests {
 
     #[test]
     fn links_contain_only_the_chosen_options() {
-        let plain = options(&[Pane::Placement, Pane::Time]);
+        let plain = options(&[Pane::Map, Pane::Time]);
         assert_eq!(plain.link(PAGE, "s1.x"), "https://host.example/k8s/#s1.x");
         let chosen = DisplayOptions {
             lang: Some(Lang::Ko),
@@ -210,7 +210,7 @@ mod tests {
 
     #[test]
     fn the_cluster_view_is_named_while_users_are_on() {
-        let panes = [Pane::Placement, Pane::Time];
+        let panes = [Pane::Map, Pane::Time];
         let pinned = DisplayOptions { pins_cluster: true, ..options(&panes) };
         assert_eq!(pinned.link(PAGE, "s"), "https://host.example/k8s/?view=cluster#s");
         assert!(pinned.embed(PAGE, "s").contains("?view=cluster,time&"));
@@ -225,7 +225,7 @@ mod tests {
 
     #[test]
     fn each_target_gets_its_own_snippet() {
-        let options = DisplayOptions { lang: Some(Lang::En), ..options(&[Pane::Placement]) };
+        let options = DisplayOptions { lang: Some(Lang::En), ..options(&[Pane::Map]) };
         let snippet = |target: EmbedTarget| target.snippet(PAGE, &options, "s1.x", Lang::En);
         let check = |target, parts: &[&str]| {
             let snippet = snippet(target);

@@ -5,8 +5,8 @@
 /// A part of the page that can be embedded on its own.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Pane {
-    /// The map of nodes and pods.
-    Placement,
+    /// The map of nodes and pods. Released addresses and lessons spell it `placement`.
+    Map,
     /// The close-up of a Service.
     Network,
     /// The etcd members.
@@ -29,7 +29,7 @@ pub enum Pane {
 impl Pane {
     /// All panes, in the order the page offers them.
     pub const ALL: [Self; 10] = [
-        Self::Placement,
+        Self::Map,
         Self::App,
         Self::Network,
         Self::Raft,
@@ -45,7 +45,7 @@ impl Pane {
     pub const fn slug(self) -> &'static str {
         match self {
             Self::App => "app",
-            Self::Placement => "placement",
+            Self::Map => "placement",
             Self::Network => "network",
             Self::Raft => "raft",
             Self::Objects => "objects",
@@ -59,13 +59,13 @@ impl Pane {
 
     /// Returns the pane with this name in the URL. The map also goes by the name of its view.
     pub fn named(name: &str) -> Option<Self> {
-        let slug = if name == "cluster" { Self::Placement.slug() } else { name };
+        let slug = if name == "cluster" { Self::Map.slug() } else { name };
         Self::ALL.into_iter().find(|pane| pane.slug() == slug)
     }
 
     /// Returns whether this is one of the views that share the center of the page.
     pub const fn is_view(self) -> bool {
-        matches!(self, Self::App | Self::Placement | Self::Network | Self::Raft | Self::Objects)
+        matches!(self, Self::App | Self::Map | Self::Network | Self::Raft | Self::Objects)
     }
 
     /// Parses the value of `view=`. A lone center pane also gets the time bar, for compatibility
@@ -77,7 +77,7 @@ impl Pane {
             panes.extend(pane.filter(|pane| !panes.contains(pane)));
         }
         match panes[..] {
-            [] | [Self::Time] => vec![Self::Placement, Self::Time],
+            [] | [Self::Time] => vec![Self::Map, Self::Time],
             [view] if view.is_view() => vec![view, Self::Time],
             _ => panes,
         }
@@ -90,16 +90,16 @@ mod tests {
 
     #[test]
     fn view_parameter_lists_panes_in_order() {
-        use Pane::{Activity, Inspector, Objects, Placement, Raft, Terminal, Time, Yaml};
+        use Pane::{Activity, Inspector, Map, Objects, Raft, Terminal, Time, Yaml};
         let check = |view, panes: &[Pane]| assert_eq!(Pane::parse(view), panes, "{view}");
-        check("", &[Placement, Time]);
+        check("", &[Map, Time]);
         check("raft", &[Raft, Time]);
         check("app", &[Pane::App, Time]);
-        check("time", &[Placement, Time]);
+        check("time", &[Map, Time]);
         check("terminal", &[Terminal]);
-        check("time,yaml,placement", &[Time, Yaml, Placement]);
+        check("time,yaml,placement", &[Time, Yaml, Map]);
         check("record, inspector ,objects", &[Activity, Inspector, Objects]);
         check("raft,raft,,nonsense", &[Raft, Time]);
-        check("\u{0}=<b>,%%", &[Placement, Time]);
+        check("\u{0}=<b>,%%", &[Map, Time]);
     }
 }

@@ -11,7 +11,7 @@ use super::subject::{Location, MessageId, Part, Subject};
 /// The time for which a message stays visible during playback.
 pub const SEEN: Duration = Duration::from_millis(600);
 
-/// The category of a message, which sets its color on the stage.
+/// The category of a message, which sets its color on the map.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum FlightKind {
     /// A Raft message.
@@ -42,7 +42,7 @@ pub struct Flight {
 /// The effects of the last step.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 pub struct StepView {
-    /// The event for the caption above the stage; `None` before the first event.
+    /// The event for the caption above the picture; `None` before the first event.
     pub deed: Option<ActivityEvent>,
     /// The components involved, which are tinted.
     pub parts: Vec<Location>,

@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
 
 use crate::pod::{PodDisplayState, PodView};
-use crate::pod_detail::ProbeKind;
+use crate::pod_card::ProbeKind;
 use orrery_bundle::picture::{EVERYTHING, OUTPUT, RULES, TAB, is_unknown_component};
 pub use orrery_bundle::picture::{PARTS, SETTINGS, is_setting};
 

@@ -28,7 +28,7 @@ impl Cut {
     }
 }
 
-/// A snapshot of everything on the stage and in the object tree.
+/// A snapshot of everything on the map and in the object tree.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct Picture {
     /// The masters by name.

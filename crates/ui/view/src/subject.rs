@@ -110,10 +110,10 @@ pub enum Part {
 }
 
 impl Part {
-    /// The components of a master, in the order the stage draws them.
+    /// The components of a master, in the order the map draws them.
     pub const MASTER: [Self; 4] = [Self::Etcd, Self::Apiserver, Self::Scheduler, Self::Controllers];
 
-    /// The components of a worker, in the order the stage draws them.
+    /// The components of a worker, in the order the map draws them.
     pub const WORKER: [Self; 3] = [Self::Kubelet, Self::Runtime, Self::Proxy];
 
     /// Returns the program name, as `ps` prints it, or a generic name if the program varies.
@@ -130,7 +130,7 @@ impl Part {
         }
     }
 
-    /// Returns the short name used on the stage.
+    /// Returns the short name used on the map.
     pub const fn short(self) -> &'static str {
         match self {
             Self::Apiserver => "apiserver",

@@ -140,7 +140,7 @@ pub struct StepMessage {
     pub to: Location,
     /// The full description.
     pub description: SmolStr,
-    /// The short label drawn on the stage.
+    /// The short label drawn on the map.
     pub label: SmolStr,
     pub kind: FlightKind,
 }

@@ -50,7 +50,7 @@ pub(super) fn Tables(map: MapState) -> impl IntoView {
     };
     view! {
         <div class="large__table">
-            <table aria-label=t(&chrome::PANEL_STAGE)>
+            <table aria-label=t(&chrome::PANEL_MAP)>
                 <thead><tr>{headers}</tr></thead>
                 <tbody>{move || table.get().rows.into_iter().map(row).collect_view()}</tbody>
             </table>

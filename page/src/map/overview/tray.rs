@@ -6,7 +6,7 @@ use super::MapState;
 use crate::derived::memo;
 use crate::icons::Icon;
 use crate::text::{StateIcon, t};
-use orrery_i18n::{overview, stage};
+use orrery_i18n::{cluster, overview};
 use orrery_ui_model::component_status::{PartStatus, Tone};
 use orrery_view::format::grouped;
 use orrery_view::overview::PendingPods;
@@ -38,7 +38,7 @@ pub(super) fn Tray(map: MapState) -> impl IntoView {
         }
     };
     let summary = move || match total() {
-        0 => view! { <Icon name="check"/>{t(&stage::UNSCHEDULED_NONE)} }.into_any(),
+        0 => view! { <Icon name="check"/>{t(&cluster::UNSCHEDULED_NONE)} }.into_any(),
         total => view! {
             <StateIcon state=PodDisplayState::Waiting/>
             <strong class="tray__count">{grouped(total)}</strong>
@@ -52,7 +52,7 @@ pub(super) fn Tray(map: MapState) -> impl IntoView {
             <section
                 class="tray"
                 class:tray--stuck=move || map.overview().has_unschedulable()
-                aria-label=t(&stage::UNSCHEDULED)
+                aria-label=t(&cluster::UNSCHEDULED)
             >
                 <span class="tray__summary">{summary}</span>
                 {move || pending.get().into_iter().map(reason).collect_view()}
@@ -100,8 +100,8 @@ fn ControlPlane(map: MapState) -> impl IntoView {
         }
     };
     view! {
-        <section class="large__masters" aria-label=t(&stage::CONTROL_PLANE)>
-            <strong>{t(&stage::CONTROL_PLANE)}</strong>
+        <section class="large__masters" aria-label=t(&cluster::CONTROL_PLANE)>
+            <strong>{t(&cluster::CONTROL_PLANE)}</strong>
             <div>{move || parts.get().into_iter().map(mark).collect_view()}</div>
         </section>
     }

@@ -4,7 +4,7 @@ use orrery_api::Resource;
 use orrery_apiserver::{self as apiserver, CompletedRequest, RequestInfo, Stage};
 use orrery_cluster::{Command, Component, PayloadSummary, Record, Session, Writer};
 use orrery_sim::RecordId;
-use orrery_view::component::{Effect, Inside, Progress, Request, Watcher};
+use orrery_view::close_up::{Effect, Inside, Progress, Request, Watcher};
 use orrery_view::stored::Gate;
 use orrery_view::subject::{Location, Part};
 use smol_str::{SmolStr, format_smolstr};

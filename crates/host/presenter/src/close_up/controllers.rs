@@ -8,7 +8,7 @@ use orrery_diagnosis::Context;
 use orrery_diagnosis::outlook::seconds_left;
 use orrery_i18n::Lang;
 use orrery_sim::{RecordId, SharedSort};
-use orrery_view::component::{Heartbeat, Heartbeats, Inside, Replicas};
+use orrery_view::close_up::{Heartbeat, Heartbeats, Inside, Replicas};
 use orrery_view::subject::is_system_namespace;
 
 use super::newest_first;

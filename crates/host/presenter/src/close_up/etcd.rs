@@ -2,7 +2,7 @@
 
 use orrery_cluster::{Record, Session};
 use orrery_etcd as etcd;
-use orrery_view::component::{Database, Inside, KeyChange, KeyWrite};
+use orrery_view::close_up::{Database, Inside, KeyChange, KeyWrite};
 
 const WRITES_MAX: usize = 6;
 /// Maximum number of writes among which those are sought.

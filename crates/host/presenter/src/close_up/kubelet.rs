@@ -9,8 +9,8 @@ use orrery_diagnosis::Context;
 use orrery_i18n::Lang;
 use orrery_kubelet::{self as kubelet, About, ContainerRecord, PodRecord};
 use orrery_sim::RecordId;
-use orrery_view::component::Progress::{self, Failed, NotReached, Passed, Running};
-use orrery_view::component::{Inside, PodStart};
+use orrery_view::close_up::Progress::{self, Failed, NotReached, Passed, Running};
+use orrery_view::close_up::{Inside, PodStart};
 use orrery_view::subject::is_system_namespace;
 use smol_str::{SmolStr, format_smolstr};
 

@@ -13,7 +13,7 @@ use std::sync::Arc;
 use orrery_cluster::{BranchId, Record, Session};
 use orrery_protocol::host::Change;
 use orrery_sim::RecordId;
-use orrery_view::component::{Component, ComponentView};
+use orrery_view::close_up::{Component, ComponentView};
 
 use crate::context::{Context, UPDATE_CYCLE};
 use crate::records::Entry;

@@ -3,7 +3,7 @@
 use orrery_cluster::{Record, Session};
 use orrery_scheduler as scheduler;
 use orrery_sim::RecordId;
-use orrery_view::component::{Inside, Placement, Queue};
+use orrery_view::close_up::{Inside, Placement, Queue};
 use orrery_view::subject::is_system_namespace;
 
 use super::newest_first;

@@ -3,7 +3,7 @@
 use orrery_cloud::tool::{AUTOSCALER, MANAGER};
 use orrery_cloud::{Balancer, CallKind, Cloud};
 use orrery_cluster::Cluster;
-use orrery_i18n::{Lang, dashboards, stage};
+use orrery_i18n::{Lang, cluster, dashboards};
 use orrery_ui_model::intent::Intent;
 use orrery_ui_model::panel::{Block, ButtonAction, Cell, Headline, run_button};
 use orrery_view::document::{NewCluster, Provisioning};
@@ -92,7 +92,7 @@ fn instances(cluster: &Cluster, cloud: &Cloud, lang: Lang) -> Block {
         let (state, verb, label) = toggle(it.is_running(), lang);
         let mut buttons = vec![run_button(label, format!("cloud {verb} {name}"))];
         if topology.host(name).is_some_and(|host| !topology.is_master(host)) {
-            buttons.push(run_button(stage::ACTION_DELETE[lang], format!("cloud delete {name}")));
+            buttons.push(run_button(cluster::ACTION_DELETE[lang], format!("cloud delete {name}")));
         }
         let unroute =
             |_| run_button(dashboards::CLOUD_DELETE_ROUTE[lang], format!("cloud unroute {name}"));

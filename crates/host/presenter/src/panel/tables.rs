@@ -5,7 +5,7 @@ use crate::map::pods::owner_id;
 use crate::names::object_id;
 use orrery_api::{Clock, Object, Resource};
 use orrery_cluster::{Cluster, Search};
-use orrery_i18n::{Lang, dashboards, stage};
+use orrery_i18n::{Lang, cluster, dashboards};
 use orrery_sim::SharedSort;
 use orrery_ui_model::panel::{Block, Cell, Dropdown, Filter, Panel, run_button};
 use orrery_view::object::app_namespace;
@@ -128,6 +128,6 @@ fn actions(resource: Resource, id: &ObjectId, lang: Lang) -> Cell {
         |verb| format!("kubectl {verb} {} {name}{}", resource.qualified(), id.namespace_flag());
     Cell::Buttons(vec![
         run_button(dashboards::EDIT[lang], line("edit")),
-        run_button(stage::ACTION_DELETE[lang], line("delete")),
+        run_button(cluster::ACTION_DELETE[lang], line("delete")),
     ])
 }

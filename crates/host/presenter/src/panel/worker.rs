@@ -2,7 +2,7 @@
 //! consequences.
 
 use orrery_cluster::Cluster;
-use orrery_i18n::{Lang, Texts, stage};
+use orrery_i18n::{Lang, Texts, cluster};
 use orrery_ui_model::panel::{Block, Headline, run_button};
 use orrery_view::node::ComponentState;
 use orrery_view::subject::{Location, Part, Subject};
@@ -127,7 +127,8 @@ pub(super) fn blocks(cluster: &Cluster, subject: &Subject, lang: Lang) -> Option
         ..Headline::default()
     })];
     blocks.extend(note.map(|note| {
-        let title = format!("{}: {}", components.name(*part), stage::component_state(state)[lang]);
+        let title =
+            format!("{}: {}", components.name(*part), cluster::component_state(state)[lang]);
         let state = Some(nodes::display_state(state));
         let text = text(note).into();
         Block::Card(vec![Block::Headline(Headline { state, title, text, ..Headline::default() })])

@@ -11,7 +11,7 @@ use orrery_sim::Time;
 use orrery_view::node::NodeCondition;
 use orrery_view::owners::{Owners, SYSTEM_COLOUR};
 use orrery_view::pod::{PodDisplayState, PodView};
-use orrery_view::pod_detail::{CloseUp, HostNode, UsageSample};
+use orrery_view::pod_card::{CloseUp, HostNode, UsageSample};
 use orrery_view::subject::ObjectId;
 
 use super::headline::{self, both};

@@ -6,7 +6,7 @@ use orrery_api::Quantity;
 use orrery_api::types::{Container, ContainerStateTerminated, ContainerStatus, ResourceList};
 use orrery_kubelet::report::{BackOffReport, StopReport};
 use orrery_view::pod::PodDisplayState;
-use orrery_view::pod_detail::{
+use orrery_view::pod_card::{
     BackOff, BackOffKind, ContainerDetail, ContainerRole, ContainerState, Exit, Gauge, Stop,
 };
 

@@ -7,7 +7,7 @@ use smol_str::SmolStr;
 
 use orrery_api::types::{Endpoint, EndpointSlice, Service};
 use orrery_api::{Codec, Object, Resource, Timestamp};
-use orrery_view::pod_detail::{Membership, Moment};
+use orrery_view::pod_card::{Membership, Moment};
 
 use super::source::Source;
 use crate::map::picture::objects_with_prefix;

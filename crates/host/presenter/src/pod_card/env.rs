@@ -6,7 +6,7 @@
 use smol_str::SmolStr;
 
 use orrery_kubelet::report::VariableReport;
-use orrery_view::pod_detail::{Env, EnvSource, EnvVar};
+use orrery_view::pod_card::{Env, EnvSource, EnvVar};
 
 use super::source::Source;
 use crate::names::object_id;

@@ -5,7 +5,7 @@ use orrery_api::types::Pod;
 use orrery_i18n::{Message, pod_state as texts};
 use orrery_view::Bilingual;
 use orrery_view::pod::PodDisplayState;
-use orrery_view::pod_detail::{
+use orrery_view::pod_card::{
     CloseUp, ContainerDetail, ContainerRole, ContainerState, ProbeDetail, ProbeKind, ProbeState,
 };
 

@@ -11,7 +11,7 @@ use orrery_i18n::pod_state as texts;
 use orrery_kubelet::{self as kubelet, ContainerRecord, PodRecord};
 use orrery_sim::{RecordId, Time};
 use orrery_view::Bilingual;
-use orrery_view::pod_detail::{Milestone, PodDetail};
+use orrery_view::pod_card::{Milestone, PodCardView};
 use orrery_view::story::ActivityEvent;
 use orrery_view::timebar::{LanesView, Marker, MarkerKind};
 
@@ -96,7 +96,7 @@ impl Milestones {
     }
 
     /// Returns the milestones that have passed, with the start of any present throttling.
-    pub(super) fn until_now(&self, cluster: &Cluster, detail: &PodDetail) -> Vec<Milestone> {
+    pub(super) fn until_now(&self, cluster: &Cluster, detail: &PodCardView) -> Vec<Milestone> {
         let passed = self.found.iter().filter(|it| it.0 <= cluster.moment().position);
         let mut all: Vec<Milestone> = passed.map(|(_, milestone)| milestone.clone()).collect();
         // The API's times are whole seconds, and the ages beside the containers come from them.

@@ -22,7 +22,7 @@ use std::sync::Arc;
 use orrery_protocol::host::Change;
 use orrery_sim::VecMap;
 use orrery_view::pod::PodId;
-use orrery_view::pod_detail::PodDetail;
+use orrery_view::pod_card::PodCardView;
 use orrery_view::subject::ObjectId;
 use orrery_view::timebar::LanesView;
 
@@ -39,19 +39,19 @@ const CLOSE_UP_CYCLE: u64 = UPDATE_CYCLE / 2;
 
 /// What the page has asked for, and what it has.
 #[derive(Default)]
-pub(crate) struct PodDetails {
+pub(crate) struct PodCards {
     pub is_wanted: bool,
     pub wants_env: bool,
-    sent: VecMap<PodId, Arc<PodDetail>>,
+    sent: VecMap<PodId, Arc<PodCardView>>,
     zoom: Option<Zoom>,
 }
 
-impl PodDetails {
+impl PodCards {
     /// Forgets the session's pods, and returns the changes that remove them from the page.
     pub(crate) fn reset(&mut self) -> Vec<Change> {
         let sent = std::mem::take(&mut self.sent);
         let closed = self.zoom.take().map(|_| Change::CloseUp(None));
-        sent.keys().map(|id| Change::PodDetail(id.clone(), None)).chain(closed).collect()
+        sent.keys().map(|id| Change::PodCard(id.clone(), None)).chain(closed).collect()
     }
 
     /// Adds the zoomed pod's milestones to the timeline.
@@ -115,7 +115,7 @@ impl PodDetails {
             let stale = sent.keys().filter(|id| shown.iter().all(|pod| pod.id != **id));
             for id in stale.cloned().collect::<Vec<_>>() {
                 sent.remove(&id);
-                out.push(Change::PodDetail(id, None));
+                out.push(Change::PodCard(id, None));
             }
         }
         let keys = cx.pictures.keys();
@@ -130,7 +130,7 @@ impl PodDetails {
             if sent.get(&view.id).is_none_or(|known| **known != detail) {
                 let detail = Arc::new(detail);
                 sent.insert(view.id.clone(), detail.clone());
-                out.push(Change::PodDetail(view.id.clone(), Some(detail)));
+                out.push(Change::PodCard(view.id.clone(), Some(detail)));
             }
         }
     }

@@ -7,7 +7,7 @@ use orrery_api::types::Container;
 use orrery_i18n::shorten;
 use orrery_kubelet as kubelet;
 use orrery_kubelet::report::{self, ContainerReport, ProbeReport};
-use orrery_view::pod_detail::{
+use orrery_view::pod_card::{
     Action, PROBE_RESULTS, ProbeAnswer, ProbeDetail, ProbeKind, ProbeState,
 };
 

@@ -8,7 +8,7 @@ use orrery_cluster::Cluster;
 use orrery_kubelet::Kubelet;
 use orrery_kubelet::report::{ContainerReport, PodReport};
 use orrery_sim::{Duration, HostId, Time};
-use orrery_view::pod_detail::{Moment, PodDetail, Termination};
+use orrery_view::pod_card::{Moment, PodCardView, Termination};
 use orrery_view::subject::ObjectId;
 
 use super::{containers, endpoints, volumes};
@@ -75,12 +75,12 @@ impl<'a> Source<'a> {
         self.report.as_ref()?.containers.get(at)
     }
 
-    pub(super) fn detail(&self) -> PodDetail {
+    pub(super) fn detail(&self) -> PodCardView {
         let labels = self.pod.meta().labels.iter();
         let specs = self.specs().enumerate();
         let kubelet = self.kubelet();
         let termination = self.termination();
-        PodDetail {
+        PodCardView {
             id: pods::pod_id(self.pod.object()),
             containers: specs.map(|(at, spec)| containers::detail(self, at, spec)).collect(),
             labels: labels.map(|(key, value)| format_smolstr!("{key}={value}")).collect(),

@@ -2,7 +2,7 @@
 
 use orrery_api::types::Container;
 use orrery_api::{Key, Resource, Value};
-use orrery_view::pod_detail::{Mount, VolumeDetail, VolumeKind};
+use orrery_view::pod_card::{Mount, VolumeDetail, VolumeKind};
 
 use super::source::Source;
 use crate::lookup::stored;

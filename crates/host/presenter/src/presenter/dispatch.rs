@@ -7,7 +7,7 @@ use orrery_scenario::{self as scenario, Script};
 use orrery_ui_model::intent::Intent;
 use orrery_view::app::CallChoice;
 use orrery_view::clock::{BranchId, SeekTo, StepSize};
-use orrery_view::component::Component;
+use orrery_view::close_up::Component;
 use orrery_view::document::NewCluster;
 use orrery_view::editor::FileView;
 use orrery_view::player::PlayerAction;
@@ -73,7 +73,7 @@ impl Presenter {
 
     /// Opens one close-up in the place of any other.
     fn zoom(&mut self, pod: Option<ObjectId>, component: Option<Component>) {
-        self.pod_details.zoom(pod, &mut self.out);
+        self.pod_cards.zoom(pod, &mut self.out);
         match component {
             Some(component) => self.component.open(component),
             None => self.out.extend(self.component.close()),
@@ -157,8 +157,8 @@ impl Presenter {
                 self.out.push(Change::Draft(FileView { name: "lesson.md".into(), text }));
             }
             Intent::Overview(query) => self.large_map.set_query(context!(self), query),
-            Intent::PodDetails(is_wanted) => self.pod_details.is_wanted = is_wanted,
-            Intent::PodEnv(is_wanted) => self.pod_details.wants_env = is_wanted,
+            Intent::PodCards(is_wanted) => self.pod_cards.is_wanted = is_wanted,
+            Intent::PodEnv(is_wanted) => self.pod_cards.wants_env = is_wanted,
             Intent::Zoom(target) => self.zoom(target, None),
             Intent::ZoomComponent(component) => self.zoom(None, Some(component)),
             Intent::ReplayWithFix(drafts) => self.replay_with_fix(drafts),

@@ -142,7 +142,7 @@ impl Presenter {
         self.update_player();
         let player = self.derived.player.as_mut().and_then(|player| player.take_view());
         if let Some(view) = &player {
-            self.pod_details.follow_step(context!(self), &view.step.focus.zoom);
+            self.pod_cards.follow_step(context!(self), &view.step.focus.zoom);
         }
         let dirty = self.refresh != Refresh::None;
         if dirty {
@@ -193,7 +193,7 @@ impl Presenter {
         let playing = self.work == Work::Play;
         self.emit_picture();
         let cx = context!(self);
-        self.pod_details.emit(cx, &mut self.out);
+        self.pod_cards.emit(cx, &mut self.out);
         self.out.extend(self.component.update(cx));
         if self.is_due(UpdateSlot::Stored) && self.work != Work::Boot {
             self.derived.stored.hide_causes(self.hides_causes());
@@ -238,7 +238,7 @@ impl Presenter {
             let mut replays = self.derived.replays.results.iter();
             let is_replay = replays.any(|it| it.branch == self.session.active());
             let lanes = self.derived.history.view(&self.session, is_replay);
-            self.out.push(Change::Lanes(self.pod_details.mark(lanes)));
+            self.out.push(Change::Lanes(self.pod_cards.mark(lanes)));
         }
         if self.derived.branches != self.session.branches().len() {
             self.derived.branches = self.session.branches().len();

@@ -26,7 +26,7 @@ use orrery_view::subject::Subject;
 
 use crate::activity::ActivityLog;
 use crate::app::AppState;
-use crate::component::ComponentZoom;
+use crate::close_up::ComponentZoom;
 use crate::console::Console;
 use crate::console::presses::Presses;
 use crate::context::Refresh;
@@ -40,7 +40,7 @@ use crate::panel::suggestions::Suggester;
 use crate::panel::{Panels, application};
 use crate::player::PlayerHandler;
 use crate::playhead::playhead;
-use crate::pod_detail::PodDetails;
+use crate::pod_card::PodCards;
 use crate::raft::RaftSettings;
 use crate::raft::sandbox::Sandbox;
 use crate::traffic::TrafficState;
@@ -58,7 +58,7 @@ pub struct Presenter {
     pub(super) speed: Speed,
     step_size: StepSize,
     pub(super) pictures: PictureTracker,
-    pod_details: PodDetails,
+    pod_cards: PodCards,
     component: ComponentZoom,
     throttle: ChangeThrottle,
     activity: ActivityLog,
@@ -98,7 +98,7 @@ impl Presenter {
             speed: Speed::REAL,
             step_size: StepSize::default(),
             pictures: PictureTracker::default(),
-            pod_details: PodDetails::default(),
+            pod_cards: PodCards::default(),
             component: ComponentZoom::default(),
             throttle: ChangeThrottle::default(),
             activity: ActivityLog::default(),

@@ -31,7 +31,7 @@ impl Presenter {
         self.out.extend(std::mem::take(&mut self.derived).removals());
         // These outlive a session, because they hold the page's settings or what it shows.
         self.pictures.switch_session();
-        self.out.extend(self.pod_details.reset());
+        self.out.extend(self.pod_cards.reset());
         self.out.extend(self.component.close());
         self.activity.reset();
         self.console.reset();
@@ -262,7 +262,7 @@ impl Presenter {
         removals.extend(picture::diff(self.pictures.current(), &Picture::default()));
         let mut changes: Vec<Change> = self.derived.removals().collect();
         changes.extend([Change::Download(None), Change::Overview(None)]);
-        changes.extend(self.pod_details.reset());
+        changes.extend(self.pod_cards.reset());
         changes.extend(self.component.close());
         changes.extend([Change::Traffic(Default::default()), Change::Rollouts(Default::default())]);
         changes.push(Change::Requests(Default::default()));
@@ -282,8 +282,8 @@ impl Presenter {
         ];
         settings.extend(self.raft.is_open.then_some(Intent::Bench(true)));
         settings.extend(self.edited.map(|it| Intent::Check { file: it.name, text: it.text }));
-        settings.extend(self.pod_details.is_wanted.then_some(Intent::PodDetails(true)));
-        settings.extend(self.pod_details.wants_env.then_some(Intent::PodEnv(true)));
+        settings.extend(self.pod_cards.is_wanted.then_some(Intent::PodCards(true)));
+        settings.extend(self.pod_cards.wants_env.then_some(Intent::PodEnv(true)));
         (changes, settings)
     }
 }

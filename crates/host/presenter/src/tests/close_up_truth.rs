@@ -1,8 +1,8 @@
 //! Holds each component's close-up against what kubectl, etcdctl and the cluster say.
 
-use orrery_ui_model::component::sentence;
-use orrery_view::component::Progress::{self, Failed, NotReached, Passed};
-use orrery_view::component::{Component, Effect, Inside, KeyChange, Request};
+use orrery_ui_model::close_up::sentence;
+use orrery_view::close_up::Progress::{self, Failed, NotReached, Passed};
+use orrery_view::close_up::{Component, Effect, Inside, KeyChange, Request};
 use orrery_view::subject::Part;
 
 use super::*;

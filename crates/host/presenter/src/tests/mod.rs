@@ -4,7 +4,7 @@ mod app;
 mod app_faults;
 mod application;
 mod applied;
-mod component_truth;
+mod close_up_truth;
 mod diagnosis;
 mod document;
 mod downloads;

@@ -3,7 +3,7 @@
 use orrery_i18n::story;
 use orrery_ui_model::panel::Panel;
 use orrery_view::pod::PodId;
-use orrery_view::pod_detail::{CloseUp, PodDetail};
+use orrery_view::pod_card::{CloseUp, PodCardView};
 
 use super::*;
 
@@ -31,9 +31,9 @@ pub(super) struct Page<H = Presenter> {
     pub paused_notices: usize,
     pub editor: editing::Shown,
     pub app: app::Shown,
-    pub pod_details: BTreeMap<PodId, Arc<PodDetail>>,
+    pub pod_cards: BTreeMap<PodId, Arc<PodCardView>>,
     pub close_up: Option<Arc<CloseUp>>,
-    pub component: Option<Arc<orrery_view::component::ComponentView>>,
+    pub component: Option<Arc<orrery_view::close_up::ComponentView>>,
     pub traffic: traffic::Shown,
 }
 
@@ -119,7 +119,7 @@ impl<H: Host> Page<H> {
             paused_notices: 0,
             editor: editing::Shown::default(),
             app: app::Shown::default(),
-            pod_details: BTreeMap::new(),
+            pod_cards: BTreeMap::new(),
             close_up: None,
             component: None,
             traffic: traffic::Shown::default(),
@@ -195,8 +195,8 @@ impl<H: Host> Page<H> {
                 Change::Edited(file) => self.editor.edited.push(file.text),
                 Change::Review(review) => self.editor.review = Some(review),
                 Change::FixPreview(preview) => self.editor.preview = Some(preview),
-                Change::PodDetail(id, Some(detail)) => _ = self.pod_details.insert(id, detail),
-                Change::PodDetail(id, None) => _ = self.pod_details.remove(&id),
+                Change::PodCard(id, Some(detail)) => _ = self.pod_cards.insert(id, detail),
+                Change::PodCard(id, None) => _ = self.pod_cards.remove(&id),
                 Change::CloseUp(close_up) => self.close_up = close_up,
                 Change::Component(view) => self.component = view,
                 Change::Step(step) => self.step = step,

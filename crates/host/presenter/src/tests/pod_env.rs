@@ -1,6 +1,6 @@
 //! Holds the variables in a pod's picture against those in its container.
 
-use orrery_view::pod_detail::EnvVar;
+use orrery_view::pod_card::EnvVar;
 
 use super::*;
 

@@ -1,6 +1,6 @@
 //! Seeded simulations that hold a pod's close-up against kubectl and against what happens next.
 
-use orrery_view::pod_detail::{
+use orrery_view::pod_card::{
     Action, BackOffKind, CloseUp, ContainerDetail, ContainerRole, ContainerState, ProbeAnswer,
     ProbeState, VolumeKind,
 };
@@ -110,11 +110,11 @@ fn a_healthy_pod_shows_its_manifest_and_its_skipped_probes() {
     assert_eq!(main.probes[0].action, Action::Http { path: "/ready".into(), port: "8080".into() });
     assert_eq!(main.probes[0].results, [true; 10]);
 
-    assert!(page.pod_details.is_empty());
-    page.send(Intent::PodDetails(true));
-    assert_eq!(*page.pod_details[&view.pod.id], view.detail);
-    page.send(Intent::PodDetails(false));
-    assert!(page.pod_details.is_empty());
+    assert!(page.pod_cards.is_empty());
+    page.send(Intent::PodCards(true));
+    assert_eq!(*page.pod_cards[&view.pod.id], view.detail);
+    page.send(Intent::PodCards(false));
+    assert!(page.pod_cards.is_empty());
 
     page.run("kubectl debug shop --image=busybox:1.37 --profile=general -- sleep 60");
     let roles: Vec<_> = page.close_up().detail.containers.iter().map(|it| it.role).collect();
@@ -324,15 +324,15 @@ fn pending_static_and_stand_in_pods_have_a_close_up() {
     let script = "cluster bare\nnodes 120\n$ kubectl run shop --image=nginx\nwait 5s\n";
     page.open(script);
     assert_eq!(page.close_up, None);
-    page.send(Intent::PodDetails(true));
+    page.send(Intent::PodCards(true));
     page.zoom_to("shop");
     assert!(page.close_up().remark[0].starts_with("A stand-in kubelet"));
-    assert!(page.main_container().cpu.used.is_none() && page.pod_details.is_empty());
+    assert!(page.main_container().cpu.used.is_none() && page.pod_cards.is_empty());
 }
 
 #[test]
 fn a_milestone_has_the_time_that_its_container_shows() {
-    use orrery_view::pod_detail::ContainerState::{Running, Terminated, Waiting};
+    use orrery_view::pod_card::ContainerState::{Running, Terminated, Waiting};
     for seed in 1..=4 {
         let view = shop(seed).close_up();
         for container in &view.detail.containers {

@@ -6,7 +6,7 @@ use orrery_view::story::{
 use orrery_view::subject::{Location, ObjectId, Part, Subject};
 
 use super::{count, verbatim};
-use crate::sentence::sentence;
+use crate::sentence::spans;
 use crate::{Lang, Message, Texts, counted, raft, story};
 
 crate::texts! {
@@ -118,11 +118,7 @@ pub(super) fn sentence(event: &ActivityEvent, lang: Lang) -> Sentence {
         E::Arrived(from, to, label) => return route(from, to, label, None, lang),
         E::Lost(from, to, label) => return route(from, to, label, Some(LOST), lang),
         E::Woke(Location::Part(host, _), reason @ WakeReason::SyncProxyRules) => {
-            return sentence(
-                &proxy_woke(host, super::timers::wake_reason(*reason)[lang]),
-                lang,
-                &[],
-            );
+            return spans(&proxy_woke(host, super::timers::wake_reason(*reason)[lang]), lang, &[]);
         }
         // One process stands in for all kubelets of a bare cluster.
         E::Woke(_, reason @ WakeReason::SeeToNodes) => {
@@ -145,7 +141,7 @@ pub(super) fn sentence(event: &ActivityEvent, lang: Lang) -> Sentence {
         E::Explained(Some(stage), text) => in_stage(raft::write_stage(*stage)[lang], &text[lang]),
         E::Said(actor, text) => said(&story::actor(actor, lang), text),
     };
-    sentence(&message, lang, &subjects(event))
+    spans(&message, lang, &subjects(event))
 }
 
 /// Returns the objects and components that an event's sentence links to.

@@ -3,8 +3,8 @@
 use orrery_view::story::{Deciding, Explanation, Sentence};
 
 use super::{count, verbatim};
-use crate::sentence::sentence;
-use crate::{Lang, stage, story};
+use crate::sentence::spans;
+use crate::{Lang, cluster, story};
 
 crate::texts! {
     placed(node: &str, of: u32, reason: &str) =
@@ -79,11 +79,11 @@ pub(super) fn sentence(explanation: &Explanation, lang: Lang) -> Sentence {
         E::Follows(leader, term) => follows(leader, *term),
         E::HoldsLease(lease) => active(lease),
         E::WaitsForLease(holder) => standby(holder),
-        E::Serving(pods) => runs(&stage::pods_count(*pods as usize).text(lang)),
+        E::Serving(pods) => runs(&cluster::pods_count(*pods as usize).text(lang)),
         E::ServingWithSystem(own, system) => {
             has_pods(&count(*own, "pod", lang), &count(*system, "system pod", lang))
         }
         E::StoppedByYou => STOPPED.into(),
     };
-    sentence(&message, lang, &[])
+    spans(&message, lang, &[])
 }

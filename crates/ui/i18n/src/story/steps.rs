@@ -3,7 +3,7 @@
 use smol_str::SmolStr;
 
 use crate::josa::Josa;
-use crate::sentence::sentence;
+use crate::sentence::spans;
 use crate::{Lang, Texts, raft, story};
 use orrery_view::story::{ActivityEvent, Actor, Sentence, TextSpan, plain};
 use orrery_view::walkthrough::{ObjectWrites, StepContent, TraceStep, Verb};
@@ -147,7 +147,7 @@ fn heading(trace: &TraceStep, lang: Lang) -> Sentence {
         TraceStep::Responded(server, code) => responded_with(server, &status(*code)),
         TraceStep::NoResponse(reason) => failed(&reason[lang]),
     };
-    sentence(&message, lang, &[])
+    spans(&message, lang, &[])
 }
 
 /// Lists the writes of an actor, or those that etcd commits: `… creates 3 Pods and deletes
@@ -203,7 +203,7 @@ const fn verb(verb: Verb) -> Texts {
 fn objects(ObjectWrites { count, first, .. }: &ObjectWrites, lang: Lang) -> Sentence {
     let kind = story::kind_name(&first.kind, lang);
     match count {
-        1 => sentence(&object(kind, &first.name), lang, &[first.clone().into()]),
+        1 => spans(&object(kind, &first.name), lang, &[first.clone().into()]),
         _ => verbatim(&crate::stored::count_of(*count as usize, kind, lang)),
     }
 }

@@ -237,7 +237,7 @@ const fn is_setting(intent: &Intent) -> bool {
             | Intent::Network(_)
             | Intent::Service(_)
             | Intent::Rules(_)
-            | Intent::PodDetails(_)
+            | Intent::PodCards(_)
             | Intent::PodEnv(_)
             | Intent::App(_)
             | Intent::Stream(_)
@@ -254,7 +254,7 @@ const fn adds_view(setting: &Intent) -> bool {
     match setting {
         Intent::Bench(is_on)
         | Intent::Network(is_on)
-        | Intent::PodDetails(is_on)
+        | Intent::PodCards(is_on)
         | Intent::PodEnv(is_on) => *is_on,
         Intent::Service(service) => service.is_some(),
         Intent::Rules(node) => node.is_some(),

@@ -9,13 +9,13 @@ use orrery_ui_model::console::{ConsoleChange, Line};
 use orrery_ui_model::shells::FIRST_SHELL;
 use orrery_view::picture::{self, Picture};
 use orrery_view::pod::PodId;
-use orrery_view::pod_detail::PodDetail;
+use orrery_view::pod_card::PodCardView;
 
 /// The sum of an engine's changes.
 #[derive(Clone, Debug, Default)]
 pub struct Views {
     picture: Picture,
-    pod_details: BTreeMap<PodId, Arc<PodDetail>>,
+    pod_cards: BTreeMap<PodId, Arc<PodCardView>>,
     /// The lines of each shell.
     screens: BTreeMap<u8, Vec<Line>>,
     /// The latest change of each view that is sent whole, unless that view is blank.
@@ -32,8 +32,8 @@ impl Views {
     pub fn apply(&mut self, change: Change) -> Option<Change> {
         match change {
             Change::Picture(change) => self.picture.apply(change),
-            Change::PodDetail(id, Some(detail)) => _ = self.pod_details.insert(id, detail),
-            Change::PodDetail(id, None) => _ = self.pod_details.remove(&id),
+            Change::PodCard(id, Some(detail)) => _ = self.pod_cards.insert(id, detail),
+            Change::PodCard(id, None) => _ = self.pod_cards.remove(&id),
             Change::Console(ref console) => match unwrapped(console) {
                 (shell, ConsoleChange::Clear) => _ = self.screens.remove(&shell),
                 (shell, ConsoleChange::Lines(lines)) => {
@@ -67,12 +67,12 @@ impl Views {
     pub fn changes_to(&self, new: &Self) -> Vec<Change> {
         let picture = picture::diff(&self.picture, &new.picture);
         let mut changes: Vec<Change> = picture.into_iter().map(Change::Picture).collect();
-        for id in self.pod_details.keys().filter(|id| !new.pod_details.contains_key(*id)) {
-            changes.push(Change::PodDetail(id.clone(), None));
+        for id in self.pod_cards.keys().filter(|id| !new.pod_cards.contains_key(*id)) {
+            changes.push(Change::PodCard(id.clone(), None));
         }
-        for (id, detail) in &new.pod_details {
-            if self.pod_details.get(id) != Some(detail) {
-                changes.push(Change::PodDetail(id.clone(), Some(detail.clone())));
+        for (id, detail) in &new.pod_cards {
+            if self.pod_cards.get(id) != Some(detail) {
+                changes.push(Change::PodCard(id.clone(), Some(detail.clone())));
             }
         }
         changes.extend(self.screen_changes_to(new));
@@ -159,7 +159,7 @@ fn blank(change: &Change) -> Option<Change> {
             wrapped(shell, blank_console(change)?)
         }
         Change::Picture(_)
-        | Change::PodDetail(..)
+        | Change::PodCard(..)
         | Change::Clock(_)
         | Change::Seed(_)
         | Change::Review(_)

@@ -1,7 +1,7 @@
 //! A request that passes the API server's five gates, and the clients that watch.
 
-use orrery_i18n::{Lang, Message, Texts, component as texts, map};
-use orrery_view::component::{Effect, Progress, Request, Watcher};
+use orrery_i18n::{Lang, Message, Texts, close_up as texts, map};
+use orrery_view::close_up::{Effect, Progress, Request, Watcher};
 use orrery_view::subject::Part;
 
 use super::{glyph, mark, stage};

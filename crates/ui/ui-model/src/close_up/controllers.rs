@@ -2,8 +2,8 @@
 
 use std::cmp::Ordering;
 
-use orrery_i18n::{Message, Texts, component as texts, pod_card};
-use orrery_view::component::{Heartbeat, Heartbeats, Progress, Replicas};
+use orrery_i18n::{Message, Texts, close_up as texts, pod_card};
+use orrery_view::close_up::{Heartbeat, Heartbeats, Progress, Replicas};
 
 use super::stage;
 use crate::pod_card::element::{group, icon, text};

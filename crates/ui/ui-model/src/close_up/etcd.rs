@@ -1,7 +1,7 @@
 //! etcd's latest keys and revisions, its size against its quota, its alarms and its members.
 
-use orrery_i18n::component as texts;
-use orrery_view::component::{Database, KeyChange, Progress};
+use orrery_i18n::close_up as texts;
+use orrery_view::close_up::{Database, KeyChange, Progress};
 
 use super::stage;
 use crate::pod_card::element::{group, icon, text};

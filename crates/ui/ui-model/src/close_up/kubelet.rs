@@ -1,7 +1,7 @@
 //! The steps by which a kubelet starts a pod, and who does each.
 
-use orrery_i18n::{Lang, Message, Texts, component as texts};
-use orrery_view::component::{PodStart, Progress};
+use orrery_i18n::{Lang, Message, Texts, close_up as texts};
+use orrery_view::close_up::{PodStart, Progress};
 
 use super::{glyph, mark, stage};
 use crate::pod_card::element::{group, text};

@@ -1,4 +1,4 @@
-//! The close-up of a component, as a tree of [`Element`]s that `style/component.css` lays out.
+//! The close-up of a component, as a tree of [`Element`]s that `style/close-up-component.css` lays out.
 
 mod apiserver;
 mod controllers;
@@ -6,8 +6,8 @@ mod etcd;
 mod kubelet;
 mod scheduler;
 
-use orrery_i18n::{Lang, Message, component as texts};
-use orrery_view::component::{ComponentView, Inside, Progress};
+use orrery_i18n::{Lang, Message, close_up as texts};
+use orrery_view::close_up::{ComponentView, Inside, Progress};
 
 use crate::pod_card::element::{group, icon, prose, text};
 use crate::pod_card::{Content, Context, Element};

@@ -1,7 +1,7 @@
 //! The scheduler's queue, the filters that strike out nodes, and the scores that add up.
 
-use orrery_i18n::{Message, component as texts, panels};
-use orrery_view::component::{Placement, Progress, Queue};
+use orrery_i18n::{Message, close_up as texts, panels};
+use orrery_view::close_up::{Placement, Progress, Queue};
 use orrery_view::inspector::{NodeScore, NodeVerdict};
 
 use super::{mark, stage};

@@ -5,7 +5,7 @@ use orrery_view::focus::Part;
 use orrery_view::format::grouped;
 use orrery_view::pod::{PodDisplayState, PodView};
 use orrery_view::pod_card::{CardSize, PodTraffic};
-use orrery_view::pod_detail::{ContainerDetail, ContainerRole, PodDetail, ProbeKind, ProbeState};
+use orrery_view::pod_card::{ContainerDetail, ContainerRole, PodCardView, ProbeKind, ProbeState};
 use orrery_view::rollout::Revision;
 
 use super::element::{Element, excerpt, group, icon, text};
@@ -20,7 +20,7 @@ const LIST_MAX: usize = 2;
 pub fn head(
     cx: Context,
     pod: &PodView,
-    detail: Option<&PodDetail>,
+    detail: Option<&PodCardView>,
     size: CardSize,
     revision: Option<Element>,
 ) -> Element {
@@ -45,7 +45,7 @@ pub fn head(
 }
 
 /// Draws a part of a pod in a word or two, if that is possible.
-fn short_value(cx: Context, pod: &PodView, detail: &PodDetail, part: Part) -> Option<Element> {
+fn short_value(cx: Context, pod: &PodView, detail: &PodCardView, part: Part) -> Option<Element> {
     match part {
         Part::Address => return address(cx, pod),
         Part::Labels => return labels(cx, pod, detail, 1),
@@ -121,7 +121,7 @@ pub(super) fn address(cx: Context, pod: &PodView) -> Option<Element> {
 pub fn service(
     cx: Context,
     size: CardSize,
-    detail: Option<&PodDetail>,
+    detail: Option<&PodCardView>,
     traffic: Option<PodTraffic>,
 ) -> Option<Element> {
     let is_in = match traffic {
@@ -151,20 +151,20 @@ pub fn service(
 }
 
 /// Returns whether a pod's node is silent, or its readiness probe has begun to fail.
-fn is_in_doubt(detail: &PodDetail) -> bool {
+fn is_in_doubt(detail: &PodCardView) -> bool {
     let mut probes = detail.containers.iter().flat_map(|it| &it.probes);
     detail.last_reported.is_some()
         || probes.any(|it| it.kind == ProbeKind::Readiness && it.state == ProbeState::Failing)
 }
 
 /// Returns whether [`containers`] depends on the time.
-pub fn has_countdown(detail: &PodDetail) -> bool {
+pub fn has_countdown(detail: &PodCardView) -> bool {
     detail.containers.iter().any(|it| it.back_off.is_some() || it.stop.is_some())
 }
 
 /// Draws the labels, if they are asked for, and as many containers as the READY column counts. An
 /// init container that has not finished takes the place of one that waits for it.
-pub fn containers(cx: Context, pod: &PodView, detail: &PodDetail, size: CardSize) -> Element {
+pub fn containers(cx: Context, pod: &PodView, detail: &PodCardView, size: CardSize) -> Element {
     let is_full = size == CardSize::Full;
     let has_boxes = container::is_shown(cx) && (is_full || !cx.focus.highlights(Part::Labels));
     let has_labels = cx.focus.asks_for(Part::Labels) && (is_full || !has_boxes);
@@ -186,7 +186,7 @@ pub fn containers(cx: Context, pod: &PodView, detail: &PodDetail, size: CardSize
 }
 
 /// Draws at most `room` labels. Hashes give way first, and then what the pod's name already says.
-fn labels(cx: Context, pod: &PodView, detail: &PodDetail, room: usize) -> Option<Element> {
+fn labels(cx: Context, pod: &PodView, detail: &PodCardView, room: usize) -> Option<Element> {
     let mut telling = Vec::new();
     let mut repeating = Vec::new();
     let mut hashes = Vec::new();

@@ -2,11 +2,11 @@
 //!
 //! The kubelet and the pod share the rows of one grid, so a duty is level with what it acts on.
 
-use orrery_i18n::{pod_card as texts, stage};
+use orrery_i18n::{cluster, pod_card as texts};
 use orrery_view::focus::Part;
 use orrery_view::node::Power;
 use orrery_view::pod::PodDisplayState;
-use orrery_view::pod_detail::{CloseUp, ContainerDetail, ContainerState, UsageSample};
+use orrery_view::pod_card::{CloseUp, ContainerDetail, ContainerState, UsageSample};
 
 use super::element::{Element, group, prose, state_icon, text};
 use super::usage::Usage;
@@ -64,8 +64,8 @@ fn node_head(cx: Context, view: &CloseUp) -> Element {
     let Some(node) = &view.node else { return head.with(cx.label("pod-kind", texts::NO_NODE)) };
     let power = match node.power {
         Power::On => None,
-        Power::Off => Some(stage::POWER_OFF_SHORT[cx.lang]),
-        Power::Starting => Some(stage::POWER_STARTING[cx.lang]),
+        Power::Off => Some(cluster::POWER_OFF_SHORT[cx.lang]),
+        Power::Starting => Some(cluster::POWER_STARTING[cx.lang]),
     };
     head.with(cx.label("pod-kind", texts::NODE))
         .with(text("pod-box__name", &node.name))

@@ -3,7 +3,7 @@
 use orrery_i18n::pod_card as texts;
 use orrery_view::focus::Part;
 use orrery_view::pod::PodDisplayState;
-use orrery_view::pod_detail::{BackOffKind, ContainerDetail, ContainerRole, ContainerState};
+use orrery_view::pod_card::{BackOffKind, ContainerDetail, ContainerRole, ContainerState};
 
 use super::element::{Element, group, icon, state_icon, text};
 use super::{Context, progress, stop};

@@ -2,8 +2,8 @@
 
 use orrery_i18n::{Message, Texts, pod_card as texts};
 use orrery_view::focus::Part;
-use orrery_view::pod_detail::{
-    Action, BackOffKind, CloseUp, ContainerDetail, ContainerRole, PodDetail, ProbeAnswer,
+use orrery_view::pod_card::{
+    Action, BackOffKind, CloseUp, ContainerDetail, ContainerRole, PodCardView, ProbeAnswer,
     ProbeDetail, ProbeKind, ProbeState,
 };
 
@@ -27,7 +27,7 @@ fn duty(cx: Context, title: Texts, verdict: Option<Element>) -> Element {
 }
 
 /// Draws what the kubelet does for one container.
-pub(super) fn duties(cx: Context, detail: &PodDetail, container: &ContainerDetail) -> Element {
+pub(super) fn duties(cx: Context, detail: &PodCardView, container: &ContainerDetail) -> Element {
     // In a pod that stops, the kubelet starts nothing and drops some probes.
     let stays = detail.termination.began.is_none();
     let mut duties = Vec::from_iter(retry(cx, detail, container).filter(|_| stays));
@@ -46,7 +46,7 @@ pub(super) fn duties(cx: Context, detail: &PodDetail, container: &ContainerDetai
 }
 
 /// Draws the ladder of waits, for a container that waits or has been restarted.
-fn retry(cx: Context, detail: &PodDetail, container: &ContainerDetail) -> Option<Element> {
+fn retry(cx: Context, detail: &PodCardView, container: &ContainerDetail) -> Option<Element> {
     let back_off = container.back_off.as_ref();
     if !cx.focus.shows(Part::Restarts) || (back_off.is_none() && container.restarts == 0) {
         return None;
@@ -73,7 +73,7 @@ fn retry(cx: Context, detail: &PodDetail, container: &ContainerDetail) -> Option
 
 fn check(
     cx: Context,
-    detail: &PodDetail,
+    detail: &PodCardView,
     container: &ContainerDetail,
     probe: &ProbeDetail,
 ) -> Element {
@@ -103,7 +103,7 @@ fn check(
 
 /// Says what the next results of a probe lead to.
 fn consequence(
-    detail: &PodDetail,
+    detail: &PodCardView,
     container: &ContainerDetail,
     probe: &ProbeDetail,
 ) -> Option<Message> {
@@ -128,7 +128,7 @@ fn consequence(
     })
 }
 
-pub(super) fn stop(cx: Context, detail: &PodDetail) -> Element {
+pub(super) fn stop(cx: Context, detail: &PodCardView) -> Element {
     let grace = cx.length(detail.termination.grace);
     let has_hook = detail.containers.iter().any(|it| it.pre_stop.is_some());
     let rule = if has_hook { texts::grace_with_hook(&grace) } else { texts::grace(&grace) };

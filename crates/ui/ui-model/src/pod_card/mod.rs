@@ -23,7 +23,7 @@ use std::time::Duration;
 
 use orrery_i18n::{Lang, Message, pod_card as texts};
 use orrery_view::focus::{Focus, Part};
-use orrery_view::pod_detail::Moment;
+use orrery_view::pod_card::Moment;
 
 pub use element::{Content, Element};
 

@@ -2,11 +2,11 @@
 
 use std::sync::Arc;
 
-use orrery_i18n::{Texts, pod_card as texts, stage};
+use orrery_i18n::{Texts, cluster, pod_card as texts};
 use orrery_view::focus::Part;
 use orrery_view::pod::PodView;
-use orrery_view::pod_detail::{
-    Action, PROBE_RESULTS, PodDetail, ProbeAnswer, ProbeDetail, ProbeKind, ProbeState,
+use orrery_view::pod_card::{
+    Action, PROBE_RESULTS, PodCardView, ProbeAnswer, ProbeDetail, ProbeKind, ProbeState,
 };
 
 use super::element::{Element, group, icon, text};
@@ -92,7 +92,7 @@ pub(super) fn results(cx: Context, probe: &ProbeDetail) -> Element {
     }
     // A full strip may have lost an earlier success.
     if early > 0 && probe.results.len() < PROBE_RESULTS {
-        strip.push(text("pod-note", stage::POWER_STARTING[cx.lang]));
+        strip.push(text("pod-note", cluster::POWER_STARTING[cx.lang]));
     }
     let all = probe.results.len();
     let passed = probe.results.iter().filter(|&&it| it).count();
@@ -112,7 +112,7 @@ fn distance_from_failure(probe: &ProbeDetail) -> u32 {
 }
 
 /// Draws a node's kubelet with the probe nearest to failing. Among several pods it names the pod.
-pub fn kubelet_strip(cx: Context, pods: &[(PodView, Arc<PodDetail>)]) -> Option<Element> {
+pub fn kubelet_strip(cx: Context, pods: &[(PodView, Arc<PodCardView>)]) -> Option<Element> {
     // Of equals, the last pod wins: the arrow touches it.
     let probed = pods.iter().rev().filter(|(pod, _)| !pod.is_last_reported);
     let probes = probed.flat_map(|(pod, detail)| {

@@ -4,7 +4,7 @@
 use orrery_i18n::pod_card as texts;
 use orrery_view::focus::Part;
 use orrery_view::pod::PodDisplayState;
-use orrery_view::pod_detail::{CloseUp, ContainerDetail, ContainerState, Exit};
+use orrery_view::pod_card::{CloseUp, ContainerDetail, ContainerState, Exit};
 
 use super::element::{Element, arrow, group, icon, text};
 use super::{Context, container};

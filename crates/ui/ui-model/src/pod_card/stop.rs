@@ -5,7 +5,7 @@ use std::time::Duration;
 use orrery_i18n::pod_card as texts;
 use orrery_view::focus::Part;
 use orrery_view::pod::PodDisplayState;
-use orrery_view::pod_detail::{
+use orrery_view::pod_card::{
     Action, CloseUp, ContainerDetail, ContainerRole, ContainerState, Stop,
 };
 

@@ -4,8 +4,8 @@ use std::sync::{Arc, LazyLock};
 
 use orrery_view::node::{NodeCondition, Power};
 use orrery_view::pod::{PodDisplayState, PodView};
+use orrery_view::pod_card::*;
 use orrery_view::pod_card::{CardSize, PodTraffic};
-use orrery_view::pod_detail::*;
 
 use super::*;
 
@@ -94,7 +94,7 @@ fn pod_of(containers: Vec<ContainerDetail>) -> CloseUp {
     pod.status = "Running".into();
     pod.look = PodDisplayState::Ready;
     pod.ready = (1, 1);
-    let detail = PodDetail {
+    let detail = PodCardView {
         id,
         containers,
         labels: vec!["app=shop".into()],

@@ -2,7 +2,7 @@
 
 use orrery_i18n::pod_card as texts;
 use orrery_view::focus::Part;
-use orrery_view::pod_detail::{ContainerDetail, Gauge, Moment, USAGE_SPAN, UsageSample};
+use orrery_view::pod_card::{ContainerDetail, Gauge, Moment, USAGE_SPAN, UsageSample};
 
 use super::element::{Content, Element, group, text};
 use super::{Context, percent};

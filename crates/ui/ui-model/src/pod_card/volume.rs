@@ -2,7 +2,7 @@
 
 use orrery_i18n::pod_card as texts;
 use orrery_view::focus::Part;
-use orrery_view::pod_detail::{ContainerDetail, Mount, VolumeDetail, VolumeKind};
+use orrery_view::pod_card::{ContainerDetail, Mount, VolumeDetail, VolumeKind};
 
 use super::Context;
 use super::element::{Element, group, icon, text};

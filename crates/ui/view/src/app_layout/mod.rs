@@ -89,7 +89,7 @@ pub struct Layout {
     pub routes: Vec<Route>,
 }
 
-/// Lays out a graph for a stage of `width`, which the result exceeds if it must.
+/// Lays out a graph for a frame of `width`, which the result exceeds if it must.
 pub(crate) fn layout(cards: &[Card], edges: &[Edge], direction: Direction, width: i32) -> Layout {
     match direction {
         Direction::Right => parts::layout(cards, edges, width),

@@ -1,4 +1,4 @@
-//! Splits a graph into unconnected parts, and packs their layouts to suit the stage.
+//! Splits a graph into unconnected parts, and packs their layouts to suit the frame.
 
 use super::{Card, Edge, GAP, Layout, Rect, across, sort};
 

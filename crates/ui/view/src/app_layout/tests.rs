@@ -134,7 +134,7 @@ fn the_heaviest_chain_is_one_line_in_call_order() {
 }
 
 #[test]
-fn unconnected_cards_fill_the_width_of_the_stage() {
+fn unconnected_cards_fill_the_width_of_the_frame() {
     for (width, rows) in [(900, 3), (450, 6)] {
         let layout = layout(&cards(12, 200), &[], Direction::Right, width);
         assert!(layout.width <= width);

@@ -1,7 +1,9 @@
-//! The inside of a pod: its containers, probes, volumes, endpoints and termination.
+//! What a pod's card shows: its containers, probes, volumes, endpoints and termination.
 //!
 //! States and restart counts are those of the API, so they agree with kubectl. Back-off, usage,
 //! probe results and signals come from the node, and are absent if it is silent or a stand-in.
+
+mod size;
 
 use std::time::Duration;
 
@@ -13,6 +15,8 @@ use super::pod::{PodDisplayState, PodId, PodView};
 use super::subject::ObjectId;
 use crate::Bilingual;
 
+pub use size::{CardSize, Needs, PROBE_HEIGHT, PodTraffic};
+
 /// A position on the page's clock. Anything before the clock's start is zero.
 pub type Moment = Duration;
 
@@ -23,7 +27,7 @@ pub const USAGE_SPAN: Duration = Duration::from_secs(60);
 
 /// What a pod card shows beyond its [`PodView`].
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
-pub struct PodDetail {
+pub struct PodCardView {
     pub id: PodId,
     /// The containers in the order in which they start.
     pub containers: Vec<ContainerDetail>,
@@ -349,7 +353,7 @@ pub struct Milestone {
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct CloseUp {
     pub pod: PodView,
-    pub detail: PodDetail,
+    pub detail: PodCardView,
     /// `None` while the pod is unscheduled.
     pub node: Option<HostNode>,
     /// For each of `detail.containers`, a sample for each second of the last [`USAGE_SPAN`] in
