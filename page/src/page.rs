@@ -11,6 +11,7 @@ use orrery_protocol::host::{Change, Host, Notice};
 use orrery_protocol::relay::Relay;
 use orrery_ui_model::actions::MenuAction;
 use orrery_ui_model::intent::Intent;
+use orrery_ui_model::js_api::{Method, Request};
 use orrery_ui_model::shells::ShellInput;
 use orrery_view::editor::Caret;
 use orrery_view::layout::prints_answer;
@@ -285,6 +286,7 @@ impl Page {
             Intent::Run(_)
                 | Intent::Type(_)
                 | Intent::Exec(..)
+                | Intent::JsApi(Request { method: Method::Run, .. })
                 | Intent::Shell(_, ShellInput::Type(_) | ShellInput::Send(_))
                 | Intent::Install(..)
                 | Intent::Override(..)

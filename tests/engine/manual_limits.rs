@@ -21,7 +21,7 @@ the bytes that it may read, also in Helm and CEL, so a long text can exceed the 
 
 /// The sections and their rows. A row has two lines: `FILE CONSTANT UNIT`, and
 /// `DESCRIPTION | WHAT HAPPENS BEYOND IT`. [`format_value`] lists the units.
-const SECTIONS: [(&str, &str); 10] = [
+const SECTIONS: [(&str, &str); 11] = [
     ("Clusters", CLUSTERS),
     ("Manifests and the API", MANIFESTS),
     ("History, scripts and links", SCRIPTS),
@@ -31,6 +31,7 @@ const SECTIONS: [(&str, &str); 10] = [
     ("Pods and traffic", PODS),
     ("Stress tests", STRESS),
     ("`orrery serve`", SERVE),
+    ("JavaScript API", JS_API),
     ("Views", VIEWS),
 ];
 
@@ -231,6 +232,14 @@ crates/node/machines/src/systemd.rs ARGS_MAX count
     Arguments of a systemd unit's command | The rest are ignored
 crates/node/images/src/container.rs LOG_MAX bytes
     Log of one container | The oldest lines are dropped
+crates/engine/cluster/src/process_log/mod.rs ENTRIES_MAX count
+    Entries in the log of etcd or an API server | The oldest are dropped
+crates/engine/cluster/src/process_log/lines.rs REPETITIONS_MAX count
+    Repetitions of one line in that log | The oldest are left out
+crates/node/kubelet/src/mirrors.rs FAILURES_MAX count
+    Failed deletions of mirror pods in a kubelet's journal | The oldest are dropped
+crates/clients/etcdctl/src/snapshot/registry.rs ARCHIVED_MAX count
+    etcd snapshots that only an archive or a pod holds | The oldest can no longer be restored
 crates/engine/cluster/src/logs.rs LINES_MAX lines
     Log collector | The oldest are dropped
 crates/engine/cluster/src/logs.rs BYTES_MAX bytes
@@ -379,6 +388,17 @@ src/serve/spdy/mod.rs HALF_OPEN_MAX count
     Half-open connections of one `port-forward` | The oldest is closed
 src/serve/line_discipline.rs LINE_MAX bytes
     Line typed in `exec -it` | Further keys are ignored";
+
+const JS_API: &str = "\
+crates/host/presenter/src/js_api/arguments.rs BYTES_MAX bytes
+    Arguments of a request, as JSON | It is rejected
+crates/host/presenter/src/js_api/arguments.rs SECONDS_MAX count
+    Seconds that one request simulates | It is rejected
+crates/host/presenter/src/js_api/mod.rs QUEUE_MAX count
+    Requests that wait | The next is rejected
+crates/host/presenter/src/js_api/mod.rs WATCHES_MAX count
+    Open watches | The next is rejected
+";
 
 const VIEWS: &str = "\
 crates/host/presenter/src/traffic/targets.rs OBJECTS_MAX count

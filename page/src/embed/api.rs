@@ -1,5 +1,5 @@
-//! The embed's `postMessage` API: requests from the host page and events to it. `embed/orrery.js`
-//! and `embed/tutorial.js` are the clients.
+//! The embed's `postMessage` API: requests from the host page and events to it. The scripts of
+//! `web/embed` are the clients. The engine answers what the npm package offers too.
 //!
 //! Invariant: incoming messages are untrusted data. A message that is not a request is ignored; a
 //! request that fails gets an error message in response.
@@ -7,7 +7,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use js_sys::Array;
+use js_sys::{Array, JSON};
 use leptos::prelude::*;
 use smol_str::SmolStr;
 use wasm_bindgen::prelude::Closure;
@@ -21,6 +21,7 @@ use crate::tutorial::Tutorial;
 use crate::workspace::{Driver, Workspace};
 use orrery_ui_model::console::Line;
 use orrery_ui_model::intent::Intent;
+use orrery_ui_model::js_api::{Method, Reply, Request};
 use orrery_view::clock::{SeekTo, Speed};
 use orrery_view::embed::Pane;
 use orrery_view::player::Outcome;
@@ -50,6 +51,7 @@ pub fn start(workspace: Workspace, tutorial: Option<Tutorial>) {
     port.set_onmessage(Some(listener.into_js_value().unchecked_ref()));
     let key_port = port.clone();
     super::page_keys::listen(move |key| emit(&key_port, "key", key.into()));
+    pass_replies(page, port.clone());
     if let Some(tutorial) = tutorial {
         tutorial.connect(port);
     } else {
@@ -79,13 +81,17 @@ fn on_message(workspace: Workspace, tutorial: Option<Tutorial>, port: &MessagePo
         return;
     };
     let value = get(&message, "value");
-    if matches!(kind.as_str(), "exec" | "apply" | "seek" | "step") {
+    if matches!(kind.as_str(), "exec" | "run" | "advance" | "apply" | "seek" | "step") {
         workspace.note_driver(Driver::Host);
     }
     let result = match (kind.as_str(), tutorial) {
         ("exec", _) => match text(&value) {
             Ok(line) => return exec(workspace.page, port.clone(), id, line),
             Err(error) => Err(error),
+        },
+        ("run" | "advance" | "list" | "watch" | "unwatch", _) => match request(id, &kind, &value) {
+            Some(request) => return ask_engine(workspace.page, request),
+            None => Err("the arguments are not JSON".to_owned()),
         },
         ("getState" | "getShareUrl", _) if workspace.recorded_step().is_some() => {
             return respond_live(workspace, port.clone(), id, kind);
@@ -94,6 +100,33 @@ fn on_message(workspace: Workspace, tutorial: Option<Tutorial>, port: &MessagePo
         _ => handle_request(workspace, &kind, &value),
     };
     respond(port, id, result);
+}
+
+fn request(id: f64, kind: &str, value: &JsValue) -> Option<Request> {
+    // `undefined` has no JSON text.
+    let value = JSON::stringify(value).ok()?.as_string().unwrap_or_else(|| "null".to_owned());
+    Some(Request { id: id as u32, method: Method::named(kind)?, value })
+}
+
+fn ask_engine(page: Page, request: Request) {
+    page.engine.open_requests.update_value(|count| *count += 1);
+    page.send(Intent::JsApi(request));
+}
+
+/// Sends the host page what the engine replies.
+fn pass_replies(page: Page, port: MessagePort) {
+    let replies = page.store.js_api_replies;
+    Effect::new(move || {
+        replies.track();
+        for reply in replies.try_update_untracked(std::mem::take).unwrap_or_default() {
+            if matches!(reply, Reply::Response(_)) {
+                page.engine.open_requests.update_value(|count| *count -= 1);
+            }
+            let message = JSON::parse(reply.json()).expect("the engine writes JSON");
+            // A failure means the receiver is gone, so it is ignored.
+            let _ = port.post_message(&message);
+        }
+    });
 }
 
 /// Responds to a request once the engine has replaced a recording, which has no session to save.

@@ -19,6 +19,7 @@ use smol_str::SmolStr;
 use crate::derived::memo;
 use orrery_protocol::host::Change;
 use orrery_ui_model::console::Line;
+use orrery_ui_model::js_api::Reply;
 use orrery_ui_model::shells::FIRST_SHELL;
 use orrery_view::app::AppView;
 use orrery_view::citation::Citation;
@@ -185,6 +186,8 @@ pub struct ViewStore {
     pub loading: RwSignal<Option<u8>>,
     /// The cluster's random seed.
     pub seed: RwSignal<u64>,
+    /// The engine's messages for an embed's host page, until they are sent.
+    pub js_api_replies: RwSignal<Vec<Reply>>,
     /// Incremented on every change to `picture`, for readers that depend on all of it.
     pub revision: RwSignal<u64>,
     /// The full cluster state, for menus and screen reader announcements.
@@ -291,6 +294,7 @@ impl ViewStore {
                 set_if_changed(self.last_event, step.deed.take());
                 set_if_changed(self.step, step);
             }
+            Change::JsApi(reply) => self.js_api_replies.update(|replies| replies.push(reply)),
             Change::Clock(clock) => {
                 set_if_changed(self.playing, clock.playing);
                 set_if_changed(self.clock, clock);

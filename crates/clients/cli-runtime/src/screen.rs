@@ -52,6 +52,9 @@ pub struct Line {
     /// The stream of the line's first characters.
     pub stream: Stream,
     pub text: Text,
+    /// Whether the screen ended the line, where the program printed no newline.
+    #[doc(hidden)]
+    pub lacks_newline: bool,
 }
 
 /// A command entered by the user.
@@ -127,7 +130,7 @@ impl Screen {
         for (at, line) in typed.lines().enumerate() {
             let prompt = if at == 0 { prompt } else { "> " };
             let text = Text::from(prompt).with(line);
-            self.push(Line { command, stream: Stream::Typed, text });
+            self.push(Line { command, stream: Stream::Typed, text, lacks_newline: false });
         }
         self.commands.push(Command { typed: typed.into(), started: now, ended: None });
         self.commands.cut_front(self.commands.end().saturating_sub(COMMANDS_MAX as u64));
@@ -142,7 +145,7 @@ impl Screen {
     /// Completes the last line if its newline has not been printed.
     pub fn end_line(&mut self) {
         if let Some(line) = self.partial_line.take() {
-            self.push(line);
+            self.push(Line { lacks_newline: true, ..line });
         }
     }
 
@@ -171,7 +174,7 @@ impl Screen {
             let text = chunk.text.slice(line);
             let line = match self.partial_line.take() {
                 Some(partial_line) => Line { text: partial_line.text.with(text), ..partial_line },
-                None => Line { command, stream: chunk.stream, text },
+                None => Line { command, stream: chunk.stream, text, lacks_newline: false },
             };
             if at + 1 < count || is_ended {
                 self.push(line);

@@ -51,6 +51,7 @@ mod inflight;
 mod last_written;
 mod lists;
 mod node_authorizer;
+mod observation;
 mod options;
 mod outage;
 mod plan;

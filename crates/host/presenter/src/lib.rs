@@ -31,6 +31,7 @@
 //! - `console::presses` follows a button's command to its end, and `command_events` reports it.
 //! - `player` and `tutorial` give the lesson player and the tutorial runner their share of a frame.
 //! - `stress` serves a stress test, and `teaching` checks and grades lessons, without a session.
+//! - `js_api` answers an embed's host page, and as [`Headless`] the npm package.
 //! - `handover` moves to a worker, and `recorder` makes the build's recordings.
 //!
 //! Invariant: the presenter changes the cluster only through commands, and all its state is derived
@@ -51,6 +52,7 @@ mod events;
 mod faults;
 mod flight;
 mod inspector;
+mod js_api;
 mod lookup;
 mod map;
 mod memory;
@@ -85,6 +87,7 @@ mod library_tests;
 #[cfg(test)]
 mod tests;
 
+pub use js_api::Headless;
 pub use presenter::Presenter;
 pub use recorder::{preview, record};
 pub use replay::replay;

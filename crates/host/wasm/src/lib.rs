@@ -1,10 +1,11 @@
 //! The engine as a WebAssembly module: the exports that the page, the build and the tests call.
 //!
-//! It exports `handle`, `preview`, `record`, `replay` and `describe`. The feature `bench` adds
-//! `benchmarks`, which the shipped engine lacks.
+//! It exports `handle`, `preview`, `record`, `replay` and `describe`, and `headless` has the npm
+//! package's cluster. The feature `bench` adds `benchmarks`, which the shipped engine lacks.
 
 #[cfg(feature = "bench")]
 mod benchmarks;
+pub mod headless;
 
 use std::cell::RefCell;
 use std::time::Duration;
@@ -74,7 +75,7 @@ pub fn replay(link: &str) -> Result<String, String> {
     orrery_presenter::replay(link)
 }
 
-/// Provides the API reference, which `kubectl explain` prints, to [`replay`].
+/// Provides the API reference, which `kubectl explain` prints, to a cluster without a page.
 #[wasm_bindgen]
 pub fn describe(reference: String) {
     orrery_manifest::descriptions::provide(reference);

@@ -120,6 +120,9 @@ pub enum Change {
     /// The open story, or `None` when it ends.
     #[doc(hidden)]
     Story(Option<Arc<StoryView>>),
+    /// A message for the client of the JavaScript API.
+    #[doc(hidden)]
+    JsApi(orrery_ui_model::js_api::Reply),
     /// The playback state.
     Clock(ClockView),
     /// The timeline lanes, sent at most a few times a second.

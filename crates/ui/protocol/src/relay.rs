@@ -16,6 +16,7 @@ use crate::worker::WorkerStatus;
 use orrery_i18n::Lang;
 use orrery_ui_model::console::ConsoleChange;
 use orrery_ui_model::intent::Intent;
+use orrery_ui_model::js_api::Reply;
 use orrery_ui_model::panel::{Panel, Topic};
 use orrery_view::clock::{ClockView, Speed};
 use orrery_view::document::{OpenAt, SavedSession, Workspace};
@@ -272,6 +273,10 @@ impl Relay {
         } else if let Intent::Exec(id, _) = intent {
             let reason = format!("more than {QUEUE_MAX} requests wait for the cluster to start");
             self.out.push(Change::Console(ConsoleChange::Executed(id, Err(reason))));
+        } else if let Intent::JsApi(request) = intent {
+            let reason = format!("more than {QUEUE_MAX} requests wait for the cluster to start");
+            let response = format!(r#"{{"id":{},"error":"{reason}"}}"#, request.id);
+            self.out.push(Change::JsApi(Reply::Response(response)));
         }
     }
 

@@ -84,6 +84,9 @@ pub enum Intent {
     Shell(u8, ShellInput),
     /// Runs a command line for the embed API, and asks for its output under this ID.
     Exec(u64, String),
+    /// Queues a request of the JavaScript API, which `Change::JsApi` answers.
+    #[doc(hidden)]
+    JsApi(crate::js_api::Request),
     /// Runs the command that sets an object's behavior overrides, by key. An empty value removes
     /// one.
     Override(ObjectId, Vec<(String, String)>),
@@ -178,6 +181,9 @@ impl Intent {
 
     /// Returns whether the intent acts on the cluster, so that a crash report must include it.
     pub const fn is_command(&self) -> bool {
+        if let Self::JsApi(request) = self {
+            return request.method.is_command();
+        }
         matches!(
             self,
             Self::Apply { .. }

@@ -25,6 +25,7 @@ pub mod console;
 pub mod embed;
 pub mod grades;
 pub mod intent;
+pub mod js_api;
 pub mod keys;
 pub mod map;
 pub mod operations;

@@ -116,6 +116,7 @@ impl Presenter {
             Intent::Type(line) => self.type_line(line),
             Intent::Shell(number, input) => self.act_in_shell(number, input),
             Intent::Exec(id, line) => self.exec_line(id, line),
+            Intent::JsApi(request) => self.js_api.receive(request),
             Intent::Downloaded { url, result } => self.finish_download(url, result),
             Intent::Open(text) => self.open(text),
             Intent::Translate(script) => self.translate_lesson(&script),

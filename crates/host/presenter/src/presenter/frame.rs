@@ -39,14 +39,19 @@ impl Presenter {
             return Slice { simulated: budget, ..Slice::default() };
         }
         let before = (self.work, self.session.cluster().moment());
-        let tutorial = self.derived.tutorial.as_mut();
-        let slice = tutorial
-            .and_then(|it| it.run(budget, playhead!(self), &mut self.derived.consent))
+        let slice = self
+            .serve_js_api()
+            .or_else(|| {
+                let tutorial = self.derived.tutorial.as_mut()?;
+                tutorial.run(budget, playhead!(self), &mut self.derived.consent)
+            })
             .or_else(|| self.player().run_playback(budget))
             .or_else(|| self.walkthrough().advance_autoplay(budget))
             .or_else(|| self.play_raft_steps(budget))
             .unwrap_or_else(|| playhead!(self).run_slice(budget));
+        self.js_api.update_watches(&self.session);
         let seeks = self.send_deferred()
+            | self.js_api.is_busy()
             | self.walkthrough().stop_at_awaited_step()
             | self.derived.compare.catch_up(context!(self))
             | self.examine_failure()
@@ -59,6 +64,18 @@ impl Presenter {
         // A slice's results are read in the next frame and emitted over several more.
         let reads = worked || self.activity.is_behind(&self.session) || self.console.is_behind();
         Slice { busy: slice.busy || seeks, is_catching_up: reads, ..slice }
+    }
+
+    /// Works on a request of the JavaScript API; `None` if there is none, or a boot, a step or a
+    /// seek must end first.
+    fn serve_js_api(&mut self) -> Option<Slice> {
+        if !self.js_api.is_busy() || !matches!(self.work, Work::Idle | Work::Play) {
+            return None;
+        }
+        self.js_api.run_slice(&mut self.session);
+        self.derived.stepping.from = None;
+        self.refresh.request(if self.js_api.is_busy() { Refresh::Due } else { Refresh::All });
+        Some(Slice { busy: true, ..Slice::default() })
     }
 
     /// Runs a slice of the work that time waits for, if there is any.
@@ -182,6 +199,7 @@ impl Presenter {
             self.out.push(Change::Download(download));
         }
         self.out.extend(self.documents.update());
+        self.out.extend(self.js_api.take_replies().into_iter().map(Change::JsApi));
         self.refresh = Refresh::None;
         std::mem::take(&mut self.out)
     }

@@ -31,6 +31,7 @@ use crate::console::Console;
 use crate::console::presses::Presses;
 use crate::context::Refresh;
 use crate::document::open::Documents;
+use crate::js_api::JsApi;
 use crate::map::overview::LargeMap;
 use crate::map::picture::PictureTracker;
 use crate::map::throttle::ChangeThrottle;
@@ -64,6 +65,7 @@ pub struct Presenter {
     activity: ActivityLog,
     pub(super) console: Console,
     presses: Presses,
+    js_api: JsApi,
     /// The download that the page was asked for.
     download: Option<DownloadRequest>,
     raft: RaftSettings,
@@ -104,6 +106,7 @@ impl Presenter {
             activity: ActivityLog::default(),
             console: Console::default(),
             presses: Presses::default(),
+            js_api: JsApi::default(),
             download: None,
             raft: RaftSettings::default(),
             sandbox: Sandbox::default(),

@@ -36,6 +36,7 @@ impl Presenter {
         self.activity.reset();
         self.console.reset();
         self.out.extend(self.presses.abandon());
+        self.js_api.abandon("the session was replaced before the request ended");
         self.app.reset();
         self.traffic.reset();
         self.select(None);

@@ -172,6 +172,7 @@ fn blank(change: &Change) -> Option<Change> {
         | Change::Edited(_)
         | Change::Draft(_)
         | Change::Notice(_)
+        | Change::JsApi(_)
         | Change::Loading(_)
         | Change::Tutorial(_) => return None,
     })
