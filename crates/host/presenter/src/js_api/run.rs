@@ -9,7 +9,9 @@ use orrery_cluster::{Command, Limit, Session, run_of};
 use orrery_diagnosis::applied::apply_line;
 use orrery_scenario::user_file;
 use orrery_sim::{Duration, Time};
-use orrery_terminal::{LINES_MAX, Run, RunStart, RunState, ShellAction, ShellView, Stream};
+use orrery_terminal::{
+    LINES_MAX, Run, RunStart, RunState, ShellAction, ShellView, Stream, Terminal,
+};
 use orrery_timeline::StepSize;
 
 use super::{Outcome, SLICE, arguments};
@@ -64,10 +66,8 @@ impl Line {
             return Err(format!("{FILE}:{error}"));
         }
         session.execute(Command::Write { name: FILE.into(), text: text.into() });
-        // An earlier line may have left the home directory.
-        let kubectl = format!("(cd && {})", apply_line(FILE));
         let mut command = None;
-        for step in user_file::apply_commands(FILE, text, kubectl) {
+        for step in user_file::apply_commands(FILE, text, apply_line(FILE)) {
             match step {
                 Command::Type { line } => command = Some(enter(line, session)),
                 step => session.execute(step),
@@ -86,7 +86,9 @@ impl Line {
                 return Some(Err("the session was rewound before the command ended".to_owned()));
             };
             let is_late = session.cluster().next_event().is_none_or(|next| next > self.deadline);
-            let is_pending = terminal.is_pending(&run);
+            // Nobody would save the file that `kubectl edit` has opened.
+            let waits_for_editor = self.stop.is_none() && is_editing(terminal, &run);
+            let is_pending = terminal.is_pending(&run) && !waits_for_editor;
             if is_pending && !is_late {
                 let time = self.deadline.since(session.cluster().now());
                 session.step(StepSize::Message, Limit { events: 1, time });
@@ -150,6 +152,11 @@ impl Line {
             ])),
         }
     }
+}
+
+fn is_editing(terminal: &Terminal, run: &Run) -> bool {
+    let is_latest = run.start.is_some_and(|start| start.shell == terminal.latest().number());
+    is_latest && terminal.editing().is_some()
 }
 
 /// Types a line in a free shell, and returns its command.
