@@ -96,6 +96,8 @@ mod stored;
 mod story;
 mod stress;
 mod teaching;
+#[cfg(test)]
+mod tests;
 mod text;
 mod timebar;
 mod toasts;

@@ -6,7 +6,7 @@ mod header;
 mod logs;
 mod message;
 mod queues;
-mod replicas;
+pub mod replicas;
 mod summary;
 mod why;
 mod workload;

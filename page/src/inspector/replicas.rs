@@ -23,7 +23,7 @@ const RANGE: u32 = 100;
 /// Maximum number that can be typed, unless the workload has more.
 const REPLICAS_MAX: u32 = 1000;
 /// The pause that ends a burst of keys. A held key repeats sooner.
-const KEY_PAUSE: Duration = Duration::from_millis(600);
+pub const KEY_PAUSE: Duration = Duration::from_millis(600);
 /// The time after which a number that the cluster has not taken is dropped.
 const PATIENCE: Duration = Duration::from_secs(2);
 
