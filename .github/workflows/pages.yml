@@ -30,9 +30,7 @@ jobs:
       - uses: ./.github/actions/setup
         with:
           cache: page
-          npm-locks: |
-            editor/package-lock.json
-            manual/package-lock.json
+          npm-locks: web/package-lock.json
       - run: cargo xtask build --release --site "$SITE"
         env:
           SITE: ${{ steps.pages.outputs.base_url }}

@@ -138,6 +138,23 @@ test("the API shows every pane, refuses bad requests, and answers without animat
     });
     assert.deepEqual(results, Array(6).fill("rejected"));
     assert.match(await cluster.evaluate((it) => it.getState()), /^s1\./);
+
+    // The methods of the npm package need no playback.
+    const shared = await cluster.evaluate(async (it) => {
+      const events = [];
+      const stop = await it.watch("pods", ({ type, object }) => events.push(`${type} ${object.status.phase}`));
+      const missing = await it.run("kubectl get pod web");
+      await it.run("kubectl run web --image=nginx");
+      await it.advance(20);
+      await stop();
+      const [pod] = await it.list("pods");
+      const refusal = await it.list("pots").catch(({ message }) => message);
+      return { missing, events: [events[0], events.at(-1)], name: pod.metadata.name, refusal, link: await it.link() };
+    });
+    assert.deepEqual(shared.missing, { stdout: "", stderr: 'Error from server (NotFound): pods "web" not found\n', exitCode: 1 });
+    assert.deepEqual([shared.name, ...shared.events], ["web", "ADDED Pending", "MODIFIED Running"]);
+    assert.match(shared.refusal, /no resource of the type "pots"/);
+    assert.match(shared.link, /\/index\.html#s1\./);
     const answer = await cluster.evaluate(async (it) => {
       it.frame.contentWindow.requestAnimationFrame = () => 1;
       await it.play();

@@ -13,7 +13,7 @@ import { dist, startServer } from "./lib/server.mjs";
 import { test } from "./lib/test.mjs";
 import { elapse, eventually, ready } from "./lib/wait.mjs";
 
-const addWorker = fileURLToPath(new URL("../../editor/offline.mjs", import.meta.url));
+const addWorker = fileURLToPath(new URL("../../web/offline/add.mjs", import.meta.url));
 /** A page of the build that is quick to open. */
 const MANUAL = "docs/";
 /** A file whose name is the same in every build. */

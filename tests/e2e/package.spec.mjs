@@ -9,7 +9,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { test, usePlayground } from "./lib/test.mjs";
 
-const pack = fileURLToPath(new URL("../../page/npm/pack.mjs", import.meta.url));
+const pack = fileURLToPath(new URL("../../web/npm/pack.mjs", import.meta.url));
 const site = join(tmpdir(), `orrery-site-${randomUUID()}`);
 const installed = join(site, "node_modules/orrery-playground");
 const licenseFiles = ["LICENSE", "NOTICES.txt"];

@@ -1,6 +1,6 @@
 // Takes the pictures of the manual and the README, in both languages: `cargo xtask picture`.
 //
-// Arguments choose pictures by name; `figures` stands for those of embed/figures.
+// Arguments choose pictures by name; `figures` stands for those of web/poster/figures.
 // ImageMagick reduces their colors, for the site's size budget.
 
 import { execFileSync } from "node:child_process";
@@ -197,7 +197,7 @@ async function traceFigure(name, lang) {
     const options = { ...embedOf(name), lang, size };
     writeFileSync(fileOf(name, lang, ending), await playground.visit(options, trace));
   }
-  console.log(`embed/figures/${name} (${lang})`);
+  console.log(`web/poster/figures/${name} (${lang})`);
 }
 
 const requested = process.argv.slice(2);

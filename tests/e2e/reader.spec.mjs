@@ -3,8 +3,8 @@
 
 import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
-import { toCommonMark } from "../../manual/src/reader/dialects.js";
-import { languageOf, parse } from "../../manual/src/markdown.js";
+import { toCommonMark } from "../../web/reader/dialects.js";
+import { languageOf, parse } from "../../web/manual/markdown.js";
 import { assertAccessible } from "./lib/accessibility.mjs";
 import { REPOSITORY, standIn } from "./lib/github.mjs";
 import { sizes } from "./lib/playground.mjs";

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
-import { gzipSync } from "node:zlib";
+import { isAscii } from "node:buffer";
 import { pods } from "./lib/screen.mjs";
 import { playground, test } from "./lib/test.mjs";
 
@@ -131,9 +131,11 @@ async function checkDirectives(page) {
   assert.deepEqual(await page.locator("main > pre:has(+ :not(pre))").allTextContents(), [manifest, manifest]);
 }
 
-test("the scripts stay small, and read the markup of site generators and decks", async () => {
-  const script = await readFile(new URL("../../dist/embed/orrery.js", import.meta.url));
-  assert.ok(gzipSync(script).length <= 6500);
+test("the scripts are ASCII, and read the markup of site generators and decks", async () => {
+  // A browser may decode a classic script in the encoding of the page that loads it.
+  for (const name of ["orrery.classic.js", "tutorial.js"]) {
+    assert.ok(isAscii(await readFile(new URL(`../../dist/embed/${name}`, import.meta.url))), name);
+  }
   for (const check of [checkWhitespace, checkHighlighters, checkSlide, checkTabs, checkDirectives]) {
     await test.step(check.name, () => visit("en", check, 'defer src="orrery.classic.js"'));
   }

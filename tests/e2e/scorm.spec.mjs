@@ -14,8 +14,8 @@ import { installApi } from "./lib/scorm.mjs";
 import { playground as hosted, test, usePlayground } from "./lib/test.mjs";
 import { eventually } from "./lib/wait.mjs";
 
-const pack = fileURLToPath(new URL("../../page/scorm/pack.mjs", import.meta.url));
-const { unzipSync } = createRequire(new URL("../../editor/", import.meta.url))("fflate");
+const pack = fileURLToPath(new URL("../../web/scorm/pack.mjs", import.meta.url));
+const { unzipSync } = createRequire(new URL("../../web/", import.meta.url))("fflate");
 const site = join(tmpdir(), `orrery-scorm-${randomUUID()}`);
 const zip = join(site, "package.zip");
 /** The contents of the package, by path. */
@@ -74,7 +74,7 @@ const assertStored = (page, expected) =>
   });
 
 async function assertSafeNames() {
-  const { FILE_LIST, buildPackage } = await import("../../editor/src/scorm/package.js");
+  const { FILE_LIST, buildPackage } = await import("../../web/scorm/package.js");
   const site = { [FILE_LIST]: "index.html\nlazy/scorm/index.html\n", "index.html": "", "lazy/scorm/index.html": "[]</script>" };
   const build = async (lessons) => unzipSync(await buildPackage(lessons, async (path) => Buffer.from(site[path])));
   const own = (name) => ({ name, title: { en: name, ko: name }, fragment: "lesson=" });

@@ -27,7 +27,7 @@ function assertCredits(notices) {
 test("the single file credits its sources, and runs a lesson and commands without a request", () => {
   assertCredits(built("NOTICES.txt"));
   const file = test.info().outputPath("orrery.html");
-  execFileSync(process.execPath, [fileURLToPath(new URL("../../page/single/pack.mjs", import.meta.url)), file]);
+  execFileSync(process.execPath, [fileURLToPath(new URL("../../web/single-file/pack.mjs", import.meta.url)), file]);
   const requests = [];
   const prepare = (page) => page.on("request", (request) => requests.push(request.url()));
   return playground.visit({ path: pathToFileURL(file), hash: "example=spread", prepare, cold: true }, async (page) => {

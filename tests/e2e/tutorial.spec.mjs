@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
-import { kindOf } from "../../embed/src/kind.js";
+import { kindOf } from "../../web/embed/kind.js";
 import { assertAccessible } from "./lib/accessibility.mjs";
 import { hidden } from "./lib/fit.mjs";
 import { sizes } from "./lib/playground.mjs";

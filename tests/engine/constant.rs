@@ -51,7 +51,5 @@ fn the_record_hash_changes_only_with_the_version() {
     let hash = runner.session().cluster().record_hash();
     let rows: Vec<_> = HASHES.iter().filter(|(version, _)| *version == VERSION).collect();
     assert_eq!(rows, [&(VERSION, hash)], "raise the version and add it with {hash:#x} to HASHES");
-    let npm_version = format!("\"version\": \"{VERSION}\"");
-    assert!(include_str!("../../page/npm/package.json").contains(&npm_version));
     crate::wasm_cases::check("constant", runner.session(), &link::write(SCRIPT));
 }

@@ -159,7 +159,7 @@ fn every_example_script_plays() {
 #[cfg(feature = "cli")]
 #[test]
 fn every_runnable_page_passes_the_tutorial_check() {
-    let list = fs::read_to_string(checkout().join("manual/src/runnable.txt")).unwrap();
+    let list = fs::read_to_string(checkout().join("web/manual/runnable.txt")).unwrap();
     assert!(list.contains("docs/start/getting-started.md"));
     for page in list.lines().filter(|line| !line.starts_with('#')) {
         let mut command = std::process::Command::new(env!("CARGO_BIN_EXE_orrery"));

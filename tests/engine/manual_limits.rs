@@ -453,9 +453,9 @@ crates/host/presenter/src/inspector/causes.rs CAUSES_MAX count
     Causes shown for an event | The middle of the chain is left out
 page/src/compare.rs ROWS_MAX rows
     Differences in a branch comparison | The rest are not shown
-crates/host/presenter/src/pod_detail/mod.rs DETAILS_MAX count
+crates/host/presenter/src/pod_card/mod.rs DETAILS_MAX count
     Pods whose cards show their containers | The rest show a name and a status
-crates/host/presenter/src/pod_detail/milestones.rs MILESTONES_MAX count
+crates/host/presenter/src/pod_card/milestones.rs MILESTONES_MAX count
     Milestones of a pod's close-up | Only the latest are shown
 crates/host/presenter/src/editor/server.rs PODS_MAX count
     Pods among which the editor checks a selector | It gives no warning

@@ -6,6 +6,7 @@ import assert from "node:assert/strict";
 import { appendFileSync, readdirSync, readFileSync } from "node:fs";
 import { test } from "node:test";
 import { inflateRawSync } from "node:zlib";
+import { manifest } from "../../web/npm/manifest.js";
 import { link } from "../e2e/lib/link.mjs";
 
 const RANDOM_SESSIONS = 24;
@@ -28,8 +29,7 @@ function shipped(pattern) {
 
 /** Returns the committed record hashes of this version, by name. */
 function recordHashes(kind) {
-  const { version } = JSON.parse(read("page/npm/package.json"));
-  const rows = read(`tests/recordings/hashes/${version}/${kind}.txt`).trim().split("\n");
+  const rows = read(`tests/recordings/hashes/${manifest.version}/${kind}.txt`).trim().split("\n");
   return new Map(rows.map((row) => row.split(" ")));
 }
 

@@ -1,30 +1,59 @@
-// Bundles the code editor, the picture export and the SCORM packer into `editor/dist`, from where the
-// page loads them.
+// Adds the bundles to a built page: `node web/build/bundle.mjs DIRECTORY`.
 //
-// Each is a single file because the build does not rewrite import URLs. The bundles are not committed;
-// every page build recreates them from the packages in package-lock.json.
+// Each is a single file, so it costs one request, and the one-file page can embed it.
 
-import { build } from "esbuild";
+import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { build } from "esbuild";
 
-const here = (path) => fileURLToPath(new URL(path, import.meta.url));
+const [dir] = process.argv.slice(2);
+if (!dir) {
+  console.error("usage: node web/build/bundle.mjs DIRECTORY");
+  process.exit(2);
+}
 
-const bundle = (entry, file, notice) =>
-  build({
-    entryPoints: [here(`src/${entry}`)],
-    outfile: here(`dist/${file}`),
+/**
+ * @param {string} entry The path in `web/`.
+ * @param {string} file The path in the page.
+ * @param {import("esbuild").BuildOptions} options
+ */
+function bundle(entry, file, options = {}) {
+  return build({
+    entryPoints: [fileURLToPath(new URL(`../${entry}`, import.meta.url))],
+    outfile: join(dir, file),
     bundle: true,
     format: "esm",
     minify: true,
     target: "es2022",
     logLevel: "warning",
-    // The licenses require this notice in every copy.
-    banner: { js: `/*! Contains ${notice} */` },
+    ...options,
   });
+}
+
+/**
+ * Returns the option for a notice that a license requires in every copy.
+ * @param {string} notice
+ */
+const contains = (notice) => ({ banner: { js: `/*! Contains ${notice} */` } });
+
+const FFLATE = "fflate, MIT licence, (c) Arjun Barrett";
+
+/**
+ * A classic script, which another origin loads without CORS.
+ * @type {import("esbuild").BuildOptions}
+ */
+const CLASSIC = {
+  format: "iife",
+  banner: { js: '"use strict";' },
+  define: { "import.meta.url": "document.currentScript.src" },
+};
 
 await Promise.all([
-  bundle("editor.js", "editor.js", "CodeMirror 6, MIT licence, (c) Marijn Haverbeke and others"),
-  bundle("pictures/index.js", "pictures.js", "fflate, MIT licence, (c) Arjun Barrett"),
-  bundle("pictures/video.js", "pictures-video.js", "Mediabunny, MPL-2.0, source at https://github.com/Vanilagy/mediabunny"),
-  bundle("scorm/index.js", "scorm.js", "fflate, MIT licence, (c) Arjun Barrett; noble-hashes, MIT licence, (c) Paul Miller"),
+  bundle("editor/editor.js", "lazy/editor.js", contains("CodeMirror 6, MIT licence, (c) Marijn Haverbeke and others")),
+  bundle("pictures/index.js", "lazy/pictures.js", contains(FFLATE)),
+  bundle("pictures/video.js", "lazy/pictures-video.js", contains("Mediabunny, MPL-2.0, source at https://github.com/Vanilagy/mediabunny")),
+  bundle("scorm/index.js", "lazy/scorm.js", contains(`${FFLATE}; noble-hashes, MIT licence, (c) Paul Miller`)),
+  bundle("embed/orrery.js", "embed/orrery.js"),
+  bundle("embed/orrery.js", "embed/orrery.classic.js", CLASSIC),
+  bundle("embed/tutorial.js", "embed/tutorial.js", CLASSIC),
 ]);

@@ -1,11 +1,11 @@
 // Prints the name, the description and the HTML of each lesson's picture, separated by tabs, for the
-// lessons' static pages: `node page/lesson-pictures.mjs LANGUAGE`.
+// lessons' static pages: `node web/build/lesson-pictures.mjs LANGUAGE`.
 
 import { readFileSync } from "node:fs";
 import { runInThisContext } from "node:vm";
 
 for (const script of ["posters.js", "picture.js"]) {
-  runInThisContext(readFileSync(new URL(`../embed/${script}`, import.meta.url), "utf8"));
+  runInThisContext(readFileSync(new URL(`../poster/${script}`, import.meta.url), "utf8"));
 }
 /** @type {Record<string, { map?: string, view?: string }>} */
 const posters = Reflect.get(globalThis, "posters");

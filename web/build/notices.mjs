@@ -1,12 +1,12 @@
 // Collects the license notices of the crates and npm packages in the page from their sources: `node
-// page/notices.mjs FILE`. A release build writes them to `dist/`, and every package copies them
-// from there. `node page/notices.mjs FILE command` collects those of the command, for this system.
+// web/build/notices.mjs FILE`. A release build writes them to `dist/`, and every package copies them
+// from there. `node web/build/notices.mjs FILE command` collects those of the command, for this system.
 // Both begin with `NOTICE`, which credits the data that no package brings.
 //
 // Invariant: it fails if a dependency has no known license.
 
 import { execFileSync } from "node:child_process";
-import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 
@@ -31,7 +31,7 @@ import { fileURLToPath } from "node:url";
 
 /** @typedef {{ id: string, deps: { pkg: string, dep_kinds: { kind: string | null }[] }[] }} ResolvedCrate */
 
-const root = fileURLToPath(new URL("../", import.meta.url));
+const root = fileURLToPath(new URL("../../", import.meta.url));
 const [file, product = "page"] = process.argv.slice(2);
 const isPage = product === "page";
 const TARGET = isPage ? "wasm32-unknown-unknown" : "host-tuple";
@@ -87,11 +87,11 @@ function crates() {
 }
 
 /**
- * Returns the npm packages that a package of the checkout bundles.
- * @param {string} dir
+ * Returns the npm packages that the build bundles.
  * @returns {Dependency[]}
  */
-function npmPackages(dir) {
+function npmPackages() {
+  const dir = "web";
   /** @type {{ packages: Record<string, { version: string, license?: string, dev?: true, optional?: true }> }} */
   const { packages } = JSON.parse(readFileSync(join(root, dir, "package-lock.json"), "utf8"));
   const bundled = Object.entries(packages).filter(([path, pkg]) => path && !pkg.dev && !pkg.optional);
@@ -104,9 +104,7 @@ function npmPackages(dir) {
 
 /** Lists every dependency with its license, then each distinct license text once. */
 function notices() {
-  const hasManual = existsSync(join(dirname(file), "docs"));
-  const bundles = hasManual ? ["editor", "manual"] : ["editor"];
-  const bundled = isPage ? bundles.flatMap(npmPackages) : [];
+  const bundled = isPage ? npmPackages() : [];
   const dependencies = [...crates(), ...bundled].sort((a, b) => (a.name < b.name ? -1 : 1));
   const unlicensed = dependencies.filter((dep) => !dep.license && dep.texts.length === 0);
   if (unlicensed.length > 0) {
@@ -119,11 +117,12 @@ function notices() {
     for (const text of dep.texts) namesByText.set(text, [...(namesByText.get(text) ?? []), dep.name]);
   }
   const sections = [...namesByText].map(([text, names]) => `${RULE}\n${names.join(", ")}\n\n${text}`);
-  return `The ${product} contains these packages:\n\n${lines.join("\n")}\n\n${sections.join("\n\n")}\n`;
+  const subject = isPage ? "The page, or the server in its npm package," : `The ${product}`;
+  return `${subject} contains these packages:\n\n${lines.join("\n")}\n\n${sections.join("\n\n")}\n`;
 }
 
 if (!file) {
-  console.error("usage: node page/notices.mjs FILE [command], once the packages of editor/ are installed");
+  console.error("usage: node web/build/notices.mjs FILE [command], once the packages of web/ are installed");
   process.exit(2);
 }
 const dataNotice = readFileSync(join(root, "NOTICE"), "utf8");

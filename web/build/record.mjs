@@ -7,7 +7,7 @@ const [engineName, examplesFile, ...pairs] = process.argv.slice(2);
 // Node.js would load a `.js` file as CommonJS.
 const engine = await import(`data:text/javascript;base64,${readFileSync(`${engineName}.js`, "base64")}`);
 await engine.default({ module_or_path: readFileSync(`${engineName}_bg.wasm`) });
-engine.describe(readFileSync(new URL("../../api/api/src/schema/descriptions.txt", import.meta.url), "utf8"));
+engine.describe(readFileSync(new URL("../../crates/api/api/src/schema/descriptions.txt", import.meta.url), "utf8"));
 const examples = readFileSync(examplesFile, "utf8");
 for (let at = 0; at < pairs.length; at += 2) {
   const [name, file] = pairs.slice(at);

@@ -1,6 +1,6 @@
 // Connects the page's embeds with the page: its language, its theme, and the keys of its deck.
 
-/** The playground's directory. The build joins this file into a script in `embed/`. */
+/** The playground's directory. The build bundles this file into a script in `embed/`. */
 export const baseUrl = new URL("../", import.meta.url);
 
 /** The slides of reveal.js, Marp and Slidev. */

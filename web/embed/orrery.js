@@ -3,11 +3,13 @@
 // Invariant: the playground is loaded only on demand, and a page stays readable without this
 // script.
 
-import { hideFromHydration } from "./src/additions.js";
-import { PRE, textOf } from "./src/blocks.js";
-import { addButtons } from "./src/buttons.js";
-import { baseUrl, pageLanguage, serveEmbeds, themeAround } from "./src/host.js";
-import { fetchLesson, lessonUrl } from "./src/lesson.js";
+import { Connection } from "../client/connection.js";
+import { clusterMethods } from "../client/methods.js";
+import { hideFromHydration } from "./additions.js";
+import { PRE, textOf } from "./blocks.js";
+import { addButtons } from "./buttons.js";
+import { baseUrl, pageLanguage, serveEmbeds, themeAround } from "./host.js";
+import { fetchLesson, lessonUrl } from "./lesson.js";
 
 /** The options that become query parameters. */
 const PARAMETERS = "figure title view lang theme seed masters members play only nodes zoom highlight";
@@ -31,15 +33,18 @@ function frameUrl({ src, yaml, load = "click", ...options }) {
 
 /** A client for the cluster in `frame`. Requests wait until the cluster is ready. */
 class Cluster {
-  #pending = new Map();
+  #connection = new Connection(async (request) => {
+    await this.ready;
+    this.#port.postMessage(request);
+  });
   #events = new EventTarget();
-  #lastId = 0;
   #onReady;
   #port;
 
   /** `opening` rejects if the frame will get no cluster. */
   constructor(frame, opening) {
     this.frame = frame;
+    Object.assign(this, clusterMethods(this.#connection, new URL("index.html", baseUrl)));
     /** Resolves when the embed announces that it is ready and sends its message port. */
     this.ready = new Promise((resolve, reject) => {
       opening?.catch(reject);
@@ -55,20 +60,13 @@ class Cluster {
     this.ready.catch(() => {});
   }
 
-  #receive({ id, type, value, error }) {
-    if (type) this.#events.dispatchEvent(new CustomEvent(type, { detail: value }));
-    const [resolve, reject] = this.#pending.get(id) ?? [];
-    this.#pending.delete(id);
-    if (error) reject?.(new Error(error));
-    else resolve?.(value);
+  #receive(message) {
+    if (message.type) this.#events.dispatchEvent(new CustomEvent(message.type, { detail: message.value }));
+    else this.#connection.receive(message);
   }
 
-  async #request(type, value) {
-    await this.ready;
-    return new Promise((...callbacks) => {
-      this.#pending.set(++this.#lastId, callbacks);
-      this.#port.postMessage({ id: this.#lastId, type, value });
-    });
+  #request(type, value) {
+    return this.#connection.request(type, value);
   }
 
   /** Calls `listener` for each event of the given `types`, such as "tick|pod". */
@@ -78,9 +76,7 @@ class Cluster {
     }
     return this;
   }
-  apply = (yaml) => this.#request("apply", yaml);
   exec = (line) => this.#request("exec", line);
-  seek = (seconds) => this.#request("seek", seconds);
   step = (count = 1) => this.#request("step", count);
   play = ({ speed } = {}) => this.#request("play", speed);
   pause = () => this.#request("pause");

@@ -1,17 +1,17 @@
 // Makes the code blocks of a page runnable in one cluster, and loads <kube-orrery> for its lessons and
 // figures. See docs/teach/tutorials.md.
-// The build joins this module and its imports into one classic script.
+// The build bundles it as a classic script.
 
-import { TUTORIAL } from "./src/additions.js";
-import { Autosave } from "./src/autosave.js";
-import { findBlocks, watchBlocks } from "./src/blocks.js";
-import { SLIDE, baseUrl, serveEmbeds } from "./src/host.js";
-import { hasMark } from "./src/kind.js";
-import { Session } from "./src/session.js";
-import { STORAGE_KEY } from "./src/storage.js";
-import { settings } from "./src/texts.js";
+import { TUTORIAL } from "./additions.js";
+import { Autosave } from "./autosave.js";
+import { findBlocks, watchBlocks } from "./blocks.js";
+import { SLIDE, baseUrl, serveEmbeds } from "./host.js";
+import { hasMark } from "./kind.js";
+import { Session } from "./session.js";
+import { STORAGE_KEY } from "./storage.js";
+import { settings } from "./texts.js";
 
-/** @import { Block } from "./src/blocks.js" */
+/** @import { Block } from "./blocks.js" */
 
 /** A line that only a lesson has. */
 const DIRECTIVE = /^(cluster|nodes|file|wait|beat|task|action|show|goal|until|ask)( [^:]|$)/m;

@@ -4,8 +4,8 @@
 
 import { read } from "./pages.js";
 
-const RELEASED = "manual/src/released.txt";
-const MOVED = "manual/src/moved.txt";
+const RELEASED = "web/manual/released.txt";
+const MOVED = "web/manual/moved.txt";
 
 /** @param {string} path */
 const entriesOf = (path) => read(path).split("\n").filter((line) => line && !line.startsWith("#"));

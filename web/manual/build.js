@@ -1,4 +1,4 @@
-// Writes the manual and the Markdown reader: `node manual/src/build.js dist/docs`.
+// Writes the manual and the Markdown reader: `node web/manual/build.js dist/docs`.
 //
 // docs/README.md gives the order of the pages. Invariant: every URL is relative.
 
@@ -7,25 +7,26 @@ import { join, resolve } from "node:path";
 import { build } from "esbuild";
 import { addressErrors, moveErrors } from "./addresses.js";
 import { manualPage, readerPage, urlIn } from "./layout.js";
-import { fileUrl, groupsOf, read, readPages, resolveLinks, root } from "./pages.js";
+import { fileUrl, folderPages, groupsOf, read, readPages, resolveLinks, root } from "./pages.js";
 
 const [dir] = process.argv.slice(2);
 if (!dir) {
-  console.error("usage: node manual/src/build.js DIRECTORY");
+  console.error("usage: node web/manual/build.js DIRECTORY");
   process.exit(2);
 }
 mkdirSync(dir, { recursive: true });
 
 const pages = readPages();
 const { errors, files } = resolveLinks(pages);
-const runnable = read("manual/src/runnable.txt").split("\n");
+const runnable = read("web/manual/runnable.txt").split("\n");
 /** @type {import("./search.js").Entry[]} */
 const entries = [];
 
 for (const contents of pages.filter(({ url }) => url.startsWith("index."))) {
   const groups = groupsOf(contents);
   for (const page of pages.filter(({ lang }) => lang === contents.lang)) {
-    const group = groups.find(({ links }) => links.some(({ url }) => url === page.url));
+    const listedUrl = folderPages.includes(page.source) ? "architecture.html" : page.url;
+    const group = groups.find(({ links }) => links.some(({ url }) => url === listedUrl));
     if (!group && page !== contents) errors.push(`${contents.source} does not list ${page.source}`);
     const isRunnable = runnable.includes(page.source);
     writeFileSync(join(dir, page.url), manualPage(page, { pages, groups, isRunnable }));
@@ -45,11 +46,11 @@ for (const { source, url } of copies) {
 }
 errors.push(...addressErrors([...pages, ...copies]), ...moveErrors(pages));
 
-const scripts = ["search", "search-box"].map((name) => `manual/src/${name}.js`);
+const scripts = ["search", "search-box"].map((name) => `web/manual/${name}.js`);
 const options = { absWorkingDir: root, outdir: resolve(dir), bundle: true, minify: true };
 await build({ ...options, entryPoints: scripts, format: "esm", external: ["./search.js"] });
-await build({ ...options, entryPoints: { reader: "manual/src/reader/index.js" }, format: "esm" });
-await build({ ...options, entryPoints: ["manual/src/theme.js", "manual/src/redirect.js"] });
+await build({ ...options, entryPoints: { reader: "web/reader/index.js" }, format: "esm" });
+await build({ ...options, entryPoints: ["web/manual/theme.js", "web/manual/redirect.js"] });
 await build({ ...options, entryPoints: ["style/manual.css"] });
 
 for (const error of errors) console.error(error);

@@ -61,16 +61,25 @@ function filesBelow(folder) {
  * @param {string} source
  */
 export function fileUrl(source) {
-  return source.startsWith("docs/") ? `files/docs/${posix.basename(source)}` : `files/${source}`;
+  if (source.startsWith("docs/")) return `files/docs/${posix.basename(source)}`;
+  // Released addresses have no group of crates, and call the poster's folder as the site does.
+  return `files/${source.replace(/^crates\/[^/]+\//, "crates/").replace("web/poster/", "embed/")}`;
 }
+
+/** The READMEs of the code's folders. They are named after their folders, and only Architecture lists them. */
+export const folderPages = [...readdirSync(join(root, "crates")).map((group) => `crates/${group}`), "web"]
+  .map((folder) => `${folder}/README.md`)
+  .filter((path) => existsSync(join(root, path)));
 
 /** @returns {Page[]} */
 export function readPages() {
   const manual = filesBelow("docs").filter((path) => path.endsWith(".md"));
-  const sources = [...manual, "ARCHITECTURE.md", "CONTRIBUTING.md"];
+  const sources = [...manual, "ARCHITECTURE.md", "CONTRIBUTING.md", ...folderPages];
   return sources.sort().map((source) => {
     const tokens = parse(read(source));
-    const name = posix.basename(source, ".md").replace("README", "index").toLowerCase();
+    const name = folderPages.includes(source)
+      ? posix.dirname(source).replace("/", "-")
+      : posix.basename(source, ".md").replace("README", "index").toLowerCase();
     const lang = name.endsWith(".ko") ? "ko" : "en";
     return { source, url: `${name}.html`, lang, tokens, sections: sectionsOf(tokens) };
   });

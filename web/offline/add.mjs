@@ -1,5 +1,4 @@
-// Adds the service worker to a built page: `node editor/offline.mjs DIRECTORY`. The script is here
-// because esbuild is installed here.
+// Adds the service worker to a built page: `node web/offline/add.mjs DIRECTORY`.
 //
 // The worker holds the hash of every file, so this must run again after any change to the directory.
 // It also writes the build's ID into `index.html`, which registers no worker without one.
@@ -18,7 +17,7 @@ const DOWNLOADS = /id="downloads"( data-build="\w+")?/;
 
 const [dir] = process.argv.slice(2);
 if (!dir) {
-  console.error("usage: node editor/offline.mjs DIRECTORY");
+  console.error("usage: node web/offline/add.mjs DIRECTORY");
   process.exit(2);
 }
 
@@ -50,7 +49,7 @@ files[PAGE] = hashOf(PAGE);
 await build({
   stdin: {
     contents: `import { keep } from "./worker.js"; keep(${JSON.stringify({ id, files })});`,
-    resolveDir: fileURLToPath(new URL("src/offline", import.meta.url)),
+    resolveDir: fileURLToPath(new URL(".", import.meta.url)),
   },
   outfile: join(dir, WORKER),
   bundle: true,

@@ -1,4 +1,4 @@
-// The service worker, which keeps one whole build in Workbox's precache. `editor/offline.mjs` bundles it.
+// The service worker, which keeps one whole build in Workbox's precache. `web/offline/add.mjs` bundles it.
 //
 // Invariant: a tab gets the files of one build. Every file is verified by its hash, and without
 // `skipWaiting` the browser activates a new build only once no tab uses the old one.

@@ -1,4 +1,4 @@
-// Draws the cluster of a poster as HTML, for embed/poster.js and for the lessons' static pages. Its
+// Draws the cluster of a poster as HTML, for web/poster/poster.js and for the lessons' static pages. Its
 // styles are in style/poster-picture.css.
 //
 // This is a classic script, because a sandboxed frame loads modules only with CORS headers.

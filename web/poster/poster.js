@@ -18,7 +18,7 @@
   /** The longest address that is printed as text. In a PDF file, any address is a link. */
   const PRINTED_MAX = 300;
   /**
-   * Why there is no lesson, in English and Korean. All but `no-figure` come from `embed/src/lesson.js`.
+   * Why there is no lesson, in English and Korean. All but `no-figure` come from `web/embed/lesson.js`.
    * @type {Record<string, string[]>}
    */
   const ERRORS = {

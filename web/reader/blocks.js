@@ -1,10 +1,10 @@
 // The panels of a rendered page, and what they exchange with the playground.
 
-import { findBlocks } from "../../../embed/src/blocks.js";
-import { kindOf } from "../../../embed/src/kind.js";
-import { Panel } from "../../../embed/src/panel.js";
+import { findBlocks } from "../embed/blocks.js";
+import { kindOf } from "../embed/kind.js";
+import { Panel } from "../embed/panel.js";
 
-/** @import { Progress, View } from "../../../embed/src/storage.js" */
+/** @import { Progress, View } from "../embed/storage.js" */
 
 export class Blocks {
   isLive = true;

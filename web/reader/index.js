@@ -1,8 +1,8 @@
 // Shows a Markdown page in the playground's left column, and makes its blocks runnable.
 // `page/src/tutorial/reader.rs` starts it, and is at the other end of its port.
 
-import { fetchText, fileUrl } from "../../../embed/src/files.js";
-import { addChild, setText } from "../../../embed/src/panel.js";
+import { fetchText, fileUrl } from "../embed/files.js";
+import { addChild, setText } from "../embed/panel.js";
 import { isNextPage, placeOf } from "./address.js";
 import { Blocks } from "./blocks.js";
 import { renderInto } from "./render.js";

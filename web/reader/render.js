@@ -2,7 +2,7 @@
 //
 // Invariant: the text runs no script, and requests only images of its own confirmed source.
 
-import { inlineTokens, parse, plainText, render } from "../markdown.js";
+import { inlineTokens, parse, plainText, render } from "../manual/markdown.js";
 import { toCommonMark } from "./dialects.js";
 import { say } from "./texts.js";
 

@@ -1,6 +1,6 @@
 // Rewrites the Hugo shortcodes of kubernetes.io as Markdown.
 
-import { fetchText, fileUrl } from "../../../embed/src/files.js";
+import { fetchText, fileUrl } from "../embed/files.js";
 
 /** The release that Orrery simulates, which stands for the site's own. */
 const VERSION = "1.36";

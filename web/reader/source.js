@@ -2,7 +2,7 @@
 //
 // Invariant: nothing is requested from an owner whom the reader has not confirmed.
 
-import { fetchText, fileUrl } from "../../../embed/src/files.js";
+import { fetchText, fileUrl } from "../embed/files.js";
 import { expandShortcodes } from "./shortcodes.js";
 
 /** @import { Place } from "./address.js" */

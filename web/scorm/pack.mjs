@@ -1,11 +1,11 @@
 // Packs lessons of the library with the built page as a SCORM 1.2 package: `node
-// page/scorm/pack.mjs FILE NAME…` writes the zip file and prints its path.
+// web/scorm/pack.mjs FILE NAME…` writes the zip file and prints its path.
 
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { buildPackage } from "../../editor/src/scorm/package.js";
+import { buildPackage } from "./package.js";
 
 const dist = fileURLToPath(new URL("../../dist/", import.meta.url));
 
@@ -34,7 +34,7 @@ function lessonOf(bundle, name) {
 
 const [file, ...names] = process.argv.slice(2);
 if (names.length === 0 || !existsSync(join(dist, "NOTICES.txt"))) {
-  fail("usage: node page/scorm/pack.mjs FILE NAME…, once `cargo xtask build --release` has run");
+  fail("usage: node web/scorm/pack.mjs FILE NAME…, once `cargo xtask build --release` has run");
 }
 const bundles = readdirSync(join(dist, "lazy")).filter((name) => /^lessons-.*\.txt$/.test(name));
 const bundle = bundles.map((name) => readFileSync(join(dist, "lazy", name), "utf8")).join("");

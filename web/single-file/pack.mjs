@@ -1,5 +1,5 @@
 // Packs the built page into a single HTML file, for course platforms and offline classrooms: `node
-// page/single/pack.mjs FILE`.
+// web/single-file/pack.mjs FILE`.
 //
 // Every asset is embedded in compressed form and served by replacing the loader functions in
 // `index.html`, so the file opens from disk without a server.
@@ -52,7 +52,7 @@ function start(files, name) {
 
 const [file] = process.argv.slice(2);
 if (!file || !existsSync(join(dist, "NOTICES.txt"))) {
-  console.error("usage: node page/single/pack.mjs FILE, once `cargo xtask build --release` has run");
+  console.error("usage: node web/single-file/pack.mjs FILE, once `cargo xtask build --release` has run");
   process.exit(2);
 }
 let page = readFileSync(join(dist, "index.html"), "utf8");

@@ -1,17 +1,13 @@
-//! Assembles `index.html` and the files it references into one directory.
-//!
-//! Its `data-trunk` links list the page's files in Trunk's syntax, so `trunk serve` works too. URLs
-//! become relative. Invariant: an unsupported link fails the build with an error that quotes it.
+//! Adds to a page what the links of `index.html` cannot express: the engine, the examples, the
+//! licenses, and the hashed names of its files.
 
 use std::fs;
 use std::path::Path;
 
-use crate::console::{run, step};
 use crate::files::{copy, copy_directory, digest, files_below, read, with_path, write};
 use crate::modules::BindgenOutput;
-use crate::{Result, embed_scripts, lesson_pages, library, recordings, scorm, tools};
+use crate::{Result, lesson_pages, library, recordings, tools, web};
 
-const LINK: &str = "<link data-trunk ";
 /// The `index.html` element that receives the content-hashed file names.
 const DOWNLOADS: &str = "id=\"downloads\"";
 /// The directory of the lessons' scripts and texts, which the page downloads one by one. They are
@@ -19,16 +15,15 @@ const DOWNLOADS: &str = "id=\"downloads\"";
 pub const LESSON_FILES: &str = "lazy/lessons/";
 /// The page's own license and those of its dependencies. The page never requests them.
 pub const LICENSE_FILES: [&str; 2] = ["LICENSE", "NOTICES.txt"];
-/// The service worker, which `editor/offline.mjs` writes.
+/// The service worker, which `web/offline/add.mjs` writes.
 pub const SERVICE_WORKER: &str = "service-worker.js";
 
 /// Adds the engine, its recordings, the examples and the lessons to the page in `dir`, and lists
-/// them in its `index.html`. Also adds the lessons' static pages and the scripts for other sites.
+/// them in its `index.html`. Also adds the lessons' static pages.
 pub fn add_downloads(engine: &BindgenOutput, dir: &Path) -> Result<()> {
     copy_directory(&engine.directory, &dir.join("lazy"))?;
     let examples = library::bundle()?;
     lesson_pages::add(&examples, dir)?;
-    embed_scripts::add(dir)?;
     // The first paint does not wait for the lessons' titles, and each lesson comes when it opens.
     let (lessons, manifests): (Vec<_>, Vec<_>) =
         orrery_bundle::unpack(&examples).partition(|(path, _)| path.starts_with("lessons/"));
@@ -45,13 +40,17 @@ pub fn add_downloads(engine: &BindgenOutput, dir: &Path) -> Result<()> {
     add("examples", "txt", orrery_bundle::pack(manifests).as_bytes())?;
     add("lazy/lessons", "txt", orrery_bundle::pack(titles).as_bytes())?;
     attributes += &recordings::add(engine, &examples, dir)?;
+    replace_in_index(dir, DOWNLOADS, &attributes)
+}
+
+/// Replaces the first occurrence of a text in the `index.html` of `dir`.
+fn replace_in_index(dir: &Path, old: &str, new: &str) -> Result<()> {
     let file = dir.join("index.html");
     let page = read(&file)?;
-    if !page.contains(DOWNLOADS) {
-        return Err(format!("index.html has no element with {DOWNLOADS}"));
+    if !page.contains(old) {
+        return Err(format!("index.html has no {old}"));
     }
-    write(&file, page.replacen(DOWNLOADS, &attributes, 1))?;
-    scorm::write_file_list(dir)
+    write(&file, page.replacen(old, new, 1))
 }
 
 /// Writes the lessons' files into the page in `dir`, and returns their directory in it.
@@ -65,24 +64,35 @@ fn add_lesson_files(lessons: &[(&str, &str)], dir: &Path) -> Result<String> {
     Ok(directory)
 }
 
-/// Copies the page's module and everything that `index.html` links to into `dir`.
-pub fn add_page(module: &BindgenOutput, dir: &Path) -> Result<()> {
-    let name = &module.name;
-    copy_directory(&module.directory, dir)?;
-    let template = read(&tools::root().join("index.html"))?;
-    let mut page = String::new();
-    let mut rest = template.as_str();
-    while let Some(start) = rest.find(LINK) {
-        let end = start + rest[start..].find('>').ok_or("index.html: unclosed link tag")? + 1;
-        page.push_str(&rest[..start]);
-        page.push_str(&process_link(&rest[start..end], name, dir)?);
-        rest = &rest[end..];
-    }
-    page.push_str(rest);
+/// Returns the name of the page's module in `dir`, without `.js` or `_bg.wasm`.
+pub fn page_module(dir: &Path) -> Result<String> {
+    let entries = fs::read_dir(dir).map_err(with_path(dir))?.flatten();
+    let mut names = entries.map(|entry| entry.file_name().to_string_lossy().into_owned());
+    let module = names.find_map(|name| name.strip_suffix("_bg.wasm").map(str::to_owned));
+    module.ok_or_else(|| format!("{} has no WebAssembly module", dir.display()))
+}
+
+/// Makes the `index.html` in `dir` preload and start the page's module.
+pub fn start_module(dir: &Path) -> Result<()> {
+    let name = page_module(dir)?;
+    let downloads = format!("<meta {DOWNLOADS}");
+    let preload = format!(
+        "<link rel=\"modulepreload\" href=\"./{name}.js\" />\
+         <link rel=\"preload\" href=\"./{name}_bg.wasm\" as=\"fetch\" \
+         type=\"application/wasm\" crossorigin />"
+    );
+    replace_in_index(dir, &downloads, &format!("{preload}{downloads}"))?;
     let wasm = dir.join(format!("{name}_bg.wasm"));
     let size = fs::metadata(&wasm).map_err(with_path(&wasm))?.len();
-    let page = page.replace("</body>", &format!("{}</body>", start_script(name, size)));
-    write(&dir.join("index.html"), page)
+    let start = format!("orrery.start(\"./{name}.js\",\"./{name}_bg.wasm\",{size})");
+    replace_in_index(dir, "</body>", &format!("<script type=\"module\">{start}</script></body>"))
+}
+
+/// Puts the icon into `index.html`. Chromium refetches an icon file whenever the URL changes, which
+/// happens on every command. The file stays for the other pages.
+pub fn inline_icon(dir: &Path) -> Result<()> {
+    let url = data_url(&read(&dir.join("icon.svg"))?);
+    replace_in_index(dir, "href=\"icon.svg\"", &format!("href=\"{url}\""))
 }
 
 /// Adds `LICENSE_FILES` to the page in `dir`. Without Node.js it adds only the page's own license.
@@ -93,10 +103,7 @@ pub fn add_licenses(dir: &Path) -> Result<()> {
         println!("-- Node.js 20 or newer not found: the page lacks {notices}; do not publish it");
         return Ok(());
     }
-    step("collecting the license notices", || {
-        run(tools::node()?.arg("page/notices.mjs").arg(dir.join(notices)))
-    })?;
-    scorm::write_file_list(dir)
+    web::write("collecting the license notices", "build/notices.mjs", &dir.join(notices))
 }
 
 /// Adds `SERVICE_WORKER` to the page in `dir`. It holds the hash of every file, so it comes last.
@@ -105,7 +112,7 @@ pub fn add_service_worker(dir: &Path) -> Result<()> {
         println!("-- Node.js 20 or newer not found: the page does not work offline");
         return Ok(());
     }
-    step("writing the service worker", || run(tools::node()?.arg("editor/offline.mjs").arg(dir)))
+    web::write("writing the service worker", "offline/add.mjs", dir)
 }
 
 /// Writes the site's URL into the pages in `dir`. Link previews need an absolute image URL.
@@ -122,42 +129,6 @@ pub fn set_site_url(dir: &Path, url: &str) -> Result<()> {
     Ok(())
 }
 
-/// Processes a `data-trunk` link and returns the HTML that replaces it.
-fn process_link(link: &str, name: &str, dir: &Path) -> Result<String> {
-    let value = |attribute: &str| {
-        let from = link.find(&format!(" {attribute}=\""))? + attribute.len() + 3;
-        link[from..].split('"').next()
-    };
-    let unknown = || format!("index.html: `cargo xtask` does not support {link}");
-    let source = tools::root().join(value("href").ok_or_else(unknown)?);
-    let file_name = source.file_name().unwrap_or_default().to_string_lossy().into_owned();
-    let target = dir.join(value("data-target-path").unwrap_or_default());
-    Ok(match value("rel").ok_or_else(unknown)? {
-        "inline" => format!("<style>{}</style>", read(&source)?),
-        // Chromium refetches an icon file whenever the URL changes, which happens on every command,
-        // so the icon is inlined. The file is for the other pages.
-        "icon" => {
-            copy(&source, &dir.join(&file_name))?;
-            format!("<link rel=\"icon\" href=\"{}\" />", data_url(&read(&source)?))
-        }
-        "copy-file" => {
-            copy(&source, &target.join(file_name))?;
-            String::new()
-        }
-        "copy-dir" => {
-            copy_directory(&source, &target)?;
-            String::new()
-        }
-        // The first paint needs the module, so it is preloaded.
-        "rust" => format!(
-            "<link rel=\"modulepreload\" href=\"./{name}.js\" />\
-             <link rel=\"preload\" href=\"./{name}_bg.wasm\" as=\"fetch\" \
-             type=\"application/wasm\" crossorigin />"
-        ),
-        _ => return Err(unknown()),
-    })
-}
-
 /// Returns an SVG image as a `data:` URL.
 fn data_url(svg: &str) -> String {
     let line = svg.split_whitespace().collect::<Vec<_>>().join(" ");
@@ -166,12 +137,6 @@ fn data_url(svg: &str) -> String {
         _ => c.to_string(),
     });
     format!("data:image/svg+xml,{}", escaped.collect::<String>())
-}
-
-/// Returns the script tag that starts the page, whose module has `size` bytes.
-fn start_script(name: &str, size: u64) -> String {
-    let arguments = format!("\"./{name}.js\",\"./{name}_bg.wasm\",{size}");
-    format!("<script type=\"module\">orrery.start({arguments})</script>")
 }
 
 #[cfg(test)]

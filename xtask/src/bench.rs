@@ -29,7 +29,7 @@ pub fn run_benchmarks(args: &[String]) -> Result<()> {
     let is_shipped = !names.is_empty() && names.iter().all(is_outside);
     let profile = if is_shipped { Profile::Release } else { Profile::Bench };
     page::build_page(profile, &page::dist())?;
-    size::compress()?;
+    size::compress(&page::dist())?;
     run(tools::browser_script()?.arg("tests/e2e/bench.mjs").args(names))
 }
 

@@ -53,11 +53,14 @@ pub fn digest(content: &[u8]) -> String {
     format!("{:016x}", hasher.finish())
 }
 
-/// Lists all files below a directory, sorted by path.
+/// Lists all files below a directory, sorted by path. Installed npm packages are left out.
 pub fn files_below(directory: &Path) -> Result<Vec<PathBuf>> {
     let mut files = Vec::new();
     for entry in fs::read_dir(directory).map_err(with_path(directory))? {
         let path = entry.map_err(with_path(directory))?.path();
+        if path.ends_with("node_modules") {
+            continue;
+        }
         if path.is_dir() {
             files.extend(files_below(&path)?);
         } else {

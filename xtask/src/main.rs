@@ -1,7 +1,9 @@
 //! `cargo xtask`: the entry point for building, testing and benchmarking. It needs only Rust to
 //! start.
 //!
-//! - `modules` compiles the page and the engine, `assemble` adds their files, and `page` runs both;
+//! - `modules` compiles the page and the engine, `links` and `assemble` add their files, and `page`
+//!   runs all three; `trunk` has the hooks with which Trunk gives the same site;
+//! - `web` runs the scripts that bundle, minify and pack;
 //! - `lesson_pages` writes a static page for each lesson of the `library`, and `scorm` packs some;
 //! - `manual` adds the pages of `docs/`;
 //! - `serve` serves the page and `size` checks its download size;
@@ -18,11 +20,11 @@ mod assemble;
 mod bench;
 mod checks;
 mod console;
-mod embed_scripts;
 mod files;
 mod instructions;
 mod lesson_pages;
 mod library;
+mod links;
 mod manual;
 mod modules;
 mod page;
@@ -31,6 +33,8 @@ mod scorm;
 mod serve;
 mod size;
 mod tools;
+mod trunk;
+mod web;
 
 use std::process::ExitCode;
 
@@ -49,7 +53,7 @@ cargo xtask COMMAND
   test ci                 run what CI adds: lints, unit tests, and the shipped page in Chromium
   test all [STEP...]      run every step, or these, with many seeds and in every browser
   test STEP... [-- ARG...]
-                          run these steps: engine lint unit programs wasm install replay size e2e
+                          run these steps: engine lint unit programs install wasm replay size e2e trunk
                           (native is engine, unit and programs; ARG filters one step's tests)
   test quick              test the changed crates, the style rules and the scenarios
   bench [NAME...] [--browser]
@@ -62,7 +66,8 @@ cargo xtask COMMAND
   picture [NAME...]       take the manual's screenshots and the figures' posters again
   schema                  regenerate the API field table from the recorded OpenAPI document
 
-serve, build and test need only Rust; the code editor and the manual need Node.js 20 or newer.
+serve, build and test need only Rust. Node.js 20 or newer adds the code editor, the manual and the
+scripts for other sites.
 test ci, test all and bench --browser need Node.js and Chromium.";
 
 /// A result whose error is a one-sentence message for the user.
@@ -88,8 +93,9 @@ fn main() -> ExitCode {
         "notices" => write_notices(rest),
         "picture" => page::picture(rest),
         "schema" => write_schema(rest),
-        "editor" => page::editor(rest),
-        "engine" => page::engine(rest),
+        // The hooks keep their released names.
+        "pre-build" | "editor" => trunk::pre_build(rest),
+        "post-build" | "engine" => trunk::post_build(rest),
         "" | "help" | "-h" | "--help" => {
             println!("{USAGE}");
             Ok(())
@@ -109,7 +115,7 @@ fn main() -> ExitCode {
 fn write_notices(args: &[String]) -> Result<()> {
     let [file] = args else { return Err("usage: cargo xtask notices FILE".to_owned()) };
     let file = std::path::absolute(file).map_err(|error| format!("{file}: {error}"))?;
-    console::run(tools::node()?.arg("page/notices.mjs").arg(file).arg("command"))
+    console::run(tools::node()?.arg("web/build/notices.mjs").arg(file).arg("command"))
 }
 
 /// Runs `cargo xtask schema`.

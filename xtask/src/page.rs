@@ -1,18 +1,26 @@
-//! Builds the page: `cargo xtask build`, `package`, and the Trunk hooks.
+//! Builds the page: `cargo xtask build`, `package` and `picture`.
 //!
 //! `dist/` holds the whole page with relative URLs, so it can be served from any path. Invariant:
 //! it holds the files of exactly one build, and a failed build leaves the previous one in place.
 
-use std::env;
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Stdio};
 
-use crate::console::{run, step};
+use crate::console::run;
 use crate::files::{self, with_path};
 use crate::modules::{self, Module, Profile};
 use crate::tools::Bindgen;
-use crate::{Result, assemble, manual, size, tools, unknown_argument};
+use crate::{Result, assemble, links, manual, scorm, size, tools, unknown_argument, web};
+
+/// What `serve` and `build` leave out without Node.js. `docs/reference/upgrading.md` lists it too.
+const WITHOUT_NODE: &str = "\
+-- Node.js 20 or newer not found. The playground and its iframes work, but the build leaves out
+   - the scripts for other sites: embed/orrery.js, orrery.classic.js and tutorial.js
+   - the manual, and the reader of linked tutorials
+   - the code editor, for which a plain text area stands in
+   - the export of pictures, videos and SCORM packages
+   - the recordings, so every embed downloads the engine";
 
 /// Runs `cargo xtask build`.
 pub fn build(args: &[String]) -> Result<()> {
@@ -29,12 +37,12 @@ pub fn build(args: &[String]) -> Result<()> {
                 assemble::set_site_url(&dist(), url)?;
                 assemble::add_service_worker(&dist())?;
             }
-            size::compress().map(drop)
+            size::compress(&dist()).map(drop)
         }
         [single] if single == "--single-file" => {
             build_page(Profile::Release, &dist())?;
             let file = tools::root().join("target/single/orrery.html");
-            run(tools::node()?.arg("page/single/pack.mjs").arg(file))
+            web::write("packing the page as one file", "single-file/pack.mjs", &file)
         }
         [other, ..] => Err(unknown_argument("build", other)),
     }
@@ -46,9 +54,7 @@ pub fn package(args: &[String]) -> Result<()> {
         return Err(unknown_argument("package", argument));
     }
     build_page(Profile::Release, &dist())?;
-    step("packing the page for npm", || {
-        run(tools::node()?.arg("page/npm/pack.mjs").arg(tools::root().join("target/npm")))
-    })
+    web::write("packing the page for npm", "npm/pack.mjs", &tools::root().join("target/npm"))
 }
 
 /// Runs `cargo xtask picture`: builds the page and takes the pictures with these names, or all.
@@ -58,29 +64,6 @@ pub fn picture(names: &[String]) -> Result<()> {
     }
     build_page(Profile::Release, &dist())?;
     run(tools::browser_script()?.arg("tests/e2e/picture.mjs").args(names))
-}
-
-/// Runs `cargo xtask editor`, Trunk's pre-build hook.
-pub fn editor(args: &[String]) -> Result<()> {
-    if let Some(argument) = args.first() {
-        return Err(unknown_argument("editor", argument));
-    }
-    bundle_editor()
-}
-
-/// Runs `cargo xtask engine`, Trunk's post-build hook, which adds the engine and the examples to
-/// Trunk's staging directory. A release build also gets the manual.
-pub fn engine(args: &[String]) -> Result<()> {
-    if let Some(argument) = args.first() {
-        return Err(unknown_argument("engine", argument));
-    }
-    let staging = env::var_os("TRUNK_STAGING_DIR")
-        .ok_or("Trunk runs this command; use `trunk build` or `cargo xtask build`")?;
-    let is_release = env::var_os("TRUNK_PROFILE").is_some_and(|profile| profile == "release");
-    let profile = if is_release { Profile::Release } else { Profile::Dev };
-    run(&mut modules::compile(profile, &[Module::Engine])?)?;
-    assemble::add_downloads(&modules::bind(profile, Module::Engine)?, Path::new(&staging))?;
-    if is_release { manual::add(Path::new(&staging)) } else { Ok(()) }
 }
 
 /// Compiles the page and assembles it in `directory`.
@@ -122,9 +105,13 @@ impl Build {
         Ok(Self { profile, cargo, log, has_manual: true })
     }
 
-    /// Prepares the editor and wasm-bindgen, then waits for cargo.
+    /// Installs the npm packages and wasm-bindgen, then waits for cargo.
     fn wait(&mut self) -> Result<()> {
-        let prepared = bundle_editor().and_then(|()| tools::bindgen(Bindgen::Plain));
+        let installed = match tools::has_node() {
+            true => tools::install_npm_packages(web::PACKAGE),
+            false => Ok(()),
+        };
+        let prepared = installed.and_then(|()| tools::bindgen(Bindgen::Plain));
         let status = self.cargo.wait().map_err(|error| format!("waiting for cargo: {error}"))?;
         if let Some(log) = &self.log {
             print!("{}", fs::read_to_string(log).unwrap_or_default());
@@ -145,21 +132,8 @@ impl Build {
         self.wait()?;
         let staging = directory.with_extension("staging");
         files::remove_directory(&staging)?;
-        assemble::add_page(&modules::bind(self.profile, Module::Page)?, &staging)?;
-        assemble::add_downloads(&modules::bind(self.profile, Module::Engine)?, &staging)?;
-        if self.profile != Profile::Dev && tools::has_node() {
-            step("minifying", || run(tools::node()?.arg("editor/shorten.mjs").arg(&staging)))?;
-        }
-        if self.has_manual {
-            manual::add(&staging)?;
-        }
-        if self.profile != Profile::Dev {
-            assemble::add_licenses(&staging)?;
-        }
-        // The worker keeps a whole build, and `serve` adds the manual later.
-        if self.profile == Profile::Release && self.has_manual {
-            assemble::add_service_worker(&staging)?;
-        }
+        links::follow(&modules::bind(self.profile, Module::Page)?, &staging)?;
+        complete(self.profile, &staging, self.has_manual)?;
         files::remove_directory(directory)?;
         fs::rename(&staging, directory).map_err(with_path(directory))
     }
@@ -170,14 +144,31 @@ pub fn dist() -> PathBuf {
     tools::root().join("dist")
 }
 
-/// Bundles the code editor. Without Node.js the page falls back to a plain text area.
-fn bundle_editor() -> Result<()> {
-    let bundle_dir = tools::root().join("editor/dist");
-    fs::create_dir_all(&bundle_dir).map_err(with_path(&bundle_dir))?;
-    if !tools::has_node() {
-        println!("-- Node.js 20 or newer not found: a plain text area replaces the editor");
-        return Ok(());
+/// Makes a whole site of `dir`, which has what the links of `index.html` name. The engine must be
+/// compiled.
+pub fn complete(profile: Profile, dir: &Path, has_manual: bool) -> Result<()> {
+    assemble::start_module(dir)?;
+    assemble::inline_icon(dir)?;
+    assemble::add_downloads(&modules::bind(profile, Module::Engine)?, dir)?;
+    if tools::has_node() {
+        // The bundles and the manual come afterwards, because they are minified already.
+        if profile != Profile::Dev {
+            web::write("minifying", "build/minify.mjs", dir)?;
+        }
+        web::write("bundling the scripts", "build/bundle.mjs", dir)?;
+    } else {
+        println!("{WITHOUT_NODE}");
     }
-    tools::install_npm_packages("editor")?;
-    run(tools::node()?.arg("editor/build.mjs"))
+    if has_manual {
+        manual::add(dir)?;
+    }
+    if profile != Profile::Dev {
+        assemble::add_licenses(dir)?;
+    }
+    scorm::write_file_list(dir)?;
+    // The worker keeps a whole build, and `serve` adds the manual later.
+    if profile == Profile::Release && has_manual {
+        assemble::add_service_worker(dir)?;
+    }
+    Ok(())
 }

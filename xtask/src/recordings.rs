@@ -9,7 +9,7 @@ use crate::console::{run, step};
 use crate::files::{digest, with_path, write};
 use crate::library::{self, Lesson};
 use crate::modules::BindgenOutput;
-use crate::{Result, tools};
+use crate::{Result, tools, web};
 
 /// The directory of the lessons' recordings. They are in a subdirectory named by their hash.
 pub const DIRECTORY: &str = "lazy/recordings/";
@@ -59,8 +59,8 @@ fn file_of(lesson: &Lesson<'_>) -> String {
 }
 
 fn record(engine: &BindgenOutput, bundle: &Path, files: &[(&str, PathBuf)]) -> Result<()> {
-    let mut node = tools::node()?;
-    node.arg("crates/host/wasm/record.mjs").arg(engine.directory.join(&engine.name)).arg(bundle);
+    let mut node = web::script("build/record.mjs")?;
+    node.arg(engine.directory.join(&engine.name)).arg(bundle);
     for (name, file) in files {
         node.arg(name).arg(file);
     }

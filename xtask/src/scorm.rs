@@ -8,23 +8,18 @@ use crate::console::{run, step};
 use crate::files::{files_below, write};
 use crate::library::{self, Group, Lesson};
 use crate::modules::Profile;
-use crate::{Result, lesson_pages, manual, page, tools};
+use crate::{Result, lesson_pages, manual, page, tools, web};
 
-/// The npm package with the packing code, which the command shares with the page.
-pub const PACKAGE: &str = "editor";
 /// The path prefix of the built page's files that a visit downloads only to pack lessons.
 pub const PREFIX: &str = "lazy/scorm";
 
 /// Runs `cargo xtask scorm`.
 pub fn pack(names: &[String]) -> Result<()> {
     check_names(names, &library::groups(&library::bundle()?)?)?;
-    let mut node = tools::node()?;
-    tools::install_npm_packages(PACKAGE)?;
+    let mut packer = web::script("scorm/pack.mjs")?;
     page::build_page(Profile::Release, &page::dist())?;
     let file = tools::root().join("target/scorm/orrery-scorm.zip");
-    step("packing the lessons for SCORM", || {
-        run(node.arg("page/scorm/pack.mjs").arg(file).args(names))
-    })
+    step("packing the lessons for SCORM", || run(packer.arg(file).args(names)))
 }
 
 /// Lists the files of the page in `dir` that go into a package. A browser cannot list a directory.

@@ -23,17 +23,8 @@ use crate::{Result, manual, tools, unknown_argument};
 const PORT: u16 = 8080;
 const PORTS_TRIED: u16 = 20;
 /// The page's source files and directories.
-const WATCHED: [&str; 9] = [
-    "Cargo.toml",
-    "Cargo.lock",
-    "index.html",
-    "crates",
-    "page",
-    "style",
-    "examples",
-    "embed",
-    "editor/src",
-];
+const WATCHED: [&str; 8] =
+    ["Cargo.toml", "Cargo.lock", "index.html", "crates", "page", "style", "examples", "web"];
 /// The interval between scans of `WATCHED`. Scanning a few thousand files takes milliseconds.
 const POLL_INTERVAL: Duration = Duration::from_millis(400);
 /// The maximum size of a request head.

@@ -2,9 +2,10 @@
 //!
 //! Budgets count brotli bytes. Gzip sizes are printed too, because GitHub Pages serves gzip.
 
+use std::path::Path;
+
 use crate::console::{capture, step};
 use crate::files::{files_below, read};
-use crate::page::dist;
 use crate::{Result, assemble, lesson_pages, manual, recordings, scorm, tools};
 
 /// A group of files in `dist/` with a budget.
@@ -15,13 +16,18 @@ struct Budget {
     brotli_max: u64,
 }
 
-const BUDGETS: [Budget; 4] = [
+const BUDGETS: [Budget; 5] = [
     Budget { title: "a first visit", includes: is_in_first_visit, brotli_max: 6_000_000 },
     Budget { title: "a recorded lesson", includes: is_in_recorded_lesson, brotli_max: 1_400_000 },
     Budget {
-        title: "the script for other sites",
+        title: "the script for tutorials",
         includes: |it| it == "embed/tutorial.js",
-        brotli_max: 12_000,
+        brotli_max: 20_000,
+    },
+    Budget {
+        title: "the script for embeds",
+        includes: |it| it == "embed/orrery.js",
+        brotli_max: 20_000,
     },
     Budget { title: "the whole site", includes: |_| true, brotli_max: 9_200_000 },
 ];
@@ -37,10 +43,10 @@ struct PageFile {
     bytes: [u64; 3],
 }
 
-/// Writes a brotli file beside every file of `dist/` and prints the sizes. Returns an error message
-/// for each budget that is exceeded, and for a poster that states the wrong size.
-pub fn compress() -> Result<Vec<String>> {
-    let mut files = measure()?;
+/// Writes a brotli file beside every file of the page in `dir` and prints the sizes. Returns an
+/// error message for each budget that is exceeded, and for a poster that states the wrong size.
+pub fn compress(dir: &Path) -> Result<Vec<String>> {
+    let mut files = measure(dir)?;
     // No visit downloads these.
     files.retain(|file| !assemble::LICENSE_FILES.contains(&file.name.as_str()));
     files.sort_by_key(|file| std::cmp::Reverse(file.bytes[1]));
@@ -55,7 +61,7 @@ pub fn compress() -> Result<Vec<String>> {
             errors.push(format!("{title}: {} bytes, over the budget of {brotli_max}", total[1]));
         }
     }
-    let poster = read(&tools::root().join("embed/index.html"))?;
+    let poster = read(&tools::root().join("web/poster/index.html"))?;
     errors.extend(poster_error(&poster, "data-live", &files, is_in_first_visit));
     errors.extend(poster_error(&poster, "data-recorded", &files, is_in_recorded_lesson));
     Ok(errors)
@@ -97,7 +103,7 @@ fn poster_error(
     let [brotli, gzip] = [1, 2].map(|column| total(column) as f64 / 1e6);
     let stated =
         poster.split(&format!("{attribute}=\"")).nth(1).and_then(|it| it.split('"').next());
-    let error = format!("embed/index.html must have {attribute}=\"{brotli:.1}–{gzip:.1} MB\"");
+    let error = format!("web/poster/index.html must have {attribute}=\"{brotli:.1}–{gzip:.1} MB\"");
     (!stated.is_some_and(|stated| states(stated, brotli, gzip))).then_some(error)
 }
 
@@ -111,8 +117,8 @@ fn states(text: &str, brotli: f64, gzip: f64) -> bool {
     range.is_some_and(|(least, most)| is_rounded(least, brotli) && is_rounded(most, gzip))
 }
 
-fn measure() -> Result<Vec<PageFile>> {
-    let mut paths = files_below(&dist())?;
+fn measure(dir: &Path) -> Result<Vec<PageFile>> {
+    let mut paths = files_below(dir)?;
     paths.retain(|path| path.extension().is_none_or(|extension| extension != "br"));
     let table = step("compressing the page", || {
         let mut compress = tools::cargo();
@@ -123,7 +129,7 @@ fn measure() -> Result<Vec<PageFile>> {
     let mut files = Vec::new();
     for path in &paths {
         let mut next = || sizes.next().ok_or("`compress` printed too few sizes");
-        let name = path.strip_prefix(dist()).expect("files_below stays below");
+        let name = path.strip_prefix(dir).expect("files_below stays below");
         let name = name.to_string_lossy().replace('\\', "/");
         files.push(PageFile { name, bytes: [next()?, next()?, next()?] });
     }

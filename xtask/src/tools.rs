@@ -25,6 +25,8 @@ pub const NPM: &str = if cfg!(windows) { "npm.cmd" } else { "npm" };
 const NODE_MAJOR_MIN: u32 = 20;
 /// The newest kubectl on conda-forge.
 pub const KUBECTL_PACKAGE: &str = "kubernetes-client=1.34";
+/// The version of Trunk that is installed if there is none.
+const TRUNK_VERSION: &str = "0.21.14";
 /// The Debian packages of WebKitGTK's WebDriver server, and of a display for its browser.
 pub const WEBKIT_PACKAGES: [&str; 2] = ["webkit2gtk-driver", "xvfb"];
 /// The headless shell's executable names: Debian's, which is also its package, and Google's.
@@ -109,15 +111,17 @@ pub enum Bindgen {
     Plain,
     /// The runner of `#[wasm_bindgen_test]` functions.
     TestRunner,
+    /// wasm-bindgen's own command, which Trunk calls.
+    Command,
 }
 
 /// Returns the path of a binary, building it on first use at the version in Cargo.lock.
 pub fn bindgen(which: Bindgen) -> Result<PathBuf> {
-    // The test runner's build brings the wrapper along: tests need both, and they share most
-    // crates.
+    // The feature builds all three, which share most crates.
     let (program, features) = match which {
         Bindgen::Plain => ("bindgen", ""),
         Bindgen::TestRunner => ("wasm-bindgen-test-runner", "test-runner"),
+        Bindgen::Command => ("wasm-bindgen", "test-runner"),
     };
     let version = locked_version("wasm-bindgen")?;
     let source_digest = digest(BINDGEN_SOURCE.as_bytes());
@@ -160,13 +164,37 @@ pub fn kubectl() -> Result<Option<PathBuf>> {
     if let Some(found) = env::var_os("KUBECTL").map(PathBuf::from).or_else(|| find("kubectl")) {
         return Ok(Some(found));
     }
-    let home = cache_dir()?.join(KUBECTL_PACKAGE);
-    let program = home.join("bin").join(executable("kubectl"));
+    from_conda_forge(KUBECTL_PACKAGE, "kubectl")
+}
+
+/// Finds Trunk in `PATH`, or installs it: from conda-forge if micromamba is available, and else
+/// from source.
+pub fn trunk() -> Result<PathBuf> {
+    if let Some(found) = find("trunk") {
+        return Ok(found);
+    }
+    if let Some(installed) = from_conda_forge(&format!("trunk={TRUNK_VERSION}"), "trunk")? {
+        return Ok(installed);
+    }
+    let home = cache_dir()?.join(format!("trunk-{TRUNK_VERSION}"));
+    let mut install = cargo();
+    install.args(["install", "trunk", "--locked", "--debug", "--version", TRUNK_VERSION]);
+    let program = home.join("bin").join(executable("trunk"));
+    if !program.is_file() {
+        step("building Trunk (once)", || run(install.arg("--root").arg(&home)))?;
+    }
+    Ok(program)
+}
+
+/// Returns a program of a package, which is installed on first use; `None` without micromamba.
+fn from_conda_forge(package: &str, name: &str) -> Result<Option<PathBuf>> {
+    let home = cache_dir()?.join(package);
+    let program = home.join("bin").join(executable(name));
     if let Some(micromamba) = find("micromamba").filter(|_| !program.is_file()) {
-        step("installing kubectl", || {
+        step(&format!("installing {name}"), || {
             let mut create = Command::new(micromamba);
             create.args(["create", "--yes", "--quiet", "--channel", "conda-forge", "--prefix"]);
-            run(create.arg(&home).arg(KUBECTL_PACKAGE))
+            run(create.arg(&home).arg(package))
         })?;
     }
     Ok(Some(program).filter(|program| program.is_file()))
@@ -233,6 +261,14 @@ pub fn chromium() -> Result<PathBuf> {
     // The CJK fonts are needed for Korean text in screenshots.
     let packages = ["chromium", "fonts-noto-cjk"];
     ensure_packages("Chromium, or its path in CHROME,", &packages, || locate().is_some())?;
+    Ok(locate().expect("it was just found"))
+}
+
+/// Finds Chromium's WebDriver server through `CHROMEDRIVER` or `PATH`, or installs it with apt.
+pub fn chromedriver() -> Result<PathBuf> {
+    let locate = || env::var_os("CHROMEDRIVER").map(PathBuf::from).or_else(|| find("chromedriver"));
+    let what = "ChromeDriver, or its path in CHROMEDRIVER,";
+    ensure_packages(what, &["chromium-driver"], || locate().is_some())?;
     Ok(locate().expect("it was just found"))
 }
 

@@ -1,4 +1,4 @@
-//! The Share dialog's section for pictures, which the bundle of `editor/src/pictures` fills.
+//! The Share dialog's section for pictures, which the bundle of `web/pictures` fills.
 
 use leptos::prelude::*;
 use wasm_bindgen::JsValue;

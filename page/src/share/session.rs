@@ -1,4 +1,4 @@
-//! The `Session` of `editor/src/pictures/index.js`: how that bundle reads and moves the cluster.
+//! The `Session` of `web/pictures/index.js`: how that bundle reads and moves the cluster.
 
 use std::pin::Pin;
 use std::rc::Rc;

@@ -1,4 +1,4 @@
-//! The dialog that packs lessons for a learning platform, with the bundle of `editor/src/scorm`.
+//! The dialog that packs lessons for a learning platform, with the bundle of `web/scorm`.
 
 use std::collections::BTreeSet;
 

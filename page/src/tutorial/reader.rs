@@ -1,4 +1,4 @@
-//! The tutorial in the left column. `manual/src/reader` fetches and renders its text, and sends the
+//! The tutorial in the left column. `web/reader` fetches and renders its text, and sends the
 //! same requests as the script on an author's site.
 
 use leptos::html::Div;

@@ -26,7 +26,7 @@ pub enum Driver {
     Host,
 }
 
-/// Returns the embed's name in the storage. `embed/poster.js` computes the same.
+/// Returns the embed's name in the storage. `web/poster/poster.js` computes the same.
 fn storage_name() -> String {
     let settings = ["view", "seed", "masters", "members", "scene"].map(url::param).join(" ");
     let hash = window().location().hash().unwrap_or_default();

@@ -42,6 +42,13 @@ pub mod i18n {
     pub use orrery_i18n::*;
 
     pub use crate::compat::lang::Lang;
+    pub use orrery_finding_texts::{repair, rules};
+
+    #[deprecated(note = "renamed to `close_up`")]
+    pub use orrery_i18n::close_up as component;
+
+    #[deprecated(note = "renamed to `cluster`")]
+    pub use orrery_i18n::cluster as stage;
 }
 
 pub mod editor {
@@ -212,6 +219,9 @@ pub mod clock {
     pub use orrery_view::clock::StepSize as Grain;
 }
 
+#[deprecated(note = "renamed to `close_up`")]
+pub use orrery_view::close_up as component;
+
 pub mod float {
     pub use orrery_view::float::*;
 
@@ -243,6 +253,14 @@ pub mod manuscript {
 
 pub mod object;
 pub mod pod;
+
+#[deprecated(note = "renamed to `pod_card`")]
+pub mod pod_detail {
+    pub use orrery_view::pod_card::*;
+
+    #[deprecated(note = "renamed to `PodCardView`")]
+    pub type PodDetail = PodCardView;
+}
 
 mod raft_terms;
 

@@ -1,4 +1,4 @@
-// Traces the first step of each figure into the SVG files of embed/figures, with the page's own tracer.
+// Traces the first step of each figure into the SVG files of web/poster/figures, with the page's own tracer.
 
 import { readFileSync } from "node:fs";
 import { runInNewContext } from "node:vm";
@@ -10,13 +10,13 @@ import { elapse } from "./wait.mjs";
 const inCheckout = (path) => new URL(`../../../${path}`, import.meta.url);
 
 /** @type {Record<string, { steps: number }>} */
-export const figures = runInNewContext(`${readFileSync(inCheckout("embed/figures.js"), "utf8")}; figures`);
+export const figures = runInNewContext(`${readFileSync(inCheckout("web/poster/figures.js"), "utf8")}; figures`);
 
 /** The frames that have a picture of their own, by the ending of its name. */
 export const frames = { "": { width: 700, height: 420 }, ".narrow": { width: 390, height: 420 } };
 
 /** @type {(name: string, lang: string, ending: string) => URL} */
-export const fileOf = (name, lang, ending) => inCheckout(`embed/figures/${name}${lang === "ko" ? ".ko" : ""}${ending}.svg`);
+export const fileOf = (name, lang, ending) => inCheckout(`web/poster/figures/${name}${lang === "ko" ? ".ko" : ""}${ending}.svg`);
 
 /**
  * Returns the options of a visit to a figure's embed.
@@ -30,7 +30,7 @@ export const embedOf = (name) => ({ query: { embed: "1", figure: name }, hash: `
  */
 export async function trace(page) {
   await page.route("**/tracer/*", (route) => {
-    const body = readFileSync(inCheckout(`editor/src/pictures/${route.request().url().split("/").pop()}`));
+    const body = readFileSync(inCheckout(`web/pictures/${route.request().url().split("/").pop()}`));
     return route.fulfill({ body, contentType: "text/javascript" });
   });
   // The poster's caption has the title.

@@ -29,7 +29,7 @@ const byId = (id) => /** @type {HTMLElement} */ (document.getElementById(id));
 // The script is beside this one only in a package.
 /** @type {typeof import("../../embed/orrery.js")} */
 const { embed } = await import(String(new URL("page/embed/orrery.js", import.meta.url)));
-/** @type {import("../../editor/src/scorm/package.js").Lesson[]} */
+/** @type {import("../package.js").Lesson[]} */
 const lessons = JSON.parse(byId("lessons").textContent ?? "");
 const progress = new Progress(lessons.map(({ name }) => name));
 const root = document.documentElement;

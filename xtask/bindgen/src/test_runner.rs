@@ -1,4 +1,4 @@
-//! `wasm-bindgen-test-runner`, which cargo calls to run the wasm tests under Node.js.
+//! `wasm-bindgen-test-runner`, which cargo calls to run the wasm tests.
 //!
 //! This is the published tool, called as a library for the reasons given in `main.rs`. Invariant:
 //! the wrapper adds no behavior.

@@ -1,7 +1,7 @@
 //! `cargo xtask test install`: tests Orrery as downstream users get it, outside the checkout.
 //!
-//! Type-checks a program with a git dependency on the library, installs the binary, and runs a
-//! real kubectl against `orrery serve`.
+//! Type-checks a program with a git dependency on the library, installs the binary with
+//! `cargo install --git`, and runs a script with it, and a real kubectl against `orrery serve`.
 //!
 //! If the registry's name does not resolve, it uses the crates that cargo has downloaded, and lists
 //! the newest dependencies as skipped. With `ORRERY_NO_SKIPS` it fails.
@@ -9,10 +9,10 @@
 use std::io::{self, BufRead, BufReader, Read, Write};
 use std::net::TcpStream;
 use std::path::{Path, PathBuf};
-use std::process::{Child, Command, Stdio};
+use std::process::{Command, Stdio};
 use std::time::Duration;
 
-use super::native;
+use super::child::ChildGuard;
 use super::report::Report;
 use super::steps::Options;
 use crate::console::{output, run, step};
@@ -41,7 +41,7 @@ pub fn test_downstream(_options: &Options, report: &mut Report) -> Result<()> {
         cargo.current_dir(&program).env("CARGO_TARGET_DIR", home.join("target"));
         run(cargo.args(["check", "--quiet"]).args(is_offline.then_some("--offline")))
     })?;
-    let orrery = install(&home, is_offline)?;
+    let orrery = install(&home, &url, is_offline)?;
     let script = home.join("pod.case");
     write(&script, SCRIPT)?;
     run(Command::new(&orrery).current_dir(&home).arg("run").arg(&script))?;
@@ -119,13 +119,14 @@ fn example() -> String {
     code.map(|line| format!("{line}\n")).collect()
 }
 
-/// Installs the binary and returns its path. Cargo would compile the engine once more for a git
-/// URL, but for a path it reuses the build of the native tests.
-fn install(home: &Path, is_offline: bool) -> Result<PathBuf> {
+/// Installs the binary from the repository at `url`, and returns its path. The debug profile halves
+/// the time.
+fn install(home: &Path, url: &str, is_offline: bool) -> Result<PathBuf> {
     step("installing orrery", || {
-        let mut cargo = native::cargo("install")?;
-        cargo.args(is_offline.then_some("--offline"));
-        run(cargo.args(["--locked", "--debug", "--path", ".", "--root"]).arg(home))
+        let mut cargo = tools::cargo();
+        cargo.current_dir(home).env("CARGO_TARGET_DIR", home.join("target"));
+        cargo.args(["install", "--locked", "--debug", "--git", url, "orrery", "--root"]).arg(home);
+        run(cargo.args(is_offline.then_some("--offline")))
     })?;
     Ok(home.join("bin").join(tools::executable("orrery")))
 }
@@ -137,8 +138,7 @@ fn test_kubectl(home: &Path, orrery: &Path, kubectl: &Path) -> Result<()> {
     let mut serve = Command::new(orrery);
     serve.current_dir(home).args(["serve", "--speed", "5", "--port", "0", "--http-port", "0"]);
     serve.arg("--kubeconfig").arg(&config).stdin(Stdio::piped());
-    let child = serve.stdout(Stdio::piped()).spawn().map_err(|error| error.to_string())?;
-    let mut server = ChildGuard(child);
+    let mut server = ChildGuard::spawn(serve.stdout(Stdio::piped()))?;
     let lines = BufReader::new(server.0.stdout.take().expect("it is piped")).lines();
     lines
         .map_while(std::result::Result::ok)
@@ -162,8 +162,7 @@ fn test_kubectl(home: &Path, orrery: &Path, kubectl: &Path) -> Result<()> {
 /// Starts `kubectl port-forward` and fetches the pod's page through it twice, as browsers do.
 fn test_port_forward(forward: &mut Command) -> Result<()> {
     println!("-- kubectl port-forward pod/page :80");
-    let child = forward.stdout(Stdio::piped()).spawn().map_err(|error| error.to_string())?;
-    let mut forward = ChildGuard(child);
+    let mut forward = ChildGuard::spawn(forward.stdout(Stdio::piped()))?;
     let mut lines = BufReader::new(forward.0.stdout.take().expect("it is piped")).lines();
     let port = lines
         .find_map(|line| Some(line.ok()?.split_once("127.0.0.1:")?.1.split_once(' ')?.0.to_owned()))
@@ -184,15 +183,4 @@ fn get(address: &str) -> io::Result<String> {
     let mut page = String::new();
     stream.read_to_string(&mut page)?;
     Ok(page)
-}
-
-/// A child process that is killed on drop, so that it never outlives the test.
-struct ChildGuard(Child);
-
-impl Drop for ChildGuard {
-    fn drop(&mut self) {
-        // The process may have exited already.
-        let _ = self.0.kill();
-        let _ = self.0.wait();
-    }
 }

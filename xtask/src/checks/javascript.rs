@@ -1,39 +1,33 @@
 //! Lints JavaScript with ESLint and type-checks it with `tsc --checkJs`.
 //!
-//! Every file is checked unless `xtask/js/unchecked.txt` lists it. Tests are linted only.
+//! Every file is checked unless `web/lint/unchecked.txt` lists it. Tests are linted only.
 
 use std::fs;
 use std::path::Path;
 
 use crate::console::run;
 use crate::files::{self, with_path};
-use crate::{Result, manual, tools};
+use crate::{Result, tools, web};
 
-const PACKAGE: &str = "xtask/js";
 const GENERATED_DIRECTORIES: [&str; 5] = [".git", "dist", "dist.staging", "node_modules", "target"];
 const TSC_FLAGS: &str = "--allowJs --checkJs --noEmit --strict --skipLibCheck --pretty false \
                          --module nodenext --target es2023 --types node \
-                         --typeRoots xtask/js/node_modules/@types";
+                         --typeRoots web/node_modules/@types";
 
 /// Runs both checks.
 pub fn check() -> Result<()> {
-    let list = files::read(&tools::root().join(PACKAGE).join("unchecked.txt"))?;
+    let list = files::read(&tools::root().join("web/lint/unchecked.txt"))?;
     let unchecked: Vec<&str> = list.lines().filter(|line| !line.starts_with('#')).collect();
     let mut scripts = Vec::new();
     find_scripts(&tools::root(), "", &mut scripts)?;
     scripts.retain(|script| !unchecked.contains(&script.as_str()));
-    tools::install_npm_packages(PACKAGE)?;
     tools::install_npm_packages("tests/e2e")?;
-    tools::install_npm_packages("editor")?;
-    tools::install_npm_packages(manual::PACKAGE)?;
 
-    let mut eslint = tools::node()?;
-    eslint.arg(format!("{PACKAGE}/node_modules/eslint/bin/eslint.js"));
-    eslint.args(["--max-warnings", "0", "--config", &format!("{PACKAGE}/eslint.config.mjs")]);
+    let mut eslint = web::script("node_modules/eslint/bin/eslint.js")?;
+    eslint.args(["--max-warnings", "0", "--config", "web/lint/eslint.config.mjs"]);
     run(eslint.args(&scripts))?;
 
-    let mut tsc = tools::node()?;
-    tsc.arg(format!("{PACKAGE}/node_modules/typescript/bin/tsc"));
+    let mut tsc = web::script("node_modules/typescript/bin/tsc")?;
     tsc.args(TSC_FLAGS.split_whitespace());
     tsc.args(scripts.iter().filter(|script| !script.ends_with(".spec.mjs")));
     let output = tsc.output().map_err(|error| format!("cannot start tsc: {error}"))?;

@@ -3,6 +3,7 @@
 //! Invariant: each step can run alone. The summary names every step that failed, every test that
 //! was skipped, and what the command leaves out.
 
+mod child;
 #[cfg(test)]
 mod features;
 mod generators;
@@ -15,6 +16,7 @@ mod report;
 mod requirements;
 pub mod rustc_wrapper;
 mod steps;
+mod trunk;
 mod web;
 
 use std::sync::LazyLock;
@@ -27,7 +29,7 @@ use report::Report;
 use steps::{Options, Plan};
 
 /// The result of compressing the page. That takes one core, so it starts during the replays.
-static SIZE_ERRORS: LazyLock<Result<Vec<String>>> = LazyLock::new(size::compress);
+static SIZE_ERRORS: LazyLock<Result<Vec<String>>> = LazyLock::new(|| size::compress(&page::dist()));
 
 /// Runs `cargo xtask test`.
 pub fn run_steps(args: &[String]) -> Result<()> {
@@ -72,7 +74,10 @@ fn lint(_options: &Options, report: &mut Report) -> Result<()> {
     javascript::check()?;
     // The page is linted for wasm only, everything else natively only.
     native::lint(report)?;
-    native::clippy(&["--target", tools::WASM_TARGET, "--package", "playground"], report)
+    native::clippy(
+        &["--target", tools::WASM_TARGET, "--package", "playground", "--all-targets"],
+        report,
+    )
 }
 
 fn size(_options: &Options, report: &mut Report) -> Result<()> {

@@ -19,6 +19,9 @@ pub enum Tool {
     Wasm,
     Node,
     Chromium,
+    /// Chromium's WebDriver server, through which wasm-bindgen-test runs.
+    ChromeDriver,
+    Trunk,
     /// The Korean font with which the layout tests measure text.
     Fonts,
     Firefox,
@@ -47,6 +50,8 @@ impl Tool {
                 tools::headless_shell();
                 Ok(())
             }
+            Self::ChromeDriver => tools::chromedriver().map(drop),
+            Self::Trunk => tools::trunk().map(drop),
             Self::Fonts => ensure_fonts(),
             Self::Firefox => tools::firefox()?.map(drop).ok_or_else(|| {
                 "Firefox is missing. Set FIREFOX, or run: sudo apt-get install firefox-esr".into()

@@ -2,9 +2,10 @@
 
 use super::report::Report;
 use super::requirements::Tool::{
-    self, Chromium, Firefox, Fonts, Generators, Git, Kubectl, Linters, Node, Python, Wasm, WebKit,
+    self, ChromeDriver, Chromium, Firefox, Fonts, Generators, Git, Kubectl, Linters, Node, Python,
+    Trunk, Wasm, WebKit,
 };
-use super::{install, native, quick, web};
+use super::{install, native, quick, trunk, web};
 use crate::{Result, unknown_argument};
 
 /// One kind of test.
@@ -43,7 +44,7 @@ const CI: &str = "ci";
 const ALL: &str = "all";
 const NATIVE: &str = "native";
 
-const STEPS: [Step; 10] = [
+const STEPS: [Step; 11] = [
     Step {
         name: "quick",
         title: "tests of what changed",
@@ -85,20 +86,20 @@ const STEPS: [Step; 10] = [
         run: native::test_with_programs,
     },
     Step {
-        name: "wasm",
-        title: "unit tests in WebAssembly",
-        groups: &[CI, ALL],
-        tools: &[Node, Wasm],
-        needs_page: false,
-        run: web::unit_tests,
-    },
-    Step {
         name: "install",
         title: "installation and downstream use",
         groups: &[ALL],
         tools: &[Git, Kubectl],
         needs_page: false,
         run: install::test_downstream,
+    },
+    Step {
+        name: "wasm",
+        title: "tests of the allocator and of the page's components",
+        groups: &[CI, ALL],
+        tools: &[Node, Wasm, Chromium, ChromeDriver],
+        needs_page: false,
+        run: web::unit_tests,
     },
     Step {
         name: "replay",
@@ -123,6 +124,14 @@ const STEPS: [Step; 10] = [
         tools: &[Node, Wasm, Chromium, Fonts],
         needs_page: true,
         run: web::e2e,
+    },
+    Step {
+        name: "trunk",
+        title: "the site as Trunk builds and serves it",
+        groups: &[ALL],
+        tools: &[Node, Wasm, Chromium, Trunk],
+        needs_page: true,
+        run: trunk::test,
     },
 ];
 
@@ -190,7 +199,7 @@ mod tests {
         for (line, steps) in [
             ("", "engine"),
             ("ci", "lint unit programs wasm replay size e2e"),
-            ("all", "engine lint unit programs wasm install replay size e2e"),
+            ("all", "engine lint unit programs install wasm replay size e2e trunk"),
             ("native -- drain", "engine unit programs"),
             ("all e2e -- webkit", "e2e"),
         ] {

@@ -7,13 +7,26 @@ use super::report::Report;
 use super::steps::Options;
 use crate::console::run;
 use crate::tools::Bindgen;
-use crate::{Result, files, scorm, tools};
+use crate::{Result, files, tools, web};
 
-/// Runs the allocator's unit tests on the target that uses it.
+/// Keeps Chromium from contacting its maker's servers.
+const CHROMIUM_FLAGS: &str =
+    r#"["--disable-background-networking", "--disable-component-update", "--disable-sync"]"#;
+
+/// Runs the tests of wasm-bindgen-test: the allocator's in Node.js, and the components' in Chromium.
 pub fn unit_tests(options: &Options, _report: &mut Report) -> Result<()> {
+    let capabilities = tools::scratch_dir()?.join("webdriver.json");
+    let binary = tools::headless_shell().map_or_else(tools::chromium, Ok)?;
+    let chrome = format!(r#"{{"binary": {binary:?}, "args": {CHROMIUM_FLAGS}}}"#);
+    files::write(&capabilities, format!(r#"{{"goog:chromeOptions": {chrome}}}"#))?;
+
     let mut tests = tools::cargo();
-    tests.args(["test", "--target", tools::WASM_TARGET, "--package", "orrery-alloc"]);
+    // The shipped page's profile, in which Leptos is compiled anyway.
+    tests.args(["test", "--target", tools::WASM_TARGET, "--profile", "page", "--lib"]);
+    tests.args(["--no-fail-fast", "--package", "orrery-alloc", "--package", "playground"]);
     tests.env("CARGO_TARGET_WASM32_UNKNOWN_UNKNOWN_RUNNER", tools::bindgen(Bindgen::TestRunner)?);
+    tests.env("CHROMEDRIVER", tools::chromedriver()?);
+    tests.env("WASM_BINDGEN_TEST_WEBDRIVER_JSON", capabilities);
     run(tests.arg("--").args(options.filter))
 }
 
@@ -27,7 +40,7 @@ pub fn replay(options: &Options, report: &mut Report) -> Result<()> {
 
 /// Drives the shipped page in a browser.
 pub fn e2e(options: &Options, report: &mut Report) -> Result<()> {
-    tools::install_npm_packages(scorm::PACKAGE)?;
+    tools::install_npm_packages(web::PACKAGE)?;
     let mut node = tools::browser_script()?;
     node.envs(options.variable());
     if options.is_exhaustive {

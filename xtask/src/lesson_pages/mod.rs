@@ -88,7 +88,7 @@ mod tests {
                 assert!(!html.contains("{answer}"), "{name}");
                 assert!(lesson.merged.iter().all(|old| page(old, code) == html), "{name}");
                 let has_picture = html.contains("poster__picture") || name.starts_with("large-");
-                assert!(has_picture || !tools::has_node(), "embed/posters.js lacks {name}");
+                assert!(has_picture || !tools::has_node(), "web/poster/posters.js lacks {name}");
             }
         }
     }

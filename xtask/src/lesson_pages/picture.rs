@@ -16,7 +16,7 @@ pub fn draw_all(language: &str) -> Result<BTreeMap<String, Picture>> {
     if !tools::has_node() {
         return Ok(BTreeMap::new());
     }
-    let table = capture(tools::node()?.arg("page/lesson-pictures.mjs").arg(language))?;
+    let table = capture(tools::node()?.arg("web/build/lesson-pictures.mjs").arg(language))?;
     let entry = |line: &str| {
         let (name, rest) = line.split_once('\t')?;
         let (label, html) = rest.split_once('\t')?;

@@ -4,7 +4,7 @@
 //! refused commands. `lacks` lists what the cluster lacks: objects (`placeholders`), add-ons
 //! (`needs`), images (`missing_images`), Services (`callees`) and labels (`node_labels`, `zones`).
 //! `upstream` follows a probe through proxies, and `trial` tries a remedy. `outlook` counts down
-//! for a silent node. `orrery_i18n` holds every sentence.
+//! for a silent node. `orrery_finding_texts` holds every sentence.
 //!
 //! - `lacks` reads specs, so its list is whole before anything fails.
 //! - `trial` runs on a copy of the cluster, in slices, before the remedy's button is shown.

@@ -1,5 +1,5 @@
-//! Checks that `embed/posters.js` has the title and the picture of every entry of the library, and
-//! `embed/figures.js` the first step of every figure.
+//! Checks that `web/poster/posters.js` has the title and the picture of every entry of the library, and
+//! `web/poster/figures.js` the first step of every figure.
 
 use std::fmt::Write;
 
@@ -77,7 +77,7 @@ fn figure(entry: &ExampleView) -> String {
     format!("{about}      steps: {},\n{IS_RECORDED}", script.beats.len())
 }
 
-/// Compares `embed/NAME.js` with these entries and their further properties.
+/// Compares `web/poster/NAME.js` with these entries and their further properties.
 fn assert_current(name: &str, entries: Vec<(&ExampleView, String)>) {
     let mut current =
         format!("// Generated: {COMMAND}\n\nObject.assign(globalThis, {{\n  {name}: {{\n");
@@ -88,12 +88,12 @@ fn assert_current(name: &str, entries: Vec<(&ExampleView, String)>) {
         }
     }
     current += "  },\n});\n";
-    let path = orrery_testkit::checkout().join(format!("embed/{name}.js"));
+    let path = orrery_testkit::checkout().join(format!("web/poster/{name}.js"));
     if orrery_testkit::is_rewriting() {
         return std::fs::write(path, current).unwrap();
     }
     let stale = orrery_diff::unified(&std::fs::read_to_string(path).unwrap(), &current);
-    assert!(stale.is_empty(), "run `{COMMAND}` to update embed/{name}.js:\n{stale}");
+    assert!(stale.is_empty(), "run `{COMMAND}` to update web/poster/{name}.js:\n{stale}");
 }
 
 #[test]

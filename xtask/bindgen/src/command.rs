@@ -1,0 +1,5 @@
+//! `wasm-bindgen`, which Trunk calls. This is the published tool, and the wrapper adds no behavior.
+
+fn main() -> anyhow::Result<()> {
+    wasm_bindgen_cli::wasm_bindgen::run_cli_with_args(std::env::args_os())
+}
