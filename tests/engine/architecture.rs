@@ -11,16 +11,29 @@ type Names = BTreeSet<String>;
 
 /// Dependencies that no source names: they only unify features.
 const FEATURES_ONLY: &str = "workspace-hack";
-/// Crates that only tests use, which the diagram leaves out.
-const FOR_TESTS: [&str; 2] = ["testkit", FEATURES_ONLY];
+/// The group that only tests and optional features use.
+const DEV: &str = "dev";
 
 fn read(path: &str) -> String {
     fs::read_to_string(checkout().join(path)).unwrap_or_else(|error| panic!("{path}: {error}"))
 }
 
-fn crates() -> Names {
-    let entries = fs::read_dir(checkout().join("crates")).unwrap();
-    entries.map(|entry| entry.unwrap().file_name().into_string().unwrap()).collect()
+fn folders(path: &str) -> Names {
+    let entries = fs::read_dir(checkout().join(path)).unwrap().map(Result::unwrap);
+    let folders = entries.filter(|entry| entry.path().is_dir());
+    folders.map(|entry| entry.file_name().into_string().unwrap()).collect()
+}
+
+/// Returns the group of each crate.
+fn groups() -> BTreeMap<String, String> {
+    let members = |group: String| {
+        folders(&format!("crates/{group}")).into_iter().map(move |name| (name, group.clone()))
+    };
+    folders("crates").into_iter().flat_map(members).collect()
+}
+
+fn folder(name: &str) -> String {
+    groups().get(name).map_or(name.to_owned(), |group| format!("crates/{group}/{name}"))
 }
 
 /// Returns the keys of those tables of a package's manifest whose names are wanted.
@@ -45,9 +58,9 @@ fn source(dirs: &[&str]) -> String {
 
 /// Returns the crates that each crate uses, and those that the page uses.
 fn graph() -> BTreeMap<String, Names> {
-    let shown = crates().into_iter().filter(|name| !FOR_TESTS.contains(&name.as_str()));
-    let dirs = shown.map(|name| (format!("crates/{name}"), name));
-    let edges = dirs.chain([("page".into(), "page".into())]).map(|(dir, name)| {
+    let names = groups().into_keys().chain(["page".into()]);
+    let edges = names.map(|name| {
+        let dir = folder(&name);
         let all =
             dependencies(&dir, |table| table.ends_with("dependencies") && !table.contains("dev-"));
         (name, all.iter().filter_map(|it| it.strip_prefix("orrery-")).map(Into::into).collect())
@@ -65,25 +78,50 @@ fn reaches(graph: &BTreeMap<String, Names>, from: &str, to: &str) -> bool {
     seen.contains(to)
 }
 
+/// Returns the groups that each group rests on, from the table in `ARCHITECTURE.md`.
+fn layers() -> BTreeMap<String, Names> {
+    let page = read("ARCHITECTURE.md");
+    let (_, table) = page.split_once("| Rests on |\n|---|---|---|\n").expect("a table of groups");
+    let row = |line: &str| {
+        let group = line.split('`').nth(1).unwrap().to_owned();
+        let cell = line.trim_end_matches('|').rsplit('|').next().unwrap();
+        let below = cell.split_whitespace().filter(|word| !["none", "any"].contains(word));
+        (group, below.map(Into::into).collect())
+    };
+    table.lines().take_while(|line| line.starts_with('|')).map(row).collect()
+}
+
 #[test]
-fn the_diagram_shows_the_dependencies_of_the_crates() {
-    let graph = graph();
-    let mut diagram = String::from("flowchart TD\n");
-    for (name, used) in &graph {
-        let direct = used.iter().filter(|to| !used.iter().any(|via| reaches(&graph, via, to)));
-        let direct: Vec<&str> = direct.map(String::as_str).collect();
-        if !direct.is_empty() {
-            diagram += &format!("  {name} --> {}\n", direct.join(" & "));
+fn a_group_uses_only_the_groups_below_it() {
+    let allowed = layers();
+    let groups = groups();
+    let group_of = |name: &String| groups.get(name).unwrap_or(name).clone();
+    let mut used_arrows = BTreeSet::new();
+    for (name, used) in graph().iter().filter(|(name, _)| group_of(name) != DEV) {
+        let from = group_of(name);
+        assert!(!reaches(&allowed, &from, &from), "{from} rests on itself");
+        for other in used {
+            let to = group_of(other);
+            let optional = format!("orrery-{other} = {{ workspace = true, optional = true }}");
+            let is_allowed = match to.as_str() {
+                DEV => read(&format!("{}/Cargo.toml", folder(name))).contains(&optional),
+                _ => to == from || reaches(&allowed, &from, &to),
+            };
+            assert!(is_allowed, "{name} uses {other}, but {from} may not use {to}");
+            used_arrows.insert((from.clone(), to));
         }
     }
-    let page = read("ARCHITECTURE.md");
-    let (before, rest) = page.split_once("```mermaid\n").expect("a diagram");
-    let (shown, after) = rest.split_once("```").unwrap();
-    if orrery_testkit::is_rewriting() {
-        let page = format!("{before}```mermaid\n{diagram}```{after}");
-        return fs::write(checkout().join("ARCHITECTURE.md"), page).unwrap();
+    for (from, to) in allowed.iter().flat_map(|(from, all)| all.iter().map(move |to| (from, to))) {
+        assert!(used_arrows.contains(&(from.clone(), to.clone())), "{from} does not use {to}");
     }
-    assert_eq!(shown, diagram, "rewrite it with ORRERY_REWRITE=1 cargo test architecture");
+}
+
+#[test]
+fn the_check_knows_no_user_interface_and_the_page_no_simulation() {
+    let allowed = layers();
+    for (from, to) in [("check", "ui"), ("advice", "ui"), ("page", "api"), ("engine", "findings")] {
+        assert!(!reaches(&allowed, from, to), "{from} may use {to}");
+    }
 }
 
 #[test]
@@ -93,26 +131,34 @@ fn no_crate_uses_what_it_must_not_know() {
         ("cluster", "bundle"),
         ("kubectl", "raft"),
         ("presenter", "bench"),
-        ("diagnosis", "ui-model"),
         ("player", "ui-model"),
-        ("cluster", "view"),
-        ("page", "cluster"),
+        ("page", "sim"),
         ("wasm", "repository"),
         ("repository", "stress"),
     ] {
         assert!(!reaches(&graph, from, to), "{from} depends on {to}");
     }
-    assert!(!graph["diagnosis"].contains("view"));
 }
 
 #[test]
 fn each_crate_is_marked_as_boundary_or_internal() {
-    let page = read("ARCHITECTURE.md");
-    for name in crates() {
-        let heading = format!("#### `{name}`\n\n");
+    for (name, group) in groups() {
+        let page = read(&format!("crates/{group}/README.md"));
+        let heading = format!("## `{name}`\n\n");
         let (_, text) = page.split_once(&heading).unwrap_or_else(|| panic!("{name} is missing"));
         let is_marked = text.starts_with("**API boundary.**") || text.starts_with("**Internal.**");
         assert!(is_marked, "{name} is not marked");
+    }
+}
+
+#[test]
+fn the_diagram_names_every_group_and_crate() {
+    let page = read("ARCHITECTURE.md");
+    let diagram = page.split("```").nth(1).expect("a diagram");
+    let words: BTreeSet<&str> = diagram.split_whitespace().collect();
+    for (name, group) in groups() {
+        assert!(words.contains(name.as_str()), "the diagram lacks {name}");
+        assert!(words.contains(group.to_uppercase().as_str()), "the diagram lacks {group}");
     }
 }
 
@@ -124,7 +170,7 @@ fn a_crate_at_level_1_has_only_optimized_dependencies() {
         profile.lines().filter_map(|line| line.split_once(".opt-level = ")).collect();
     assert_eq!(levels["orrery-sim"], "1");
     for (name, _) in levels.iter().filter(|(_, level)| **level == "1") {
-        let dir = name.replace("orrery-", "crates/");
+        let dir = folder(name.trim_start_matches("orrery-"));
         for dependency in dependencies(&dir, |table| table == "dependencies") {
             assert!(levels.contains_key(&*dependency), "{dependency} slows the tests of {name}");
         }
@@ -140,9 +186,11 @@ fn has_word(source: &str, word: &str) -> bool {
 
 #[test]
 fn every_dependency_is_used() {
-    let of_crates = crates().into_iter().filter(|name| name != FEATURES_ONLY);
-    let mut packages: Vec<_> = of_crates.map(|name| format!("crates/{name}")).collect();
-    packages.extend([".".into(), "page".into(), "tests/consensus".into()]);
+    let of_crates = groups().into_keys().filter(|name| name != FEATURES_ONLY);
+    let mut packages: Vec<_> = of_crates.map(|name| folder(&name)).collect();
+    packages.extend([".", "page", "tests/consensus"].map(String::from));
+    let tools = folders("xtask").into_iter().filter(|name| name != "src");
+    packages.extend(tools.map(|name| format!("xtask/{name}")));
     let mut unused = Vec::new();
     for dir in packages {
         let source = match dir.as_str() {
