@@ -394,6 +394,8 @@ crates/host/presenter/src/js_api/arguments.rs BYTES_MAX bytes
     Arguments of a request, as JSON | It is rejected
 crates/host/presenter/src/js_api/arguments.rs SECONDS_MAX count
     Seconds that one request simulates | It is rejected
+crates/clients/cli-runtime/src/capture.rs BYTES_MAX bytes
+    Output of `run` | It is rejected once the command has ended
 crates/host/presenter/src/js_api/mod.rs QUEUE_MAX count
     Requests that wait | The next is rejected
 crates/host/presenter/src/js_api/mod.rs WATCHES_MAX count

@@ -2,11 +2,11 @@
 export interface Cluster {
   /**
    * Runs a command line in the workstation's shell, and lets time pass until it ends.
-   * A command that fails resolves too, with its exit code.
+   * A command that fails resolves too, with its exit code. One that waits for input rejects.
    */
   run(line: string, options?: RunOptions): Promise<RunResult>;
 
-  /** Lets time pass. Resolves with the seconds since the machines were powered on. */
+  /** Lets up to a day pass. Resolves with the seconds since the machines were powered on. */
   advance(seconds: number): Promise<number>;
 
   /** Applies manifests with kubectl. Rejects with kubectl's error if one is refused. */
@@ -21,7 +21,10 @@ export interface Cluster {
    */
   watch(resource: string, listener: (event: WatchEvent) => void, options?: Selection): Promise<() => Promise<void>>;
 
-  /** Goes to a time, in seconds since power-on. A command in the past starts a new branch of history. */
+  /**
+   * Goes to a time, in seconds since power-on, before any command that was issued then.
+   * From there, `advance` replays what followed, and a command starts a new branch of history.
+   */
   seek(seconds: number): Promise<number>;
 
   /** Resolves with an address that opens this moment in the playground at `page`. */
@@ -31,7 +34,7 @@ export interface Cluster {
 export interface ClusterOptions {
   /** The number of worker nodes; 3 by default. */
   workers?: number;
-  /** The number of control plane nodes; 3 by default. */
+  /** The number of control plane nodes: 1, 3 or 5; 3 by default. */
   masters?: number;
   /** The same seed and requests give the same results; 1 by default. */
   seed?: number;

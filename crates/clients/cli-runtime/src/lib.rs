@@ -5,6 +5,8 @@
 //!
 //! The `printers` only format: the apiserver chooses the columns of `kubectl get`.
 //!
+//! `capture` has the exact output of a command.
+//!
 //! `results` has what a command did. kubectl derives its part from its requests and their responses
 //! (`process::recorder`). `declined!` and `format_declined!` put a mark into a refusal, so that it
 //! survives the program's own error handling. The process that prints it removes the mark and
@@ -12,6 +14,7 @@
 //! kubelet marks the stream's next message for kubectl. A stand-in for an HTTP response is
 //! `declined()`.
 
+pub mod capture;
 pub mod files;
 pub mod flags;
 pub mod printers;

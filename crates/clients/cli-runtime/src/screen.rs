@@ -5,6 +5,7 @@
 
 use std::sync::Arc;
 
+use super::capture::Capture;
 use super::text::Text;
 use orrery_api::Str;
 use orrery_sim::{Log, Time};
@@ -52,9 +53,6 @@ pub struct Line {
     /// The stream of the line's first characters.
     pub stream: Stream,
     pub text: Text,
-    /// Whether the screen ended the line, where the program printed no newline.
-    #[doc(hidden)]
-    pub lacks_newline: bool,
 }
 
 /// A command entered by the user.
@@ -75,6 +73,7 @@ pub struct Screen {
     commands: Log<Command>,
     /// The last line, if its newline has not been printed yet.
     partial_line: Option<Line>,
+    capture: Capture,
 }
 
 impl Screen {
@@ -118,6 +117,12 @@ impl Screen {
         output
     }
 
+    /// Returns the exact output of a command, unless another one has begun since.
+    #[doc(hidden)]
+    pub fn capture(&self, command: u64) -> Option<&Capture> {
+        (command + 1 == self.commands.end()).then_some(&self.capture)
+    }
+
     /// Discards all lines.
     pub fn clear(&mut self) {
         self.partial_line = None;
@@ -127,10 +132,11 @@ impl Screen {
     /// Starts a command, echoes it after the prompt and returns its number.
     pub fn begin(&mut self, now: Time, prompt: &str, typed: &str) -> u64 {
         let command = self.commands.end();
+        self.capture = Capture::default();
         for (at, line) in typed.lines().enumerate() {
             let prompt = if at == 0 { prompt } else { "> " };
             let text = Text::from(prompt).with(line);
-            self.push(Line { command, stream: Stream::Typed, text, lacks_newline: false });
+            self.push(Line { command, stream: Stream::Typed, text });
         }
         self.commands.push(Command { typed: typed.into(), started: now, ended: None });
         self.commands.cut_front(self.commands.end().saturating_sub(COMMANDS_MAX as u64));
@@ -145,7 +151,7 @@ impl Screen {
     /// Completes the last line if its newline has not been printed.
     pub fn end_line(&mut self) {
         if let Some(line) = self.partial_line.take() {
-            self.push(Line { lacks_newline: true, ..line });
+            self.push(line);
         }
     }
 
@@ -160,6 +166,13 @@ impl Screen {
 
     /// Appends output of the last command.
     pub fn print(&mut self, chunk: &OutputChunk) {
+        self.capture.push(chunk.stream, chunk.text.as_str());
+        self.show(chunk);
+    }
+
+    /// Appends text that need not be the command's own, such as a hint.
+    #[doc(hidden)]
+    pub fn show(&mut self, chunk: &OutputChunk) {
         let command = self.commands.end().saturating_sub(1);
         let text = chunk.text.as_str();
         let is_ended = text.is_empty() || text.ends_with('\n');
@@ -174,7 +187,7 @@ impl Screen {
             let text = chunk.text.slice(line);
             let line = match self.partial_line.take() {
                 Some(partial_line) => Line { text: partial_line.text.with(text), ..partial_line },
-                None => Line { command, stream: chunk.stream, text, lacks_newline: false },
+                None => Line { command, stream: chunk.stream, text },
             };
             if at + 1 < count || is_ended {
                 self.push(line);

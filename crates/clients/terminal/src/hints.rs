@@ -112,7 +112,7 @@ impl Hints {
         for hint in self.pending.drain(..) {
             screen.end_line();
             let number = screen.lines_end();
-            screen.print(&OutputChunk::err(format!("{HINT_PREFIX}{hint}\n")));
+            screen.show(&OutputChunk::err(format!("{HINT_PREFIX}{hint}\n")));
             self.printed.push((number, hint));
             self.printed.cut_front(self.printed.end().saturating_sub(LINES_MAX as u64));
         }

@@ -55,6 +55,8 @@ pub use host::{
 };
 pub use message::Message;
 pub use orrery_cli_runtime::Timer;
+#[doc(hidden)]
+pub use orrery_cli_runtime::capture;
 pub use orrery_cli_runtime::files::{Files, ROOT};
 pub use orrery_cli_runtime::record::Record;
 pub use orrery_cli_runtime::screen::{Command, LINES_MAX, Line, Screen, Stream};

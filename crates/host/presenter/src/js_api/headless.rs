@@ -30,7 +30,8 @@ impl Headless {
     /// Fails if an option is unknown or invalid.
     pub fn new(options: &str) -> Result<Self, String> {
         let options = arguments::parse(options)?;
-        let options = arguments::options(&options, &["workers", "masters", "seed"])?;
+        // `web/engine` has used `baseUrl`.
+        let options = arguments::options(&options, &["workers", "masters", "seed", "baseUrl"])?;
         let usual = NewCluster::default();
         let workers = arguments::count(options.at("workers"), "workers", usual.workers)?;
         let masters = arguments::count(options.at("masters"), "masters", usual.masters)?;

@@ -42,6 +42,8 @@ enum Task {
     Advance(Time),
     /// Replays history up to this time, and simulates what lies beyond the head.
     Seek(Time),
+    /// Takes back the commands of the present instant.
+    Undo,
 }
 
 #[derive(Default)]
@@ -166,13 +168,28 @@ impl Task {
                 has_arrived.then(|| Ok(elapsed_seconds(session)))
             }
             Self::Seek(time) => {
-                if session.seek_on(SLICE) {
-                    *self = Self::Advance(*time);
+                if session.seek_on(SLICE) && session.play(*time, SLICE) < SLICE {
+                    undo_instant(session);
+                    *self = Self::Undo;
                 }
                 None
             }
+            Self::Undo => session.seek_on(SLICE).then(|| Ok(elapsed_seconds(session))),
         }
     }
+}
+
+/// Starts a seek to before the commands that were issued at the present time. A client reads the
+/// time, runs a command, and then expects a seek to that time to take the command back.
+fn undo_instant(session: &mut Session) {
+    let now = session.cluster().now();
+    let commands = session.commands();
+    let first = commands.partition_point(|issued| issued.at.time < now);
+    let Some(moment) = commands.get(first).map(|it| it.at).filter(|at| at.time == now) else {
+        return;
+    };
+    let undone = commands[first..].iter().take_while(|issued| issued.at == moment).count();
+    session.seek_exact(session.active(), moment, undone);
 }
 
 /// Returns the time since the machines were powered on.

@@ -9,15 +9,13 @@ use orrery_cluster::{Command, Limit, Session, run_of};
 use orrery_diagnosis::applied::apply_line;
 use orrery_scenario::user_file;
 use orrery_sim::{Duration, Time};
-use orrery_terminal::{
-    LINES_MAX, Run, RunStart, RunState, ShellAction, ShellView, Stream, Terminal,
-};
+use orrery_terminal::{Run, RunStart, RunState, ShellAction, ShellView, Stream, Terminal, capture};
 use orrery_timeline::StepSize;
 
 use super::{Outcome, SLICE, arguments};
 
-/// The file that `apply` writes.
-const FILE: &str = "page.yaml";
+/// The file that `apply` writes. It is hidden, so that it replaces none of the user's.
+const FILE: &str = ".apply.yaml";
 /// The default time limit. It exceeds the ten minutes after which a rollout gives up.
 const TIMEOUT: Duration = Duration::from_secs(900);
 /// The time that a program gets to end after Ctrl+C.
@@ -61,7 +59,7 @@ impl Line {
 
     /// Writes a text of manifests and image profiles to a file, and applies that.
     pub(super) fn apply(value: &Value, session: &mut Session) -> Result<Self, String> {
-        let text = arguments::text(value, "the manifest")?;
+        let text = arguments::text(value, "the manifest's YAML")?;
         if let Some(error) = user_file::profile_error(session.cluster().profiles(), FILE, text) {
             return Err(format!("{FILE}:{error}"));
         }
@@ -178,22 +176,13 @@ fn replace_shell(number: u8, session: &mut Session) {
     session.execute(Command::Shell(ShellAction::Close(number)));
 }
 
-/// Returns what a command wrote to a stream, without the terminal's own hints.
+/// Returns what a command wrote to a stream.
 fn printed(shell: ShellView<'_>, start: RunStart, stream: Stream) -> Result<String, String> {
-    let screen = shell.screen();
-    let own: Vec<_> = screen.lines().filter(|(_, line)| line.command == start.command).collect();
-    if own.len() >= LINES_MAX {
-        return Err(format!(
-            "the command ran, but printed more than the {LINES_MAX} lines that the terminal \
-             keeps; select less, or use list"
-        ));
-    }
-    let mut text = String::new();
-    for (at, line) in own {
-        if line.stream == stream && shell.hint_at(at).is_none() {
-            text += line.text.as_str();
-            text += if line.lacks_newline { "" } else { "\n" };
-        }
-    }
-    Ok(text)
+    let output = shell.screen().capture(start.command);
+    let output =
+        output.ok_or("the command ran, but the next one in its shell replaced its output")?;
+    output.text(stream).ok_or_else(|| {
+        let mebibytes = capture::BYTES_MAX >> 20;
+        format!("the command ran, but printed more than {mebibytes} MiB; select less, or use list")
+    })
 }

@@ -71,7 +71,7 @@ fn a_command_gives_its_streams_and_its_exit_code() {
     for (line, stdout, stderr, code) in [
         ("false", "", "", 1),
         ("echo a; echo b >&2; (exit 3)", "a\n", "b\n", 3),
-        ("printf a", "a", "", 0),
+        ("printf a; echo b >&2", "a", "b\n", 0),
         ("kubectl get pod nope", "", not_found, 1),
         ("kubectl get pods", "", "No resources found in default namespace.\n", 0),
         ("kubectl get ns default -o jsonpath={.kind}", "Namespace", "", 0),
@@ -82,6 +82,29 @@ fn a_command_gives_its_streams_and_its_exit_code() {
         ("sleep 600", "", "", 0),
     ] {
         assert_eq!(client.run(line), (stdout.into(), stderr.into(), code), "{line}");
+    }
+}
+
+#[test]
+fn the_output_is_longer_than_the_screen_and_has_no_hints() {
+    let mut client = Client::new();
+    assert_eq!(client.run("seq 6000").0.lines().count(), 6000);
+    let (_, stderr, _) = client.run("curl -sS 10.96.0.10 --max-time 1");
+    assert!(stderr.starts_with("curl: ") && stderr.lines().count() == 1, "{stderr}");
+}
+
+#[test]
+fn a_seek_takes_back_the_commands_of_its_instant() {
+    let mut client = Client::new();
+    client.run("kubectl create cm a");
+    for seconds in ["0", "20"] {
+        let saved = client.request("advance", seconds).unwrap().to_json();
+        client.run("kubectl delete cm a");
+        client.request("advance", "20").unwrap();
+        assert_eq!(client.request("seek", &saved).unwrap().to_json(), saved);
+        assert_eq!(client.run("kubectl get cm a -o name").0, "configmap/a\n");
+        client.request("advance", "30").unwrap();
+        assert_eq!(client.names(r#"{"resource": "cm"}"#), ["a", "kube-root-ca.crt"]);
     }
 }
 
@@ -100,7 +123,7 @@ fn a_command_that_would_not_end_is_stopped() {
         ("ssh node-1", "waits for input"),
         ("kubectl edit namespace default", "waits for input"),
         ("kubectl proxy", "serves a port"),
-        ("seq 6000", "more than the 5000 lines"),
+        ("seq 100000 > n; for i in $(seq 9); do cat n; done", "more than 4 MiB"),
     ] {
         let message = client.try_run(line).expect_err(line);
         assert!(message.contains(error), "{line}: {message}");
@@ -203,7 +226,7 @@ fn bad_arguments_are_refused_by_name() {
     for (method, value, error) in [
         ("run", r#"{"line": 1}"#, "the command must be a string"),
         ("run", r#"{"line": "ls", "options": {"timeout": -1}}"#, "timeout must be a number"),
-        ("apply", "{}", "the manifest must be a string"),
+        ("apply", "{}", "the manifest's YAML must be a string"),
         ("advance", "1e9", "seconds must be a number from 0 to 86400"),
         ("seek", "null", "seconds must be a number"),
         ("list", r#"{"resource": "pots"}"#, "no resource of the type \"pots\""),
