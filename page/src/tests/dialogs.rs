@@ -29,6 +29,7 @@ async fn open(dialog: Dialog) -> Fixture {
 async fn enter_submits_a_dialog() {
     let fixture = open(set_image()).await;
     type_into(FIELD, "nginx:1.28");
+    settle().await;
     press("Enter");
     settle().await;
     assert_eq!(fixture.commands(), ["kubectl set image deployment/web nginx=nginx:1.28"]);

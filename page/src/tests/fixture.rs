@@ -18,18 +18,23 @@ use orrery_view::library::Library;
 /// The ID of a button outside the component, which stands for whatever opened it.
 pub const OPENER: &str = "opener";
 
+thread_local! {
+    /// The latest component. A failed test drops nothing, so the next one must unmount it.
+    static MOUNTED: RefCell<Option<Box<dyn Any>>> = const { RefCell::new(None) };
+}
+
 /// A mounted component. Dropping it fails the test if a handler has panicked.
 pub struct Fixture {
     pub page: Page,
     is_shown: RwSignal<bool>,
     /// A panic in a handler is an uncaught error of the window, and would not fail the test.
     errors: Rc<RefCell<Vec<String>>>,
-    _mounted: Box<dyn Any>,
 }
 
 impl Fixture {
     /// Prepares a component, which `show` puts into the document.
     pub fn new(component: impl Fn(Page) -> AnyView + Send + Sync + 'static) -> Self {
+        drop(MOUNTED.take());
         let errors = Rc::new(RefCell::new(Vec::new()));
         let state = Rc::new(RefCell::new(None));
         let seen = errors.clone();
@@ -49,7 +54,8 @@ impl Fixture {
             }
         });
         let (page, is_shown) = state.take().unwrap();
-        Self { page, is_shown, errors, _mounted: Box::new(mounted) }
+        MOUNTED.set(Some(Box::new(mounted)));
+        Self { page, is_shown, errors }
     }
 
     pub async fn show(&self) {

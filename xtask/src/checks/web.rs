@@ -13,7 +13,7 @@ use crate::{Result, files, tools, web};
 const CHROMIUM_FLAGS: &str =
     r#"["--disable-background-networking", "--disable-component-update", "--disable-sync"]"#;
 
-/// Runs the tests of wasm-bindgen-test: the allocator's in Node.js, and the components' in Chromium.
+/// Runs wasm-bindgen-test: the allocator's tests in Node.js, and the components' in Chromium.
 pub fn unit_tests(options: &Options, _report: &mut Report) -> Result<()> {
     let capabilities = tools::scratch_dir()?.join("webdriver.json");
     let binary = tools::headless_shell().map_or_else(tools::chromium, Ok)?;
@@ -23,6 +23,8 @@ pub fn unit_tests(options: &Options, _report: &mut Report) -> Result<()> {
     let mut tests = tools::cargo();
     // The shipped page's profile, in which Leptos is compiled anyway.
     tests.args(["test", "--target", tools::WASM_TARGET, "--profile", "page", "--lib"]);
+    // Optimizing the tests themselves would double their build time.
+    tests.args(["--config", "profile.page.package.playground.opt-level=0"]);
     tests.args(["--no-fail-fast", "--package", "orrery-alloc", "--package", "playground"]);
     tests.env("CARGO_TARGET_WASM32_UNKNOWN_UNKNOWN_RUNNER", tools::bindgen(Bindgen::TestRunner)?);
     tests.env("CHROMEDRIVER", tools::chromedriver()?);
