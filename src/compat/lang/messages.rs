@@ -21,7 +21,7 @@ use orrery_i18n::{
     operations, overview, panels, raft, share, story, stress, timebar, traffic, workspace,
 };
 
-/// Defines a method for each `fn name(arguments) -> Type = body;`. `body` has the language by a name.
+/// Defines a method for each `fn name(arguments) -> Type = body;`, with the language as `$lang`.
 macro_rules! forward {
     (|$lang:ident|
      $($($word:ident)+ ($($arg:ident: $ty:ty),*) -> $output:ty = $body:expr;)*) => {
@@ -180,7 +180,8 @@ forward! {
         cluster::pod_name(name, status, owner).plain(lang);
     fn worker_name(name: &str, status: &str, pods: usize) -> String =
         cluster::worker_name(name, status, pods).plain(lang);
-    fn master_name(name: &str, power: &str) -> String = cluster::master_name(name, power).plain(lang);
+    fn master_name(name: &str, power: &str) -> String =
+        cluster::master_name(name, power).plain(lang);
     fn pods_count(pods: usize) -> String = cluster::pods_count(pods).text(lang);
     fn requested(pair: &str) -> String = cluster::requested(pair).plain(lang);
     fn map_title(masters: usize, workers: usize, pods: usize) -> String =

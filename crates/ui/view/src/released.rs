@@ -2,9 +2,17 @@
 
 use smol_str::SmolStr;
 
+use crate::embed::Pane;
 use crate::node::NodeCondition;
 use crate::pod::{PodDisplayState, PodView};
 use crate::raft::{Cables, EntryState, LogEdges, StabilityWarning, Timing};
+
+#[doc(hidden)]
+#[expect(non_upper_case_globals, reason = "it was a variant")]
+impl Pane {
+    #[deprecated(note = "renamed to `Map`")]
+    pub const Placement: Self = Self::Map;
+}
 
 #[doc(hidden)]
 impl NodeCondition {

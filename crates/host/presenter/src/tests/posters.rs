@@ -1,5 +1,5 @@
-//! Checks that `web/poster/posters.js` has the title and the picture of every entry of the library, and
-//! `web/poster/figures.js` the first step of every figure.
+//! Checks that `web/poster/posters.js` has the title and the picture of every entry of the library,
+//! and `web/poster/figures.js` the first step of every figure.
 
 use std::fmt::Write;
 

@@ -1,4 +1,5 @@
-//! The close-up of a component, as a tree of [`Element`]s that `style/close-up-component.css` lays out.
+//! The close-up of a component, as a tree of [`Element`]s that `style/close-up-component.css`
+//! lays out.
 
 mod apiserver;
 mod controllers;
