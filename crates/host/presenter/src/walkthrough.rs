@@ -307,7 +307,7 @@ impl Walkthrough<'_> {
                 | Intent::ShowRepeats(_)
                 | Intent::PlayBySteps(_)
                 | Intent::Compare(_)
-        );
+        ) || matches!(intent, Intent::JsApi(request) if !request.method.is_command());
         if self.state.is_autoplaying() && !is_passive {
             let is_navigation =
                 matches!(intent, Intent::Step { .. } | Intent::Beat { .. } | Intent::Seek(_));

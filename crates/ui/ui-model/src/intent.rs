@@ -207,6 +207,9 @@ impl Intent {
     /// Returns whether the session needs saving afterwards, which viewing it or opening a URL does
     /// not require.
     pub const fn needs_save(&self) -> bool {
+        if let Self::JsApi(request) = self {
+            return request.method.is_command();
+        }
         !matches!(
             self,
             Self::Check { .. }

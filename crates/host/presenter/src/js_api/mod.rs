@@ -79,6 +79,15 @@ impl JsApi {
         }
     }
 
+    /// Fails every request, and returns the last replies.
+    pub(crate) fn close(mut self, reason: &str) -> Vec<Reply> {
+        self.abandon(reason);
+        while let Some(request) = self.waiting.pop_front() {
+            self.respond(request.id, Err(reason.to_owned()));
+        }
+        self.replies
+    }
+
     /// Does one slice of the work for the oldest request.
     pub(crate) fn run_slice(&mut self, session: &mut Session) {
         let Some((id, mut task)) = self.current.take() else {

@@ -22,6 +22,9 @@ use crate::raft::sandbox::{self, StashedCluster, is_sandbox};
 use crate::tutorial::Tutorial;
 use crate::work::{Work, is_up};
 
+/// The error of a request of the JavaScript API whose session is gone.
+const REPLACED: &str = "the session was replaced before the request ended";
+
 impl Presenter {
     /// Displays a session, which boots if it is new, and discards what belonged to the last one.
     fn display(&mut self, session: Session) {
@@ -36,7 +39,7 @@ impl Presenter {
         self.activity.reset();
         self.console.reset();
         self.out.extend(self.presses.abandon());
-        self.js_api.abandon("the session was replaced before the request ended");
+        self.js_api.abandon(REPLACED);
         self.app.reset();
         self.traffic.reset();
         self.select(None);
@@ -270,6 +273,7 @@ impl Presenter {
         changes.extend(removals.into_iter().map(Change::Picture));
         changes.extend(self.console.removals().into_iter().map(Change::Console));
         changes.extend(self.presses.abandon());
+        changes.extend(self.js_api.close(REPLACED).into_iter().map(Change::JsApi));
         let mut settings = vec![
             Intent::Stream(self.activity.query),
             Intent::Network(self.network.open),

@@ -157,3 +157,17 @@ fn log_out_reaches_the_shell_that_is_logged_in() {
     page.press(&button);
     assert!(terminal(&page).logged_in().is_none() && terminal(&page).shell(1).unwrap().is_busy());
 }
+
+#[test]
+fn every_request_of_an_embed_is_answered_although_its_engine_stops() {
+    use orrery_protocol::host::Host;
+    use orrery_ui_model::js_api::{Method, Request};
+
+    let mut presenter = crate::Presenter::new(orrery_cluster::Config::bare(1, 0));
+    for id in [1, 2] {
+        presenter.send(Intent::JsApi(Request { id, method: Method::Advance, value: "1".into() }));
+    }
+    let (changes, _) = presenter.stop();
+    let is_error = |it: &&Change| matches!(it, Change::JsApi(it) if it.json().contains("replaced"));
+    assert_eq!(changes.iter().filter(is_error).count(), 2);
+}
