@@ -2,6 +2,7 @@
 //
 // Each is a single file, so it costs one request, and the one-file page can embed it.
 
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
@@ -39,14 +40,19 @@ const contains = (notice) => ({ banner: { js: `/*! Contains ${notice} */` } });
 const FFLATE = "fflate, MIT licence, (c) Arjun Barrett";
 
 /**
- * A classic script, which another origin loads without CORS.
- * @type {import("esbuild").BuildOptions}
+ * Bundles a classic script, which another origin loads without CORS.
+ * @param {string} entry
+ * @param {string} file
  */
-const CLASSIC = {
-  format: "iife",
-  banner: { js: '"use strict";' },
-  define: { "import.meta.url": "document.currentScript.src" },
-};
+async function bundleClassic(entry, file) {
+  const define = { "import.meta.url": "document.currentScript.src" };
+  await bundle(entry, file, { format: "iife", banner: { js: '"use strict";' }, define });
+  // A browser may decode it in the encoding of the page that loads it. esbuild escapes strings, but
+  // not regular expressions.
+  const escape = (/** @type {string} */ unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, "0")}`;
+  const path = join(dir, file);
+  writeFileSync(path, readFileSync(path, "utf8").replace(/[\u0080-\uffff]/g, escape));
+}
 
 await Promise.all([
   bundle("editor/editor.js", "lazy/editor.js", contains("CodeMirror 6, MIT licence, (c) Marijn Haverbeke and others")),
@@ -54,6 +60,6 @@ await Promise.all([
   bundle("pictures/video.js", "lazy/pictures-video.js", contains("Mediabunny, MPL-2.0, source at https://github.com/Vanilagy/mediabunny")),
   bundle("scorm/index.js", "lazy/scorm.js", contains(`${FFLATE}; noble-hashes, MIT licence, (c) Paul Miller`)),
   bundle("embed/orrery.js", "embed/orrery.js"),
-  bundle("embed/orrery.js", "embed/orrery.classic.js", CLASSIC),
-  bundle("embed/tutorial.js", "embed/tutorial.js", CLASSIC),
+  bundleClassic("embed/orrery.js", "embed/orrery.classic.js"),
+  bundleClassic("embed/tutorial.js", "embed/tutorial.js"),
 ]);
