@@ -35,7 +35,8 @@ fn read_all(path: &Path) -> String {
 
 #[test]
 fn no_text_has_a_second_name_for_an_action() {
-    let texts = read_all(Path::new("src")).replace(include_str!("names_tests.rs"), "");
+    let own = read_all(Path::new("src")).replace(include_str!("names_tests.rs"), "");
+    let texts = own + &read_all(Path::new("../../findings/finding-texts/src"));
     // A term that a lesson defines is followed by its English form, and is no control.
     let lessons = read_all(Path::new("../../../examples/lessons")).replace("**(", "(");
     let mut errors = Vec::new();
