@@ -8,6 +8,7 @@ import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
+import { pods } from "./lib/screen.mjs";
 import { test } from "./lib/test.mjs";
 
 const inCheckout = (path) => fileURLToPath(new URL(`../../${path}`, import.meta.url));
@@ -60,14 +61,14 @@ test("clusters of one seed agree, and share nothing", async () => {
   const manifest = readFileSync(inCheckout("examples/deployment.yaml"), "utf8");
   const deploy = async (cluster) => {
     // Requests that are not awaited keep their order.
-    const [, , pods] = await Promise.all([cluster.apply(manifest), cluster.advance(30), cluster.list("pods")]);
-    return pods;
+    const [, , listed] = await Promise.all([cluster.apply(manifest), cluster.advance(30), cluster.list("pods")]);
+    return listed;
   };
-  const pods = await deploy(one);
-  assert.deepEqual(pods.map(({ status }) => status.phase), ["Running", "Running", "Running"]);
+  const first = await deploy(one);
+  assert.deepEqual(first.map(({ status }) => status.phase), ["Running", "Running", "Running"]);
   assert.deepEqual(await twin.list("pods"), []);
-  assert.deepEqual(await deploy(twin), pods);
-  assert.notDeepEqual(await deploy(other), pods);
+  assert.deepEqual(await deploy(twin), first);
+  assert.notDeepEqual(await deploy(other), first);
   assert.match((await one.run("kubectl explain pod.spec.nodeName")).stdout, /NodeName indicates/);
 });
 
@@ -101,6 +102,6 @@ test("a bundled page runs the example, and npx serves the page that its link ope
   assert.equal(page.frames().length, 1);
 
   await page.goto(link);
-  await page.locator('.map [aria-label*="web-"][aria-label*="Running"]').first().waitFor();
+  await pods(page, "ready").first().waitFor();
   await context.close();
 });

@@ -24,10 +24,9 @@ assert.ok(!(await isServed("missing")), "a missing file is an error");
 const browser = await chromium.launch({ executablePath: process.env.CHROME });
 try {
   const page = await browser.newPage({ locale: "en" });
-  page.setDefaultTimeout(SECONDS_MAX * 1000);
   await page.goto(url);
   await page.getByRole("button", { name: "Apply" }).first().click();
-  await page.getByRole("log").getByText("created").first().waitFor({ state: "attached" });
+  await page.locator(".pod-card").first().waitFor({ timeout: SECONDS_MAX * 1000 });
 } finally {
   await browser.close();
 }
