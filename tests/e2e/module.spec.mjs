@@ -77,7 +77,7 @@ test("bad arguments and a failed download reject with a reason", async () => {
   await assert.rejects(createCluster(3), /the options must be an object/);
   await assert.rejects(createCluster({ workers: NaN }), /workers cannot be "NaN"/);
   await assert.rejects(createCluster({ nodes: 3 }), /unknown option "nodes"/);
-  await assert.rejects(createCluster({ baseUrl: "k8s" }), /baseUrl must be a URL/);
+  await assert.rejects(createCluster({ baseUrl: "k8s" }), /baseUrl must be an absolute URL/);
   await assert.rejects(createCluster({ baseUrl: `${address}missing` }), /cannot load the engine from http.*missing\/lazy\/.*: HTTP 404/);
   const cluster = await createCluster({ masters: 1, workers: 1 });
   await assert.rejects(cluster.run(), /the command must be a string/);
@@ -100,6 +100,7 @@ test("a bundled page runs the example, and npx serves the page that its link ope
   const { stdout, link } = await (await page.waitForFunction("window.result")).jsonValue();
   assert.equal(stdout, CREATED);
   assert.equal(page.frames().length, 1);
+  assert.equal((await fetch(`${address}embed/orrery.js`)).headers.get("access-control-allow-origin"), "*");
 
   await page.goto(link);
   await pods(page, "ready").first().waitFor();

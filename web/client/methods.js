@@ -47,7 +47,7 @@ export function clusterMethods(connection, playground) {
  * @param {string} name What an error calls it.
  */
 export function absoluteUrl(address, name) {
-  const error = new TypeError(`${name} must be a URL, not ${toJson(address)}`);
+  const error = new TypeError(`${name} must be an absolute URL, not ${toJson(address)}`);
   if (typeof address !== "string" && !(address instanceof URL)) throw error;
   try {
     return new URL(address, globalThis.document?.baseURI ?? globalThis.location?.href);

@@ -110,6 +110,7 @@ export function embed(target, options = {}) {
   if (options.load !== "eager") frame.loading = "lazy";
   frame.style.cssText = "width:100%;height:100%;border:0;display:block";
   const parent = target.append ? target : document.querySelector(target);
+  if (!parent) throw new Error(`no element matches ${target}`);
   const file = lessonUrl(options.src);
   const url = frameUrl(file ? { ...options, src: "" } : options);
   if (parent.isConnected && !url.searchParams.has("theme")) {

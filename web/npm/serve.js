@@ -34,7 +34,15 @@ if (help) {
 if (!/^\d+$/.test(port) || Number(port) > 65535) fail("--port needs a number from 0 to 65535");
 
 const page = fileURLToPath(new URL("page", import.meta.url));
-const server = createServer(sirv(page, { etag: true, setHeaders: (response) => response.setHeader("Cache-Control", "no-cache") }));
+
+/** @param {import("node:http").ServerResponse} response */
+function setHeaders(response) {
+  response.setHeader("Cache-Control", "no-cache");
+  // A site under development has another port, and loads the embed's module or the engine from here.
+  response.setHeader("Access-Control-Allow-Origin", "*");
+}
+
+const server = createServer(sirv(page, { etag: true, setHeaders }));
 server.on("error", (error) => fail(`cannot listen on port ${port}: ${error.message}; choose another with --port`));
 server.listen(Number(port), HOST, () => {
   const address = /** @type {import("node:net").AddressInfo} */ (server.address());

@@ -53,8 +53,8 @@ cargo xtask COMMAND
   test ci                 run what CI adds: lints, unit tests, and the shipped page in Chromium
   test all [STEP...]      run every step, or these, with many seeds and in every browser
   test STEP... [-- ARG...]
-                          run these steps: engine lint unit programs install wasm replay size e2e trunk
-                          (native is engine, unit and programs; ARG filters one step's tests)
+                          run these steps: engine lint unit programs install wasm replay size e2e
+                          trunk (native is engine, unit and programs; ARG filters one step)
   test quick              test the changed crates, the style rules and the scenarios
   bench [NAME...] [--browser]
                           run benchmarks natively, or in a headless browser

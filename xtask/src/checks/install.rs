@@ -119,8 +119,8 @@ fn example() -> String {
     code.map(|line| format!("{line}\n")).collect()
 }
 
-/// Installs the binary from the repository at `url`, and returns its path. The debug profile halves
-/// the time.
+/// Installs the binary from the repository at `url`, and returns its path. The debug profile
+/// compiles sooner.
 fn install(home: &Path, url: &str, is_offline: bool) -> Result<PathBuf> {
     step("installing orrery", || {
         let mut cargo = tools::cargo();
