@@ -13,6 +13,14 @@ use crate::{Result, files, tools, web};
 const CHROMIUM_FLAGS: &str =
     r#"["--disable-background-networking", "--disable-component-update", "--disable-sync"]"#;
 
+/// How the tested packages differ from the shipped ones. The components' tests compile sooner
+/// unoptimized, and the allocator's arithmetic is checked as in a debug build.
+const TEST_SETTINGS: [&str; 3] = [
+    "playground.opt-level=0",
+    "orrery-alloc.debug-assertions=true",
+    "orrery-alloc.overflow-checks=true",
+];
+
 /// Runs wasm-bindgen-test: the allocator's tests in Node.js, and the components' in Chromium.
 pub fn unit_tests(options: &Options, _report: &mut Report) -> Result<()> {
     let capabilities = tools::scratch_dir()?.join("webdriver.json");
@@ -23,8 +31,9 @@ pub fn unit_tests(options: &Options, _report: &mut Report) -> Result<()> {
     let mut tests = tools::cargo();
     // The shipped page's profile, in which Leptos is compiled anyway.
     tests.args(["test", "--target", tools::WASM_TARGET, "--profile", "page", "--lib"]);
-    // Optimizing the tests themselves would double their build time.
-    tests.args(["--config", "profile.page.package.playground.opt-level=0"]);
+    for setting in TEST_SETTINGS {
+        tests.args(["--config", &format!("profile.page.package.{setting}")]);
+    }
     tests.args(["--no-fail-fast", "--package", "orrery-alloc", "--package", "playground"]);
     tests.env("CARGO_TARGET_WASM32_UNKNOWN_UNKNOWN_RUNNER", tools::bindgen(Bindgen::TestRunner)?);
     tests.env("CHROMEDRIVER", tools::chromedriver()?);
