@@ -18,7 +18,7 @@ use super::raft::steps::requested_key;
 use super::stepping::Skip;
 
 /// Maximum number of events per slice. An event takes 3 to 10 µs in a browser.
-const SLICE: u64 = 128;
+pub(crate) const SLICE: u64 = 128;
 /// Maximum number of events per slice while playing. The first event of a kind is many times
 /// slower, and a frame must not wait for many of those.
 const SLICE_PLAYED: u64 = 16;

@@ -22,12 +22,11 @@ use orrery_sim::Time;
 use orrery_ui_model::js_api::{Method, Reply, Request};
 
 use crate::document;
+use crate::work::SLICE;
 pub use headless::Headless;
 use objects::{Selection, Watch};
 use run::Line;
 
-/// Maximum number of events per slice.
-const SLICE: u64 = 128;
 /// Maximum number of requests that wait.
 const QUEUE_MAX: usize = 10_000;
 /// Maximum number of open watches.

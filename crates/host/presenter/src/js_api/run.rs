@@ -12,7 +12,8 @@ use orrery_sim::{Duration, Time};
 use orrery_terminal::{Run, RunStart, RunState, ShellAction, ShellView, Stream, Terminal, capture};
 use orrery_timeline::StepSize;
 
-use super::{Outcome, SLICE, arguments};
+use super::{Outcome, arguments};
+use crate::work::SLICE;
 
 /// The file that `apply` writes. It is hidden, so that it replaces none of the user's.
 const FILE: &str = ".apply.yaml";
