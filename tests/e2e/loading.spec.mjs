@@ -1,13 +1,18 @@
-// How the page loads, and what it keeps when a download fails or the engine crashes.
+// How the page loads, and what it keeps when a download stalls or fails, or the engine crashes.
 
 import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { constants, gunzipSync } from "node:zlib";
 import { assertAccessible } from "./lib/accessibility.mjs";
+import { apart, inView, uncut, violations } from "./lib/layout.mjs";
 import { failures, files, hold, outage } from "./lib/network.mjs";
-import { variants } from "./lib/playground.mjs";
+import { sizes, variants } from "./lib/playground.mjs";
 import { cases, isExhaustive, twins } from "./lib/scope.mjs";
 import { chooseFrom, nodes, output, paste, printed, run, see } from "./lib/screen.mjs";
-import { playground, test } from "./lib/test.mjs";
-import { elapse, idle, ready } from "./lib/wait.mjs";
+import { dist } from "./lib/server.mjs";
+import { playground, test, usePlayground } from "./lib/test.mjs";
+import { elapse, eventually, idle, ready } from "./lib/wait.mjs";
 
 const MANIFEST = "apiVersion: v1\nkind: Namespace\nmetadata:\n  name: early\n";
 const EDITOR_SCRIPT = /\/editor\.js$/;
@@ -187,6 +192,76 @@ test("Retry recovers from the loss of any other file, also in an embed", async (
     await test.step(`${file} in an embed`, () => failAndRecover(file, failures["not found"], embed));
   }
 });
+
+/** A connection on which the next response for a file stops halfway. */
+const stalling = {
+  /** Returns what the server sees of that download: its `requests`, the bytes `sent`, and whether it `isClosed`. `trickle` sends more. */
+  next(pattern) {
+    return (this.stall = { pattern, requests: 0, isClosed: false });
+  },
+  send(response, body) {
+    const { stall } = this;
+    if (!stall?.pattern.test(response.req.url) || ++stall.requests > 1) return response.end(body);
+    stall.sent = body.subarray(0, body.length / 2);
+    stall.trickle = (at) => response.write(body.subarray(stall.sent.length + at * 1000, stall.sent.length + (at + 1) * 1000));
+    response.on("close", () => (stall.isClosed = true)).write(stall.sent);
+  },
+};
+const stallingSite = usePlayground({ connection: stalling, gzip: true, cacheable: true });
+
+test("a slow download shows its progress, and a stalled one starts again without losing the work", async () => {
+  const engine = stalling.next(files.engineWasm);
+  const [variant] = variants;
+  await stallingSite.visit({ ...variant, size: sizes.laptop, cold: true, failedLoads: [files.engineWasm] }, async (page) => {
+    const bar = page.getByRole("progressbar", { name: "다운로드 진행률" });
+    await bar.waitFor();
+    const [pageSize, engineSize] = [files.pageWasm, files.engineWasm].map((pattern) => {
+      const path = stallingSite.server.requests.find((path) => pattern.test(path));
+      return readFileSync(join(dist, path.slice(new URL(stallingSite.server.url).pathname.length))).length;
+    });
+    const arrived = gunzipSync(engine.sent, { finishFlush: constants.Z_SYNC_FLUSH }).length;
+    const percent = (100 * (pageSize + arrived)) / (pageSize + engineSize);
+    await eventually(async () => assert.ok(Math.abs((await bar.getAttribute("value")) - percent) < 2, "it counts uncompressed bytes"));
+    await queueWork(page);
+
+    for (let second = 0; second < 11; second += 1) {
+      engine.trickle(second);
+      await elapse(page, 1000);
+    }
+    assert.match(await page.locator("#notices").innerText(), /^다운로드 중…\s+\d+%$/, "a trickle is no stall");
+
+    await see(page, "#download-stalled", "다운로드가 멈췄습니다");
+    await assertAccessible(page);
+    for (const size of [sizes.phone, sizes.laptop]) {
+      await page.setViewportSize(size);
+      const rules = [inView("#download-restart"), uncut("#download-stalled"), apart("#notices", ".page")];
+      await eventually(async () => assert.deepEqual(await violations(page, rules), []));
+    }
+    assert.equal(engine.requests, 1, "it starts again only on request");
+    await page.locator("#download-restart").click();
+    await assertWorkDone(page);
+    assert.deepEqual([engine.requests, engine.isClosed], [2, true]);
+    await bar.waitFor({ state: "hidden" });
+    assert.equal(await page.locator("#notices").innerText(), "");
+  });
+});
+
+for (const file of cases(["pageWasm"], ["engineScript", "examples"])) {
+  test(`an embed recovers from a stalled download (${file})`, async () => {
+    const download = stalling.next(files[file]);
+    // The page cannot abort an import or a preload.
+    const failedLoads = file === "examples" ? [files[file]] : [];
+    const embed = { query: { embed: "1" }, size: { width: 700, height: 420 }, cold: true, waitFor: "#download-stalled", failedLoads };
+    await stallingSite.visit(embed, async (page) => {
+      assert.match(await page.locator("#notices").innerText(), /^The download has stalled\s+Try again$/);
+      await page.locator("#download-restart").click();
+      await ready(page);
+      await assertFirstCluster(page);
+      assert.equal(download.requests, 2);
+      await page.locator("#download-progress").waitFor({ state: "hidden" });
+    });
+  });
+}
 
 /** Runs in the page. Chromium does this to concurrent downloads that are too large for its cache. */
 function breakCachedEngine() {

@@ -9,6 +9,7 @@ import { readFile } from "node:fs/promises";
 import { createServer } from "node:http";
 import { extname, join, normalize, resolve, sep } from "node:path";
 import { fileURLToPath } from "node:url";
+import { gzipSync } from "node:zlib";
 
 const built = fileURLToPath(new URL("../../../dist", import.meta.url));
 export const dist = resolve(process.env.ORRERY_DIST || built) + sep;
@@ -26,9 +27,10 @@ const types = {
 
 /**
  * Serves the directory `files` under `basePath` until `close()`. With `compressed`, it sends the
- * Brotli-compressed copies, as a production server would; `cacheable` adds a cache header, and a
- * `connection` slows the responses. The result has the page's `url` and `requests`, the path of
- * every request so far. A `plain` server sends neither the policy nor a CORS header.
+ * Brotli-compressed copies, as a production server would, and with `gzip` it compresses each file
+ * itself, as GitHub Pages does. `cacheable` adds a cache header, and a `connection` slows the
+ * responses. The result has the page's `url` and `requests`, the path of every request so far. A
+ * `plain` server sends neither the policy nor a CORS header.
  *
  * The service worker is an empty file unless `serviceWorker` is set, because only Playwright can
  * block one. After a change of the files, `refresh()` makes the server read them again.
@@ -37,6 +39,7 @@ export async function startServer({
   files = dist,
   basePath = "/a/folder/",
   compressed = false,
+  gzip = false,
   cacheable = false,
   plain = false,
   serviceWorker = false,
@@ -49,7 +52,7 @@ export async function startServer({
     requests.push(pathname);
     if (cacheable) response.setHeader("cache-control", "max-age=600");
     if (!responses.has(pathname)) {
-      responses.set(pathname, loadResponse(pathname, { files, basePath, compressed, plain, serviceWorker }));
+      responses.set(pathname, loadResponse(pathname, { files, basePath, compressed, gzip, plain, serviceWorker }));
     }
     responses.get(pathname).then(
       ([headers, body]) => connection.send(response.writeHead(200, headers), body),
@@ -68,7 +71,7 @@ export async function startServer({
   };
 }
 
-async function loadResponse(path, { files, basePath, compressed, plain, serviceWorker }) {
+async function loadResponse(path, { files, basePath, compressed, gzip, plain, serviceWorker }) {
   if (!path.startsWith(basePath)) throw new Error("outside the base path");
   const name = path.slice(basePath.length);
   const file = join(files, normalize(/(^|\/)$/.test(name) ? `${name}index.html` : name));
@@ -81,6 +84,10 @@ async function loadResponse(path, { files, basePath, compressed, plain, serviceW
   headers["access-control-allow-origin"] = "*";
   if (extname(file) === ".html") headers["content-security-policy"] = policyFor(String(body));
   if (compressed) return [{ ...headers, "content-encoding": "br" }, await readFile(`${file}.br`)];
+  if (gzip) {
+    const packed = gzipSync(body, { level: 1 });
+    return [{ ...headers, "content-encoding": "gzip", "content-length": packed.length }, packed];
+  }
   return [headers, body];
 }
 
