@@ -41,7 +41,7 @@ pub fn sync_url(page: Page) {
         page.centre.track();
         let table = page.layout.as_table.get();
         // In an embed, `view` lists the available panes, not the visible one.
-        if before.is_some() && !page.embed {
+        if before.is_some() && !page.mode.is_embed() {
             url::write(&[("view", url::view_name(page)), ("as", table.then_some("table"))], false);
         }
     });

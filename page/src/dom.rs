@@ -163,7 +163,7 @@ pub fn on_media_change(query: &str, callback: impl Fn() + 'static) {
 }
 
 pub fn prefers_reduced_motion() -> bool {
-    media("(prefers-reduced-motion: reduce)")
+    media(REDUCED_MOTION)
 }
 
 /// Calls `callback` with the inner width and height of `element`, initially, on every resize and
@@ -294,3 +294,5 @@ pub fn call(object: &JsValue, name: &str, arguments: &[&JsValue]) -> Option<JsVa
 pub fn select_text(event: web_sys::FocusEvent) {
     event_target::<web_sys::HtmlInputElement>(&event).select();
 }
+
+pub const REDUCED_MOTION: &str = "(prefers-reduced-motion: reduce)";

@@ -179,7 +179,7 @@ fn App(examples: Option<String>) -> impl IntoView {
     story::follow(page);
     picture_choice::follow(page);
     traffic::follow(page);
-    if page.embed {
+    if page.mode.is_embed() {
         // The loading shell stays until the embed is ready to replace it.
         return (move || page.workspace.get().map(embed::embed)).into_any();
     }

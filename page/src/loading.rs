@@ -30,7 +30,7 @@ pub fn LoadingProgress() -> impl IntoView {
             </div>
         </Show>
         <Show when=move || {
-            page.embed && page.engine.is_needed.get() && page.engine.shows_recording.get()
+            page.mode.is_embed() && page.engine.is_needed.get() && page.engine.shows_recording.get()
         }>
             <p class="loading-engine" role="status">{t(&texts::LOADING_ENGINE)}</p>
         </Show>

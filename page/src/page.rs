@@ -16,13 +16,13 @@ use orrery_ui_model::shells::ShellInput;
 use orrery_view::editor::Caret;
 use orrery_view::layout::prints_answer;
 use orrery_view::library::Library;
-use orrery_view::story::StoryAction;
 use orrery_view::subject::{ObjectId, Subject};
 
 use crate::engine::Engine;
-use crate::store::ViewStore;
+use crate::store::{ModeSignal, ViewStore};
 use crate::url::{self, UrlParams};
 use crate::{appearance, close_up, inspector, layout, learn, playback, story, stress, toasts};
+use orrery_ui_model::mode::Frame;
 
 /// The view shown in the center of the page.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
@@ -117,8 +117,7 @@ pub struct Page {
     /// The selection, which a worker confirms later.
     pub selected: RwSignal<Option<Subject>>,
 
-    /// Whether the page is embedded in another.
-    pub embed: bool,
+    pub mode: ModeSignal,
     pub lang: RwSignal<Lang>,
     /// Whether the theme is dark.
     pub dark: RwSignal<bool>,
@@ -155,14 +154,14 @@ pub fn page() -> Page {
 impl Page {
     /// Creates a page configured by `params`, waiting for an engine with this seed.
     pub fn new(params: &UrlParams, seed: u64, library: Library) -> Self {
-        let store = ViewStore::new();
+        let store = ViewStore::new(if params.embed { Frame::Embed } else { Frame::Page });
         let lang = RwSignal::new(params.lang);
         let toasts = toasts::ToastState::new(lang);
         let page = Self {
             engine: Engine::new(Relay::with_library(seed, &library)),
             store,
             selected: RwSignal::new(None),
-            embed: params.embed,
+            mode: store.mode,
             lang,
             dark: RwSignal::new(params.dark),
             single_keys: RwSignal::new(true),
@@ -198,8 +197,8 @@ impl Page {
     pub fn show_view(self, centre: Centre) {
         if self.centre.get_untracked() != centre {
             // An embed must not add to the host page's history.
-            url::write(&[("view", centre.slug())], !self.embed);
-            if centre == Centre::Raft && !self.embed {
+            url::write(&[("view", centre.slug())], !self.mode.is_embed());
+            if centre == Centre::Raft && !self.mode.is_embed() {
                 self.send(Intent::PreferSandbox);
             }
         }
@@ -228,8 +227,9 @@ impl Page {
 
     /// Brings a panel into view. The Raft view has no editor, so it gives way to the cluster.
     pub fn show_panel(self, panel: LayoutPanel) {
-        let is_raft = untrack(|| self.centre.get() == Centre::Raft && !self.store.has_lesson());
-        if panel == LayoutPanel::Editor && is_raft && !self.embed {
+        let is_raft =
+            untrack(|| self.centre.get() == Centre::Raft && !self.store.mode.has_lesson());
+        if panel == LayoutPanel::Editor && is_raft && !self.mode.is_embed() {
             self.show_view(Centre::Map);
         }
         if panel == LayoutPanel::Editor {
@@ -260,11 +260,19 @@ impl Page {
         }
     }
 
-    /// Opens the story of a command at its first step. Closing it returns to the present.
-    pub fn open_trace(self, command: Subject) {
-        if let Subject::Command(number) = command {
-            self.send(Intent::Story(StoryAction::Open(number)));
-        }
+    /// Calls `then` once the engine has worked out the story that was asked for, unless that takes
+    /// too long or there is none.
+    pub fn after_story(self, then: Box<dyn FnOnce()>) {
+        const POLL_MILLIS: u32 = 16;
+        const POLLS_MAX: u32 = 600;
+        leptos::task::spawn_local(async move {
+            for _ in 0..POLLS_MAX {
+                if self.mode.is_replaying() {
+                    return then();
+                }
+                gloo_timers::future::TimeoutFuture::new(POLL_MILLIS).await;
+            }
+        });
     }
 
     /// Ends the branch comparison, if one is open.
@@ -337,17 +345,14 @@ impl Page {
     /// Selects `subject`, and opens Details unless the picture itself tells of it.
     pub fn select(self, subject: Subject) {
         let has_details = match subject {
-            Subject::Command(_) | Subject::Script => false,
+            Subject::Command(_) | Subject::Incident(_) => return story::open(self, subject),
+            Subject::Script => false,
             Subject::Place(_) | Subject::Message(_) => self.centre.get_untracked() != Centre::Raft,
             _ => true,
         };
-        let is_trace = matches!(subject, Subject::Command(_));
         self.send(Intent::Select(Some(subject)));
         if has_details {
             self.show_details();
-        } else if is_trace {
-            self.layout.close_details();
-            self.layout.panel.set(LayoutPanel::Centre);
         }
     }
 
@@ -358,7 +363,8 @@ impl Page {
                 intent @ (Intent::Run(_) | Intent::Install(..) | Intent::Override(..)),
             ) => {
                 // The Raft view shows its client's answers itself.
-                let has_terminal = !self.embed && self.centre.get_untracked() != Centre::Raft;
+                let has_terminal =
+                    !self.mode.is_embed() && self.centre.get_untracked() != Centre::Raft;
                 let is_question = matches!(&intent, Intent::Run(line) if prints_answer(line));
                 if is_question && has_terminal
                     || self.layout.panel.get_untracked() == LayoutPanel::Activity
@@ -409,7 +415,7 @@ impl Page {
     /// Calls `then` once the engine has replaced a recorded lesson, and responded.
     pub fn after_engine(self, then: Box<dyn FnOnce()>) {
         const POLL_INTERVAL: Duration = Duration::from_millis(50);
-        if self.embed && self.engine.shows_recording.get_untracked() {
+        if self.mode.is_embed() && self.engine.shows_recording.get_untracked() {
             self.update_relay(Relay::request_engine);
             return set_timeout(move || self.after_engine(then), POLL_INTERVAL);
         }

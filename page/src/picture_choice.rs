@@ -118,8 +118,8 @@ fn citations(page: Page) -> Vec<Citation> {
 
 /// Returns the query parameters with which a link shows the present picture.
 pub fn params(page: Page) -> Vec<(&'static str, String)> {
-    let close_up = page.store.close_up.get_untracked().filter(|_| !page.store.has_lesson());
-    let component = page.store.component.get_untracked().filter(|_| !page.store.has_lesson());
+    let close_up = page.store.close_up.get_untracked().filter(|_| !page.mode.has_lesson());
+    let component = page.store.component.get_untracked().filter(|_| !page.mode.has_lesson());
     let pod = close_up.map(|it| format!("{}/{}", it.pod.namespace, it.pod.name));
     let zoom = pod.or(component.map(|it| it.component.name()));
     let value = |setting: &str| match setting {
@@ -137,7 +137,7 @@ pub fn ShowEverything() -> impl IntoView {
     let is_from_url =
         move || lesson.with(|it| it.as_ref().is_none_or(|it| it.step.focus == Focus::default()));
     let is_offered =
-        move || !page.embed && is_from_url() && page.store.focus.with(Focus::is_limited);
+        move || !page.mode.is_embed() && is_from_url() && page.store.focus.with(Focus::is_limited);
     let show = move |_| {
         url::write(&SETTINGS.map(|setting| (setting, None)), false);
         page.store.focus.set(Focus::default());

@@ -38,7 +38,7 @@ impl Playback {
 pub fn is_held(page: Page) -> bool {
     page.playback.is_paused.get_value()
         || steps_raft(page)
-        || page.store.has_walkthrough()
+        || page.mode.get().holds_time()
         || page.store.clock.with(|it| it.is_rewound())
         || page.store.interactive.get().is_some_and(|it| it.step.phase != Phase::Working)
 }
@@ -47,7 +47,7 @@ pub fn is_held(page: Page) -> bool {
 pub fn follow(page: Page, intent: &Intent) {
     match intent {
         // A pause within a story ends with it.
-        _ if page.store.story.with_untracked(Option::is_some) => {}
+        _ if page.mode.is_replaying() => {}
         Intent::Step { grain: StepSize::Walkthrough, .. } | Intent::Seek(SeekTo::Now) => {}
         Intent::Play | Intent::CreateCluster(_) => page.playback.set_paused(false),
         Intent::Pause | Intent::Step { .. } | Intent::Seek(_) if !steps_raft(page) => {
@@ -59,5 +59,5 @@ pub fn follow(page: Page, intent: &Intent) {
 
 /// Returns whether the Raft view sets the pace. A pause there does not hold in other views.
 fn steps_raft(page: Page) -> bool {
-    page.centre.get_untracked() == Centre::Raft && !page.store.is_interactive()
+    page.centre.get_untracked() == Centre::Raft && !page.mode.is_interactive()
 }

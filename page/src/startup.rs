@@ -26,8 +26,13 @@ pub fn start(page: Page, first: FirstCluster) {
             spawn(provide_descriptions(page));
         }
     });
-    if first.is_default && !page.embed {
+    if first.is_default && !page.mode.is_embed() {
         spawn(async move { _ = show_recording(page, "preview").await });
+        spawn(async move {
+            if let Some(story) = engine::recording("story").await {
+                page.update_relay(|relay| relay.offer_story(story));
+            }
+        });
     }
     spawn(async move {
         if !workspace::may_play_recording(page) || !show_recording(page, "recording").await {

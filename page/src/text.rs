@@ -59,6 +59,12 @@ fn plain(bit: TextSpan) -> AnyView {
     match bit {
         TextSpan::Text(text) => text.to_string().into_any(),
         TextSpan::Strong(text) => view! { <strong>{text.to_string()}</strong> }.into_any(),
+        TextSpan::Actor(text) => {
+            view! { <span class="sentence__actor">{text.to_string()}</span> }.into_any()
+        }
+        TextSpan::Watch(text) => {
+            view! { <span class="sentence__watch">{text.to_string()}</span> }.into_any()
+        }
         TextSpan::Mono(text) | TextSpan::Link(text, _) => {
             view! { <span class="sentence__mono">{text.to_string()}</span> }.into_any()
         }

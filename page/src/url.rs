@@ -154,5 +154,5 @@ pub fn set(url: &str, state: &JsValue, push: bool) {
 
 /// Returns whether the page has an editor; an embed has one if its address asks for it.
 pub fn shows_editor(page: Page) -> bool {
-    !page.embed || Pane::parse(&param("view")).contains(&Pane::Yaml)
+    !page.mode.is_embed() || Pane::parse(&param("view")).contains(&Pane::Yaml)
 }

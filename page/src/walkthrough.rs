@@ -1,9 +1,9 @@
-//! Walkthroughs: the numbered steps of a command trace or a chain of causes.
+//! Walkthroughs: the numbered steps of a request or a chain of causes.
 
 use leptos::html;
 use leptos::prelude::*;
 
-use super::centre::caption::look_inside;
+use super::close_up::zoom_component;
 use super::derived::memo;
 use super::dom;
 use super::icons::Icon;
@@ -14,14 +14,15 @@ use super::widgets::Button;
 use orrery_i18n::{panels, pod_card, story};
 use orrery_ui_model::intent::Intent;
 use orrery_view::clock::{SeekTo, StepSize};
+use orrery_view::close_up::Component;
 use orrery_view::format::instant;
-use orrery_view::walkthrough::{Step, StepMessage, adjacent_step, current_step};
+use orrery_view::walkthrough::{Step, adjacent_step, current_step};
 
 /// The list of steps, with the current one expanded.
 #[component]
 pub fn Walkthrough(
     steps: Vec<Step>,
-    /// Whether the steps are a command trace, as opposed to a chain of causes.
+    /// Whether the steps are a request's, as opposed to a chain of causes.
     #[prop(optional)]
     is_story: bool,
 ) -> impl IntoView {
@@ -107,41 +108,21 @@ fn item(
     .into_any()
 }
 
-/// Renders the current step's note, rules and requests.
+/// Renders the current step's note and rules, and the way into its component.
 fn details(page: Page, step: &Step) -> AnyView {
     let lang = page.lang.get();
-    let total = step.messages_total;
-    let more = total - step.messages.len();
-    let item = move |request: StepMessage| {
-        let position = request.position;
+    let component = step.locations.iter().find_map(Component::at);
+    let look_inside = component.filter(|_| page.store.component.with(Option::is_none)).map(|it| {
         view! {
-            <li>
-                <button
-                    type="button"
-                    class="walkthrough__request"
-                    on:click=move |_| page.send(Intent::Seek(SeekTo::Position(position)))
-                >
-                    <span class="walkthrough__text">{request.description.to_string()}</span>
-                    <span>{format!("{} → {}", request.from.label(), request.to.label())}</span>
-                    <span class="walkthrough__time">{instant(request.at)}</span>
-                </button>
-            </li>
-        }
-    };
-    let requests = (total > 0).then(|| {
-        view! {
-            <details class="walkthrough__requests">
-                <summary>{panels::messages_count(total).text(lang)}</summary>
-                <ol>{step.messages.iter().cloned().map(item).collect_view()}</ol>
-                {(more > 0).then(|| view! { <p>{panels::and_more(more).text(lang)}</p> })}
-            </details>
+            <Button icon="zoom-in" on_click=move |_| zoom_component(page, it.clone())>
+                {pod_card::ZOOM[lang]}
+            </Button>
         }
     });
     view! {
         <p class="walkthrough__note"><PlainText sentence=story::step_note(&step.content, lang)/></p>
         <MatchedRules content=step.content.clone()/>
-        {requests}
-        {look_inside(page, step, pod_card::ZOOM[lang])}
+        {look_inside}
     }
     .into_any()
 }
@@ -152,8 +133,11 @@ pub fn WalkthroughFooter() -> impl IntoView {
     let page = page();
     let now = now(page);
     let go = move |back: bool| {
-        // The next step may not have been simulated yet, so step instead of seeking.
-        if untrack(|| page.store.has_walkthrough()) {
+        // Several steps of a request can share a position, so step instead of seeking.
+        if page
+            .selected
+            .with_untracked(|it| matches!(it, Some(orrery_view::subject::Subject::Request(_))))
+        {
             return page.send(Intent::Step { grain: StepSize::Walkthrough, back });
         }
         let position = page.store.clock.with_untracked(|clock| clock.cursor());
@@ -166,10 +150,10 @@ pub fn WalkthroughFooter() -> impl IntoView {
         }
     };
     let at_end = move || {
-        page.store.inspector.get().is_none_or(|view| {
-            let is_ongoing = view.walkthrough.as_ref().is_some_and(|it| it.is_ongoing);
-            !is_ongoing && now.get().is_some_and(|now| now + 1 >= view.steps().len())
-        })
+        page.store
+            .inspector
+            .get()
+            .is_none_or(|view| now.get().is_some_and(|now| now + 1 >= view.steps().len()))
     };
     view! {
         <div class="walkthrough__foot">

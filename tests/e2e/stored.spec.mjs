@@ -28,13 +28,13 @@ test("etcd shows what each command reads, stores, deletes or is refused", () =>
     await ready(page);
     for (const [command, label, drawn] of [
       ["get nodes", "read 6 Nodes", "node-3"],
-      ["create namespace team", "1 stored", "namespace team"],
-      ["create configmap pages --as=jane", "403 authorization", "pages refused"],
-      ["create configmap pages", "1 stored", "ConfigMap pages"],
-      ["delete configmap pages", "1 deleted", "pages deleted"],
+      ["create namespace team", "new Namespace", "namespace team"],
+      ["create configmap pages --as=jane", "refused: 403", "pages refused"],
+      ["create configmap pages", "new ConfigMap", "ConfigMap pages"],
+      ["delete configmap pages", "delete pages", "pages deleted"],
     ]) {
       await run(page, `kubectl ${command}`);
-      await see(page, ".command-pill", label);
+      await see(page, ".command-pill, .motion__label", label);
       await see(page, ".stored", drawn);
     }
     assert.equal(await sheet(page, "Node").count(), 0);

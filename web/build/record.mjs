@@ -1,5 +1,6 @@
 // Makes recordings with a built engine: `node record.mjs DIRECTORY/engine-DIGEST EXAMPLES [NAME FILE]...`.
-// EXAMPLES is a file with the bundle of examples. An empty NAME stands for the initial cluster.
+// EXAMPLES is a file with the bundle of examples. The NAME `:preview` stands for the initial cluster, and
+// `:story` for the story of its first Apply.
 
 import { readFileSync, writeFileSync } from "node:fs";
 
@@ -12,7 +13,9 @@ const examples = readFileSync(examplesFile, "utf8");
 for (let at = 0; at < pairs.length; at += 2) {
   const [name, file] = pairs.slice(at);
   try {
-    writeFileSync(file, name ? engine.record(examples, name) : engine.preview());
+    if (name === ":preview") writeFileSync(file, engine.preview());
+    else if (name === ":story") writeFileSync(file, engine.record_story(examples));
+    else writeFileSync(file, engine.record(examples, name));
   } catch (error) {
     // A lesson that is being edited may have errors, which the page shows. Anything else is a panic.
     if (typeof error !== "string") throw error;

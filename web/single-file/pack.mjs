@@ -14,7 +14,7 @@ const dist = fileURLToPath(new URL("../../dist/", import.meta.url));
 /** Returns the files that the page loads at run time, excluding what embeds and the SCORM packer need. */
 function loadedFiles() {
   const names = readdirSync(dist, { recursive: true }).map((name) => name.replaceAll("\\", "/"));
-  return names.filter((name) => /^(playground-|examples-|preview-|lazy\/(?!scorm|recordings)).*\.(js|wasm|txt|bin)$/.test(name));
+  return names.filter((name) => /^(playground-|examples-|preview-|story-|lazy\/(?!scorm|recordings)).*\.(js|wasm|txt|bin)$/.test(name));
 }
 
 const pack = (name) => {

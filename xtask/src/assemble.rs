@@ -15,6 +15,8 @@ const DOWNLOADS: &str = "id=\"downloads\"";
 pub const LESSON_FILES: &str = "lazy/lessons/";
 /// The page's own license and those of its dependencies. The page never requests them.
 pub const LICENSE_FILES: [&str; 2] = ["LICENSE", "NOTICES.txt"];
+/// The directory in which `web/offline/add.mjs` packs small files again, for the offline copy.
+pub const OFFLINE_PACKS: &str = "offline/";
 /// The service worker, which `web/offline/add.mjs` writes.
 pub const SERVICE_WORKER: &str = "service-worker.js";
 

@@ -1,4 +1,4 @@
-//! Records the first cluster and the narrated lessons with the engine that was just built.
+//! Records the first cluster, its story and the narrated lessons with the engine that was just built.
 //!
 //! Invariant: a recording is reused only for the same engine and the same lesson.
 
@@ -25,11 +25,13 @@ pub fn add(engine: &BindgenOutput, examples: &str, dir: &Path) -> Result<String>
     // A new engine empties the parent directory.
     let cache = engine.directory.with_file_name("recordings");
     let preview = cache.join("preview.bin");
+    let story = cache.join(format!("story-{}.bin", digest(examples.as_bytes())));
     let groups = library::groups(examples)?;
     let lessons = groups.iter().filter(|it| GROUPS.contains(&it.id)).flat_map(|it| &it.lessons);
     let files: Vec<(&str, PathBuf)> =
         lessons.map(|it| (it.name, cache.join(file_of(it)))).collect();
-    let mut missing = [files.as_slice(), &[("", preview.clone())]].concat();
+    let firsts = [(":preview", preview.clone()), (":story", story.clone())];
+    let mut missing = [files.as_slice(), &firsts].concat();
     missing.retain(|(_, file)| !file.is_file());
     if !missing.is_empty() {
         let bundle = cache.join("examples.txt");
@@ -37,9 +39,9 @@ pub fn add(engine: &BindgenOutput, examples: &str, dir: &Path) -> Result<String>
         record(engine, &bundle, &missing)?;
     }
 
-    let preview = fs::read(&preview).map_err(with_path(&preview))?;
-    let preview_name = format!("preview-{}.bin", digest(&preview));
-    write(&dir.join(&preview_name), preview)?;
+    let preview = add_first("preview", &preview, dir)?;
+    // A first manifest that is being edited may have no story.
+    let story = if story.is_file() { add_first("story", &story, dir)? } else { String::new() };
     // A lesson with errors has no recording.
     let read = |(name, file): (&str, PathBuf)| Some((name.to_owned(), fs::read(file).ok()?));
     let (names, contents): (Vec<String>, Vec<Vec<u8>>) = files.into_iter().filter_map(read).unzip();
@@ -48,9 +50,15 @@ pub fn add(engine: &BindgenOutput, examples: &str, dir: &Path) -> Result<String>
         write(&dir.join(format!("{directory}{name}.bin")), content)?;
     }
     let names = names.join(" ");
-    Ok(format!(
-        r#" data-preview="{preview_name}" data-recordings="{directory}" data-recorded="{names}""#
-    ))
+    Ok(format!(r#"{preview}{story} data-recordings="{directory}" data-recorded="{names}""#))
+}
+
+/// Adds a recording that a first visit downloads, and returns the attribute that names it.
+fn add_first(name: &str, recording: &Path, dir: &Path) -> Result<String> {
+    let content = fs::read(recording).map_err(with_path(recording))?;
+    let file = format!("{name}-{}.bin", digest(&content));
+    write(&dir.join(&file), content)?;
+    Ok(format!(r#" data-{name}="{file}""#))
 }
 
 fn file_of(lesson: &Lesson<'_>) -> String {

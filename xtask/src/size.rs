@@ -49,6 +49,8 @@ pub fn compress(dir: &Path) -> Result<Vec<String>> {
     let mut files = measure(dir)?;
     // No visit downloads these.
     files.retain(|file| !assemble::LICENSE_FILES.contains(&file.name.as_str()));
+    // These repeat files that are counted, and the offline copy gets them in their place.
+    files.retain(|file| !file.name.starts_with(assemble::OFFLINE_PACKS));
     files.sort_by_key(|file| std::cmp::Reverse(file.bytes[1]));
     let mut errors = Vec::new();
     for Budget { title, includes, brotli_max } in BUDGETS {

@@ -237,7 +237,7 @@ fn adder(page: Page, key: SmolStr, card: Memo<CardView>) -> AnyView {
 /// Shows the calls of a workload, where they can be changed. An embed that lacks the App view
 /// selects the workload instead.
 pub fn show_calls(page: Page, caller: ObjectId) {
-    if !page.embed {
+    if !page.mode.is_embed() {
         page.show_view(Centre::App);
     } else if page.centre.get_untracked() == Centre::App {
         // The details may cover the diagram.

@@ -92,7 +92,8 @@ impl Placement {
                 app.cards.iter().filter_map(|it| it.ready).map(|it| it.1).sum::<usize>()
             })
         });
-        let needs_cards = move || store.has_lesson() || store.focus.with(|it| it.asks_for_cards());
+        let needs_cards =
+            move || store.mode.has_lesson() || store.focus.with(|it| it.asks_for_cards());
         let nodes = Memo::new(move |before: Option<&Vec<Slots>>| {
             if area.get().is_none() {
                 return Vec::new();

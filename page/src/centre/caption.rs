@@ -1,258 +1,144 @@
-//! The caption: the one sentence above the picture, and the button that goes with it.
-
-use std::time::Duration;
+//! The caption: the one sentence above the picture, and its buttons. The engine chooses both.
 
 use leptos::prelude::*;
 
 use crate::close_up::zoom_component;
 use crate::derived::{distinct, memo};
+use crate::icons::Icon;
 use crate::page::{Centre, Page, page};
-use crate::panel::{blocks, panel_memo};
 use crate::text::RichText;
-use crate::widgets::Button;
-use crate::{story, url};
-use orrery_i18n::{caption as texts, pod_card, story as story_texts, timebar};
-use orrery_ui_model::caption::{emphasized, pods_state};
+use crate::widgets::{Button, ButtonKind};
+use crate::{story, url, workspace};
+use orrery_i18n::{caption as texts, diagnosis, narrator, pod_card, timebar};
+use orrery_ui_model::caption::emphasized;
 use orrery_ui_model::intent::Intent;
-use orrery_ui_model::panel::Topic;
+use orrery_ui_model::shells::ShellInput;
+use orrery_view::caption::{CaptionButton, CaptionKind};
 use orrery_view::clock::SeekTo;
 use orrery_view::close_up::Component;
 use orrery_view::format::columns;
-use orrery_view::stored::CommandEffects;
-use orrery_view::story::{ActivityEvent, Sentence, plain};
-use orrery_view::subject::ObjectId;
-use orrery_view::timebar::{Marker, MarkerKind};
-use orrery_view::walkthrough::{Step, StepContent};
-
-/// The simulated time for which the caption says what the user has just done.
-const RECENT: Duration = Duration::from_secs(5);
-
-/// What the sentence is chosen by, as signals that rarely change.
-#[derive(Clone, Copy)]
-struct Situation {
-    /// The current step of a story or a trace. The player shows those of a lesson.
-    step: Memo<Option<Step>>,
-    /// Whether the user has stepped to one event.
-    is_stepping: Memo<bool>,
-    is_booting: ReadSignal<bool>,
-    requests_fail: ReadSignal<bool>,
-    /// The command or the fault of the last seconds.
-    recent: ReadSignal<Option<Marker>>,
-}
-
-impl Situation {
-    fn new(page: Page, current: Memo<Option<usize>>) -> Self {
-        let store = page.store;
-        let now = move || store.clock.with(|clock| clock.time);
-        Self {
-            step: memo(move || {
-                let at = current.get()?;
-                let step = story::with_steps(page, |steps| steps.get(at).cloned());
-                step.filter(|it| !matches!(it.content, StepContent::Lesson(_)))
-            }),
-            is_stepping: memo(move || {
-                store.step.with(|it| !it.parts.is_empty()) && store.last_event.with(Option::is_some)
-            }),
-            is_booting: distinct(move || store.clock.with(|clock| clock.booting)),
-            requests_fail: distinct(move || {
-                store.traffic.is_on.get()
-                    && store.traffic.last_failure.get() > 0
-                    && store.lanes.with(|it| it.requests.has_recent_failure(now()))
-            }),
-            recent: distinct(move || {
-                // A lesson explains its own commands, and hides those that set it up.
-                if store.has_lesson() {
-                    return None;
-                }
-                let now = now();
-                let lanes = store.lanes.get();
-                let mut recent = lanes.markers.iter().rev().take_while(|it| now < it.at + RECENT);
-                recent.find(|it| it.at <= now && it.kind <= MarkerKind::Fault).cloned()
-            }),
-        }
-    }
-}
+use orrery_view::story::{Sentence, plain};
 
 #[component]
 pub fn Caption() -> impl IntoView {
     let page = page();
-    let current = story::current(page);
-    let situation = Situation::new(page, current);
-    let Situation { step, is_stepping, .. } = situation;
-    let outlook = panel_memo(page, move || {
-        let is_guided = page.store.is_guided() || page.store.has_trace() || is_stepping.get();
-        (page.centre.get() != Centre::Raft && !is_guided).then_some(Topic::Outlook)
+    let caption = page.store.caption;
+    let kind = memo(move || caption.with(|it| it.kind));
+    let sentence = memo(move || {
+        let own = (kind.get() == CaptionKind::Empty).then(|| before_first_command(page)).flatten();
+        own.unwrap_or_else(|| caption.with(|it| page.lang.get().pick(&it.text).clone()))
     });
-    let has_outlook = memo(move || outlook.with(|panel| !panel.blocks.is_empty()));
-    let sentence = memo(move || sentence(page, situation));
     let text = memo(move || sentence.with(|it| plain(it)));
+    let number = memo(move || caption.with(|it| it.number));
     let number = move || {
-        let is_failure = step.with(|it| it.as_ref().map(Step::is_failure))?;
-        let total = story::with_steps(page, |steps| steps.len());
-        let text = texts::step_of(current.get()? + 1, total).text(page.lang.get());
+        let (number, total) = number.get()?;
+        let text = texts::step_of(number, total).text(page.lang.get());
+        let is_failure = kind.get() == CaptionKind::FailedStep;
         Some(
             view! { <span class="caption__step" class:caption__step--failed=is_failure>{text}</span> },
         )
     };
-    let content = move || {
-        match has_outlook.get() {
-        true => (move || blocks::all(page, outlook.get().blocks)).into_any(),
-        false => view! {
-            <p class="caption__sentence" title=text style=move || format!("--columns:{}", columns(&text.get()))>
-                {move || view! { <RichText sentence=sentence.get()/> }}
-            </p>
-        }
-        .into_any(),
-    }
+    let warning = move || {
+        let is_fault = kind.get() == CaptionKind::Fault;
+        is_fault.then(|| view! { <span class="caption__fault"><Icon name="warning"/></span> })
     };
-    let is_announced = memo(move || page.store.has_trace() || is_stepping.get());
+    let is_announced = move || matches!(kind.get(), CaptionKind::Step | CaptionKind::FailedStep);
+    // A button keeps the focus while only its argument changes.
+    let buttons = move || {
+        caption.with(|it| it.buttons.iter().map(std::mem::discriminant).collect::<Vec<_>>())
+    };
+    let of_kind = move |kind| {
+        let is_its = move |it: &&CaptionButton| std::mem::discriminant(*it) == kind;
+        button(page, memo(move || caption.with(|it| it.buttons.iter().find(is_its).cloned())))
+    };
     view! {
         <div class="caption">
             {number}
-            <div class="caption__text" aria-live=move || if is_announced.get() { "polite" } else { "off" }>
-                {content}
+            {warning}
+            <div class="caption__text" aria-live=move || if is_announced() { "polite" } else { "off" }>
+                <p class="caption__sentence" title=text style=move || format!("--columns:{}", columns(&text.get()))>
+                    {move || view! { <RichText sentence=sentence.get()/> }}
+                </p>
             </div>
-            {move || step.get().and_then(|step| step_button(page, &step))}
+            <For each=buttons key=|kind| *kind children=of_kind/>
+            {move || (kind.get() == CaptionKind::Empty).then(|| workspace::last_work::button(page))}
             <Rewound/>
         </div>
     }
 }
 
-fn sentence(page: Page, situation: Situation) -> Sentence {
-    let lang = page.lang.get();
+/// Returns what only the page knows: that it has an Apply button, or that its engine is not up.
+fn before_first_command(page: Page) -> Option<Sentence> {
     let store = page.store;
-    if let Some(step) = situation.step.get() {
-        return step.story().map_or_else(
-            || story_texts::step(&step.content, lang),
-            |it| emphasized(&it.text[lang]),
-        );
-    }
-    if situation.is_booting.get() {
-        let invitation = invitation(page).filter(|_| page.engine.queued.with(Vec::is_empty));
-        return invitation.unwrap_or_else(|| emphasized(timebar::STATE_BOOTING[lang]));
-    }
-    if situation.is_stepping.get() || page.centre.get() == Centre::Raft || store.has_trace() {
-        return store.last_event.get().map(|event| of_event(page, &event)).unwrap_or_default();
-    }
-    if page.centre.get() == Centre::App {
-        let text = store.app.with(|it| it.caption[lang].clone());
-        if !text.is_empty() {
-            return emphasized(&text);
-        }
-    }
-    let state = of_state(page, situation);
-    match situation.requests_fail.get() {
-        true => [emphasized(&format!("{} ", texts::REQUESTS_FAIL[lang])), state].concat(),
-        false => state,
-    }
-}
-
-/// Says what the user has just done, or else how the pods are.
-fn of_state(page: Page, situation: Situation) -> Sentence {
     let lang = page.lang.get();
-    let store = page.store;
-    let recent = situation.recent.get();
-    if let Some(fault) = recent.as_ref().filter(|it| matches!(it.deed, ActivityEvent::Fault(_))) {
-        return story_texts::event(&fault.deed, lang);
+    let is_new = store.applied.with(Vec::is_empty) && page.engine.queued.with(Vec::is_empty);
+    let has_apply = url::shows_editor(page)
+        && page.centre.get() != Centre::Raft
+        && !page.mode.has_lesson()
+        && !store.tutorial.is_reading();
+    match is_new && has_apply {
+        true => Some(emphasized(texts::INVITATION[lang])),
+        false => store
+            .caption
+            .with(|it| it.text[0].is_empty())
+            .then(|| emphasized(timebar::STATE_BOOTING[lang])),
     }
-    if let Some(text) = crate::network::caption(page).filter(|_| recent.is_none()) {
-        return emphasized(&text);
-    }
-    // The API server knows nothing of a failure in kubectl itself.
-    if let Some(Marker { deed: event @ ActivityEvent::Did(_), .. }) = &recent
-        && !store.clock.with(|clock| clock.is_rewound())
-        && store.stored.command.with(|it| it.as_ref().is_none_or(|it| !it.is_refused()))
-    {
-        return story_texts::event(event, lang);
-    }
-    if let Some(overview) = store.overview.get() {
-        return emphasized(&orrery_i18n::overview::sentence(&overview, lang));
-    }
-    store.revision.track();
-    let rollouts = store.rollouts.get();
-    let pods = store.picture.with_value(|picture| pods_state(picture, &rollouts, lang));
-    let command = store.stored.command.get().filter(|command| match &pods {
-        _ if store.has_lesson() => false,
-        // The count of pods says more than the write that changed it.
-        Some(_) => recent.is_some() && !changes_pods(command),
-        // A tutorial's reader takes longer than a few seconds.
-        None => recent.is_some() || command.wrote() || page.embed || store.tutorial.is_reading(),
-    });
-    let command = command.map(|it| orrery_i18n::stored::sentence(&it, lang));
-    command
-        .or(pods)
-        .map(|text| emphasized(&text))
-        .or_else(|| invitation(page))
-        .unwrap_or_else(|| emphasized(texts::NO_PODS[lang]))
 }
 
-fn changes_pods(command: &CommandEffects) -> bool {
-    let runs_pods = |id: &ObjectId| id.keeps_pods() || matches!(&*id.kind, "Pod" | "Job");
-    !command.is_refused()
-        && command.objects.iter().any(|(id, effect)| effect.is_write() && runs_pods(id))
-}
-
-fn of_event(page: Page, event: &ActivityEvent) -> Sentence {
-    let lang = page.lang.get();
-    let mut sentence = story_texts::event(event, lang);
-    let pod = page.store.step.with(|step| step.changed.first()?.object().cloned());
-    if let Some(pod) = pod.filter(|_| event.omits_its_pod()) {
-        sentence.extend(emphasized(&texts::of_pod(&pod.name).brief(lang)));
-    }
-    sentence
-}
-
-/// Invites the first Apply, where that button is.
-fn invitation(page: Page) -> Option<Sentence> {
-    let is_new = page.store.applied.with(Vec::is_empty) && !page.store.has_lesson();
-    (url::shows_editor(page) && is_new && page.centre.get() != Centre::Raft)
-        .then(|| emphasized(texts::INVITATION[page.lang.get()]))
-}
-
-/// Renders the button that says more about a step, if there is more.
-fn step_button(page: Page, step: &Step) -> Option<AnyView> {
-    let lang = page.lang.get();
-    let Some(content) = step.story() else {
-        return Some(button(texts::ALL_STEPS[lang], Box::new(move || story::show_all_steps(page))));
+fn button(page: Page, button: Memo<Option<CaptionButton>>) -> AnyView {
+    let Some(first) = button.get_untracked() else { return ().into_any() };
+    let label = move || {
+        let lang = page.lang.get();
+        Some(match button.get()? {
+            CaptionButton::StepThrough(_) => narrator::STEP_THROUGH[lang].to_owned(),
+            CaptionButton::Why(_) => texts::WHY[lang].to_owned(),
+            CaptionButton::WhyNode(node) => texts::why_node(&node).brief(lang),
+            CaptionButton::LookInside(_) => pod_card::ZOOM[lang].to_owned(),
+            CaptionButton::AllSteps => texts::ALL_STEPS[lang].to_owned(),
+            CaptionButton::Skip(_) => texts::SKIP[lang].to_owned(),
+            CaptionButton::Interrupt(_) => diagnosis::INTERRUPT[lang].to_owned(),
+        })
     };
-    let object = content.object.clone();
-    if content.is_failure {
-        return Some(button(texts::WHY[lang], Box::new(move || story::explain(page, &object))));
-    }
-    let label = content.chosen_node.as_ref().map(|node| texts::why_node(node).brief(lang));
-    look_inside(page, step, label.as_deref().unwrap_or(pod_card::ZOOM[lang]))
-}
-
-/// Renders the button that opens the component of a step, unless it is open.
-pub fn look_inside(page: Page, step: &Step, label: &str) -> Option<AnyView> {
-    let all = || step.locations.iter().filter_map(Component::at);
-    // Every other component talks to the API server too.
-    let actor = all().find(|it| !matches!(it, Component::Apiserver | Component::Etcd));
-    let component = actor.or_else(|| all().next())?;
-    let is_open = page.store.component.with(Option::is_some);
-    let open = move || zoom_component(page, component.clone());
-    (!is_open).then(|| button(label, Box::new(open)))
-}
-
-fn button(label: &str, on_click: Box<dyn Fn() + Send + Sync>) -> AnyView {
-    let label = label.to_owned();
+    let (id, icon) = match first {
+        CaptionButton::StepThrough(_) => ("step-through", "step-forward"),
+        CaptionButton::Skip(_) => ("skip-wait", "right"),
+        CaptionButton::Interrupt(_) => ("interrupt-wait", "close"),
+        CaptionButton::Why(_) => ("caption-why", "zoom-in"),
+        _ => ("caption-more", "zoom-in"),
+    };
+    let zooms = matches!(first, CaptionButton::WhyNode(_) | CaptionButton::LookInside(_));
+    let is_shown = memo(move || !zooms || page.store.component.with(Option::is_none));
+    let on_click = move |_| button.get_untracked().into_iter().for_each(|it| press(page, it));
+    let is_main = matches!(first, CaptionButton::StepThrough(_));
+    let kind = if is_main { ButtonKind::Primary } else { ButtonKind::Plain };
     view! {
-        <Button icon="zoom-in" on_click=move |_| on_click()>
-            <span class="caption__label">{label}</span>
-        </Button>
+        <Show when=move || is_shown.get()>
+            <Button id=id kind=kind icon=icon on_click=on_click><span class="caption__label">{label}</span></Button>
+        </Show>
     }
     .into_any()
+}
+
+fn press(page: Page, button: CaptionButton) {
+    match button {
+        CaptionButton::StepThrough(subject) => story::step_through(page, subject),
+        CaptionButton::Why(object) => story::explain(page, &object),
+        CaptionButton::WhyNode(_) => zoom_component(page, Component::Scheduler),
+        CaptionButton::LookInside(component) => zoom_component(page, component),
+        CaptionButton::AllSteps => story::show_all_steps(page),
+        CaptionButton::Skip(wait) => page.send(Intent::SkipAhead(wait)),
+        CaptionButton::Interrupt(shell) => page.send(Intent::Shell(shell, ShellInput::Interrupt)),
+    }
 }
 
 /// The button that jumps to the present, shown while paused in the past.
 #[component]
 fn Rewound() -> impl IntoView {
     let page = page();
-    let store = page.store;
     let is_shown = distinct(move || {
-        store.clock.with(|it| it.is_rewound() && !it.playing)
-            && !store.has_trace()
-            && !store.has_lesson()
+        page.store.clock.with(|it| it.is_rewound() && !it.playing)
+            && !page.mode.has_story()
+            && !page.mode.has_lesson()
     });
     view! {
         <Show when=move || is_shown.get()>

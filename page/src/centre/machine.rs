@@ -23,10 +23,10 @@ pub enum Place {
 /// Renders the panels while `place` is theirs.
 pub fn at(page: Page, place: Place) -> AnyView {
     let is_shown = memo(move || {
-        let is_taken = page.store.has_lesson()
+        let is_taken = page.mode.has_lesson()
             || page.store.editing.with(Option::is_some)
             || page.store.comparison.with(Option::is_some);
-        let has_column = !page.embed && !page.layout.is_phone.get() && !is_taken;
+        let has_column = !page.mode.is_embed() && !page.layout.is_phone.get() && !is_taken;
         page.workspace.is_started() && has_column == (place == Place::LeftColumn)
     });
     (move || is_shown.get().then(|| view! { <MachinePanels/> })).into_any()
@@ -44,7 +44,7 @@ fn MachinePanels() -> impl IntoView {
     let is_logged_in = memo(move || page.store.shells.is_logged_in());
     for is_on in [has_drill, is_logged_in] {
         Effect::new(move || {
-            if is_on.get() && !untrack(|| page.store.has_lesson()) {
+            if is_on.get() && !untrack(|| page.mode.has_lesson()) {
                 page.layout.fit_terminal(Some(WORK_HEIGHT));
                 page.layout.close_details();
             }

@@ -19,12 +19,12 @@ pub fn ComponentCloseUp() -> impl IntoView {
     let shown = page.store.component;
     let open = memo(move || shown.get().map(|it| it.component.clone()));
     let related = move || {
-        let (label, other) = match open.get().filter(|_| !page.store.has_lesson())? {
+        let (label, other) = match open.get().filter(|_| !page.mode.has_lesson())? {
             Component::ReplicaSetController => (texts::TO_NODES, Some(Component::NodeController)),
             Component::NodeController => {
                 (texts::TO_REPLICA_SETS, Some(Component::ReplicaSetController))
             }
-            Component::Etcd if !page.embed => (texts::TO_RAFT, None),
+            Component::Etcd if !page.mode.is_embed() => (texts::TO_RAFT, None),
             _ => return None,
         };
         let go = move |_| match other.clone() {

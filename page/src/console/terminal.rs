@@ -252,7 +252,7 @@ pub fn TraceButton(
             aria-pressed=move || is_on().to_string()
             on:click=move |event| {
                 event.stop_propagation();
-                page.open_trace(subject.clone());
+                page.select(subject.clone());
             }
         >
             <Icon name="steps"/>
@@ -331,7 +331,7 @@ fn Prompt(
                 on:keydown=on_key
                 on:paste=move |event| on_paste(page, number, history, node, &event)
             />
-            <Show when=move || shell.busy.get()>
+            <Show when=move || is_busy(page, shell)>
                 <button type="button" class="terminal__stop" on:click=move |_| send(ShellInput::Interrupt)>
                     {t(&texts::INTERRUPT)}
                 </button>
@@ -349,10 +349,15 @@ fn prompt_text(shell: Shell) -> String {
     }
 }
 
+/// Returns whether a program runs. One in a story has ended by the time that the user can type.
+fn is_busy(page: Page, shell: Shell) -> bool {
+    shell.busy.get() && !page.mode.has_story()
+}
+
 /// Returns the input's placeholder.
 fn hint(page: Page, shell: Shell) -> String {
     let lang = page.lang.get();
-    let text = match (shell.busy.get(), shell.in_container.get().as_deref()) {
+    let text = match (is_busy(page, shell), shell.in_container.get().as_deref()) {
         _ if shell.is_continued.get() => "",
         (true, _) if !page.store.playing.get() => panels::TERMINAL_PAUSED[lang],
         (true, _) => panels::TERMINAL_BUSY[lang],

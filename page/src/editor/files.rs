@@ -137,7 +137,7 @@ pub fn FileBar() -> impl IntoView {
     let page = page();
     let files = page.editor.files;
     let others = move || Some(files.list.with(Vec::len).saturating_sub(1)).filter(|it| *it > 0);
-    let has_application = (!page.embed).then(|| application().exists);
+    let has_application = (!page.mode.is_embed()).then(|| application().exists);
     let show_details = move |_| page.show_details();
     view! {
         <div class="file-bar">
@@ -175,7 +175,9 @@ fn menu(page: Page) -> Vec<Group> {
         page.focus_editor(Caret { line: 1, col: 1 });
     })];
     actions.extend(files.active().map(close));
-    actions.extend(page.workspace.get().filter(|_| !page.embed).into_iter().flat_map(open_items));
+    actions.extend(
+        page.workspace.get().filter(|_| !page.mode.is_embed()).into_iter().flat_map(open_items),
+    );
     vec![
         Group::new("", files.list.get().into_iter().map(switch).collect()),
         Group::new("", actions),

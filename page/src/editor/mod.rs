@@ -101,13 +101,13 @@ pub fn Editor() -> impl IntoView {
     let output = apply_output(page);
     // The open terminal shows the same error.
     let error = memo(move || {
-        let is_alone = page.embed
+        let is_alone = page.mode.is_embed()
             || page.layout.is_phone.get()
             || page.layout.terminal.get() == TerminalSize::Closed;
         output.get().filter(|output| is_alone && output.refusal.is_some())
     });
     let offers_tutorial = memo(move || {
-        let file = page.editor.files.active().filter(|_| !page.embed && !vi.is_active());
+        let file = page.editor.files.active().filter(|_| !page.mode.is_embed() && !vi.is_active());
         file.is_some_and(|file| {
             file.text.with(|text| crate::tutorial::source_of(&file.name, text).is_some())
         })

@@ -101,7 +101,7 @@ fn file_buttons(page: Page, vi: Vi, is_primary: Memo<bool>) -> impl IntoView {
                 {t(&orrery_i18n::teaching::CHECK)}
             </Button>
         </Show>
-        <Show when=move || page.embed && has_manifest(page)><StressButton/></Show>
+        <Show when=move || page.mode.is_embed() && has_manifest(page)><StressButton/></Show>
         <button
             type="button"
             id="apply"
@@ -140,7 +140,7 @@ fn is_applied(page: Page) -> bool {
 
 /// Returns whether a trace or a lesson has the button that leads on.
 fn is_led(page: Page) -> bool {
-    page.store.has_trace()
+    page.mode.has_story()
         || page.store.lesson.get().is_some_and(|it| it.step.phase != Phase::Working)
 }
 

@@ -39,8 +39,8 @@ pub fn frame(workspace: Workspace, listed: Vec<Pane>, header: Option<AnyView>) -
     let panes = Panes::new(page, listed);
     let has_view = memo(move || panes.places.with(|it| it.has_view()));
     let has_row = memo(move || has_view.get() && panes.has_terminal.get());
-    let has_trace = memo(move || store.has_trace());
-    let has_player = memo(move || store.has_lesson());
+    let has_trace = memo(move || store.mode.has_story());
+    let has_player = memo(move || store.mode.has_lesson());
     let is_booting = distinct(move || store.clock.with(|clock| clock.booting));
     let heading =
         header.is_none().then(|| view! { <h1 class="unseen">{t(&chrome::APP_NAME)}</h1> });

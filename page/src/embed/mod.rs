@@ -53,7 +53,7 @@ fn listed() -> Vec<Pane> {
 /// Returns whether a lesson leaves the terminal closed until the learner has to type.
 pub fn spares_terminal(page: Page) -> bool {
     let is_low = dom::window_size().1 < TALL_MIN;
-    page.embed && (is_low || is_figure()) && !listed().contains(&Pane::Terminal)
+    page.mode.is_embed() && (is_low || is_figure()) && !listed().contains(&Pane::Terminal)
 }
 
 /// Returns whether the poster of a named figure has opened this embed.

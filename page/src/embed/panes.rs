@@ -26,7 +26,7 @@ impl Panes {
         // A terminal that was asked for stays.
         let has_terminal = Memo::new(move |had: Option<&bool>| {
             had.copied().unwrap_or(lists_console)
-                || page.store.has_lesson()
+                || page.mode.has_lesson()
                 || is_console(wanted(page))
         });
         let places = memo(move || {
@@ -34,13 +34,14 @@ impl Panes {
             let has_users = store.traffic.is_on.get() || page.centre.get() == Centre::App;
             let is_edited = page.layout.wants_editor.get() || store.editing.with(Option::is_some);
             let needs = [
-                (Pane::App, has_users && listed.contains(&Pane::Map) && !store.has_lesson()),
+                (Pane::App, has_users && listed.contains(&Pane::Map) && !store.mode.has_lesson()),
                 (Pane::Yaml, is_edited),
                 (Pane::Terminal, has_terminal.get()),
                 (Pane::Activity, wanted(page) == Pane::Activity),
             ];
             let needed: Vec<Pane> = needs.iter().filter(|it| it.1).map(|it| it.0).collect();
-            let has_column = page.layout.width.get() >= COLUMNS_WIDTH_MIN && !store.has_lesson();
+            let has_column =
+                page.layout.width.get() >= COLUMNS_WIDTH_MIN && !store.mode.has_lesson();
             Arrangement::new(&listed, &needed, has_column)
         });
         let front = Memo::new(move |before: Option<&Pane>| {

@@ -11,7 +11,7 @@ use orrery_ui_model::intent::Intent;
 pub fn open_in_editor(page: Page) {
     let output = apply_output(page);
     let is_refused = memo(move || {
-        output.get().is_some_and(|it| it.refusal.is_some()) && !page.store.has_lesson()
+        output.get().is_some_and(|it| it.refusal.is_some()) && !page.mode.has_lesson()
     });
     Effect::new(move |was_refused: Option<bool>| {
         if is_refused.get() {

@@ -2,6 +2,9 @@
 
 use leptos::prelude::*;
 
+use crate::dom;
+use orrery_i18n::sessions;
+
 use super::break_menu;
 use crate::actions::actions_for;
 use crate::icons::Icon;
@@ -91,13 +94,15 @@ fn application(page: Page, lang: Lang) -> Group {
     Group::new(texts::APPLICATION[lang], items)
 }
 
-/// Returns the item that traces the last command that has a trace.
+/// Returns the item that opens the story of what has just happened, or else of the last command.
 fn trace(page: Page, lang: Lang) -> Option<Item> {
+    let latest = page.store.narration.with(|it| Some(it.as_ref()?.subject.clone()));
     let command = page.store.lines.with(|lines| {
         let mut commands = lines.iter().rev().filter(|it| it.1.kind == LineKind::Prompt);
         commands.find_map(|(_, line)| line.pieces.first()?.link.clone())
-    })?;
-    Some(Item::new(chrome::TRACE[lang], move || page.open_trace(command.clone())))
+    });
+    let command = latest.or(command)?;
+    Some(Item::new(chrome::TRACE[lang], move || page.select(command.clone())))
 }
 
 /// Returns the actions on the selected object, or else on the first workload.
@@ -142,5 +147,12 @@ fn help(page: Page, lang: Lang) -> Group {
         dialog(page, chrome::HELP[lang], Dialog::Help),
         Item::new(orrery_i18n::manual::OPEN[lang], move || manual::open(page)),
     ];
-    Group::new(chrome::APP_NAME[lang], items)
+    // `index.html` keeps this state.
+    let offline = match dom::get(&dom::get(&window(), "orrery"), "offline").as_string().as_deref() {
+        Some("saving") => sessions::OFFLINE_SAVING[lang],
+        Some("ready") => sessions::OFFLINE_READY[lang],
+        Some("failed") => sessions::OFFLINE_FAILED[lang],
+        _ => "",
+    };
+    Group::new(format!("{}\n{offline}", chrome::APP_NAME[lang]).trim_end(), items)
 }

@@ -90,7 +90,7 @@ pub fn close_button(page: Page) -> Option<AnyView> {
         page.layout.panel.set(LayoutPanel::Centre);
         dom::focus_soon("centre");
     };
-    page.embed.then(|| {
+    page.mode.is_embed().then(|| {
         let label = label(&chrome::CLOSE);
         view! { <IconButton icon="close" class="icon-button--small" label=label on_click=close/> }
             .into_any()

@@ -16,6 +16,8 @@ use std::sync::Arc;
 
 use leptos::prelude::*;
 
+use crate::story;
+
 use super::derived::memo;
 use super::page::{Page, page};
 use super::text::{Message, label};
@@ -70,6 +72,8 @@ enum Content {
     /// A selection in a recording waits for the engine.
     Loading,
     Failure,
+    /// Only the steps of the open story, or of what has just happened.
+    Steps,
     Subject,
     Application,
     Nothing,
@@ -84,14 +88,34 @@ pub fn Inspector() -> impl IntoView {
         Some(view) => Some(view.subject.clone()),
         None => application.only_workload.get().map(Subject::from),
     });
+    // What the user selects within a story takes the place of its steps.
+    let before_story = StoredValue::new(None);
+    let is_selected_later = memo(move || {
+        let selected = page.selected.get();
+        if !page.mode.has_story() || selected.is_none() {
+            before_story.set_value(selected.clone());
+        }
+        selected != before_story.get_value()
+    });
     let content = memo(move || match subject.with(Option::is_some) {
         _ if page.engine.has_left_recording.get() => Content::Loading,
         _ if has_selected_request(page) => Content::Failure,
+        _ if story::subject(page.store).is_some() && !is_selected_later.get() => Content::Steps,
         true => Content::Subject,
         false if application.exists.get() => Content::Application,
+        false if page.store.narration.with(Option::is_some) => Content::Steps,
         false => Content::Nothing,
     });
+    // It has to follow the selection before a story opens, too.
+    Effect::new(move || is_selected_later.track());
     move || match content.get() {
+        Content::Steps => view! {
+            <div class="inspector" id=application::ID tabindex="-1">
+                <div class="application__close">{close_button(page)}</div>
+                {story::list::list(page)}
+            </div>
+        }
+        .into_any(),
         Content::Failure => FailureDetails().into_any(),
         Content::Subject => view! { <Details subject=subject/> }.into_any(),
         Content::Application => overview(),
@@ -134,6 +158,11 @@ fn Details(subject: Memo<Option<Subject>>) -> impl IntoView {
         }
     });
     let why = why::WhyState::new(page, chosen);
+    let has_news = memo(move || {
+        let is_own = || subject.get().is_some_and(|it| story::list::concerns(page, &it));
+        let is_gone_or_node = inspected(page).is_some_and(|it| it.gone || it.kind == "Node");
+        chosen.get() == WHY && is_gone_or_node && is_own()
+    });
     let is_story = memo(move || inspected(page).is_some_and(|it| it.walkthrough.is_some()));
     // Back and Next are shown only when there are steps to go through.
     let has_steps = memo(move || {
@@ -173,6 +202,7 @@ fn Details(subject: Memo<Option<Subject>>) -> impl IntoView {
                     children=|id| view! { <workload::Workload id=id/> }
                 />
                 {why::diagnosis(why)}
+                {move || has_news.get().then(|| story::list::list(page))}
                 {behavior(chosen)}
                 {why::folded_decision(why)}
                 {move || {

@@ -50,12 +50,13 @@ pub fn Workload(id: ObjectId) -> impl IntoView {
     view! {
         <div class="application inspector__workload">
             {can_scale.then(|| view! { <Replicas id=id/> })}
+            <div class="info-panel">{move || blocks::all(page, problems.get())}</div>
+            {move || blocks::all(page, rollout.get())}
+            {crate::story::list::list(page)}
             <div class="inspector__section inspector__image" hidden=move || images.get().is_none()>
                 <h3>{t(&texts::IMAGE)}</h3>
                 <code>{move || images.get()}</code>
             </div>
-            <div class="info-panel">{move || blocks::all(page, problems.get())}</div>
-            {move || blocks::all(page, rollout.get())}
             {move || blocks::all(page, suggestions.get())}
         </div>
     }

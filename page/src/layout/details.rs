@@ -36,7 +36,7 @@ pub fn follow_selection(page: Page) -> Memo<bool> {
             && page.store.inspector.with(Option::is_some);
         if has_arrived {
             awaits_selection.set(false);
-            if !page.store.is_guided() && page.centre.get() != Centre::Raft {
+            if !page.mode.is_guided() && page.centre.get() != Centre::Raft {
                 layout.wants_details.set(true);
             }
         }
@@ -57,7 +57,7 @@ fn close(page: Page) {
 /// Returns the name of what Details covers.
 fn covered(page: Page) -> String {
     let lang = page.lang.get();
-    if page.store.has_lesson() {
+    if page.mode.has_lesson() {
         course::PLAYER[lang].to_owned()
     } else if page.layout.is_phone.get() {
         texts::MAP[lang].to_owned()
@@ -80,8 +80,7 @@ pub fn DetailsSheet() -> impl IntoView {
     let back = move || {
         let opener = opener.get_value();
         close(page);
-        // A trace goes on in the caption and the time bar.
-        if page.selected.get_untracked().is_some_and(|it| !matches!(it, Subject::Command(_))) {
+        if page.selected.get_untracked().is_some() {
             page.send(Intent::Select(None));
         }
         request_animation_frame(move || {

@@ -60,7 +60,7 @@ pub fn LeftColumn(
 /// Returns whether the Raft view's controls stand in the editor's place.
 pub fn has_raft_panel(page: Page) -> bool {
     page.centre.get() == Centre::Raft
-        && !page.store.has_lesson()
+        && !page.mode.has_lesson()
         && !page.store.tutorial.is_reading()
 }
 

@@ -73,8 +73,8 @@ pub fn Layout() -> impl IntoView {
     crate::story::open_details_afterwards(page);
     let layout = page.layout;
     let store = page.store;
-    let has_walkthrough = memo(move || store.has_trace());
-    let has_player = memo(move || store.has_lesson());
+    let has_walkthrough = memo(move || store.mode.has_story());
+    let has_player = memo(move || store.mode.has_lesson());
     let shows_details = details::follow_selection(page);
     let flag = |on: Signal<bool>| move || on.get().then_some("");
     let booting = distinct(move || store.clock.with(|clock| clock.booting));

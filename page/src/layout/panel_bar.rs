@@ -72,7 +72,7 @@ pub fn FirstApply() -> impl IntoView {
             && page.centre.get() == Centre::Map
             && !page.store.shells.has_lines()
             && page.engine.queued.with(Vec::is_empty)
-            && !page.store.is_guided()
+            && !page.mode.is_guided()
             && !page.store.tutorial.is_reading()
             && editor::has_manifest(page)
     });

@@ -160,7 +160,8 @@ fn open_when_needed(page: Page) {
     let waits = memo(move || store.shells.latest().in_container.with(Option::is_some));
     Effect::new(move || {
         // A lesson decides for each of its steps, and a tutorial has the output below its block.
-        let is_led = untrack(|| store.has_lesson() || !store.tutorial.blocks.with(Vec::is_empty));
+        let is_led =
+            untrack(|| store.mode.has_lesson() || !store.tutorial.blocks.with(Vec::is_empty));
         if (last_error.get().is_some() || waits.get()) && !is_led {
             page.layout.open_terminal();
         }

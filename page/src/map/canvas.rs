@@ -4,7 +4,7 @@ use leptos::html;
 use leptos::prelude::*;
 
 use super::scene::{Scene, pods_on};
-use super::{keyboard, legend, node, plane};
+use super::{keyboard, legend, motion, node, plane};
 use crate::derived::distinct;
 use crate::dom;
 use crate::page::Page;
@@ -36,6 +36,7 @@ pub(super) fn canvas(page: Page, is_still: bool) -> AnyView {
             ("few-pods", scene.seats.get() <= NAMED_MAX),
             ("many", nodes > 3),
             ("rows", nodes > columns),
+            ("story", scene.has_story.get()),
         ];
         dom::classes("map", &modifiers)
     };
@@ -49,8 +50,10 @@ pub(super) fn canvas(page: Page, is_still: bool) -> AnyView {
             .text(page.lang.get())
     };
     let invitation = move || {
-        let is_shown =
-            !is_still && scene.is_empty.get() && !store.has_lesson() && store.workers.len() > 1;
+        let is_shown = !is_still
+            && scene.is_empty.get()
+            && !store.mode.has_lesson()
+            && store.workers.len() > 1;
         is_shown.then(|| texts::NO_PODS_YET[page.lang.get()])
     };
     let hidden = distinct(move || hidden_pods(store, scene));
@@ -75,7 +78,8 @@ pub(super) fn canvas(page: Page, is_still: bool) -> AnyView {
                     />
                     <p class="map__invitation">{invitation}</p>
                 </div>
-                {(!is_still).then(|| legend::legend(page))}
+                {(!is_still).then(|| legend::legend(page, scene))}
+                {(!is_still).then(|| motion::motion(page, scene, size))}
                 <p class="map__hidden">{hidden}</p>
             </div>
         </div>

@@ -2,6 +2,7 @@
 
 use leptos::html;
 use leptos::prelude::*;
+use orrery_view::subject::Subject;
 
 use crate::derived::{distinct, memo};
 use crate::dom;
@@ -53,10 +54,51 @@ pub(super) fn floor(
                 key=|seat| seat.clone()
                 children=move |(at, id)| seat(page, &id, at, floor, size, detail)
             />
+            {footprints(page, seats, floor)}
             {probe}
         </div>
     }
     .into_any()
+}
+
+/// Marks the empty seats of the pods that the story is about.
+fn footprints(page: Page, seats: Memo<Vec<Option<PodId>>>, floor: ReadSignal<Floor>) -> AnyView {
+    const FOOTPRINT: &str =
+        r#"<path d="M50 100L96 76 50 52 4 76z"/><path d="M43 70l14 12m0-12L43 82"/>"#;
+    // The last pod of each seat.
+    let occupants = Memo::new(move |before: Option<&Vec<Option<(Subject, String)>>>| {
+        let occupant = |(at, id): (usize, &Option<PodId>)| match id {
+            Some(id) => {
+                let cell = page.store.pods.cell(id)?;
+                Some(cell.with_untracked(|pod| (pod.subject(), pod.short_name().to_owned())))
+            }
+            None => before?.get(at)?.clone(),
+        };
+        seats.with(|all| all.iter().enumerate().map(occupant).collect())
+    });
+    let gone = memo(move || {
+        let all = occupants.get().into_iter().zip(seats.get()).enumerate();
+        let empty = all.filter_map(|(at, (last, pod))| Some((at, last.filter(|_| pod.is_none())?)));
+        let is_told = |pod: &Subject| {
+            !page.mode.has_lesson() && page.store.step.with(|it| it.changed.contains(pod))
+        };
+        // A story that goes back in time takes a pod off its node, too.
+        let exists = |pod: &Subject| {
+            page.store.revision.track();
+            page.store.picture.with_value(|it| it.pods.values().any(|it| it.subject() == *pod))
+        };
+        let gone = empty.filter(|(_, (pod, _))| is_told(pod) && !exists(pod));
+        gone.map(|(at, (_, name))| (at, name)).collect::<Vec<_>>()
+    });
+    let footprint = move |(at, name): (usize, String)| {
+        view! {
+            <div class="map__footprint map__probe" style=floor.get().seat(at).style() aria-hidden="true">
+                <svg viewBox="0 0 100 100" inner_html=FOOTPRINT></svg>
+                <span class="map__pod-name"><bdi>{name}</bdi></span>
+            </div>
+        }
+    };
+    (move || gone.get().into_iter().map(footprint).collect_view()).into_any()
 }
 
 fn seat(

@@ -2,6 +2,11 @@
 
 use leptos::prelude::*;
 
+use super::motion;
+use super::scene::Scene;
+use orrery_i18n::narrator;
+use orrery_view::beat::BeatKind;
+
 use super::part::{glyph, words};
 use super::system_pods::SystemPodsToggle;
 use crate::derived::memo;
@@ -13,7 +18,7 @@ use orrery_view::pod::OwnerSlot;
 use orrery_view::rollout;
 use orrery_view::subject::Part;
 
-pub(super) fn legend(page: Page) -> AnyView {
+pub(super) fn legend(page: Page, scene: Scene) -> AnyView {
     let lang = page.lang;
     let agent = move |part: Part| {
         let name = move || words(part, lang.get()).0;
@@ -21,11 +26,18 @@ pub(super) fn legend(page: Page) -> AnyView {
     };
     let colors = memo(move || rollout_colors(page.store));
     let revisions = move || {
-        let (old, new) = colors.get()?;
         let lang = lang.get();
+        if scene.has_story.get() {
+            let entry = |kind: BeatKind, name: &'static str| {
+                view! { <li>{motion::key(kind)}{name}</li> }.into_any()
+            };
+            let write = entry(BeatKind::Write, narrator::LEGEND_WRITE[lang]);
+            return Some(vec![write, entry(BeatKind::Watch, narrator::LEGEND_WATCH[lang])]);
+        }
+        let (old, new) = colors.get()?;
         let entry = |color: OwnerSlot, state: &'static str, name: &'static str| {
             let style = format!("--owner:var(--owner-{color})");
-            view! { <li style=style data-state=state>{cube()}{name}</li> }
+            view! { <li style=style data-state=state>{cube()}{name}</li> }.into_any()
         };
         Some(vec![
             entry(old, "ready", traffic::REVISION_OLD[lang]),

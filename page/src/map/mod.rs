@@ -1,7 +1,7 @@
 //! The Cluster view: the map, its equivalent table, or the map of a large cluster.
 //!
 //! `canvas` holds the `plane` or its `masters` above a `node` for each worker, whose pods stand on
-//! its `floor`. `scene` has what they share.
+//! its `floor`. `scene` has what they share, and `motion` plays a story's beats over them.
 
 mod canvas;
 mod floor;
@@ -10,6 +10,7 @@ mod legend;
 mod masters;
 pub(crate) mod meters;
 pub(crate) mod more;
+mod motion;
 mod node;
 mod overview;
 mod part;

@@ -54,7 +54,7 @@ impl Host {
             cells.any(|it| it.with_untracked(|pod| changed.contains(&pod.subject())))
         };
         let is_active = memo(move || {
-            is_changed.get() || is_acting.get() || store.has_trace() && has_traced_pod()
+            is_changed.get() || is_acting.get() || store.mode.has_story() && has_traced_pod()
         });
         let is_selected = is_selected(page, Subject::node(&name));
         Self { page, name: StoredValue::new(name), state, pods, is_active, is_selected }
@@ -207,7 +207,7 @@ fn agent(host: Host, components: Memo<Option<NodeComponents>>, part: Part) -> An
         let status = components.get().map(|it| PartStatus::of_worker(&it, part, lang));
         let unusual = status.as_ref().filter(|it| it.tone != Tone::Running);
         // Lessons call the runtime by its program's name.
-        let program = status.as_ref().filter(|_| page.store.has_lesson());
+        let program = status.as_ref().filter(|_| page.mode.has_lesson());
         Label {
             location: location(),
             name: program.map_or(name, |it| it.name.as_str()).to_owned(),

@@ -50,13 +50,16 @@ fn programs(page: Page, scene: Scene) -> AnyView {
     });
     let is_sending = is_acting(page, Location::Terminal);
     let is_storing = acts(page, Part::Etcd);
-    // How far the last command got. A trace tells that step by step instead.
+    // How far the last command got. A story and its path tell that step by step instead.
     let reached = memo(move || {
-        let command = page.store.stored.command.get().filter(|_| !page.store.has_trace())?;
+        let is_told = page.mode.has_story() || page.store.motion.with(|it| !it.path.is_empty());
+        let command = page.store.stored.command.get().filter(|_| !is_told)?;
         Some(if command.wrote() && !command.is_refused() { Wire::Etcd } else { Wire::Kubectl })
     });
-    let has_sent = memo(move || is_sending.get() || reached.get().is_some());
-    let has_written = memo(move || is_storing.get() || reached.get() == Some(Wire::Etcd));
+    // Blue means now, so only a lesson's step keeps its command's wires lit.
+    let lit = move || reached.get().filter(|_| page.mode.has_lesson());
+    let has_sent = memo(move || is_sending.get() || lit().is_some());
+    let has_written = memo(move || is_storing.get() || lit() == Some(Wire::Etcd));
     let pill_place = memo(move || {
         let wire = reached.get()?;
         let is_free = scene.messages.with(|all| all.iter().all(|it| it.0 != wire));

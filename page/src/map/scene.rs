@@ -30,6 +30,8 @@ pub(super) struct Scene {
     pub nodes: Memo<Vec<SmolStr>>,
     pub columns: Memo<usize>,
     pub is_unfolded: RwSignal<bool>,
+    /// Whether a story is open in which something travels.
+    pub has_story: Memo<bool>,
     /// The number of seats on every node.
     pub seats: ReadSignal<usize>,
     pub detail: ReadSignal<Detail>,
@@ -56,7 +58,12 @@ impl Scene {
             }
         });
         let masters = distinct(move || steady_masters(store));
-        let is_needed = distinct(move || !is_still && masters.with(|it| needs_masters(store, it)));
+        let has_story = memo(move || {
+            store.story.with(|it| it.iter().flat_map(|it| &it.steps).any(|it| !it.beats.is_empty()))
+        });
+        let is_needed = distinct(move || {
+            !is_still && !has_story.get() && masters.with(|it| needs_masters(store, it))
+        });
         let is_unfolded = RwSignal::new(is_needed.get_untracked());
         Effect::new(move || is_unfolded.set(is_needed.get()));
 
@@ -82,6 +89,7 @@ impl Scene {
             nodes,
             columns,
             is_unfolded,
+            has_story,
             seats: distinct(move || seats.get()),
             detail,
             is_empty: distinct(move || wanted.with(Vec::is_empty)),
@@ -112,9 +120,12 @@ fn steady_masters(store: ViewStore) -> Vec<MasterView> {
     all
 }
 
-/// Returns whether a master is unwell, runs pods, or is what a lesson's step is about.
+/// Returns whether one of several masters is unwell, or a master runs pods or is what a lesson's
+/// step is about.
 fn needs_masters(store: ViewStore, all: &[MasterView]) -> bool {
-    let is_unwell = |it: &MasterView| store.cuts.with(|cuts| !masters::is_well(it, all, cuts));
+    // A stopped component whose replicas are all stopped is shown in its place.
+    let is_unwell =
+        |it: &MasterView| all.len() > 1 && store.cuts.with(|cuts| masters::differs(it, all, cuts));
     let has_pods =
         |it: &MasterView| store.workers.len() > 0 && !pods_on(store, &it.name).is_empty();
     let is_subject =
@@ -122,7 +133,7 @@ fn needs_masters(store: ViewStore, all: &[MasterView]) -> bool {
     store.focus.with(|it| it.highlights(Part::ControlPlane))
         || all.iter().any(is_unwell) && !store.clock.with(|clock| clock.booting)
         || all.iter().any(has_pods)
-        || store.has_lesson() && !store.playing.get() && all.iter().any(is_subject)
+        || store.mode.has_lesson() && !store.playing.get() && all.iter().any(is_subject)
 }
 
 /// Returns the user's workloads, with the number of pods that each wants.

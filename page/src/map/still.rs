@@ -14,7 +14,7 @@ use orrery_view::subject::Subject;
 /// Draws the masters' marks, the workers and the pods of `picture`, and outlines what is `marked`.
 #[component]
 pub fn StillMap(picture: Signal<Arc<Picture>>, marked: Signal<Vec<Subject>>) -> impl IntoView {
-    let store = ViewStore::new();
+    let store = ViewStore::new(orrery_ui_model::mode::Frame::Page);
     store.clock.update(|clock| clock.booting = false);
     let mut still = page();
     still.store = store;

@@ -18,7 +18,7 @@ pub fn provide(page: Page) {
     let is_system = |subject: &Subject| subject.object().is_some_and(ObjectId::is_system);
     let shown = distinct(move || {
         store.wants_system_pods.get()
-            || store.is_guided() && store.step.with(|step| step.changed.iter().any(is_system))
+            || store.mode.is_guided() && store.step.with(|step| step.changed.iter().any(is_system))
     });
     Effect::new(move || store.list_system_pods(shown.get()));
     provide_context(SystemPods(shown));

@@ -18,10 +18,10 @@ use super::icons::Icon;
 use super::keys::press;
 use super::page::{Centre, Page, page};
 use super::text::t;
-use orrery_i18n::{app, network as texts, pod_card};
+use orrery_i18n::{network as texts, pod_card};
 use orrery_ui_model::intent::Intent;
 use orrery_ui_model::keys::Area;
-use orrery_view::network::{NetworkView, PathHop, RequestPath, RulesSync};
+use orrery_view::network::{NetworkView, PathHop, RequestPath};
 use orrery_view::subject::Subject;
 use orrery_view::walkthrough::current_step;
 
@@ -46,7 +46,7 @@ pub fn Network() -> impl IntoView {
         untrack(|| page.send(Intent::Rules(node)));
     });
     // An embed that opens with the close-up has no other picture to go back to.
-    let origin = page.network.origin().or((!page.embed).then_some(Centre::Map));
+    let origin = page.network.origin().or((!page.mode.is_embed()).then_some(Centre::Map));
     let on_key = move |event: KeyboardEvent| match (event.key().as_str(), origin) {
         ("Escape", _) if expanded.with_untracked(Option::is_some) => {
             event.prevent_default();
@@ -86,16 +86,6 @@ pub fn Network() -> impl IntoView {
             </div>
         </section>
     }
-}
-
-/// Returns the caption, if the close-up shows a Service with a cluster IP.
-pub fn caption(page: Page) -> Option<String> {
-    let view = (page.centre.get() == Centre::Network).then(|| page.store.network.get())?;
-    let service = view.service.as_ref()?;
-    let has_cluster_ip = service.kind != "ExternalName" && service.address != "None";
-    let is_synced = view.columns.iter().all(|it| it.is_ready && it.rules == RulesSync::UpToDate);
-    let text = if service.ready == 0 { app::has_no_endpoint } else { texts::forwards };
-    (has_cluster_ip && is_synced).then(|| text(&service.id.name).brief(page.lang.get()))
 }
 
 /// Returns a memo of `read` applied to the close-up's content.

@@ -9,7 +9,7 @@ use crate::text::{label, t};
 use crate::widgets::IconButton;
 use orrery_i18n::{Lang, chrome, network};
 use orrery_view::network::{Chain, NodeRules, Rule};
-use orrery_view::walkthrough::{StepContent, TraceStep};
+use orrery_view::walkthrough::{HopStep, StepContent};
 
 use super::network_memo;
 
@@ -86,7 +86,7 @@ pub fn MatchedRules(
     content: StepContent,
 ) -> impl IntoView {
     let page = page();
-    let StepContent::Trace(TraceStep::Forwarded(node, hits)) = content else {
+    let StepContent::Hop(HopStep::Forwarded(node, hits)) = content else {
         return ().into_any();
     };
     let rules = network_memo(page, move |view| view.rules_of(&node).cloned());

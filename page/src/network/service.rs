@@ -34,7 +34,7 @@ pub fn Service() -> impl IntoView {
         None => view! {
             <div class="net__sheet net__sheet--none">
                 <h3>{t(&texts::EMPTY)}</h3>
-                <Show when=move || !page.store.has_lesson()>
+                <Show when=move || !page.mode.has_lesson()>
                     <p>{t(&texts::EMPTY_HINT)}</p>
                     <Button icon="play" on_click=move |_| run_example(page)>
                         {t(&chrome::EMPTY_CLUSTER_ACTION)}

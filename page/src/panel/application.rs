@@ -34,7 +34,7 @@ pub fn application() -> Application {
 pub fn provide(page: Page) {
     let panel = panel_memo(page, move || {
         let is_wanted = page.centre.get() != Centre::Raft
-            && !page.store.has_lesson()
+            && !page.mode.has_lesson()
             && !page.store.clock.with(|clock| clock.booting);
         is_wanted.then_some(Topic::Application)
     });
@@ -61,7 +61,9 @@ pub fn provide(page: Page) {
     });
     Effect::new(move || {
         // An embed gives the room back to its picture once the problems are gone.
-        if page.selected.with(Option::is_some) || page.embed && count.with(String::is_empty) {
+        if page.selected.with(Option::is_some)
+            || page.mode.is_embed() && count.with(String::is_empty)
+        {
             page.layout.wants_overview.set(false);
         }
     });
@@ -80,6 +82,7 @@ pub fn overview() -> AnyView {
         <div class="inspector application" id=ID tabindex="-1">
             <div class="application__close">{close_button(page)}</div>
             <div class="info-panel">{move || blocks::all(page, panel.get().blocks)}</div>
+            {crate::story::list::list(page)}
         </div>
     }
     .into_any()
@@ -121,7 +124,7 @@ pub fn overview_link() -> AnyView {
         <button
             type="button"
             class="application__link"
-            hidden=move || page.embed || !exists.get()
+            hidden=move || page.mode.is_embed() || !exists.get()
             on:click=move |_| open(page)
         >
             {text}

@@ -14,7 +14,6 @@ use orrery_ui_model::actions::MenuAction;
 use orrery_ui_model::intent::Intent;
 use orrery_ui_model::panel::{Block, ButtonAction, Cell, Gauge, Headline};
 use orrery_view::editor::{Caret, FileView, replace_image};
-use orrery_view::subject::Subject;
 
 /// Maximum number of characters of a command in a tooltip.
 const TIP_MAX: usize = 400;
@@ -184,9 +183,6 @@ fn gauge(Gauge { title, bars, line, axis }: Gauge) -> AnyView {
 
 fn press(page: Page, press: ButtonAction) {
     match press {
-        ButtonAction::Send(Intent::Select(Some(command @ Subject::Command(_)))) => {
-            page.open_trace(command);
-        }
         ButtonAction::Why(id) => crate::inspector::show_why(page, id),
         ButtonAction::SendUsers(workload) => crate::traffic::send_users(page, workload),
         ButtonAction::Send(Intent::Zoom(Some(pod))) => zoom(page, pod),

@@ -48,7 +48,7 @@ pub fn footer(page: Page, state: PlayerState) -> Vec<AnyView> {
         ];
     }
     let mut buttons = Vec::from_iter((total > 1 && !in_exam).then(|| back(page, state, current)));
-    if !page.store.is_interactive() && current + 1 < total {
+    if !page.mode.is_interactive() && current + 1 < total {
         buttons.push(play_button("player-play", "icon-button--framed walkthrough__play"));
     }
     match step.phase {
@@ -132,7 +132,7 @@ fn back(page: Page, state: PlayerState, current: usize) -> AnyView {
 /// Renders the button that opens the path's next lesson. An embed shows only its own.
 fn next_lesson(page: Page) -> Option<AnyView> {
     let lang = page.lang.get();
-    let open = page.store.lesson.get_untracked().filter(|_| !page.embed)?;
+    let open = page.store.lesson.get_untracked().filter(|_| !page.mode.is_embed())?;
     let path = page.learn.path_of(&open.id);
     let lessons = entries(page, path.map_or("", Path::prefix)).into_iter();
     let lessons = lessons.filter(|entry| entry.file.ends_with(SCRIPT));

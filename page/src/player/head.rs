@@ -37,7 +37,7 @@ pub fn head(page: Page, state: PlayerState, title: Memo<Bilingual>) -> impl Into
     };
     view! {
         <header class="player__head">
-            {(!page.embed).then(|| tabs(page))}
+            {(!page.mode.is_embed()).then(|| tabs(page))}
             <h2>{heading}</h2>
             <span class="player__clock" data-tip=t(&course::PLAYER_CLOCK)>{clock}</span>
             <span class="player__progress">{progress}</span>

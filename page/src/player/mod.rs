@@ -205,7 +205,7 @@ fn follow_step(page: Page, state: PlayerState, title: Memo<Bilingual>) {
         let is_typing =
             before.is_some_and(|before| before.1 == Phase::Working) && step.phase == Phase::Done;
         // A narrated lesson also moves by itself and by the map's keys, so it is read out.
-        let keeps_focus = is_typing && !had_editor || !page.store.is_interactive();
+        let keeps_focus = is_typing && !had_editor || !page.mode.is_interactive();
         if let Some(target) = target {
             request_animation_frame(move || reveal(target, !keeps_focus));
         }

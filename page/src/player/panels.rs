@@ -73,7 +73,7 @@ fn show_workplace(page: Page, step: &PlayerStep) {
     let line = step.line_to_edit;
     request_animation_frame(move || _ = page.editor.scroll_to.try_set(line));
     // An embed's author has chosen the panes of a narrated lesson.
-    if !page.embed || page.store.is_interactive() {
+    if !page.mode.is_embed() || page.mode.is_interactive() {
         page.layout.panel.set(match has_file {
             true if is_working || !step.has_commands => LayoutPanel::Editor,
             false if is_working && !step.is_action => LayoutPanel::Terminal,
@@ -84,7 +84,7 @@ fn show_workplace(page: Page, step: &PlayerStep) {
 
 /// Offers the learner's own text of a file that the lesson is about to replace.
 pub fn offer_replaced_file(page: Page, file: &FileView) {
-    let own = page.editor.files.own_text(&file.name).filter(|_| page.store.is_interactive());
+    let own = page.editor.files.own_text(&file.name).filter(|_| page.mode.is_interactive());
     let Some(own) = own.filter(|own| own.trim() != file.text.trim()) else { return };
     let name = file.name.clone();
     let open = move || {

@@ -112,7 +112,7 @@ fn parts(text: &str, render: &dyn Fn(Inline<'_>) -> AnyView) -> AnyView {
 
 /// Renders a button that runs a command. A narrated lesson has already run its commands.
 fn command(page: Option<Page>, code: &str) -> AnyView {
-    let Some(page) = page.filter(|page| page.store.is_interactive()) else {
+    let Some(page) = page.filter(|page| page.mode.is_interactive()) else {
         return plain(Inline::Code(code));
     };
     let text = whole_words(code);

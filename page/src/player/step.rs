@@ -48,7 +48,7 @@ pub fn step(page: Page, state: PlayerState) -> AnyView {
             {teaching::HAND_IN[lang]}
         </button>
     });
-    let skip = (step.phase == Phase::Working && !page.embed).then(|| {
+    let skip = (step.phase == Phase::Working && !page.mode.is_embed()).then(|| {
         view! {
             <button type="button" class="skip" on:click=move |_| page.layout.focus_terminal()>
                 {player::SKIP_TO_TERMINAL[lang]}

@@ -43,7 +43,7 @@ pub fn Actions(
                     />
                     {actions.into_iter().map(button).collect_view()}
                     <Menus name=name/>
-                    <Show when=move || !page.embed>
+                    <Show when=move || !page.mode.is_embed()>
                         <Button on_click=move |_| page.show_details()>
                             {t(&panels::INSPECTOR)}
                         </Button>

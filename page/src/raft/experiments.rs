@@ -65,7 +65,7 @@ pub fn Experiments() -> impl IntoView {
         let run = move |_| {
             let Some(intent) = intent.get_untracked() else { return };
             // Play comes first, so that the command's caption is shown for a whole step.
-            if plays && !untrack(|| page.store.has_lesson()) {
+            if plays && !untrack(|| page.mode.has_lesson()) {
                 page.send(Intent::Play);
             }
             page.send(intent);

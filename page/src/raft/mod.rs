@@ -59,7 +59,7 @@ pub fn RaftSandbox() -> impl IntoView {
         let (members, name_chars) = size.get();
         format!("--members:{members};--name:{name_chars};--haste:{}", haste.get())
     };
-    let has_lesson = memo(move || page.store.has_lesson());
+    let has_lesson = memo(move || page.mode.has_lesson());
     let has_learner =
         distinct(move || page.store.raft.with(|it| it.members.iter().any(|it| it.is_learner)));
     view! {
@@ -78,7 +78,7 @@ pub fn RaftSandbox() -> impl IntoView {
                     <logs::Logs/>
                     <writes::Writes/>
                 </div>
-                <Show when=move || page.embed || has_lesson.get() || page.layout.is_phone.get()>
+                <Show when=move || page.mode.is_embed() || has_lesson.get() || page.layout.is_phone.get()>
                     <panel::Toolbar/>
                 </Show>
             </div>
@@ -88,7 +88,7 @@ pub fn RaftSandbox() -> impl IntoView {
 
 /// Saves a session that the user has changed, since the sandbox and the cluster may have swapped.
 fn save_swap(page: Page) {
-    if page.workspace.change_count.get_untracked() > 0 && !untrack(|| page.store.has_lesson()) {
+    if page.workspace.change_count.get_untracked() > 0 && !untrack(|| page.mode.has_lesson()) {
         page.workspace.note_change();
     }
 }

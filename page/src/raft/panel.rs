@@ -67,7 +67,7 @@ pub fn Toolbar() -> impl IntoView {
             />
             <Show when=move || is_open.get()>
                 <div class="raft__popover">
-                    <Show when=move || !page.store.has_lesson()><Members/></Show>
+                    <Show when=move || !page.mode.has_lesson()><Members/></Show>
                     <Settings/>
                     {notes(page)}
                 </div>

@@ -169,7 +169,7 @@ struct Switch {
 const SWITCHES: [Switch; 4] = [
     Switch {
         label: &labels::REAL_TIME,
-        applies: |page| !page.store.is_interactive(),
+        applies: |page| !page.mode.is_interactive(),
         read: |page| page.raft.is_real_time.get(),
         write: |page, is_on| page.raft.is_real_time.set(is_on),
     },
@@ -181,7 +181,7 @@ const SWITCHES: [Switch; 4] = [
     },
     Switch {
         label: &labels::FOLD_REPEATS,
-        applies: |page| !page.store.has_lesson(),
+        applies: |page| !page.mode.has_lesson(),
         read: |page| page.store.raft.with(|raft| !raft.shows_repeats),
         write: |page, is_on| page.send(Intent::ShowRepeats(!is_on)),
     },

@@ -54,8 +54,9 @@ impl ShareOptions {
     fn new(workspace: Workspace) -> Self {
         let page = workspace.page;
         let view = pane_of(page.centre.get_untracked());
-        let selected = page.selected.get_untracked();
-        let walkthrough = selected.clone().filter(|_| untrack(|| page.store.has_walkthrough()));
+        // An open story is what the link is for.
+        let walkthrough = page.store.story.with_untracked(|it| Some(it.as_ref()?.subject.clone()));
+        let selected = walkthrough.clone().or(page.selected.get_untracked());
         // An open drill has a player too, but it belongs to the user's cluster and its fault.
         let lesson = page.store.lesson.get_untracked();
         let lesson = lesson.filter(|it| !(it.hides_causes && it.id.is_empty()));

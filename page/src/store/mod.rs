@@ -4,6 +4,7 @@
 //! or removed, so a pod that starts running updates only its own element.
 
 mod keyed;
+mod mode;
 mod pod_cards;
 mod shells;
 mod stored;
@@ -20,10 +21,13 @@ use crate::derived::memo;
 use orrery_protocol::host::Change;
 use orrery_ui_model::console::Line;
 use orrery_ui_model::js_api::Reply;
+use orrery_ui_model::mode::{Frame, Lesson, Steps};
 use orrery_ui_model::shells::FIRST_SHELL;
 use orrery_view::app::AppView;
+use orrery_view::beat::Motion;
+use orrery_view::caption::Caption;
 use orrery_view::citation::Citation;
-use orrery_view::clock::{BranchView, ClockView, StepSize};
+use orrery_view::clock::{BranchView, ClockView};
 use orrery_view::close_up::ComponentView;
 use orrery_view::compare::Comparison;
 use orrery_view::download::DownloadRequest;
@@ -43,12 +47,13 @@ use orrery_view::pod_card::CloseUp;
 use orrery_view::raft::{RaftView, SandboxMembers};
 use orrery_view::review::{FixPreview, Review};
 use orrery_view::rollout::Rollouts;
-use orrery_view::story::{ActivityEvent, StoryView};
+use orrery_view::story::{ActivityEvent, Narration, StoryView};
 use orrery_view::stream::StreamWindow;
-use orrery_view::subject::{ObjectId, Subject};
+use orrery_view::subject::ObjectId;
 use orrery_view::timebar::LanesView;
 
 pub use keyed::Keyed;
+pub use mode::ModeSignal;
 pub use pod_cards::PodCards;
 pub use shells::{Shell, Shells};
 pub use stored::StoredSignals;
@@ -123,16 +128,19 @@ pub struct ViewStore {
     pub cuts: RwSignal<Vec<Cut>>,
     /// The components and objects involved in the last step.
     pub step: RwSignal<StepView>,
-    /// The last step's event, for the caption. Kept separate because it changes more often.
+    /// The last step's event. Kept separate because it changes more often.
     pub last_event: RwSignal<Option<ActivityEvent>>,
-    /// The story of a command, while one is open.
+    /// The steps of the time bar: those of a story, a request or a narrated lesson.
     pub story: RwSignal<Option<Arc<StoryView>>>,
+    /// What has just happened, while time runs on.
+    pub narration: RwSignal<Option<Arc<Narration>>>,
+    pub motion: RwSignal<Arc<Motion>>,
+    pub caption: RwSignal<Arc<Caption>>,
+    pub mode: ModeSignal,
     /// The current position in the timeline.
     pub clock: RwSignal<ClockView>,
     /// Whether the simulation is playing. Split out of `clock`, since most readers need only this.
     pub playing: RwSignal<bool>,
-    /// Whether the timeline advances by walkthrough steps.
-    pub by_steps: RwSignal<bool>,
     /// The history, as shown in the time bar's lanes.
     pub lanes: RwSignal<Arc<LanesView>>,
     pub branches: RwSignal<Vec<BranchView>>,
@@ -208,16 +216,6 @@ impl ViewStore {
         self.overview.with(|it| it.as_deref().map_or_else(|| self.workers.len(), cells))
     }
 
-    /// Returns whether a walkthrough (a command trace or a lesson) is open.
-    pub fn has_walkthrough(&self) -> bool {
-        self.inspector.with(|view| view.as_ref().is_some_and(|view| view.walkthrough.is_some()))
-    }
-
-    /// Returns whether a walkthrough or the player leads the user through the cluster.
-    pub fn is_guided(&self) -> bool {
-        self.has_walkthrough() || self.has_lesson()
-    }
-
     /// Returns the example or the lesson with an ID. It tracks nothing.
     pub fn example(&self, id: &str) -> Option<ExampleView> {
         let groups = self.examples.read_untracked();
@@ -232,26 +230,21 @@ impl ViewStore {
         self.objects.with_keys(|ids| ids.iter().filter(has_color).cloned().collect())
     }
 
-    pub fn has_lesson(&self) -> bool {
-        self.lesson.with(Option::is_some)
+    /// Shows steps in the time bar, or none.
+    pub fn set_story(self, story: Option<Arc<StoryView>>) {
+        self.mode.update(|mode| mode.steps = story.as_ref().map(|it| Steps::of(&it.subject)));
+        set_if_changed(self.story, story);
     }
 
-    /// Returns whether the engine plays a lesson with predictions or tasks. It tracks nothing.
-    pub fn is_interactive(&self) -> bool {
-        self.interactive.with_untracked(Option::is_some)
+    fn set_lesson(self, lesson: Option<Arc<PlayerView>>) {
+        let kind =
+            |it: &PlayerView| if it.is_narrated { Lesson::Narrated } else { Lesson::Interactive };
+        self.mode.update(|mode| mode.lesson = lesson.as_deref().map(kind));
+        set_if_changed(self.lesson, lesson);
     }
 
-    /// Returns whether the trace of a command or a request is open.
-    pub fn has_trace(&self) -> bool {
-        self.story.with(Option::is_some)
-            || self.inspector.with(|view| {
-                view.as_ref()
-                    .is_some_and(|it| it.walkthrough.is_some() && it.subject != Subject::Script)
-            })
-    }
-
-    pub fn new() -> Self {
-        let store = Self::default();
+    pub fn new(frame: Frame) -> Self {
+        let store = Self { mode: ModeSignal::new(frame), ..Self::default() };
         let Self { lesson, shells, .. } = store;
         Self {
             masters: Keyed::sorted(|a, b| natural(a, b)),
@@ -298,9 +291,11 @@ impl ViewStore {
             Change::Clock(clock) => {
                 set_if_changed(self.playing, clock.playing);
                 set_if_changed(self.clock, clock);
-                self.update_by_steps();
             }
-            Change::Story(story) => set_if_changed(self.story, story),
+            Change::Story(story) => self.set_story(story),
+            Change::Narration(narration) => self.narration.set(narration),
+            Change::Motion(motion) => self.motion.set(motion),
+            Change::Caption(caption) => self.caption.set(caption),
             Change::Lanes(lanes) => self.lanes.set(lanes),
             Change::Branches(branches) => set_if_changed(self.branches, branches),
             Change::Comparison(comparison) => set_if_changed(self.comparison, comparison),
@@ -327,7 +322,7 @@ impl ViewStore {
             Change::Download(request) => self.download.set(request),
             Change::Tutorial(change) => self.tutorial.apply(change),
             Change::Examples(examples) => self.examples.set(examples),
-            Change::Player(lesson) => set_if_changed(self.lesson, lesson),
+            Change::Player(lesson) => self.set_lesson(lesson),
             Change::Overview(overview) => {
                 set_if_changed(self.is_large, overview.is_some());
                 self.overview.set(overview);
@@ -350,17 +345,6 @@ impl ViewStore {
         let summary = inspector.as_ref().map(|view| view.summary.clone());
         set_if_changed(self.summary, summary.unwrap_or_default());
         set_if_changed(self.inspector, inspector);
-        self.update_by_steps();
-    }
-
-    /// Recomputes `by_steps`.
-    fn update_by_steps(self) {
-        let by_steps = self.clock.with_untracked(|clock| clock.grain == StepSize::Walkthrough)
-            && self.inspector.with_untracked(|view| {
-                let story = view.as_ref().and_then(|view| view.walkthrough.as_ref());
-                story.is_some_and(|story| !story.steps.is_empty())
-            });
-        set_if_changed(self.by_steps, by_steps);
     }
 
     fn apply_picture(self, change: PictureChange) {

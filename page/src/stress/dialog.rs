@@ -42,7 +42,7 @@ pub fn StressDialog() -> impl IntoView {
     let style = move || {
         let layout = page.layout;
         let left = page.layout.left_width.get();
-        let has_editor = !page.embed && !layout.wants_details.get();
+        let has_editor = !page.mode.is_embed() && !layout.wants_details.get();
         format!(
             "--editor-w:{}px",
             if has_editor && layout.width.get() - left >= WIDTH_MIN { left } else { 0.0 }

@@ -1,4 +1,4 @@
-//! The scrubber's marks: commands, faults and elections, and failed requests.
+//! The scrubber's marks: commands, faults and elections, missing pods, and failed requests.
 
 use leptos::prelude::*;
 
@@ -7,7 +7,7 @@ use crate::page::{Centre, page};
 use crate::text::StateIcon;
 use crate::traffic::show_failure;
 use orrery_i18n::traffic;
-use orrery_ui_model::timebar::{Mark, marks};
+use orrery_ui_model::timebar::{Mark, Shortage, marks, shortages};
 use orrery_view::focus::Part;
 use orrery_view::format::count;
 use orrery_view::pod::PodDisplayState;
@@ -38,7 +38,24 @@ pub fn Marks(scale: Memo<Scale>) -> impl IntoView {
             {label.map(|(x, text)| view! { <span class="scrubber__label" style=left(x)>{text}</span> })}
         }
     };
-    move || shown.get().into_iter().map(mark).collect_view()
+    let short = memo(move || {
+        let is_wanted =
+            page.centre.get() != Centre::Raft && page.store.interactive.with(Option::is_none);
+        let lanes = page.store.lanes.get();
+        let find = || shortages(&lanes, &scale.get(), &shown.get(), page.lang.get());
+        is_wanted.then(find).unwrap_or_default()
+    });
+    let shortage = |Shortage { from, to, is_over, label }: Shortage| {
+        view! {
+            <span class="scrubber__shortage" style=format!("{};width:{:.1}px", left(from), to - from)></span>
+            {is_over.then(|| view! { <span class="scrubber__outcome" style=left(to)></span> })}
+            {label.map(|(x, text)| view! { <span class="scrubber__count" style=left(x)>{text}</span> })}
+        }
+    };
+    view! {
+        {move || short.get().into_iter().map(shortage).collect_view()}
+        {move || shown.get().into_iter().map(mark).collect_view()}
+    }
 }
 
 /// A button for each group of failed requests, which explains the first of them.

@@ -15,7 +15,7 @@ use orrery_view::timebar::Window;
 pub fn menu_groups(page: Page, opener: &'static str) -> Vec<Group> {
     let lang = page.lang.get();
     let mut items = Vec::new();
-    if page.store.has_trace() {
+    if page.mode.has_story() {
         items.push(Item::new(texts::ALL_STEPS[lang], move || story::show_all_steps(page)));
     }
     items.push(Item::submenu(page, timebar::STEP_BY[lang], opener, move || {
@@ -81,7 +81,7 @@ fn describe(size: StepSize, lang: Lang) -> (&'static str, &'static str) {
 }
 
 fn offered(page: Page) -> &'static [StepSize] {
-    match (page.centre.get(), page.store.has_walkthrough() || page.store.has_trace()) {
+    match (page.centre.get(), page.mode.get().steps.is_some()) {
         (Centre::Raft, true) => &StepSize::RAFT_WALKTHROUGH,
         (Centre::Raft, false) => &StepSize::RAFT,
         (_, true) => &StepSize::WALKTHROUGH,

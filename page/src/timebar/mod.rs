@@ -18,6 +18,8 @@ use crate::derived::{distinct, memo};
 use crate::page::{Page, page};
 use crate::text::t;
 use orrery_i18n::timebar;
+use orrery_ui_model::mode::Steps;
+use orrery_view::clock::StepSize;
 use orrery_view::timebar::{MarkerKind, Window};
 
 #[derive(Clone, Copy, Default)]
@@ -35,10 +37,10 @@ pub fn TimeBar() -> impl IntoView {
     let start = start_time(page);
     menu::keep_step_size_offered(page);
     let by_steps = memo(move || {
-        let has_outline = store.story.with(Option::is_some) && !store.has_walkthrough();
-        has_outline || store.by_steps.get()
+        let is_by_steps = store.clock.with(|clock| clock.grain == StepSize::Walkthrough);
+        store.mode.get().steps.is_some_and(|steps| steps == Steps::Records || is_by_steps)
     });
-    let has_trace = memo(move || store.has_trace());
+    let has_trace = memo(move || store.mode.has_story());
     let track = move || match by_steps.get() {
         true => steps::Steps().into_any(),
         false => view! {

@@ -21,8 +21,8 @@ use orrery_view::walkthrough::Step;
 #[component]
 pub fn Steps() -> impl IntoView {
     let page = page();
-    let now = current(page);
-    let count = memo(move || with_steps(page, |steps| steps.len()));
+    let now = current(page.store);
+    let count = memo(move || with_steps(page.store, |steps| steps.len()));
     let on_key = move |event: KeyboardEvent| {
         let last = count.get_untracked().saturating_sub(1);
         let here = focused(&event).unwrap_or(0);
@@ -73,7 +73,7 @@ fn Segment(
 ) -> impl IntoView {
     let page = page();
     // A step's content can grow after it first appears.
-    let step = memo(move || with_steps(page, |steps| steps.get(number).cloned()));
+    let step = memo(move || with_steps(page.store, |steps| steps.get(number).cloned()));
     let is_failure = move || step.with(|it| it.as_ref().is_some_and(Step::is_failure));
     let label = move || step.get().map(|step| story::step_short(&step.content, page.lang.get()));
     let sentence =

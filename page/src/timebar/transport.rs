@@ -29,8 +29,9 @@ pub fn Buttons() -> impl IntoView {
         let grain = store.clock.with_untracked(|clock| clock.grain);
         page.send(Intent::Step { grain, back });
     };
-    let is_primary =
-        memo(move || store.has_trace() || page.centre.get() == Centre::Raft && !store.has_lesson());
+    let is_primary = memo(move || {
+        store.mode.has_story() || page.centre.get() == Centre::Raft && !store.mode.has_lesson()
+    });
     let next_label = move || (!is_primary.get()).then(|| timebar::STEP_FORWARD[page.lang.get()]);
     view! {
         <IconButton
@@ -82,7 +83,7 @@ pub fn Skip() -> impl IntoView {
     let page = page();
     let skip = move |_| {
         dom::focus(PLAY_BUTTON);
-        match page.store.story.with_untracked(Option::is_some) {
+        match page.mode.is_replaying() {
             true => story::end(page),
             false => page.send(Intent::Select(None)),
         }

@@ -57,7 +57,7 @@ pub fn follow(page: Page) {
         if follows
             && is_picture
             && !page.layout.as_table.get_untracked()
-            && !untrack(|| store.has_trace())
+            && !untrack(|| store.mode.has_story())
         {
             set_if_changed(page.centre, if is_on { Centre::App } else { Centre::Map });
         }

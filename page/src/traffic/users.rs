@@ -54,7 +54,7 @@ pub fn send_users(page: Page, workload: Option<ObjectId>) {
         run(page, target.start.clone());
     }
     // In an embed, the address lists the panes and must stay.
-    match page.embed {
+    match page.mode.is_embed() {
         true => page.centre.set(Centre::App),
         false => page.show_view(Centre::App),
     }

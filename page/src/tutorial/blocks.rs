@@ -45,11 +45,11 @@ pub fn trace(tutorial: Tutorial, index: usize) {
     let Some(block) = blocks.iter().find(|it| it.block == index) else { return };
     tutorial.emit("fold", false.into());
     if let [(number, _)] = block.commands[..] {
-        return page.open_trace(Subject::Command(number));
+        return page.select(Subject::Command(number));
     }
     let item = |(number, line): &(u32, String)| {
         let command = Subject::Command(*number);
-        Item::new(&shorten(line, COMMAND_MAX), move || page.open_trace(command.clone()))
+        Item::new(&shorten(line, COMMAND_MAX), move || page.select(command.clone()))
     };
     let title = chrome::TRACE[page.lang.get()];
     let commands = Group::new(title, block.commands.iter().map(item).collect());

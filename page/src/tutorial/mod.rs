@@ -16,6 +16,7 @@ mod requests;
 use std::sync::Arc;
 
 use leptos::prelude::*;
+use orrery_view::subject::Subject;
 use smol_str::SmolStr;
 use web_sys::MessagePort;
 
@@ -75,8 +76,8 @@ impl Tutorial {
         let page = workspace.page;
         let blocks = page.store.tutorial.blocks;
         let current = memo(move || {
-            if let Some(story) = page.store.story.get() {
-                let is_traced = |it: &(u32, String)| it.0 == story.command;
+            if let Some(Subject::Command(command)) = crate::story::subject(page.store) {
+                let is_traced = |it: &(u32, String)| it.0 == command;
                 return blocks.get().into_iter().find(|block| block.commands.iter().any(is_traced));
             }
             let started = blocks.get().into_iter().filter(|block| block.time.is_some());

@@ -69,7 +69,7 @@ fn href() -> String {
 
 /// Returns the session to open on page load, if the address refers to one.
 pub async fn initial_session(page: Page) -> Option<Session> {
-    if page.embed {
+    if page.mode.is_embed() {
         return None;
     }
     let state = url::state().as_string().or(take_remembered_state());
@@ -141,7 +141,7 @@ impl Workspace {
 
     /// Goes to the step of a narrated lesson that has this number, from 1.
     pub(super) fn go_to_step(self, number: &str) {
-        let is_narrated = !self.page.store.is_interactive();
+        let is_narrated = !self.page.mode.is_interactive();
         if let (Ok(number @ 1..), true) = (number.parse::<usize>(), is_narrated) {
             untrack(|| self.page.send(Intent::Player(PlayerAction::GoTo(number - 1))));
         }

@@ -183,7 +183,11 @@ impl Workspace {
     pub fn store(self) -> Option<Session> {
         let page = self.page;
         let is_changed = page.workspace.change_count.get_untracked() > 0 || self.has_edited_files();
-        if !is_changed || self.is_reviewing_attempt() || page.embed || page.sessions.is_closed() {
+        if !is_changed
+            || self.is_reviewing_attempt()
+            || page.mode.is_embed()
+            || page.sessions.is_closed()
+        {
             return None;
         }
         let document = self.saveable_document()?.hash;

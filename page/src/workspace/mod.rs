@@ -19,6 +19,7 @@ mod alerts;
 mod autosave;
 mod document;
 mod files;
+pub mod last_work;
 mod new_cluster;
 mod open;
 mod recent;
@@ -114,7 +115,7 @@ pub fn start(page: Page, initial: Option<Session>) {
     };
     page.workspace.started.set(Some(workspace));
     workspace.apply_opened();
-    if page.embed {
+    if page.mode.is_embed() {
         workspace.open_embed();
     } else {
         workspace.open_initial(initial);
@@ -133,7 +134,7 @@ impl Workspace {
     /// Returns the files from which the lesson on screen was opened; none for any other session.
     pub fn opened_lesson(self) -> Vec<(SmolStr, String)> {
         let (id, files) = self.lesson_files.get_value();
-        if id == self.id() && untrack(|| self.page.store.has_lesson()) { files } else { Vec::new() }
+        if id == self.id() && untrack(|| self.page.mode.has_lesson()) { files } else { Vec::new() }
     }
 
     fn listen(self, event: &str, handler: fn(Self)) {

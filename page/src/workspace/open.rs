@@ -58,8 +58,7 @@ impl Workspace {
             }
             let is_empty = page.editor.active_file().is_none_or(|(_, text)| text.is_empty());
             // The first example would overwrite a tutorial's file of the same name.
-            let is_led =
-                page.store.is_interactive() || untrack(|| page.store.tutorial.is_reading());
+            let is_led = page.mode.is_interactive() || untrack(|| page.store.tutorial.is_reading());
             if opened.files.is_empty() && is_empty && !is_led {
                 opened.files.extend(page.editor.first_file.get_value());
             }
@@ -75,7 +74,7 @@ impl Workspace {
             }
             if let Some(entry) = arriving.filter(|_| opened.is_loaded) {
                 self.adopt(untrack(|| as_exam_attempt(page, entry)));
-                if !page.embed {
+                if !page.mode.is_embed() {
                     self.sync();
                 }
             }
@@ -274,9 +273,12 @@ impl Workspace {
     fn enter_lesson(self, session: Session) {
         let store = self.page.store;
         let previous = self.leave().map(|it| (it, self.page.centre.get_untracked()));
-        let own =
-            if untrack(|| store.has_lesson()) { self.before_lesson.get_value() } else { previous };
-        let has_work = untrack(|| !store.has_lesson() && store.shells.has_lines());
+        let own = if untrack(|| store.mode.has_lesson()) {
+            self.before_lesson.get_value()
+        } else {
+            previous
+        };
+        let has_work = untrack(|| !store.mode.has_lesson() && store.shells.has_lines());
         let on_opened = move || {
             self.push_history_entry();
             self.before_lesson.set_value(own.clone());

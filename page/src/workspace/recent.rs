@@ -253,7 +253,7 @@ fn row_id(session: &str) -> String {
 }
 
 /// Returns the name that the user gave a session, or else the title of its lesson.
-fn title(page: Page, entry: &Entry) -> String {
+pub(super) fn title(page: Page, entry: &Entry) -> String {
     let lang = page.lang.get_untracked();
     if !entry.name.is_empty() {
         return entry.name.clone();

@@ -41,7 +41,7 @@ fn resumes() -> bool {
 /// Returns whether the page is an embed whose reader has left nothing that a recording lacks.
 pub fn may_play_recording(page: Page) -> bool {
     let stored = || TAB.find(&storage_name()).filter(|_| resumes());
-    page.embed && stored().is_none_or(|stored| stored.starts_with(RECORDED))
+    page.mode.is_embed() && stored().is_none_or(|stored| stored.starts_with(RECORDED))
 }
 
 impl Workspace {

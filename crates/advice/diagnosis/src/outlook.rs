@@ -1,5 +1,5 @@
-//! What the control plane is about to do, or has just done, without being asked: the countdown for
-//! a silent node, an autoscaler's change, and a drain that a disruption budget holds up.
+//! What the control plane waits for: the countdown for a silent node, and a drain that a disruption
+//! budget holds up.
 
 use std::collections::BTreeMap;
 
@@ -11,8 +11,6 @@ use orrery_sim::{Duration, HostId};
 
 use super::{Context, is_drill_unsolved, node, texts};
 
-/// Seconds for which an autoscaler's change is reported.
-const RESCALE_SECONDS: i64 = 20;
 /// Time for a controller's decision to reach the store.
 const MARGIN: Duration = Duration::from_secs(1);
 
@@ -66,7 +64,7 @@ fn of_control_plane(ctx: Context<'_>) -> Option<Outlook> {
         }
     }
     let countdowns = silent.iter().filter_map(|(name, pods)| countdown(ctx, name, pods));
-    let nearest = rescaled(ctx).into_iter().chain(countdowns).min_by_key(|it| match it.shortcut {
+    let nearest = countdowns.min_by_key(|it| match it.shortcut {
         Some(Shortcut::Skip(wait)) => wait,
         _ => Duration::MAX,
     });
@@ -140,16 +138,4 @@ pub fn seconds_left(ctx: Context<'_>, pod: &Object, taint: &Taint) -> Option<u64
     let seconds = toleration.map_or(Some(0), |it| it.toleration_seconds).filter(|it| *it <= DAY)?;
     let since = taint.time_added.max(pod.meta().creation_timestamp);
     Some(seconds.saturating_sub(ctx.seconds_since(since)).max(0).cast_unsigned())
-}
-
-fn rescaled(ctx: Context<'_>) -> Option<Outlook> {
-    ctx.list(Resource::HORIZONTALPODAUTOSCALERS, "").find_map(|autoscaler| {
-        let event = ctx.last_event(autoscaler, &["SuccessfulRescale"])?;
-        let size = event.message.strip_prefix("New size: ")?.split(';').next()?;
-        let [min, max] =
-            ["minReplicas", "maxReplicas"].map(|it| autoscaler.part("spec").at(it).to_json());
-        let text = ctx.format(texts::rescaled(autoscaler.name(), size, &min, &max));
-        (ctx.seconds_since(event.last_timestamp) < RESCALE_SECONDS)
-            .then_some(Outlook { text, shortcut: None })
-    })
 }

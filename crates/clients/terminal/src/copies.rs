@@ -1,12 +1,37 @@
 //! Copies of a shell, and what a program that types for the user must know about a shell.
 
 use orrery_cli_runtime::files::HOME;
+use orrery_userland::Files as _;
 use orrery_userland::files::absolute_path;
+use orrery_userland::shell::Shell;
 
 use crate::program::ClientProgram;
 use crate::{ROOT_HOME, ShellView, Terminal};
 
 impl Terminal {
+    /// Returns whether the lines since `before` have left the files and the selected shell as they
+    /// were, and have asked nothing of a machine.
+    #[doc(hidden)]
+    pub fn is_unchanged_since(&self, before: &Self) -> bool {
+        let state = |it: &Self| {
+            let shell = it.machine.shell(it.selected().state().pid)?;
+            // Every command sets these.
+            Some(Shell { code: 0, line: 0, random_count: 0, ..shell.clone() })
+        };
+        self.selected().is_free()
+            && self.selected == before.selected
+            && self.world.host_requests.count == before.world.host_requests.count
+            && self.world.files.version() == before.world.files.version()
+            && self.world.hosts.iter().all(|(id, host)| {
+                before
+                    .world
+                    .hosts
+                    .get(id)
+                    .is_some_and(|it| it.files.version() == host.files.version())
+            })
+            && state(self) == state(before)
+    }
+
     /// Opens and selects a copy of the selected shell, unless all shells are open.
     pub(crate) fn copy_shell(&mut self) {
         let Some(number) = self.unused_shell() else { return };

@@ -101,6 +101,8 @@ pub enum HostResult {
 pub(crate) struct HostRequests {
     /// Requests that have not been taken yet.
     pub pending: Vec<HostRequest>,
+    /// The number of requests so far.
+    pub count: u64,
     /// Results, each with its delivery time and process ID.
     pub done: Vec<(Time, u32, HostResult)>,
 }

@@ -304,6 +304,7 @@ impl Workstation {
     fn request_from_host(&mut self, id: u32, argv: &[Str], input: Option<&str>) -> ProgramState {
         // Results of the process's abandoned requests are discarded.
         self.host_requests.done.retain(|(_, other, _)| *other != id);
+        self.host_requests.count += 1;
         self.host_requests.pending.push(HostRequest {
             id,
             env_id: self.current_env_id,

@@ -19,6 +19,7 @@ pub(crate) const UPDATE_CYCLE: u64 = 12;
 #[derive(Clone, Copy)]
 pub(crate) enum UpdateSlot {
     Lanes = 0,
+    Caption = 2,
     Clock = 3,
     App = 5,
     Activity = 6,

@@ -16,8 +16,10 @@
 //!   shown. Charts read checkpoints, so nothing is sampled. `panel::why` lays out a diagnosis.
 //! - `inspector::periodic` follows the written object where a chain of causes reaches a periodic
 //!   sync, because another object may have set the timer.
-//! - `story` reduces a command's trace to one pod. A copy of the session runs ahead to find the
-//!   steps, and `walkthrough` plays them.
+//! - `narrator` follows the causes in the records to say who saw what, and did what. `story` lets it
+//!   read the session, or a copy that runs ahead. `walkthrough` plays the steps, and those of a
+//!   narrated lesson. `caption` chooses the sentence above the picture.
+//! - `past` tries a line that is typed in the past on a copy, and a read starts no branch.
 //! - `stored` lists the user's objects below their owners, and follows the last command. Records
 //!   have no bodies, so it reads a list's items from the packet, on a copy of the session.
 //! - `traffic` counts steady traffic, examines a failure on a copy of the session, and replays a
@@ -40,6 +42,7 @@
 mod activity;
 mod app;
 mod branches;
+mod caption;
 mod close_up;
 mod command_events;
 mod compare;
@@ -57,8 +60,10 @@ mod lookup;
 mod map;
 mod memory;
 mod names;
+mod narrator;
 mod network;
 mod panel;
+mod past;
 mod player;
 mod playhead;
 mod pod_card;
@@ -89,6 +94,6 @@ mod tests;
 
 pub use js_api::Headless;
 pub use presenter::Presenter;
-pub use recorder::{preview, record};
+pub use recorder::{preview, record, record_story};
 pub use replay::replay;
 pub use server::{BenchmarkSuite, Server};

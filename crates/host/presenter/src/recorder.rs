@@ -1,4 +1,5 @@
-//! Makes the recordings that the build stores: the first cluster, and the steps of a lesson.
+//! Makes the recordings that the build stores: the first cluster, the story of the example, and the
+//! steps of a lesson.
 
 use orrery_cluster::Config;
 use orrery_i18n::Lang;
@@ -13,6 +14,7 @@ use orrery_view::close_up::Component;
 use orrery_view::focus::Part;
 use orrery_view::library::Library;
 use orrery_view::player::PlayerView;
+use orrery_view::story::StoryAction;
 
 use crate::Presenter;
 
@@ -25,7 +27,37 @@ pub fn preview() -> Recording {
     while host.run(Duration::ZERO).busy {}
     let mut changes = host.changes();
     changes.retain(|change| matches!(change, Change::Picture(_)));
-    Recording { lesson: None, steps: vec![RecordedStep { changes, ..RecordedStep::default() }] }
+    let steps = vec![RecordedStep { changes, ..RecordedStep::default() }];
+    Recording { steps, ..Recording::default() }
+}
+
+/// Records every frame of the story that a first visit's Apply plays.
+///
+/// # Errors
+///
+/// Fails if the bundle of examples has no first manifest, or if that makes no pod.
+pub fn record_story(examples: &str) -> Result<Recording, String> {
+    let library = Library::parse(examples)?;
+    let file = library.first().ok_or("the library has no manifest")?;
+    let host = Presenter::with_library(Config::teaching(DEFAULT_SEED), library);
+    let mut recorder = Recorder { host, views: Views::default(), recorded: Views::default() };
+    while recorder.host.run(Duration::ZERO).busy {}
+    let apply = Intent::Apply { file: file.name.clone(), text: file.text.clone() };
+    recorder.perform(vec![Intent::Play, apply, Intent::Story(StoryAction::PlayFirst)]);
+    let story = recorder.views.whole().iter().find_map(|change| match change {
+        Change::Story(story) => story.clone(),
+        _ => None,
+    });
+    let mut steps = Vec::new();
+    for (step, told) in story.ok_or("the first manifest has no story")?.steps.iter().enumerate() {
+        let mut frame = |beat: Option<usize>| {
+            recorder.perform(vec![Intent::Story(StoryAction::Show { step, beat })]);
+            recorder.take_changes()
+        };
+        let beats = (0..told.beats.len()).map(Some).map(&mut frame).collect();
+        steps.push(RecordedStep { beats, changes: frame(None), ..RecordedStep::default() });
+    }
+    Ok(Recording { lesson: None, applied: Some(file), steps })
 }
 
 /// Records every step of the narrated lesson `name` in a bundle of examples, in both languages.
@@ -38,7 +70,7 @@ pub fn record(examples: &str, name: &str) -> Result<Recording, String> {
     let file = library.named(name).ok_or("the library has no such entry")?;
     let document = format!("example={name}\n{}", file.text);
     let host = Presenter::with_library(Config::teaching(DEFAULT_SEED), library);
-    let mut recorder = Recorder { host, views: Views::default() };
+    let mut recorder = Recorder { host, views: Views::default(), recorded: Views::default() };
     let mut opened = None;
     for event in recorder.perform(vec![Intent::Open(document.clone())]) {
         match event {
@@ -49,25 +81,33 @@ pub fn record(examples: &str, name: &str) -> Result<Recording, String> {
     }
     let lesson = recorder.lesson().filter(|it| it.is_narrated);
     let total = lesson.ok_or("it is not a narrated lesson")?.total;
-    let mut before = Views::default();
     let mut steps = Vec::new();
     for number in 0..total {
         recorder.perform(vec![Intent::Seek(SeekTo::Step(number))]);
         let requests = recorder.requests().ok_or("the lesson has closed")?;
         recorder.perform(requests.clone());
-        let changes = before.changes_to(&recorder.views);
-        steps.push(RecordedStep { changes, requests, empty_panels: recorder.empty_panels() });
-        before.clone_from(&recorder.views);
+        let changes = recorder.take_changes();
+        let empty_panels = recorder.empty_panels();
+        steps.push(RecordedStep { beats: Vec::new(), changes, requests, empty_panels });
     }
-    Ok(Recording { lesson: opened.map(|opened| (document, opened)), steps })
+    Ok(Recording { lesson: opened.map(|opened| (document, opened)), applied: None, steps })
 }
 
 struct Recorder {
     host: Presenter,
     views: Views,
+    /// The views of the frame that was recorded last.
+    recorded: Views,
 }
 
 impl Recorder {
+    /// Returns the changes since the frame that was recorded last.
+    fn take_changes(&mut self) -> Vec<Change> {
+        let changes = self.recorded.changes_to(&self.views);
+        self.recorded.clone_from(&self.views);
+        changes
+    }
+
     /// Sends the intents and works until the views are complete. Returns the events.
     fn perform(&mut self, intents: Vec<Intent>) -> Vec<Change> {
         intents.into_iter().for_each(|intent| self.host.send(intent));

@@ -11,8 +11,16 @@ pub(crate) type Entry = orrery_timeline::Record<Record>;
 
 /// Returns the records from `first` up to the displayed moment.
 pub(crate) fn since(session: &Session, first: RecordId) -> impl Iterator<Item = &Entry> {
+    with_ids_since(session, first).map(|(_, record)| record)
+}
+
+/// Like [`since`], with each record's ID.
+pub(crate) fn with_ids_since(
+    session: &Session,
+    first: RecordId,
+) -> impl Iterator<Item = (RecordId, &Entry)> {
     let end = session.cluster().next_record();
-    session.timeline().from(first).take_while(move |(id, _)| *id < end).map(|(_, record)| record)
+    session.timeline().from(first).take_while(move |(id, _)| *id < end)
 }
 
 /// Returns the records before `end`, newest first.

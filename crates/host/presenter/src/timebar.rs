@@ -162,6 +162,10 @@ impl History {
         self.branches.get(&session.active()).map_or(&[], |summary| &summary.commands)
     }
 
+    pub(crate) fn markers(&self, session: &Session) -> &[Marker] {
+        self.branches.get(&session.active()).map_or(&[], |summary| &summary.view.markers)
+    }
+
     /// Returns the view of the active branch. A replay covers its parent's time, so has no ghost.
     pub(crate) fn view(&mut self, session: &Session, is_replay: bool) -> Arc<LanesView> {
         let parent = session.branches()[session.active()].parent().filter(|_| !is_replay);

@@ -1,50 +1,50 @@
-//! Walkthroughs: stepping through a command's story or trace, a request or a lesson.
+//! The player of steps: those of a story, of a selected request, or of a narrated lesson.
 //!
-//! If the next step has not happened yet, the simulation plays until it does. Autoplay shows every
-//! step for the same duration, however close together the steps were.
+//! A step's beats run one after another, and the session shows the moment of each. Autoplay gives
+//! every step time to be read, however close together the steps were.
 
 use std::sync::Arc;
 
-use orrery_cluster::Session;
+use orrery_cluster::{Branch, Session};
 use orrery_protocol::host::{Change, Notice, Slice};
-use orrery_protocol::recording::STEP_DURATION;
-use orrery_sim::{Duration, Time};
+use orrery_protocol::pacer::{Due, Pacer};
+use orrery_sim::Duration;
 use orrery_ui_model::intent::Intent;
+use orrery_view::beat::{BeatKind, Motion};
 use orrery_view::clock::{SeekTo, StepSize};
-use orrery_view::flight::{Flight, StepView};
-use orrery_view::inspector::WalkthroughView;
+use orrery_view::flight::StepView;
+use orrery_view::story::StoryView;
 use orrery_view::subject::Subject;
-use orrery_view::walkthrough::{Step, StepContent, StepCursor, adjacent_step, current_step};
+use orrery_view::walkthrough::{Step, StepCursor, adjacent_step, current_step};
 
 use super::context::Refresh;
 use super::inspector::Inspector;
 use super::playhead::Playhead;
-use super::story::{self, Interruption, Story};
+use super::story::live::Live;
+use super::story::{self, FirstApply, Interruption, Story};
 use super::work::Work;
 
-/// Maximum simulated time to wait for a next step, which may never happen.
-const WAIT_MAX: Duration = Duration::from_secs(60);
-/// Maximum number of messages drawn for a step.
-const FLIGHTS_MAX: usize = 6;
-
-/// The position and playback state of the walkthrough.
-#[derive(Clone, Copy, Debug, Default)]
+/// The sources of steps, and the place among them.
+#[derive(Default)]
 pub(crate) struct WalkthroughState {
+    /// The open story. It covers the other two sources.
+    pub story: Option<Story>,
+    /// The steps of the open narrated lesson, each of which names its branch.
+    pub lesson: Option<Vec<Step>>,
     /// The step that the user went to.
     pub chosen: Option<usize>,
-    /// The step being waited for.
-    awaited: Option<AwaitedStep>,
-    /// Remaining display time of the current step; `None` unless autoplaying.
-    autoplay_remaining: Option<Duration>,
+    pub pacer: Pacer,
+    pub first_apply: FirstApply,
 }
 
-/// A step that has not happened yet.
-#[derive(Clone, Copy, Debug)]
-struct AwaitedStep {
-    /// The number of steps when the wait began.
-    steps: usize,
-    /// The deadline; `None` during autoplay.
-    until: Option<Time>,
+/// The step that is shown.
+pub(crate) struct ShownStep {
+    pub step: Step,
+    /// Its index, and the number of steps.
+    pub at: usize,
+    pub total: usize,
+    /// The beat that runs; `None` in the last frame.
+    pub beat: Option<usize>,
 }
 
 impl WalkthroughState {
@@ -53,37 +53,59 @@ impl WalkthroughState {
         StepCursor { position: session.cluster().moment().position, step: self.chosen }
     }
 
-    pub(crate) fn is_autoplaying(&self) -> bool {
-        self.autoplay_remaining.is_some()
+    /// Returns the lesson's steps, of which only those on other branches name theirs.
+    pub(crate) fn lesson_steps(&self, session: &Session) -> Option<Vec<Step>> {
+        let mut steps = self.lesson.clone()?;
+        for step in &mut steps {
+            let position = step.position;
+            step.branch.take_if(|branch| {
+                Branch::ancestry(session.branches(), session.active())
+                    .any(|(on, until)| on == branch.0 as usize && position <= until.position)
+            });
+        }
+        Some(steps)
+    }
+
+    /// Returns the index of the current step. The beats of a story's step come before its position.
+    fn current(&self, steps: &[Step], session: &Session) -> Option<usize> {
+        match self.story {
+            Some(_) => self.chosen,
+            None => current_step(steps, self.cursor(session)),
+        }
     }
 }
 
-/// The walkthrough's state, with the two sources of its steps.
+/// The player's state, with what it may use.
 pub(crate) struct Walkthrough<'a> {
     pub state: &'a mut WalkthroughState,
-    pub story: &'a mut Option<Story>,
     pub inspector: &'a mut Inspector,
+    pub live: &'a mut Live,
     pub step_size: &'a mut StepSize,
+    pub has_motion: bool,
     pub playhead: Playhead<'a>,
 }
 
 impl Walkthrough<'_> {
-    /// Returns the outline of the open story, or else the steps of the selection.
-    fn view(&mut self) -> Option<Arc<WalkthroughView>> {
-        match self.story.as_ref().filter(|story| story.has_outline()) {
-            Some(story) => story.outline(),
-            None => self.inspector.walkthrough(self.playhead.session),
+    /// Returns the steps that the time bar goes through.
+    pub(super) fn view(&mut self) -> Option<Arc<StoryView>> {
+        if let Some(story) = &self.state.story {
+            return story.view();
         }
+        let subject = self.inspector.selected()?.clone();
+        let steps = match subject {
+            Subject::Script => self.state.lesson_steps(self.playhead.session)?,
+            _ => self.inspector.walkthrough(self.playhead.session)?.steps.clone(),
+        };
+        Some(Arc::new(StoryView { subject, steps }))
     }
 
     /// Changes the selection, and with it the steps.
     pub(super) fn select(&mut self, subject: Option<Subject>) {
-        let subject = subject.or(self.inspector.lesson.as_ref().map(|_| Subject::Script));
-        // Commands, requests and lessons are stepped through as walkthroughs.
-        let is_walkthrough =
-            matches!(subject, Some(Subject::Command(_) | Subject::Request(_) | Subject::Script));
-        self.state.chosen = None;
-        match (is_walkthrough || self.story.is_some(), *self.step_size) {
+        let subject = subject.or(self.state.lesson.as_ref().map(|_| Subject::Script));
+        let has_story = self.state.story.is_some();
+        self.state.chosen.take_if(|_| !has_story);
+        let has_steps = has_story || matches!(subject, Some(Subject::Request(_) | Subject::Script));
+        match (has_steps, *self.step_size) {
             (true, _) => *self.step_size = StepSize::Walkthrough,
             (false, StepSize::Walkthrough) => *self.step_size = StepSize::default(),
             (false, _) => {}
@@ -92,65 +114,77 @@ impl Walkthrough<'_> {
     }
 
     pub(super) fn seek(&mut self, to: SeekTo) {
-        self.state.chosen = None;
         match to {
-            SeekTo::Step(step) => self.go_to_step(step),
-            _ => self.playhead.seek(to),
+            SeekTo::Step(step) => self.play_step(step),
+            _ => {
+                self.state.chosen = None;
+                self.playhead.seek(to);
+            }
         }
     }
 
-    pub(super) fn start_story(&mut self, story: Option<Story>) {
-        *self.story = story;
-        self.playhead.out.push(Change::Story(self.story.as_ref().map(Story::view)));
-        let Some(story) = self.story.as_ref() else { return };
-        self.state.autoplay_remaining = story.is_first.then_some(STEP_DURATION);
+    pub(super) fn start_story(&mut self, story: Story) {
+        self.state.story = Some(story);
+        self.state.chosen = None;
+        self.state.pacer = Pacer::default();
         *self.playhead.work = Work::Idle;
         *self.step_size = StepSize::Walkthrough;
-        if !story.has_outline() {
-            self.show_first_step();
-        }
     }
 
-    /// Works on the story's outline for one slice. Returns whether there was such work.
-    pub(super) fn continue_outline(&mut self) -> bool {
-        let Some(is_done) = self.story.as_mut().and_then(Story::look_ahead) else {
-            return false;
-        };
-        if is_done {
-            self.show_first_step();
-            self.playhead.refresh.request(Refresh::All);
+    /// Works on the story's steps for one slice. Returns whether there was such work.
+    pub(super) fn continue_story(&mut self) -> bool {
+        let Some(story) = self.state.story.as_mut() else { return false };
+        let Some(is_done) = story.look_ahead() else { return false };
+        if !is_done {
+            return true;
         }
+        self.playhead.refresh.request(Refresh::All);
+        if story.view().is_none_or(|it| it.steps.is_empty()) {
+            self.playhead
+                .out
+                .extend((!story.is_first).then_some(Change::Notice(Notice::NothingAhead)));
+            // The page may have offered to skip the story already.
+            self.playhead.out.push(Change::Story(None));
+            self.end_story(Interruption::Return);
+            return true;
+        }
+        if story.is_first {
+            self.live.played = Some(story.subject.clone());
+            self.state.first_apply.note_played();
+            if self.has_motion {
+                self.state.pacer.play();
+            }
+        }
+        self.play_step(0);
         true
     }
 
-    fn show_first_step(&mut self) {
-        let Some(story) = self.story.as_ref() else { return };
-        match (story.has_outline(), story.is_first) {
-            (true, _) => self.playhead.out.push(Change::Story(Some(story.view()))),
-            (false, true) => return self.end_story(Interruption::Return),
-            (false, false) => self.select(Some(Subject::Command(story.command))),
+    /// Ends the story or autoplay before an intent that cannot be part of it.
+    pub(super) fn interrupt(&mut self, intent: &Intent) {
+        if self.state.story.is_none() {
+            return self.interrupt_autoplay(intent);
         }
-        self.go_to_step(0);
-    }
-
-    /// Ends the story before an intent that cannot be part of it.
-    pub(super) fn interrupt_story(&mut self, intent: &Intent) {
-        let Some(story) = self.story.as_mut() else { return };
-        if *intent == Intent::Select(Some(Subject::Command(story.command))) {
-            story.drop_outline();
-            self.playhead.out.push(Change::Story(Some(story.view())));
-            *self.state = WalkthroughState::default();
-        } else if let Some(interruption) = story.interruption(intent) {
-            self.end_story(interruption);
+        match (story::interruption(intent), intent) {
+            (Some(interruption), _) => self.end_story(interruption),
+            (_, Intent::Step { .. } | Intent::Beat { .. } | Intent::Seek(_)) => {
+                self.state.pacer.stop_autoplay();
+            }
+            // The user wants to look at something, and so at their own pace.
+            (_, Intent::Pause | Intent::Select(Some(_)) | Intent::ZoomComponent(_))
+            | (_, Intent::Zoom(Some(_))) => {
+                self.state.chosen.into_iter().for_each(|step| self.show(step, None));
+            }
+            _ => {}
         }
     }
 
     pub(super) fn end_story(&mut self, interruption: Interruption) {
-        let Some(story) = self.story.take() else { return };
-        self.playhead.out.push(Change::Story(None));
-        *self.state = WalkthroughState::default();
+        let Some(story) = self.state.story.take() else { return };
+        self.state.chosen = None;
+        self.state.pacer = Pacer::default();
         self.playhead.stepping.is_at_event = false;
         self.playhead.stepping.from = None;
+        self.live.include(self.playhead.session, story.first_record);
         if interruption == Interruption::Return {
             self.seek(story.opened_at.map_or(SeekTo::Now, SeekTo::Position));
             if story.was_playing {
@@ -158,132 +192,110 @@ impl Walkthrough<'_> {
             }
         }
         // Selecting anew restores the step size.
-        let selected = self.inspector.selected().cloned();
-        self.select(selected.filter(|it| *it != Subject::Command(story.command)));
+        self.select(self.inspector.selected().cloned());
     }
 
-    /// Moves to the next or previous step.
+    /// Goes back to the previous step's last frame. Going on finishes a running step, or else plays
+    /// the next.
     pub(super) fn step(&mut self, back: bool) {
-        let Some(walkthrough) = self.view() else { return };
-        let mut cursor = self.state.cursor(self.playhead.session);
-        if let Some(at) =
-            current_step(&walkthrough.steps, cursor).filter(|_| self.inspector.request().is_some())
-        {
-            // A request is shown complete, so going back from its end goes to the step before the
-            // last.
-            cursor = StepCursor { position: walkthrough.steps[at].position, step: Some(at) };
-        }
-        let Some(to) = adjacent_step(&walkthrough.steps, cursor, back) else { return };
-        match walkthrough.steps.get(to) {
-            Some(_) => self.go_to_step(to),
-            None if walkthrough.is_ongoing => self.wait_for_step(to),
-            None if self.story.is_some() => self.end_story(Interruption::Return),
-            None => self.playhead.out.push(Change::Notice(Notice::NothingAhead)),
+        let Some(view) = self.view() else { return };
+        let Some(to) = self.adjacent(&view.steps, back) else { return };
+        match self.state.chosen {
+            _ if back => self.show(to, None),
+            Some(running) if self.state.pacer.beat().is_some() => self.show(running, None),
+            _ if to < view.steps.len() => self.play_step(to),
+            _ if self.state.story.is_some() => self.end_story(Interruption::Return),
+            _ => self.playhead.out.push(Change::Notice(Notice::NothingAhead)),
         }
     }
 
-    /// Seeks to step `to`.
-    pub(super) fn go_to_step(&mut self, to: usize) {
-        let Some(walkthrough) = self.view() else { return };
-        let Some(step) = walkthrough.steps.get(to) else { return };
-        let is_here = step.branch.is_none()
-            && step.position == self.state.cursor(self.playhead.session).position;
-        if step.story().is_some() {
-            story::move_to(self.playhead.session, step.position);
-        } else if !is_here || *self.playhead.work != Work::Idle {
-            self.seek(step.seek_target());
+    fn adjacent(&self, steps: &[Step], back: bool) -> Option<usize> {
+        let mut cursor = self.state.cursor(self.playhead.session);
+        let current = self.state.current(steps, self.playhead.session);
+        // A request is shown complete, so going back from its end goes to the step before the last.
+        if let Some(at) =
+            current.filter(|_| self.state.story.is_some() || self.inspector.request().is_some())
+        {
+            cursor = StepCursor { position: steps[at].position, step: Some(at) };
+        }
+        adjacent_step(steps, cursor, back)
+    }
+
+    /// Starts a step at its first beat.
+    fn play_step(&mut self, to: usize) {
+        let Some(step) = self.view().and_then(|view| view.steps.get(to).cloned()) else { return };
+        self.state.pacer.enter(&step, self.has_motion);
+        self.go_to_frame(to, &step);
+    }
+
+    /// Stays at one frame of a step.
+    pub(super) fn show(&mut self, to: usize, beat: Option<usize>) {
+        let Some(step) = self.view().and_then(|view| view.steps.get(to).cloned()) else { return };
+        self.state.pacer = Pacer::held_at(beat.filter(|it| *it < step.beats.len()));
+        self.go_to_frame(to, &step);
+    }
+
+    fn go_to_frame(&mut self, to: usize, step: &Step) {
+        let beat = self.state.pacer.beat().and_then(|at| step.beats.get(at));
+        let position = beat.map_or(step.position, |beat| beat.position);
+        let here = self.playhead.session.cluster().moment().position;
+        if self.state.story.is_some() {
+            story::move_to(self.playhead.session, position);
+        } else if step.branch.is_some() || position != here || *self.playhead.work != Work::Idle {
+            self.playhead.seek(step.seek_target());
         }
         self.state.chosen = Some(to);
     }
 
-    /// Plays until there are more than `steps` steps. Manual stepping first jumps to the head,
-    /// since the history before it holds no further step.
-    fn wait_for_step(&mut self, steps: usize) {
-        let until = (!self.state.is_autoplaying()).then(|| {
-            self.playhead.session.seek_head();
-            self.playhead.session.settle();
-            self.playhead.session.cluster().now() + WAIT_MAX
-        });
-        self.state.awaited = Some(AwaitedStep { steps, until });
-        self.playhead.begin(Work::Play);
-    }
-
-    /// Pauses at the awaited step once it has happened. Returns whether it moved to that step.
-    pub(super) fn stop_at_awaited_step(&mut self) -> bool {
-        let Some(AwaitedStep { steps, until }) = self.state.awaited else {
-            return false;
-        };
-        let walkthrough = match *self.playhead.work {
-            Work::Play => self.view(),
-            // The user paused or started other work.
-            _ => None,
-        };
-        let Some(walkthrough) = walkthrough else {
-            self.state.awaited = None;
-            return false;
-        };
-        if walkthrough.steps.len() > steps {
-            self.state.awaited = None;
-            self.go_to_step(steps);
-            return true;
-        }
-        if until.is_some_and(|until| self.playhead.session.cluster().now() > until) {
-            self.state.awaited = None;
-            *self.playhead.work = Work::Idle;
-            self.playhead.out.push(Change::Notice(Notice::NothingAhead));
-        }
-        false
-    }
-
-    /// Starts autoplay if a walkthrough is active and has more steps. Returns whether it is
-    /// playing.
+    /// Starts autoplay if there are steps to come. Returns whether it is playing.
     pub(super) fn start_autoplay(&mut self) -> bool {
-        let can_start = *self.step_size == StepSize::Walkthrough && self.has_more_steps();
-        if !can_start && *self.step_size == StepSize::Walkthrough {
-            self.end_story(Interruption::Return);
-        }
-        if can_start && !self.state.is_autoplaying() {
-            self.state.autoplay_remaining = Some(Duration::ZERO);
-            *self.playhead.work = Work::Idle;
-        }
-        can_start
-    }
-
-    fn has_more_steps(&mut self) -> bool {
-        let Some(walkthrough) = self.view() else {
+        if *self.step_size != StepSize::Walkthrough {
             return false;
-        };
-        let next =
-            adjacent_step(&walkthrough.steps, self.state.cursor(self.playhead.session), false);
-        walkthrough.is_ongoing || next.is_some_and(|next| next < walkthrough.steps.len())
+        }
+        let is_pending = self.state.story.as_ref().is_some_and(|it| it.view().is_none());
+        if !is_pending && self.state.pacer.beat().is_none() && self.next_step().is_none() {
+            self.end_story(Interruption::Return);
+            return false;
+        }
+        self.state.pacer.play();
+        *self.playhead.work = Work::Idle;
+        true
     }
 
-    /// Advances autoplay by `budget`, moving on when the current step's time is up. Returns `None`
-    /// if autoplay is off or other work is under way.
-    pub(super) fn advance_autoplay(&mut self, budget: Duration) -> Option<Slice> {
-        let left = self.state.autoplay_remaining.filter(|_| *self.playhead.work == Work::Idle)?;
-        if left > budget {
-            self.state.autoplay_remaining = Some(left - budget);
-            return Some(Slice { simulated: budget, ..Slice::default() });
+    fn next_step(&mut self) -> Option<usize> {
+        let view = self.view()?;
+        self.adjacent(&view.steps, false).filter(|next| *next < view.steps.len())
+    }
+
+    /// Lets `budget` pass in the current step. Returns `None` if it stands still, or other work is
+    /// under way.
+    pub(super) fn advance(&mut self, budget: Duration) -> Option<Slice> {
+        if !self.state.pacer.is_running() || *self.playhead.work != Work::Idle {
+            return None;
         }
-        let has_more = self.has_more_steps();
-        self.state.autoplay_remaining = has_more.then_some(STEP_DURATION);
-        if has_more {
-            self.step(false);
-        } else if !self.current_step().is_some_and(|step| step.is_failure()) {
-            self.end_story(Interruption::Return);
+        let shown = self.shown();
+        let (simulated, due) = match &shown {
+            Some(shown) => self.state.pacer.advance(&shown.step, budget),
+            None => (Duration::ZERO, Due::NextStep),
+        };
+        match (due, self.next_step(), shown) {
+            (Due::Nothing, ..) => return Some(Slice { simulated, ..Slice::default() }),
+            (Due::Frame, _, Some(shown)) => self.go_to_frame(shown.at, &shown.step),
+            (_, Some(next), _) => self.play_step(next),
+            (_, None, shown) => {
+                self.state.pacer = Pacer::default();
+                if !shown.is_some_and(|it| it.step.is_failure()) {
+                    self.end_story(Interruption::Return);
+                }
+            }
         }
         self.playhead.refresh.request(Refresh::Due);
-        Some(Slice { simulated: left, busy: has_more, ..Slice::default() })
+        Some(Slice { simulated, busy: true, ..Slice::default() })
     }
 
-    /// Ends autoplay on any intent that is not passive. The simulation plays on unless the intent
-    /// is a step or seek.
-    pub(super) fn interrupt_autoplay(&mut self, intent: &Intent) {
-        if self.story.as_ref().is_some_and(Story::has_outline) {
-            self.state.autoplay_remaining.take_if(|_| story::pauses(intent));
-            return;
-        }
+    /// Ends a lesson's autoplay on any intent that is not passive. The simulation plays on unless
+    /// the intent is a step or seek.
+    fn interrupt_autoplay(&mut self, intent: &Intent) {
         let is_passive = matches!(
             intent,
             Intent::Play
@@ -306,60 +318,56 @@ impl Walkthrough<'_> {
                 | Intent::Fold(_)
                 | Intent::ShowRepeats(_)
                 | Intent::PlayBySteps(_)
+                | Intent::Motion(_)
                 | Intent::Compare(_)
         ) || matches!(intent, Intent::JsApi(request) if !request.method.is_command());
-        if self.state.is_autoplaying() && !is_passive {
+        if self.state.pacer.is_autoplaying() && !is_passive {
             let is_navigation =
                 matches!(intent, Intent::Step { .. } | Intent::Beat { .. } | Intent::Seek(_));
             *self.playhead.work = if is_navigation { Work::Idle } else { Work::Play };
-            *self.state = WalkthroughState::default();
+            self.state.chosen = None;
+            self.state.pacer = Pacer::default();
         }
     }
 
     /// Returns the current step; `None` unless paused.
-    pub(super) fn current_step(&mut self) -> Option<Step> {
+    pub(super) fn shown(&mut self) -> Option<ShownStep> {
         if *self.playhead.work != Work::Idle {
             return None;
         }
-        let walkthrough = self.view()?;
-        let at = current_step(&walkthrough.steps, self.state.cursor(self.playhead.session))?;
-        walkthrough.steps.get(at).cloned()
+        let view = self.view()?;
+        let at = self.state.current(&view.steps, self.playhead.session)?;
+        let step = view.steps.get(at)?.clone();
+        Some(ShownStep { step, at, total: view.steps.len(), beat: self.state.pacer.beat() })
     }
 }
 
-/// Returns the diagram highlights for a step.
-pub(super) fn step_highlights(step: &Step) -> StepView {
-    let changed = match &step.content {
-        StepContent::Story(story) => vec![story.object.clone().into()],
-        _ => step.locations.iter().cloned().map(Subject::Place).collect(),
-    };
-    StepView { deed: None, parts: step.locations.clone(), changed }
-}
-
-/// Returns the messages to draw during a step: only those that belong to it.
-pub(super) fn step_flights(session: &Session, step: &Step, others: Vec<Flight>) -> Vec<Flight> {
-    let is_at_step = session.cluster().moment().position == step.position;
-    if !is_at_step {
-        let is_on_route = |flight: &Flight| {
-            let same = |(from, to)| (from, to) == (&flight.from, &flight.to);
-            step.messages.iter().map(|request| (&request.from, &request.to)).any(same)
+impl ShownStep {
+    /// Returns what the map highlights: the actor once its watch event has arrived, and what it has
+    /// changed in the last frame.
+    pub(super) fn highlights(&self) -> StepView {
+        let Self { step, beat, .. } = self;
+        let running = beat.and_then(|at| step.beats.get(at));
+        let is_on_its_way = running.is_some_and(|it| it.kind == BeatKind::Watch);
+        let changed = match step.story() {
+            Some(_) if running.is_some_and(|it| it.kind != BeatKind::Call) => Vec::new(),
+            Some(story) => story.objects.iter().cloned().map(Subject::from).collect(),
+            None => step.locations.iter().cloned().map(Subject::Place).collect(),
         };
-        return others.into_iter().filter(is_on_route).collect();
+        let parts = if is_on_its_way { Vec::new() } else { step.locations.clone() };
+        StepView { deed: None, parts, changed }
     }
-    let mut drawn: Vec<Flight> = Vec::new();
-    for request in &step.messages {
-        let is_free = |flight: &Flight| (&flight.from, &flight.to) != (&request.from, &request.to);
-        if drawn.len() < FLIGHTS_MAX && drawn.iter().all(is_free) {
-            drawn.push(Flight {
-                id: request.id,
-                from: request.from.clone(),
-                to: request.to.clone(),
-                label: request.label.clone(),
-                kind: request.kind,
-                fraction: 0.5,
-                lost: false,
-            });
-        }
+
+    /// Returns what travels on the map.
+    pub(super) fn motion(&self) -> Motion {
+        let beats = &self.step.beats;
+        let over = self.beat.unwrap_or(beats.len()).min(beats.len());
+        let recap = self.step.story().filter(|_| self.beat.is_none()).map(|it| &it.recap);
+        let done = match recap.filter(|it| !it.is_empty()) {
+            Some(recap) => recap.clone(),
+            None => beats[..over].to_vec(),
+        };
+        let has_lanes = self.step.story().is_some();
+        Motion { done, running: beats.get(over).cloned(), path: Vec::new(), has_lanes }
     }
-    drawn
 }

@@ -1,6 +1,6 @@
 //! The engine as a WebAssembly module: the exports that the page, the build and the tests call.
 //!
-//! It exports `handle`, `preview`, `record`, `replay` and `describe`, and `headless` has the npm
+//! It exports `handle`, three recorders, `replay` and `describe`, and `headless` has the npm
 //! package's cluster. The feature `bench` adds `benchmarks`, which the shipped engine lacks.
 
 #[cfg(feature = "bench")]
@@ -53,6 +53,16 @@ pub fn handle(request: &[u8]) -> Vec<u8> {
 #[wasm_bindgen]
 pub fn preview() -> Vec<u8> {
     orrery_protocol::remote::encode(&orrery_presenter::preview())
+}
+
+/// Returns the encoded recording of the story of the first manifest in a bundle of examples.
+///
+/// # Errors
+///
+/// Fails if that manifest has no story.
+#[wasm_bindgen]
+pub fn record_story(examples: &str) -> Result<Vec<u8>, String> {
+    Ok(orrery_protocol::remote::encode(&orrery_presenter::record_story(examples)?))
 }
 
 /// Returns the encoded recording of the lesson `name` in a bundle of examples.

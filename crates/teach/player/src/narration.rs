@@ -9,7 +9,6 @@ use super::{Origin, Player, Position, Record};
 use orrery_cluster::{Branch, BranchId, Command, Moment, Session};
 use orrery_scenario::{LessonStep, Script, ScriptRunner};
 use orrery_view::clock;
-use orrery_view::inspector::WalkthroughView;
 use orrery_view::player::PlayerAction;
 use orrery_view::walkthrough::{Step, StepContent};
 
@@ -37,7 +36,7 @@ impl Player {
     }
 
     /// Returns the steps of a narrated lesson for the time bar. Each names its branch.
-    pub fn outline(&self, session: &Session) -> Option<WalkthroughView> {
+    pub fn outline(&self, session: &Session) -> Option<Vec<Step>> {
         let start = session.cluster().config().start;
         let step = |(step, record): (&LessonStep, &Record)| {
             let Position { branch, moment, .. } = record.start;
@@ -47,12 +46,7 @@ impl Player {
             Step { branch: Some(clock::BranchId(branch as u32)), ..step }
         };
         let steps = self.script.beats.iter().zip(&self.records).map(step);
-        let title = self.script.titles.each_ref().map(|title| title.as_str().into());
-        self.is_narrated.then(|| WalkthroughView {
-            title,
-            steps: steps.collect(),
-            is_ongoing: false,
-        })
+        self.is_narrated.then(|| steps.collect())
     }
 
     /// Returns the step of a narrated lesson to which an action leads.

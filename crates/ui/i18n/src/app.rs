@@ -129,6 +129,6 @@ texts! {
         "`{name}` 서비스에 준비된 엔드포인트가 없습니다.";
     went_to_stopped(node: &str) = "The latest failure was at a pod on `{node}`, which is off.",
         "마지막 실패는 전원이 꺼진 `{node}`의 파드로 간 요청입니다.";
-    began_at(name: &str) = "The latest failure began with a request to `{name}`.",
-        "마지막 실패는 `{name}`{으로} 가는 요청에서 시작되었습니다.";
+    began_at(name: &str, cause: &str) = "The latest failure was at `{name}`: {cause}.",
+        "마지막 실패는 `{name}`에서 일어났습니다. {cause}.";
 }

@@ -1,4 +1,4 @@
-//! The sentence above the picture: the steps of a story, and the state of the user's pods.
+//! The sentence above the picture: the faults of the cluster, and the state of the user's pods.
 
 crate::texts! {
     INVITATION = "`A whole Kubernetes cluster, simulated in this page:` press Apply to watch it work.",
@@ -14,61 +14,31 @@ crate::texts! {
     AGE_LABEL = "Cluster age", "가동 시간";
     AGE = "Time since the cluster started", "클러스터가 시작된 뒤 흐른 시간";
 
-    SEND = "Send", "요청";
-    sends(program: &str, kind: &str, name: &str) =
-        "{program} sends the {kind} `{name}` to the API server.",
-        "{program}{이} {kind} `{name}`{을} API 서버로 보냅니다.";
-    sends_change(program: &str, kind: &str, name: &str) =
-        "{program} asks the API server to change the {kind} `{name}`.",
-        "{program}{이} API 서버에 {kind} `{name}`의 변경을 요청합니다.";
-    STORE = "Store", "저장";
-    stored(kind: &str, name: &str) =
-        "The API server checked the {kind} `{name}` and stored it in etcd.",
-        "API 서버가 {kind} `{name}`{을} 검사하고 etcd에 저장했습니다.";
-    REFUSED = "Refused", "거부";
-    refused(kind: &str, name: &str, reason: &str) =
-        "The API server refused the {kind} `{name}`: {reason}",
-        "API 서버가 {kind} `{name}`{을} 거부했습니다: {reason}";
-    created(controller: &str, kind: &str, name: &str) =
-        "{controller}, part of the controller manager, created the {kind} `{name}`.",
-        "컨트롤러 매니저 안의 {controller}{이} {kind} `{name}`{을} 만들었습니다.";
-    updated(controller: &str, kind: &str, name: &str) =
-        "{controller}, part of the controller manager, updated the {kind} `{name}`.",
-        "컨트롤러 매니저 안의 {controller}{이} {kind} `{name}`{을} 변경했습니다.";
-    PODS = "Pods", "파드";
-    created_pod(controller: &str, pod: &str) =
-        "{controller} created the pod `{pod}`, one copy of your app: so far, only a record.",
-        "{controller}{이} 앱의 실행 단위인 파드 `{pod}`{을} 만들었습니다. 아직은 기록일 뿐입니다.";
-    SCHEDULE = "Schedule", "스케줄링";
-    scheduled(node: &str, pod: &str) =
-        "The scheduler chose `{node}` for the pod `{pod}`.",
-        "스케줄러가 파드 `{pod}`{을} `{node}`에 배정했습니다.";
-    PULL = "Pull image", "이미지 받기";
-    pulling(node: &str, image: &str, pod: &str) =
-        "The kubelet on `{node}` asks the runtime to download `{image}` for `{pod}`.",
-        "`{node}`의 kubelet이 런타임을 통해 `{pod}`의 이미지 `{image}`{을} 내려받습니다.";
-    INIT = "Init", "초기화";
-    started_init(node: &str, container: &str, pod: &str) =
-        "The runtime on `{node}` started the init container `{container}` of `{pod}`.",
-        "`{node}`의 런타임이 `{pod}`의 초기화 컨테이너 `{container}`{을} 시작했습니다.";
-    START = "Start", "시작";
-    started(node: &str, container: &str, pod: &str) =
-        "The runtime on `{node}` started the container `{container}` of `{pod}`.",
-        "`{node}`의 런타임이 `{pod}`의 컨테이너 `{container}`{을} 시작했습니다.";
-    READY = "Ready", "준비 완료";
-    ready(node: &str, pod: &str) =
-        "The kubelet on `{node}` reported that the pod `{pod}` is `ready`.",
-        "`{node}`의 kubelet이 파드 `{pod}`{이} `준비되었다`고 보고했습니다.";
-    COMPLETE = "Complete", "완료";
-    completed(node: &str, pod: &str) =
-        "The kubelet on `{node}` reported that the pod `{pod}` has `completed`.",
-        "`{node}`의 kubelet이 파드 `{pod}`{이} `완료되었다`고 보고했습니다.";
-    PROBLEM = "Problem", "문제";
-    not_ready(pod: &str) = "The pod `{pod}` is not ready.", "파드 `{pod}`{이} 준비되지 않았습니다.";
-    is_stuck(kind: &str, name: &str) =
-        "The {kind} `{name}` has a problem.", "{kind} `{name}`에 문제가 있습니다.";
+    NO_API_SERVER = "`No API server is running.`", "`실행 중인 API 서버가 없습니다.`";
+    no_majority(running: usize, voters: usize) =
+        "`etcd has lost its majority`, with {running} of {voters} member{s} running.",
+        "`etcd가 과반을 잃었습니다.` 멤버 {voters}개 중 {running}개만 실행 중입니다.";
+    NO_ETCD_LEADER = "`etcd has no leader.`", "`etcd에 리더가 없습니다.`";
+    NO_BALANCER = "`The load balancer of the API servers is stopped.`", "`API 서버의 로드 밸런서가 중지되었습니다.`";
+    NOTHING_CHANGES = "No object can change, but containers that run go on running.",
+        "오브젝트를 바꿀 수 없지만, 실행 중인 컨테이너는 계속 동작합니다.";
+    NO_CONTROLLERS = "`No controller manager is active.`", "`활성 상태인 컨트롤러 매니저가 없습니다.`";
+    NOTHING_IS_REPLACED = "Workloads get no new pods.", "워크로드의 새 파드가 만들어지지 않습니다.";
+    NO_SCHEDULER = "`No scheduler is active.`", "`활성 상태인 스케줄러가 없습니다.`";
+    NOTHING_IS_PLACED = "New pods get no node.", "새 파드가 노드에 배정되지 않습니다.";
+    is_off(host: &str) = "`{host}` is powered off.", "`{host}`의 전원이 꺼져 있습니다.";
+    are_off(count: usize) = "`{count} machines` are powered off.", "`머신 {count}대`의 전원이 꺼져 있습니다.";
+    link_is_cut(a: &str, b: &str) = "The link `{a} – {b}` is cut.", "`{a} – {b}` 링크가 끊겨 있습니다.";
+    links_are_cut(count: usize) = "`{count} links` are cut.", "`링크 {count}개`가 끊겨 있습니다.";
+    is_stopped(program: &str, host: &str) =
+        "`{program}` on `{host}` is not running.", "`{host}`의 `{program}`{이} 실행 중이 아닙니다.";
+    is_impaired(program: &str, host: &str) =
+        "`{program}` on `{host}` does not work properly.", "`{host}`의 `{program}`{이} 정상 동작하지 않습니다.";
+    is_not_ready(node: &str) = "`{node}` is NotReady.", "`{node}`{이} NotReady 상태입니다.";
 
     REQUESTS_FAIL = "`Requests have just failed.`", "`방금 요청이 실패했습니다.`";
+    too_many(left: usize, wanted: usize) =
+        "`{left} pod{s}` left, where `{wanted}` are wanted.", "파드가 `{left}개` 남아 있습니다. 목표는 `{wanted}개`입니다.";
     of_pod(pod: &str) = " (pod `{pod}`)", " (파드 `{pod}`)";
     rolling_out(workload: &str, new: u32, old: usize, wanted: u32) =
         "{workload} is changing its pods: `{new} new` and `{old} old` are ready, of {wanted} wanted.",
@@ -79,7 +49,7 @@ crate::texts! {
         "All `{count} pods` of `{workload}` are ready.",
         "`{workload}`의 `파드 {count}개`가 모두 준비되었습니다.";
     all_ready(count: usize) =
-        "All `{count} pods` of yours are ready.", "`파드 {count}개`가 모두 준비되었습니다.";
+        "Your `{count} pods` are ready.", "`파드 {count}개`가 모두 준비되었습니다.";
     NONE_READY = "No pod of yours is ready.", "준비된 파드가 없습니다.";
     ready_pods(ready: &str, total: &str) =
         "Ready pods: `{ready} of {total}`", "준비된 파드: `{total}개 중 {ready}개`";

@@ -34,6 +34,7 @@ pub mod manual;
 pub mod map;
 #[cfg(test)]
 mod names_tests;
+pub mod narrator;
 pub mod network;
 pub mod operations;
 pub mod overview;

@@ -1,6 +1,10 @@
 //! The sessions on the device: the Recent dialog, and the warnings of the autosave.
 
 crate::texts! {
+    CONTINUE_LAST = "Continue your last work", "지난 작업 이어서 하기";
+    OFFLINE_SAVING = "Offline copy: saving…", "오프라인 사본: 저장 중…";
+    OFFLINE_READY = "Offline copy: ready", "오프라인 사본: 준비됨";
+    OFFLINE_FAILED = "Offline copy: failed; a reload tries again", "오프라인 사본: 저장 실패(새로고침하면 다시 시도)";
     RECENT_MENU = "Recent…", "최근 작업…";
     RECENT = "Recent", "최근 작업";
     NOTE = "Your sessions are saved in this browser only. Browsers may delete stored data, so save \

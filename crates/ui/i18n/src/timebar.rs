@@ -38,6 +38,11 @@ crate::texts! {
     BRANCH_MAIN = "Original history", "원래 이력";
     MARKER_COMMAND = "command", "명령";
     MARKER_FAULT = "fault", "장애";
+    marker_stop(name: &str) = "stop {name}", "{name} 중지";
+    marker_start(name: &str) = "start {name}", "{name} 시작";
+    marker_isolate(name: &str) = "isolate {name}", "{name} 격리";
+    MARKER_CUT = "cut link", "링크 끊기";
+    MARKER_REPAIR = "repair", "복구";
     MARKER_LEADER = "new leader", "새 리더";
     MARKER_UNSCHEDULABLE = "unschedulable", "스케줄링 실패";
     STATE_BOOTING = "The cluster is starting", "클러스터 시작 중";

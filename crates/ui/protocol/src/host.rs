@@ -16,6 +16,8 @@ use orrery_ui_model::intent::Intent;
 use orrery_ui_model::panel::{Panel, Topic};
 use orrery_view::Bilingual;
 use orrery_view::app::AppView;
+use orrery_view::beat::Motion;
+use orrery_view::caption::Caption;
 use orrery_view::clock::{BranchId, BranchView, ClockView, Speed};
 use orrery_view::close_up::ComponentView;
 use orrery_view::compare::Comparison;
@@ -34,7 +36,7 @@ use orrery_view::raft::RaftView;
 use orrery_view::review::{FixPreview, Review};
 use orrery_view::rollout::Rollouts;
 use orrery_view::stored::{CommandEffects, Contents};
-use orrery_view::story::StoryView;
+use orrery_view::story::{Narration, StoryView};
 use orrery_view::stream::StreamWindow;
 use orrery_view::subject::Subject;
 use orrery_view::timebar::LanesView;
@@ -120,6 +122,15 @@ pub enum Change {
     /// The open story, or `None` when it ends.
     #[doc(hidden)]
     Story(Option<Arc<StoryView>>),
+    /// What has just happened, or `None` if nothing has.
+    #[doc(hidden)]
+    Narration(Option<Arc<Narration>>),
+    /// What travels on the map.
+    #[doc(hidden)]
+    Motion(Arc<Motion>),
+    /// The sentence above the picture.
+    #[doc(hidden)]
+    Caption(Arc<Caption>),
     /// A message for the client of the JavaScript API.
     #[doc(hidden)]
     JsApi(orrery_ui_model::js_api::Reply),

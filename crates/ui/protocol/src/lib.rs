@@ -28,6 +28,8 @@
 pub mod descriptions;
 pub mod host;
 pub mod pace;
+#[doc(hidden)]
+pub mod pacer;
 pub mod recording;
 pub mod relay;
 pub mod remote;

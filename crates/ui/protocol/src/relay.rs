@@ -1,7 +1,7 @@
 //! The queue between the page and an engine that is still downloading or booting.
 //!
 //! The user can edit, browse and type commands at once. A recording shows the first cluster
-//! meanwhile, or plays a lesson until the reader does something else.
+//! meanwhile, or plays a lesson or the example's story until the engine can go on with it.
 //!
 //! Invariant: intents sent before the cluster is up are queued and run first, in order, so kubectl
 //! never reports an unreachable server merely because it is still booting.
@@ -51,8 +51,12 @@ pub struct Relay {
     missed: Duration,
     /// The recorded views that the page has, until the engine's replace them.
     recorded: Option<Views>,
-    /// The recorded lesson, until the engine has arrived at its step.
+    /// The recorded lesson or story, until the engine has arrived at its step.
     playback: Option<Playback>,
+    /// The recording of the example's story, until it plays.
+    story: Option<Recording>,
+    /// The views and the clock from before that story, for a reader who skips it.
+    before_story: Option<(Views, ClockView)>,
     descriptions: Descriptions,
     out: Vec<Change>,
 }
@@ -95,6 +99,8 @@ impl Relay {
             missed: Duration::ZERO,
             recorded: None,
             playback: None,
+            story: None,
+            before_story: None,
             descriptions: Descriptions::InEngine,
             out,
         }
@@ -102,18 +108,51 @@ impl Relay {
 
     /// Shows a recording in place of the engine's views. Does nothing once an engine is connected.
     pub fn show_recording(&mut self, recording: Recording) {
-        if self.engine.is_some() {
+        if self.engine.is_some() || self.playback.is_some() {
             return;
         }
         let Some(first) = recording.views().into_iter().next() else { return };
         let opened = recording.lesson.as_ref().map(|(_, opened)| Change::Opened(opened.clone()));
-        self.playback = Playback::new(recording);
+        self.playback = Playback::of_lesson(recording);
         if self.playback.is_some() {
             // The lesson has its own cluster.
             self.queue.retain(|intent| !is_setup(intent));
+            let is_motion = |intent: &Intent| matches!(intent, Intent::Motion(_));
+            let motion: Vec<Intent> = self.queue.extract_if(.., |it| is_motion(it)).collect();
+            motion.into_iter().for_each(|intent| self.send_to_playback(intent));
         }
         self.show(first);
         self.out.extend(opened);
+    }
+
+    /// Keeps the recording of the example's story, which plays if its Apply comes before the engine.
+    #[doc(hidden)]
+    pub fn offer_story(&mut self, recording: Recording) {
+        self.story = Some(recording);
+        self.start_recorded_story();
+    }
+
+    fn start_recorded_story(&mut self) {
+        let recording =
+            self.story.as_ref().filter(|_| self.engine.is_none() && self.playback.is_none());
+        let Some(story) = recording.and_then(|it| Playback::of_story(it, &self.queue)) else {
+            return;
+        };
+        self.story = None;
+        self.queue.clear();
+        self.missed = Duration::ZERO;
+        self.before_story = Some((self.recorded.clone().unwrap_or_default(), self.clock.clone()));
+        self.playback = Some(story);
+    }
+
+    /// Returns to the first cluster, whose engine will catch up on the time that has passed.
+    fn skip_recorded_story(&mut self) {
+        let Some((views, clock)) = self.before_story.take() else { return };
+        let intents = self.playback.take().into_iter().flat_map(Playback::into_intents);
+        self.queue.splice(0..0, intents);
+        self.show(views);
+        self.clock = clock;
+        self.out.push(Change::Clock(self.pending_clock()));
     }
 
     /// Returns whether the page shows a recording.
@@ -240,8 +279,13 @@ impl Relay {
     /// Runs a slice of the recorded lesson, or of the engine's way to it; `None` without one.
     fn run_playback(&mut self, owed: Duration) -> Option<Slice> {
         let progress = self.playback.as_mut()?.run(self.engine.as_mut(), owed);
-        if let Progress::Working(slice) = progress {
-            return Some(slice);
+        match progress {
+            Progress::Working(slice) => return Some(slice),
+            Progress::Ended => {
+                self.send_to_playback(Intent::Story(StoryAction::End));
+                return Some(Slice::default());
+            }
+            Progress::Arrived => self.before_story = None,
         }
         let (views, events) = self.playback.take()?.into_live();
         self.show_live(views, events);
@@ -302,6 +346,7 @@ const fn is_read_only(intent: &Intent) -> bool {
             | Intent::Overview(_)
             | Intent::PodCards(_)
             | Intent::PodEnv(_)
+            | Intent::Motion(_)
     )
 }
 
@@ -335,6 +380,10 @@ impl Host for Relay {
         if self.descriptions == Descriptions::Deferred && descriptions::are_needed_for(&intent) {
             self.descriptions = Descriptions::Awaited;
         }
+        let is_skip = intent == Intent::Story(StoryAction::End) && self.engine.is_none();
+        if is_skip && self.playback.as_ref().is_some_and(Playback::is_story) {
+            self.skip_recorded_story();
+        }
         if self.playback.is_some() {
             return self.send_to_playback(intent);
         }
@@ -353,7 +402,10 @@ impl Host for Relay {
             Some(engine) if (self.is_opening || self.is_loading) && intent == Intent::Interrupt => {
                 engine.send(intent)
             }
-            _ => self.enqueue(intent),
+            _ => {
+                self.enqueue(intent);
+                self.start_recorded_story();
+            }
         }
     }
 

@@ -2,14 +2,22 @@
 //!
 //! Invariant: it is derived from the picture that the map draws, so the two agree.
 
-use orrery_i18n::{Lang, Message, caption as texts};
+use orrery_i18n::{Message, caption as texts};
 use orrery_view::picture::Picture;
 use orrery_view::pod::{PodDisplayState, PodView};
 use orrery_view::rollout::{Rollout, Rollouts};
 use orrery_view::story::{Sentence, TextSpan};
 
+/// The sentences on the user's pods.
+pub struct PodsState {
+    /// How many are ready, if that can be said.
+    pub count: Option<Message>,
+    /// One pod or workload that the count alone would not explain.
+    pub problem: Option<Message>,
+}
+
 /// Describes the user's pods; `None` if there are none, and no workload wants any.
-pub fn pods_state(picture: &Picture, rollouts: &Rollouts, lang: Lang) -> Option<String> {
+pub fn pods_state(picture: &Picture, rollouts: &Rollouts) -> Option<PodsState> {
     let has_ended = |pod: &&PodView| {
         matches!(pod.look, PodDisplayState::Succeeded | PodDisplayState::Terminating)
     };
@@ -17,25 +25,26 @@ pub fn pods_state(picture: &Picture, rollouts: &Rollouts, lang: Lang) -> Option<
     let (ended, pods): (Vec<&PodView>, Vec<&PodView>) = own.partition(has_ended);
     // A count would call a pod ready that may be dead.
     if let Some(pod) = pods.iter().find(|pod| pod.is_last_reported) {
-        return Some(texts::is_silent(&pod.name).brief(lang));
+        return Some(PodsState { count: None, problem: Some(texts::is_silent(&pod.name)) });
     }
-    let total = pods.len().max(wanted(picture, &pods));
+    let wanted = wanted(picture, &pods);
+    let total = pods.len().max(wanted);
     let problem = problem(picture, &pods);
     if total == 0 {
-        let last = ended.last().map(|pod| texts::has_status(&pod.name, &pod.status));
-        return Some(problem.or(last)?.brief(lang));
+        let count = ended.last().map(|pod| texts::has_status(&pod.name, &pod.status));
+        return (count.is_some() || problem.is_some()).then_some(PodsState { count, problem });
     }
     let ready = pods.iter().filter(|pod| pod.look == PodDisplayState::Ready).count();
     let count = match (rollouts.in_progress.first(), ready) {
         (Some(rollout), _) => rolling_out(rollout, rollouts, &pods),
+        _ if pods.len() > wanted => texts::too_many(pods.len(), wanted),
         _ if ready == total => all_ready(&pods),
         (_, 0) if total == 1 => texts::NONE_READY.into(),
         (_, 0) => texts::none_ready_of(total),
         (_, 1) => texts::first_ready(total),
         _ => texts::some_ready(ready, total),
     };
-    let sentences: Vec<String> = [count].iter().chain(&problem).map(|it| it.brief(lang)).collect();
-    Some(sentences.join(" "))
+    Some(PodsState { count: Some(count), problem })
 }
 
 /// Counts the replicas that workloads want, and the pods of Jobs and of no workload.
@@ -94,7 +103,8 @@ mod tests {
     fn the_pods_of_a_silent_node_are_not_called_ready() {
         let mut picture = orrery_view::sample::teaching();
         picture.pods.values_mut().for_each(|pod| pod.is_last_reported = true);
-        let text = pods_state(&picture, &Rollouts::default(), Lang::En).unwrap();
-        assert!(text.contains("out of date") && !text.contains("ready"), "{text}");
+        let state = pods_state(&picture, &Rollouts::default()).unwrap();
+        let text = state.problem.unwrap().brief(orrery_i18n::Lang::En);
+        assert!(text.contains("out of date") && state.count.is_none(), "{text}");
     }
 }

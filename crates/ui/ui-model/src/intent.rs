@@ -171,6 +171,9 @@ pub enum Intent {
     SetCall(CallChoice, Vec<FileView>),
     /// Performs an action in a tutorial.
     Tutorial(TutorialAction),
+    /// Sets whether stories move. Without motion, they show last frames and wait to be started.
+    #[doc(hidden)]
+    Motion(bool),
 }
 
 impl Intent {
@@ -232,6 +235,7 @@ impl Intent {
                 | Self::ShowRepeats(_)
                 | Self::PreferSandbox
                 | Self::PlayBySteps(_)
+                | Self::Motion(_)
                 | Self::SetGrain(_)
                 | Self::SetSpeed(_)
                 | Self::Open(_)

@@ -28,6 +28,7 @@ pub mod intent;
 pub mod js_api;
 pub mod keys;
 pub mod map;
+pub mod mode;
 pub mod operations;
 pub mod overview_paint;
 pub mod overview_table;

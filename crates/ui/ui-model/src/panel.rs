@@ -48,8 +48,6 @@ pub enum Topic {
     Behavior(Subject),
     /// The reason that a subject's Logs tab is empty.
     NoLogs(Subject),
-    /// The countdown for a silent node, or an autoscaler's last change.
-    Outlook,
 }
 
 impl Topic {

@@ -185,8 +185,6 @@ pub struct WalkthroughView {
     /// The title in English and Korean.
     pub title: Bilingual<SmolStr>,
     pub steps: Vec<Step>,
-    /// Whether more steps may follow.
-    pub is_ongoing: bool,
 }
 
 /// The details of one subject.
@@ -213,7 +211,7 @@ pub struct InspectorView {
     pub activity: Option<ComponentActivity>,
     /// The chain of causes, root cause first.
     pub causes: Vec<Step>,
-    /// The steps, for a command, a request or a lesson.
+    /// The steps of a request.
     pub walkthrough: Option<WalkthroughView>,
     /// The request that created the object, while the history still has it.
     pub write: Option<WriteView>,

@@ -3,7 +3,8 @@
 //! `orrery_presenter` fills these values, `orrery_i18n` words them, and the page only renders them.
 //! Reading order:
 //!
-//! - `subject`, `story`: selectable things and events; `walkthrough`: lessons and command traces.
+//! - `subject`, `story`: selectable things and events; `caption`: the sentence above the picture.
+//! - `walkthrough`: the steps of a story; `beat`: what travels in one.
 //! - `pod`, `node`, `object`, `owners`, `picture`: the cluster; `flight`: messages in flight.
 //! - `stored`: what etcd holds, and what the last command did to it.
 //! - `overview`: a large cluster, counted by node.
@@ -26,6 +27,8 @@
 
 pub mod app;
 pub mod app_layout;
+pub mod beat;
+pub mod caption;
 pub mod citation;
 pub mod clock;
 #[doc(hidden)]

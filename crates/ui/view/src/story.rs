@@ -3,49 +3,82 @@
 //! Kubernetes' own messages are carried verbatim. Orrery's own sentences are variants here, which
 //! `i18n` renders in every language.
 
+use std::time::Duration;
+
 use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
 
+use super::pod::PodDisplayState;
 use super::source_line::SourceLine;
 use super::subject::{Location, ObjectId, Subject};
 use super::walkthrough::Step;
 use crate::Bilingual;
 
-/// A request to start or end a story: a command's trace, played one sentence at a time.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
+/// A request about a story.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum StoryAction {
-    /// Plays the story of the Apply that was just sent, if that is a new cluster's first.
+    /// Plays the story of the Apply that was just sent, if that is one of the first.
     PlayFirst,
-    /// Opens the story of the command with this index, at its first step.
-    Open(u32),
+    /// Opens the story of a command or an incident, at its first step.
+    Open(Subject),
+    /// Shows a step while this beat runs, or else its last frame, and does not go on from there.
+    Show { step: usize, beat: Option<usize> },
     /// Returns to the present.
     End,
 }
 
-/// The open story.
-#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+/// The steps that the time bar goes through.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct StoryView {
-    /// The command's index in the session.
-    pub command: u32,
-    /// The outline, which follows one pod. It is empty until it is known, and while the steps are
-    /// those of the selected command's whole trace.
+    /// A command, an incident, a request, or the script of a narrated lesson.
+    pub subject: Subject,
+    /// Empty until they are known.
     pub steps: Vec<Step>,
 }
 
-/// A step of a story's outline. Its texts are in English and Korean.
+/// What has just happened, while time runs on.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct Narration {
+    /// The command or the incident with which it began.
+    pub subject: Subject,
+    pub steps: Vec<Step>,
+    /// The index of the step that says most, which the caption tells.
+    pub key: Option<usize>,
+    /// The time of the latest thing that belongs to it.
+    pub at: Duration,
+}
+
+/// A step that the narrator has made from the records. Its texts are in English and Korean.
+#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct StoryStep {
     /// A word or two, for the time bar.
     pub label: Bilingual<SmolStr>,
-    /// The sentence, in which backticks enclose names.
-    pub text: Bilingual<SmolStr>,
-    /// The object that the sentence is about.
-    pub object: ObjectId,
+    /// The caption.
+    pub text: Bilingual<Sentence>,
+    /// The two lines of the list in Details.
+    pub heading: Bilingual<Sentence>,
+    pub note: Bilingual<Sentence>,
+    /// The objects that the step has changed, the one that it names first.
+    pub objects: Vec<ObjectId>,
     pub is_failure: bool,
     /// The node that the scheduler chose in this step.
     pub chosen_node: Option<SmolStr>,
     /// The field of the manifest that matters to the step.
     pub line: Option<SourceLine>,
+    /// The workload's pods after the step.
+    pub census: Option<Census>,
+    /// The trails of earlier steps that the last frame shows again.
+    pub recap: Vec<crate::beat::Beat>,
+}
+
+/// The pods of one workload at one moment.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct Census {
+    pub workload: ObjectId,
+    /// The states of a few pods. Those that are not ready come last, and are not left out.
+    pub pods: Vec<PodDisplayState>,
+    pub ready: u32,
+    pub wanted: u32,
 }
 
 /// The user or component that performed an action.
@@ -312,7 +345,7 @@ pub enum Explanation {
 }
 
 /// A styled span of a sentence.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum TextSpan {
     Text(SmolStr),
     /// A name or program output, in monospace.
@@ -321,6 +354,12 @@ pub enum TextSpan {
     Strong(SmolStr),
     /// A name that links to its subject.
     Link(SmolStr, Subject),
+    /// Who acts, in the color of a write.
+    #[doc(hidden)]
+    Actor(SmolStr),
+    /// A watch event, in its color.
+    #[doc(hidden)]
+    Watch(SmolStr),
 }
 
 impl TextSpan {
@@ -328,6 +367,7 @@ impl TextSpan {
     pub const fn text(&self) -> &SmolStr {
         match self {
             Self::Text(text) | Self::Mono(text) | Self::Strong(text) | Self::Link(text, _) => text,
+            Self::Actor(text) | Self::Watch(text) => text,
         }
     }
 }

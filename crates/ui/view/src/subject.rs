@@ -154,6 +154,15 @@ pub enum Location {
 }
 
 impl Location {
+    /// Returns whether two locations are the same program, on whichever machine.
+    #[doc(hidden)]
+    pub fn is_like(&self, other: &Self) -> bool {
+        match (self, other) {
+            (Self::Part(_, one), Self::Part(_, other)) => one == other,
+            _ => self == other,
+        }
+    }
+
     /// Returns the location of component `part` on `host`.
     pub fn part(host: &str, part: Part) -> Self {
         Self::Part(host.into(), part)
@@ -188,7 +197,7 @@ pub enum Subject {
     /// A component, the load balancer or the terminal.
     Place(Location),
     Message(MessageId),
-    /// A command and its trace, by the command's index in the session.
+    /// A command and its story, by the command's index in the session.
     Command(u32),
     /// A request from one program to another, by the number of its first record.
     Request(u64),
@@ -198,6 +207,9 @@ pub enum Subject {
     Failure(u64),
     /// The latest request of steady traffic in which an optional call failed.
     Degraded,
+    /// The story of what the cluster began by itself, by the millisecond at which it did.
+    #[doc(hidden)]
+    Incident(u64),
 }
 
 impl Subject {
@@ -234,6 +246,7 @@ impl Subject {
             Self::Request(number) => format!("request {number}"),
             Self::Failure(number) => format!("failure {number}"),
             Self::Degraded => "degraded".to_owned(),
+            Self::Incident(millis) => format!("incident {millis}"),
             Self::Script => "script".to_owned(),
         }
     }
@@ -253,6 +266,7 @@ impl Subject {
             ("record", ..) => Some(Self::Message(MessageId::Arrived(second.parse().ok()?))),
             ("degraded", ..) => Some(Self::Degraded),
             ("script", ..) => Some(Self::Script),
+            ("incident", ..) => Some(Self::Incident(second.parse().ok()?)),
             ("command", ..) => Some(Self::Command(second.parse().ok()?)),
             ("failure", ..) => Some(Self::Failure(second.parse().ok()?)),
             ("request", ..) => Some(Self::Request(second.parse().ok()?)),
@@ -319,6 +333,7 @@ mod tests {
         check(Subject::Message(MessageId::Arrived(5)), "record 5");
         check(Subject::Message(MessageId::UnderWay(7)), "message 7");
         check(Subject::Command(3), "command 3");
+        check(Subject::Incident(61_250), "incident 61250");
         check(Subject::Request(914), "request 914");
         check(Subject::Failure(4), "failure 4");
         check(Subject::Degraded, "degraded");

@@ -1,6 +1,4 @@
-//! Walkthroughs: the numbered steps of a lesson, a command trace or a chain of causes.
-//!
-//! Traces and causes are derived from the history's records alone.
+//! Walkthroughs: the numbered steps of a story, a lesson, a request or a chain of causes.
 //!
 //! Invariant: every step holds the position at which it is visible, so the user can move through
 //! the steps in both directions.
@@ -10,10 +8,10 @@ use std::time::Duration;
 use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
 
+use super::beat::Beat;
 use super::clock::{BranchId, SeekTo};
-use super::flight::FlightKind;
-use super::story::{ActivityEvent, Actor, StoryStep};
-use super::subject::{Location, MessageId, ObjectId};
+use super::story::{ActivityEvent, StoryStep};
+use super::subject::Location;
 use crate::Bilingual;
 
 /// One step of a walkthrough.
@@ -27,10 +25,8 @@ pub struct Step {
     pub content: StepContent,
     /// The components involved.
     pub locations: Vec<Location>,
-    /// The first few of the step's messages.
-    pub messages: Vec<StepMessage>,
-    /// The total number of the step's messages.
-    pub messages_total: usize,
+    /// What travels, in order.
+    pub beats: Vec<Beat>,
 }
 
 /// The content of a step.
@@ -38,49 +34,17 @@ pub struct Step {
 pub enum StepContent {
     /// A single event.
     Event(ActivityEvent),
-    /// One component's part in a command trace.
-    Trace(TraceStep),
+    /// One hop of a request between programs.
+    Hop(HopStep),
     /// Text written by a lesson's author.
     Lesson(Bilingual<SmolStr>),
-    /// A step of a story's outline.
+    /// One component's part in a story.
     Story(Box<StoryStep>),
 }
 
-/// One component's part in a command trace, which may merge several actions.
+/// One hop of a request between programs.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
-pub enum TraceStep {
-    /// A program in the terminal sends a request to an apiserver.
-    ApiRequest(SmolStr),
-    /// A program in the terminal sends a request to the etcd member on this host.
-    EtcdRequest(SmolStr, SmolStr),
-    /// A program in the terminal runs without contacting the cluster.
-    LocalOnly(SmolStr),
-    /// The apiserver on this host checks a request; holds the admission plugins that mutated it.
-    Admitted(SmolStr, Vec<SmolStr>),
-    /// The apiserver on this host rejects the request with this message.
-    Rejected(SmolStr, SmolStr),
-    /// The apiserver on this host responds to a read.
-    ApiResponse(SmolStr),
-    /// The etcd members commit these writes.
-    Committed(Vec<ObjectWrites>),
-    /// A component observes a change and makes these writes.
-    Reconciled(Actor, Vec<ObjectWrites>),
-    /// The scheduler assigns this many pods to these nodes.
-    Scheduled(u32, Vec<SmolStr>),
-    /// The scheduler finds no node for this many pods; holds its message.
-    Unschedulable(u32, SmolStr),
-    /// Kubelets start the containers of this many pods; 0 if a pod has only been received.
-    Started(u32),
-    /// The kubelet on this node fails to pull an image; holds the error.
-    PullFailed(SmolStr, SmolStr),
-    /// Kubelets stop the containers of this many pods.
-    Stopped(u32),
-    /// Containers exit on their own: the number of exits and the exit code.
-    Exited(u32, i32),
-    /// Kubelets report this many pods as running.
-    ReportedRunning(u32),
-    /// kube-proxy writes the rules of this Service.
-    RulesSynced(SmolStr),
+pub enum HopStep {
     /// CoreDNS resolves a name to an address.
     Resolved(SmolStr, SmolStr),
     /// These kube-proxy rules of a node forward a packet; the last one names the destination.
@@ -95,67 +59,15 @@ pub enum TraceStep {
     NoResponse(Bilingual<SmolStr>),
 }
 
-impl TraceStep {
-    /// Returns whether the step is a failure.
-    pub const fn is_failure(&self) -> bool {
-        match self {
-            Self::Rejected(..)
-            | Self::Unschedulable(..)
-            | Self::PullFailed(..)
-            | Self::NoResponse(_)
-            | Self::Responded(_, 400..) => true,
-            Self::Exited(_, code) => *code != 0,
-            _ => false,
-        }
-    }
-}
-
-/// Writes with the same verb to objects of one kind.
-#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
-pub struct ObjectWrites {
-    pub verb: Verb,
-    /// The number of objects.
-    pub count: u32,
-    /// The first object.
-    pub first: ObjectId,
-}
-
-/// The kind of a write.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
-pub enum Verb {
-    Create,
-    Update,
-    Delete,
-}
-
-/// A request or response within a step.
-#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
-pub struct StepMessage {
-    pub id: MessageId,
-    /// The arrival time.
-    pub at: Duration,
-    /// The position just before the message arrives.
-    pub position: u64,
-    pub from: Location,
-    pub to: Location,
-    /// The full description.
-    pub description: SmolStr,
-    /// The short label drawn on the map.
-    pub label: SmolStr,
-    pub kind: FlightKind,
-}
-
 impl Step {
     /// Creates a step for a single event.
     pub fn from_event(at: Duration, position: u64, event: ActivityEvent) -> Self {
         Self::new(at, position, StepContent::Event(event))
     }
 
-    /// Creates a step on the current branch, without locations or messages.
+    /// Creates a step on the current branch, without locations or beats.
     pub fn new(at: Duration, position: u64, content: StepContent) -> Self {
-        let locations = Vec::new();
-        let messages = Vec::new();
-        Self { at, position, branch: None, content, locations, messages, messages_total: 0 }
+        Self { at, position, branch: None, content, locations: Vec::new(), beats: Vec::new() }
     }
 
     /// Returns the seek target that shows the step.
@@ -174,7 +86,7 @@ impl Step {
         }
     }
 
-    /// Returns the step's content, if it is part of a story's outline.
+    /// Returns the step's content, if the narrator made it.
     pub fn story(&self) -> Option<&StoryStep> {
         match &self.content {
             StepContent::Story(story) => Some(story),
@@ -186,7 +98,9 @@ impl Step {
     pub const fn is_failure(&self) -> bool {
         match &self.content {
             StepContent::Event(event) => matches!(event, ActivityEvent::NotScheduled(_)),
-            StepContent::Trace(trace) => trace.is_failure(),
+            StepContent::Hop(hop) => {
+                matches!(hop, HopStep::NoResponse(_) | HopStep::Responded(_, 400..))
+            }
             StepContent::Lesson(_) => false,
             StepContent::Story(story) => story.is_failure,
         }

@@ -8,9 +8,6 @@ crate::texts! {
     ZONES_OUTAGE = "The button also scales it to zero and back, which is a short outage.",
         "버튼을 누르면 레플리카를 0으로 줄였다가 되돌리므로 서비스가 잠시 중단됩니다.";
     REMOVE_PORT = "Remove the port from parentRefs", "parentRefs에서 port 제거";
-    rescaled(autoscaler: &str, replicas: &str, min: &str, max: &str) =
-        "Autoscaler `{autoscaler}` set the replicas to {replicas}. Its range is {min} to {max}.",
-        "오토스케일러 `{autoscaler}`{이} 레플리카를 {replicas}개로 바꿨습니다. 허용 범위는 {min}~{max}개입니다.";
 }
 
 crate::faults! {

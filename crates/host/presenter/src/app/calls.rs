@@ -11,7 +11,7 @@ use orrery_view::source_line::SourceLine;
 use super::choice::ANNOTATION;
 use super::diagram::{Diagram, drawn_workloads};
 use super::{AppCache, chips};
-use crate::inspector::trace::error_texts;
+use crate::network::hop_texts::error_texts;
 use crate::source_line;
 
 /// The lines that have been looked up since the last command.

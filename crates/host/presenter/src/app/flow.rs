@@ -8,12 +8,13 @@ use orrery_app::{Graph, Workload, workload_of};
 use orrery_cluster::Cluster;
 use orrery_cluster::steady::{Cause, Failure, Rates, Stream, Way};
 use orrery_diagnosis::failing_upstream;
-use orrery_i18n::{Message, app as texts, in_each};
+use orrery_i18n::{Lang, Message, app as texts, in_each};
 use orrery_sim::{Duration, Time};
 use orrery_view::app::{AppView, CardView, EdgeKind};
 use orrery_view::pod::PodDisplayState;
 
 use super::diagram::{Diagram, drawn_workloads};
+use crate::panel::application::in_words;
 
 /// The time for which a failure counts as current. It covers the second that the rates are of.
 const RECENT: Duration = Duration::from_secs(2);
@@ -175,13 +176,13 @@ fn failing(total: Rates, routes: usize, has_resumed: bool) -> Message {
     }
 }
 
-fn cause(card: &CardView) -> Message {
+fn cause(card: &CardView, failure: &Failure, lang: Lang) -> Message {
     match card.ready {
         Some((0, _)) => texts::has_no_ready_pod(&card.name),
         None if card.services.iter().any(|it| it.endpoints.is_empty()) => {
             texts::has_no_endpoint(&card.name)
         }
-        _ => texts::began_at(&card.name),
+        _ => texts::began_at(&card.name, in_words(failure.cause)[lang]),
     }
 }
 
@@ -250,11 +251,15 @@ pub(super) fn add(diagram: &mut Diagram, graph: &Graph, cluster: &Cluster, hides
     if let Some(root) = root {
         diagram.view.cards[root].is_root_cause = true;
     }
-    let cause = root.zip(latest).map(|(at, failure)| {
-        stopped_node(cluster, failure).unwrap_or_else(|| cause(&diagram.view.cards[at]))
-    });
-    let more = cause.or_else(|| unreached(graph, cluster, &streams).filter(|_| !hides_causes));
-    diagram.view.caption = in_each(|lang| match &more {
+    let unreached = unreached(graph, cluster, &streams).filter(|_| !hides_causes && root.is_none());
+    let more = |lang: Lang| {
+        let cause = root.zip(latest).map(|(at, failure)| {
+            let card = &diagram.view.cards[at];
+            stopped_node(cluster, failure).unwrap_or_else(|| cause(card, failure, lang))
+        });
+        cause.or_else(|| unreached.clone())
+    };
+    diagram.view.caption = in_each(|lang| match more(lang) {
         Some(more) => format_smolstr!("{} {}", outcome.brief(lang), more.brief(lang)),
         None => SmolStr::from(outcome.brief(lang)),
     });

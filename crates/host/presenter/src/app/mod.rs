@@ -141,6 +141,11 @@ impl AppCache {
 }
 
 impl AppState {
+    /// Returns the view, while it is open.
+    pub(crate) fn shown(&self) -> Option<&AppView> {
+        self.query.is_open.then_some(&self.shown)
+    }
+
     pub(crate) fn set_query(&mut self, query: AppQuery, out: &mut Vec<Change>) {
         if !query.is_open {
             self.reset();

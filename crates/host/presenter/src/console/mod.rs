@@ -32,8 +32,10 @@ use hints::korean_hint;
 
 /// Maximum lines emitted per frame: a full screen at once would block the page for half a second.
 const LINES_PER_FRAME: usize = 50;
-/// The beginnings of the lines that kubectl writes to standard error while it succeeds.
-const NOT_ERRORS: [&str; 6] = [
+/// The beginnings of the lines that programs write to standard error while they succeed.
+const NOT_ERRORS: [&str; 8] = [
+    "Orrery loaded ",
+    "* Orrery ",
     "evicting pod",
     "Warning: ",
     "No resources found",
@@ -86,6 +88,17 @@ impl Console {
     /// Hides the lines of a command, and of those before it in its shell.
     pub(crate) fn hide_through(&mut self, start: RunStart) {
         self.screens[usize::from(start.shell - FIRST_SHELL)].hidden = start.command + 1;
+    }
+
+    /// Shows the last line of a copy of the session with its output, until the screen is sent anew.
+    pub(crate) fn add_aside(&mut self, copy: &Session) {
+        let terminal = copy.cluster().terminal();
+        let Some(run) = terminal.runs().newest_first().next() else { return };
+        let Some(start) = run.start else { return };
+        let pending = &mut self.screens[usize::from(start.shell - FIRST_SHELL)].pending;
+        pending.push_back(Line::plain(LineKind::Prompt, &run.line));
+        pending.extend(output_of(terminal, run));
+        pending.drain(..pending.len().saturating_sub(LINES_MAX));
     }
 
     /// Returns whether a command belongs to a lesson's hidden set-up.

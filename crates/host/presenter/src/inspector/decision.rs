@@ -75,7 +75,7 @@ fn rejection_message(rejection: &explain::Refused) -> Bilingual<SmolStr> {
 }
 
 /// Returns the factor that put `chosen` ahead of the runner-up.
-fn deciding_factor(decision: &explain::Decision, chosen: &str) -> Deciding {
+pub(crate) fn deciding_factor(decision: &explain::Decision, chosen: &str) -> Deciding {
     if decision.feasible <= 1 {
         return Deciding::OnlyOne;
     }

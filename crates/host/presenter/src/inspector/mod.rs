@@ -9,31 +9,29 @@ mod message;
 mod object;
 mod periodic;
 mod queues;
-mod shells;
+pub(crate) mod shells;
 mod summary;
-pub(crate) mod trace;
-mod updates;
+pub(crate) mod updates;
 mod write;
 
 use std::sync::Arc;
 
-use smol_str::{SmolStr, ToSmolStr};
+use smol_str::SmolStr;
 
-use orrery_cluster::{Branch, BranchId, Cluster, Command, Session};
+use orrery_cluster::{BranchId, Cluster, Session};
 use orrery_sim::RecordId;
 use orrery_view::Bilingual;
 use orrery_view::inspector::{
     ComponentActivity, Field, InspectorView, Section, Value, WalkthroughView,
 };
 use orrery_view::subject::{Location, MessageId, ObjectId, Subject};
-use orrery_view::walkthrough::{Step, StepContent, TraceStep};
+use orrery_view::walkthrough::{HopStep, Step, StepContent};
 
 use super::flight;
 use super::map::picture::PictureTracker;
 use super::names::instant;
 use super::network::calls::Calls;
 use super::timebar::History;
-use trace::CommandTrace;
 
 /// Replaces the reason of a failed request during a challenge, in English and Korean.
 pub(crate) const HIDDEN_REASON: Bilingual<SmolStr> = [
@@ -46,13 +44,9 @@ pub(crate) const HIDDEN_REASON: Bilingual<SmolStr> = [
 pub(crate) struct Inspector {
     subject: Option<Subject>,
     key: Option<ViewKey>,
-    /// The trace of the selected command.
-    trace: Option<CommandTrace>,
     /// The network calls, read lazily.
     calls: Calls,
-    /// The steps of the open narrated lesson. They are selected whenever nothing else is.
-    pub lesson: Option<WalkthroughView>,
-    /// The cached walkthrough and the key that it was built for.
+    /// The steps of the selected request, and the key that they were built for.
     walkthrough: Option<(ViewKey, Arc<WalkthroughView>)>,
     /// The last cause chain computed, with its subject and branch.
     causes: Option<(Subject, BranchId, Vec<Step>)>,
@@ -76,12 +70,10 @@ enum ViewKey {
     Component(Location, component::HostKey, u64, usize, Option<ComponentActivity>),
     /// A message, and whether it can still be found.
     Message(MessageId, bool),
-    /// A command number, the branch and the version of its trace.
-    Command(u32, BranchId, u64),
     /// A request, the branch and its number of hops.
     Request(u64, BranchId, usize),
-    /// The lesson, on this branch.
-    Script(BranchId),
+    /// The narrated lesson, which is selected whenever nothing else is.
+    Script,
     /// A failed request, whose details `traffic` sends.
     Failure(u64),
     Degraded,
@@ -107,19 +99,6 @@ impl Inspector {
         self.subject.as_ref()
     }
 
-    /// Returns the narrated lesson's steps, of which only those on other branches name theirs.
-    pub(crate) fn lesson_steps(&self, session: &Session) -> Option<WalkthroughView> {
-        let mut lesson = self.lesson.clone()?;
-        for step in &mut lesson.steps {
-            let position = step.position;
-            step.branch.take_if(|branch| {
-                Branch::ancestry(session.branches(), session.active())
-                    .any(|(on, until)| on == branch.0 as usize && position <= until.position)
-            });
-        }
-        Some(lesson)
-    }
-
     /// Returns the view if it has changed since the last call; `Some(None)` if nothing is selected.
     pub(crate) fn update(
         &mut self,
@@ -128,7 +107,9 @@ impl Inspector {
         history: &History,
     ) -> Option<Option<Arc<InspectorView>>> {
         let ctx = InspectContext { session, pictures, history };
-        self.update_trace(session);
+        if self.request().is_some() {
+            self.calls.update(session);
+        }
         self.update_drill(session);
         let key = self.view_key(ctx);
         if self.key.as_ref() == Some(&key) {
@@ -139,10 +120,8 @@ impl Inspector {
             Subject::Object(id) => object::view(ctx, id),
             Subject::Place(location) => component::view(ctx, location),
             Subject::Message(id) => message::view(ctx, *id),
-            Subject::Failure(_) | Subject::Degraded => empty_view(subject, "", "", ""),
-            Subject::Command(_) | Subject::Request(_) | Subject::Script => {
-                self.walkthrough_view(subject, session)
-            }
+            Subject::Request(_) => self.walkthrough_view(subject, session),
+            _ => empty_view(subject, "", "", ""),
         });
         if let Some(view) = &mut view {
             self.keep_causes(view, session);
@@ -213,41 +192,15 @@ impl Inspector {
         }
     }
 
-    /// Reads new records into the trace of the selected command or request.
-    fn update_trace(&mut self, session: &Session) {
-        if self.request().is_some() {
-            self.calls.update(session);
-        }
-        let Some(Subject::Command(number)) = self.subject else {
-            self.trace = None;
-            return;
-        };
-        let number = number as usize;
-        if !self.trace.as_ref().is_some_and(|trace| trace.is_valid_for(session, number)) {
-            self.trace = CommandTrace::new(session, number);
-        }
-        self.trace.iter_mut().for_each(|trace| trace.update(session));
-    }
-
-    /// Returns the walkthrough of the selected command, request or lesson, rebuilding it only when
-    /// it has grown.
+    /// Returns the steps of the selected request, rebuilding them only when they have grown.
     pub(crate) fn walkthrough(&mut self, session: &Session) -> Option<Arc<WalkthroughView>> {
-        self.update_trace(session);
-        let key = self.walkthrough_key(session)?;
+        let request = self.request()?;
+        self.calls.update(session);
+        let key = self.request_key(request, session);
         if self.walkthrough.as_ref().is_none_or(|(cached_key, _)| *cached_key != key) {
-            let mut walkthrough = match &key {
-                ViewKey::Command(number, ..) => {
-                    let title = command_text(session, *number);
-                    let walkthrough = self.trace.as_ref()?.view();
-                    WalkthroughView { title: [title.clone(), title], ..walkthrough }
-                }
-                ViewKey::Request(number, ..) => {
-                    self.calls.get(RecordId(*number))?.walkthrough(session.cluster())
-                }
-                _ => self.lesson_steps(session)?,
-            };
+            let mut walkthrough = self.calls.get(request)?.walkthrough(session.cluster());
             for step in walkthrough.steps.iter_mut().filter(|_| self.is_in_challenge) {
-                if let StepContent::Trace(TraceStep::NoResponse(reason)) = &mut step.content {
+                if let StepContent::Hop(HopStep::NoResponse(reason)) = &mut step.content {
                     *reason = HIDDEN_REASON;
                 }
             }
@@ -258,10 +211,7 @@ impl Inspector {
 
     fn walkthrough_view(&mut self, subject: Subject, session: &Session) -> InspectorView {
         let walkthrough = self.walkthrough(session).as_deref().cloned();
-        let title = match subject {
-            Subject::Command(number) => command_text(session, number),
-            _ => walkthrough.as_ref().map(|it| it.title[0].clone()).unwrap_or_default(),
-        };
+        let title = walkthrough.as_ref().map(|it| it.title[0].clone()).unwrap_or_default();
         InspectorView {
             gone: walkthrough.is_none(),
             walkthrough,
@@ -269,25 +219,15 @@ impl Inspector {
         }
     }
 
-    /// Returns the cache key of the selected walkthrough.
-    fn walkthrough_key(&self, session: &Session) -> Option<ViewKey> {
-        match self.subject.as_ref()? {
-            Subject::Script => Some(ViewKey::Script(session.active())),
-            Subject::Command(number) => {
-                let version = self.trace.as_ref().map_or(0, CommandTrace::version);
-                Some(ViewKey::Command(*number, session.active(), version))
-            }
-            Subject::Request(number) => {
-                let hops = self.calls.get(RecordId(*number)).map_or(0, |call| call.hops.len());
-                Some(ViewKey::Request(*number, session.active(), hops))
-            }
-            _ => None,
-        }
+    fn request_key(&self, request: RecordId, session: &Session) -> ViewKey {
+        let hops = self.calls.get(request).map_or(0, |call| call.hops.len());
+        ViewKey::Request(request.0, session.active(), hops)
     }
 
     fn view_key(&self, ctx: InspectContext<'_>) -> ViewKey {
         match &self.subject {
-            None => ViewKey::Nothing,
+            None | Some(Subject::Command(_) | Subject::Incident(_)) => ViewKey::Nothing,
+            Some(Subject::Script) => ViewKey::Script,
             Some(Subject::Failure(number)) => ViewKey::Failure(*number),
             Some(Subject::Degraded) => ViewKey::Degraded,
             Some(Subject::Object(id)) => {
@@ -318,20 +258,9 @@ impl Inspector {
                 };
                 ViewKey::Message(*id, exists)
             }
-            Some(Subject::Command(_) | Subject::Request(_) | Subject::Script) => {
-                self.walkthrough_key(ctx.session).unwrap_or(ViewKey::Nothing)
-            }
+            Some(Subject::Request(number)) => self.request_key(RecordId(*number), ctx.session),
         }
     }
-}
-
-/// Returns the typed line of command `number`, or the text form of any other command.
-fn command_text(session: &Session, number: u32) -> SmolStr {
-    let issued = session.commands().get(number as usize);
-    issued.map_or_else(SmolStr::default, |issued| match &*issued.command {
-        Command::Type { line } => line.into(),
-        command => command.to_smolstr(),
-    })
 }
 
 /// Returns a view that has only a header.

@@ -5,7 +5,7 @@ use orrery_sim::RecordId;
 
 /// Returns the shell behind a record of the terminal, a request, its response or its write; `None`
 /// for any other record, and while the terminal has one shell.
-pub(super) fn shell_behind(id: RecordId, session: &Session) -> Option<u8> {
+pub(crate) fn shell_behind(id: RecordId, session: &Session) -> Option<u8> {
     let records = session.timeline();
     let record = records.get(id)?;
     let input = match &record.payload {

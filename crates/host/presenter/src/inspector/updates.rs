@@ -18,7 +18,9 @@ pub(super) fn event(
     if let Some(change) = state_change(write, cluster) {
         return ActivityEvent::Changed(actor, id, change);
     }
-    match versions(write, cluster).and_then(|(old, new)| Some((replicas(old)?, replicas(new)?))) {
+    match both_versions(write, cluster)
+        .and_then(|(old, new)| Some((replicas(old)?, replicas(new)?)))
+    {
         Some((from, to)) if from != to => ActivityEvent::Scaled(actor, id, from, to),
         _ => ActivityEvent::Updated(actor, id),
     }
@@ -26,26 +28,36 @@ pub(super) fn event(
 
 /// Returns what a write did to a node or a pod.
 pub(super) fn state_change(write: &Record, cluster: &Cluster) -> Option<StateChange> {
-    let (old, new) = versions(write, cluster)?;
+    let (old, new) = both_versions(write, cluster)?;
     match (old.body(), new.body()) {
         (Body::Node(old), Body::Node(new)) => of_node(old, new),
         _ => of_pod(old, new),
     }
 }
 
-/// Returns the object before and after a write.
-fn versions<'a>(write: &Record, cluster: &'a Cluster) -> Option<(&'a Object, &'a Object)> {
+/// Returns the object before and after an update.
+fn both_versions<'a>(write: &Record, cluster: &'a Cluster) -> Option<(&'a Object, &'a Object)> {
+    let (before, after) = versions(write, cluster)?;
+    before.zip(after)
+}
+
+/// Returns the object before and after a write, where it exists; `None` if etcd has compacted that.
+pub(crate) fn versions<'a>(
+    write: &Record,
+    cluster: &'a Cluster,
+) -> Option<(Option<&'a Object>, Option<&'a Object>)> {
     let Record::Etcd(_, etcd::Record::Written { revision, key, .. }) = write else { return None };
     let events = cluster.store()?.since(revision.checked_sub(1)?).ok()?.next()?;
     let event = events.iter().find(|event| event.key() == key)?;
-    event.before.as_ref()?.value.object().zip(event.now.as_ref()?.value.object())
+    let [before, after] = [&event.before, &event.now].map(|it| it.as_ref()?.value.object());
+    Some((before, after))
 }
 
 fn replicas(object: &Object) -> Option<u32> {
     object.to_value().at("spec").at("replicas").as_int()?.try_into().ok()
 }
 
-fn of_node(old: &Node, new: &Node) -> Option<StateChange> {
+pub(crate) fn of_node(old: &Node, new: &Node) -> Option<StateChange> {
     let only_on = |one: &Node, other: &Node| {
         let others = || other.spec.taints.iter().map(orrery_diagnosis::taint);
         let own = one.spec.taints.iter().map(orrery_diagnosis::taint);

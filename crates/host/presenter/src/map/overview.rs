@@ -56,6 +56,10 @@ impl LargeMap {
         cx.is_urgent() || cx.frame % frames == 2
     }
 
+    pub(crate) fn shown(&self) -> Option<&Overview> {
+        self.sent.as_deref()
+    }
+
     /// Emits the large map if it has changed.
     pub(crate) fn emit(
         &mut self,

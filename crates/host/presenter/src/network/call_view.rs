@@ -2,8 +2,8 @@
 
 use smol_str::{SmolStr, ToSmolStr, format_smolstr};
 
-use crate::inspector::trace::{error_texts, hop_step};
 use crate::names::{hop_location, id_of};
+use crate::network::hop_texts::{error_texts, hop_step};
 use orrery_api::types::Service;
 use orrery_api::{Key, Resource};
 use orrery_cluster::{CallError, Cluster, Hop};
@@ -11,7 +11,7 @@ use orrery_i18n::{in_each, network};
 use orrery_view::inspector::WalkthroughView;
 use orrery_view::network::RequestOutcome;
 use orrery_view::subject::ObjectId;
-use orrery_view::walkthrough::{Step, StepContent, TraceStep};
+use orrery_view::walkthrough::{HopStep, Step, StepContent};
 
 use super::calls::Call;
 use crate::lookup::all_served;
@@ -137,15 +137,15 @@ impl Call {
             let content = hop_step(host, &timed.hop);
             match (steps.last_mut().map(|step| &mut step.content), &content) {
                 (
-                    Some(StepContent::Trace(TraceStep::Forwarded(_, rules))),
-                    TraceStep::Forwarded(_, more),
+                    Some(StepContent::Hop(HopStep::Forwarded(_, rules))),
+                    HopStep::Forwarded(_, more),
                 ) => {
                     rules.extend(more.iter().cloned());
                 }
                 // A lookup tries each search domain and fails the same way for each.
-                (Some(StepContent::Trace(last)), content) if last == content => {}
+                (Some(StepContent::Hop(last)), content) if last == content => {}
                 _ => {
-                    let step = Step::new(timed.at, timed.position, StepContent::Trace(content));
+                    let step = Step::new(timed.at, timed.position, StepContent::Hop(content));
                     let locations = vec![hop_location(self.host, &timed.hop, topology)];
                     steps.push(Step { locations, ..step });
                 }
@@ -154,7 +154,7 @@ impl Call {
         let title = in_each(|lang| {
             network::request_endpoints(&self.caller_name(), &target.name, lang).into()
         });
-        WalkthroughView { title, steps, is_ongoing: !self.is_finished() }
+        WalkthroughView { title, steps }
     }
 }
 

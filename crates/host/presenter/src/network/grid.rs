@@ -14,7 +14,7 @@ use orrery_view::order::natural;
 use orrery_view::picture::Picture;
 use orrery_view::pod::PodView;
 use orrery_view::subject::ObjectId;
-use orrery_view::walkthrough::{StepContent, TraceStep};
+use orrery_view::walkthrough::{HopStep, StepContent};
 
 use super::call_view::CallTarget;
 use super::calls::{Call, Calls};
@@ -279,16 +279,16 @@ impl<'a> GridBuilder<'a> {
         let cluster = self.session.cluster();
         let host = cluster.topology().name(call.host);
         let steps = call.walkthrough(cluster).steps;
-        let step = |is_match: fn(&TraceStep) -> bool| {
+        let step = |is_match: fn(&HopStep) -> bool| {
             steps.iter().position(
-                |step| matches!(&step.content, StepContent::Trace(content) if is_match(content)),
+                |step| matches!(&step.content, StepContent::Hop(content) if is_match(content)),
             )
         };
         let destination = position(&view.endpoints, destination(call).as_ref());
         let caller = position(&view.clients, self.caller().as_ref());
         let picked = destination.map(|(column, index)| &view.endpoints[column].pods[index].pod.ip);
-        let rules = step(|content| matches!(content, TraceStep::Forwarded(..)));
-        let lookup = step(|content| matches!(content, TraceStep::Resolved(..)));
+        let rules = step(|content| matches!(content, HopStep::Forwarded(..)));
+        let lookup = step(|content| matches!(content, HopStep::Resolved(..)));
         let stopped = match (destination, rules.or(lookup)) {
             (Some(_), _) => PathHop::Target,
             (None, None) => PathHop::Client,
@@ -301,10 +301,8 @@ impl<'a> GridBuilder<'a> {
             chosen_address: picked.cloned().unwrap_or_default(),
             lookup,
             rules,
-            arrival: step(|content| matches!(content, TraceStep::Delivered(..))),
-            end: step(|content| {
-                matches!(content, TraceStep::Responded(..) | TraceStep::NoResponse(_))
-            }),
+            arrival: step(|content| matches!(content, HopStep::Delivered(..))),
+            end: step(|content| matches!(content, HopStep::Responded(..) | HopStep::NoResponse(_))),
             stopped_at: matches!(call.outcome(), RequestOutcome::Failed(_)).then_some(stopped),
         }
     }

@@ -9,6 +9,7 @@
 mod call_view;
 pub(crate) mod calls;
 mod grid;
+pub(crate) mod hop_texts;
 mod rules;
 mod services;
 

@@ -171,7 +171,7 @@ fn failing_requests(ctx: Context<'_>) -> Option<Block> {
     Some(Block::Problem(head, Vec::new()))
 }
 
-const fn in_words(cause: Cause) -> Texts {
+pub(crate) const fn in_words(cause: Cause) -> Texts {
     match cause {
         Cause::ClientDown => texts::CLIENT_DOWN,
         Cause::ContainerDown => texts::CONTAINER_DOWN,

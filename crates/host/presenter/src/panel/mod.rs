@@ -17,10 +17,13 @@ mod why;
 mod worker;
 
 use orrery_cluster::{Session, Time};
-use orrery_i18n::Lang;
+use orrery_i18n::{Bilingual, Lang};
 use orrery_ui_model::panel::{Block, Panel, Topic};
 use orrery_view::editor::FileView;
 
+use orrery_view::subject::{ObjectId, is_system_namespace};
+
+use orrery_diagnosis::application::survey;
 use orrery_diagnosis::{Context, applied};
 
 /// Number of frames that a panel stays cached while playing.
@@ -35,8 +38,17 @@ pub(crate) struct Panels {
     samples: usage::Samples,
     manifests: applied::Manifests,
     remedies: remedies::Remedies,
+    /// The application's worst problem, with the state and the frame in which it was sought.
+    worst: Option<((u64, Time), u64, Option<WorstProblem>)>,
     /// Whether the problems that the page last read list what the cluster lacks.
     pub lists_needs: bool,
+}
+
+/// The first of the application's problems.
+#[derive(Clone)]
+pub(crate) struct WorstProblem {
+    pub cause: Bilingual,
+    pub subject: Option<ObjectId>,
 }
 
 /// A panel with the state and frame that it was built in.
@@ -51,12 +63,38 @@ struct CachedPanel {
 impl Panels {
     /// Discards the panels that repeat a count or a status of the map, which has changed.
     pub(crate) fn forget_diagnoses(&mut self) {
+        self.worst = None;
         self.cache.retain(|it| {
-            !matches!(
-                it.key.0,
-                Topic::Application | Topic::Workload(_) | Topic::Diagnosis(_) | Topic::Outlook
-            )
+            !matches!(it.key.0, Topic::Application | Topic::Workload(_) | Topic::Diagnosis(_))
         });
+    }
+
+    /// Returns the first of the application's problems, which is cached as a panel is.
+    pub(crate) fn worst_problem(
+        &mut self,
+        session: &Session,
+        running: Option<u64>,
+    ) -> Option<WorstProblem> {
+        let cluster = session.cluster();
+        let state = (cluster.record_hash(), cluster.now());
+        if let Some((known, frame, worst)) = &self.worst
+            && (*known == state || running.is_some_and(|it| it < frame + CACHE_FRAMES))
+        {
+            return worst.clone();
+        }
+        let mut first = |lang: Lang| {
+            let ctx = Context { cluster, session: Some(session), lang, is_brief: true };
+            survey(ctx, &mut self.manifests, is_system_namespace)?.problems.into_iter().next()
+        };
+        let worst = first(Lang::En).and_then(|english| {
+            let subject = english.subject.as_ref().map(crate::names::id_of_ref);
+            Some(WorstProblem {
+                cause: [english.diagnosis.cause, first(Lang::Ko)?.diagnosis.cause],
+                subject,
+            })
+        });
+        self.worst = Some((state, running.unwrap_or(0), worst.clone()));
+        worst
     }
 
     /// Runs a slice of a remedy's trial. Returns whether there was one.
@@ -126,7 +164,6 @@ impl Panels {
                 let journal = worker::journal(cluster, subject, lang);
                 vec![journal.unwrap_or_else(|| logs::reason_for_none(cluster, subject, lang))]
             }
-            Topic::Outlook => Vec::from_iter(why::outlook(ctx)),
             Topic::Cloud => cloud::blocks(cluster, lang),
         };
         let is_incomplete = std::mem::take(&mut self.remedies.is_awaited);

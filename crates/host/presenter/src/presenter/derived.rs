@@ -6,6 +6,9 @@ use orrery_player::Player;
 use orrery_protocol::host::Change;
 use orrery_ui_model::intent::Intent;
 
+use orrery_view::editor::FileView;
+
+use super::telling::Told;
 use crate::compare::Comparer;
 use crate::downloads::Consent;
 use crate::editor::{AppliedFiles, Reviewer};
@@ -14,7 +17,7 @@ use crate::raft::RaftState;
 use crate::raft::playback::StepPlayback;
 use crate::stepping::Stepping;
 use crate::stored::StoredState;
-use crate::story::{FirstApply, Story};
+use crate::story::live::Live;
 use crate::timebar::History;
 use crate::traffic::{FailureState, Replays};
 use crate::tutorial::Tutorial;
@@ -36,8 +39,10 @@ pub(crate) struct Derived {
     /// The number of branches that the page has.
     pub branches: usize,
     pub walkthrough: WalkthroughState,
-    pub story: Option<Story>,
-    pub first_apply: FirstApply,
+    pub live: Live,
+    pub told: Told,
+    /// The editor's files that were to be saved in the past. Only a branch gets them.
+    pub unsaved: Vec<FileView>,
     /// The open lesson.
     pub player: Option<Box<Player>>,
     pub tutorial: Option<Box<Tutorial>>,
@@ -60,12 +65,12 @@ impl Derived {
     pub(crate) fn removals(mut self) -> impl Iterator<Item = Change> {
         let removals = [
             Some(Change::Inspector(None)),
-            self.story.map(|_| Change::Story(None)),
             self.compare.open.map(|_| Change::Comparison(None)),
             self.failure.clear(),
             self.player.map(|_| Change::Player(None)),
         ];
         let of_tutorial = self.tutorial.into_iter().flat_map(|_| Tutorial::removals());
-        removals.into_iter().flatten().chain(of_tutorial).chain(self.stored.removals())
+        let of_views = self.stored.removals().chain(self.told.removals());
+        removals.into_iter().flatten().chain(of_tutorial).chain(of_views)
     }
 }

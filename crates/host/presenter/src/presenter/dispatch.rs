@@ -23,7 +23,7 @@ use crate::network::NetworkState;
 use crate::panel::{application, behavior};
 use crate::playhead::{moves, playhead};
 use crate::stepping::Skip;
-use crate::story::{Interruption, Story};
+use crate::story::{Interruption, Story, is_story};
 use crate::work::Work;
 use crate::{console, player, raft};
 
@@ -35,16 +35,15 @@ impl Presenter {
             return;
         }
         if let Intent::Player(action) = &intent
-            && self.derived.inspector.lesson.is_some()
+            && self.derived.walkthrough.lesson.is_some()
         {
             return self.act_in_narration(action);
         }
         if intent.concerns_cluster() {
             self.refresh = Refresh::All;
         }
-        self.derived.first_apply.note(&intent, &self.session);
-        self.walkthrough().interrupt_story(&intent);
-        self.walkthrough().interrupt_autoplay(&intent);
+        self.derived.walkthrough.first_apply.note(&intent, &self.session, &self.documents.library);
+        self.walkthrough().interrupt(&intent);
         self.derived.stepping.follow(&intent);
         self.derived.raft_playback.follow(&intent);
         self.derived.replays.running.take_if(|_| moves(&intent) || intent.is_command());
@@ -59,7 +58,9 @@ impl Presenter {
             }
             self.send_deferred();
         }
-        self.dispatch(intent);
+        if !self.reads_past(&intent) {
+            self.dispatch(intent);
+        }
         self.choose_raft_pace();
     }
 
@@ -97,7 +98,7 @@ impl Presenter {
             Intent::PreviewFix(request) => self.preview_fix(*request),
             Intent::Apply { file, text } => self.apply(FileView { name: file, text }),
             Intent::Drill(name) => self.drill(&name),
-            Intent::Save { file, text } => self.save_file(FileView { name: file, text }),
+            Intent::Save { file, text } => self.save_edited(FileView { name: file, text }),
             Intent::Run(line) => self.run_line(line),
             Intent::Install(examples, line) => self.install(&examples, line),
             Intent::SkipAhead(time) => playhead!(self).skip_ahead(time),
@@ -144,6 +145,7 @@ impl Presenter {
             Intent::Service(id) => self.network.chosen = id,
             Intent::Rules(node) => self.network.rules_of = node,
             Intent::Story(action) => self.act_in_story(action),
+            Intent::Motion(has_motion) => self.has_motion = has_motion,
             Intent::Beat { back } => self.walkthrough().step(back),
             Intent::Fold(enabled) => self.raft.skips_heartbeats = enabled,
             Intent::ShowRepeats(shows) => self.raft.shows_repeats = shows,
@@ -173,6 +175,10 @@ impl Presenter {
     }
 
     pub(super) fn select(&mut self, subject: Option<Subject>) {
+        if let Some(story) = subject.clone().filter(is_story) {
+            self.act_in_story(StoryAction::Open(story));
+            return self.select(None);
+        }
         // Another request may be the latest by now.
         if subject == Some(Subject::Degraded) {
             self.out.extend(self.derived.failure.clear());
@@ -208,23 +214,38 @@ impl Presenter {
     }
 
     fn act_in_story(&mut self, action: StoryAction) {
+        if let StoryAction::Show { step, beat } = action {
+            return self.walkthrough().show(step, beat);
+        }
+        let first_apply = &mut self.derived.walkthrough.first_apply;
+        if action == StoryAction::End
+            && self.derived.walkthrough.story.as_ref().is_some_and(|it| it.is_first)
+        {
+            first_apply.note_played();
+        }
         self.walkthrough().end_story(Interruption::Return);
-        let can_outline = !self.raft.is_open
-            && !self.hides_causes()
-            && self.pictures.loads().is_none()
-            && !orrery_diagnosis::is_drill_unsolved(self.session.cluster());
-        let is_guided = self.is_guided();
         let is_playing = self.work == Work::Play;
+        let hides_causes = self.has_puzzle();
+        let open = |subject: Subject| Story::open(&self.session, subject, is_playing, hides_causes);
+        let may_play = is_playing
+            && !hides_causes
+            && !self.is_guided()
+            && !self.raft.is_open
+            && self.pictures.loads().is_none();
         let story = match action {
-            StoryAction::Open(command) => {
-                Some(Story::open(&self.session, command, is_playing, can_outline))
+            StoryAction::Open(subject) => open(subject),
+            StoryAction::PlayFirst if may_play => {
+                let command = self.derived.walkthrough.first_apply.due(&self.session);
+                command.and_then(|it| open(Subject::Command(it))).map(Story::unasked)
             }
-            StoryAction::PlayFirst if can_outline && is_playing && !is_guided => {
-                self.derived.first_apply.story(&self.session, self.pictures.current())
-            }
-            StoryAction::PlayFirst | StoryAction::End => None,
+            _ => None,
         };
-        self.walkthrough().start_story(story);
+        match story {
+            Some(story) => self.walkthrough().start_story(story),
+            // The page may have offered to skip the story already.
+            None if self.derived.walkthrough.lesson.is_none() => self.out.push(Change::Story(None)),
+            None => {}
+        }
     }
 
     fn act_in_player(&mut self, action: PlayerAction) {
@@ -239,7 +260,7 @@ impl Presenter {
         let target = self.derived.player.as_ref().and_then(|player| player.target_of(action));
         match (action, target, &self.documents.loader) {
             (PlayerAction::Leave, ..) => {
-                self.derived.inspector.lesson = None;
+                self.derived.walkthrough.lesson = None;
                 self.player().close();
                 self.receive(Intent::Select(None));
             }
@@ -256,10 +277,7 @@ impl Presenter {
         let (both, _) = Script::parse(script);
         let Some(player) = &mut self.derived.player else { return };
         player.add_translation(&both);
-        let inspector = &mut self.derived.inspector;
-        inspector.lesson = player.outline(&self.session);
-        // Selecting anew rebuilds the time bar's steps.
-        inspector.select(inspector.selected().cloned());
+        self.derived.walkthrough.lesson = player.outline(&self.session);
     }
 
     /// Replays the branch with a choice, which `drafts` get too. Where a replay cannot work, as in

@@ -7,6 +7,7 @@ use smol_str::SmolStr;
 use orrery_cluster::{Command, DrillAction};
 use orrery_protocol::host::{Change, Notice};
 use orrery_terminal::ShellAction;
+use orrery_ui_model::intent::Intent;
 use orrery_ui_model::shells::ShellInput;
 use orrery_view::clock;
 use orrery_view::download::{DownloadFailure, DownloadRequest};
@@ -19,7 +20,7 @@ use crate::editor::files;
 use crate::playhead::playhead;
 use crate::raft::steps::is_write;
 use crate::work::Work;
-use crate::{console, faults};
+use crate::{console, faults, past};
 
 impl Presenter {
     /// Runs a line that the user typed.
@@ -78,6 +79,42 @@ impl Presenter {
 
     pub(super) fn save_file(&mut self, file: FileView) {
         self.press(Vec::from_iter(files::save(&self.session, file)));
+    }
+
+    /// Saves a file of the editor, which the page does before every line. In the past that would
+    /// start a branch, so the file waits until a line does.
+    pub(super) fn save_edited(&mut self, file: FileView) {
+        self.session.settle();
+        self.derived.unsaved.retain(|it| it.name != file.name);
+        match self.session.is_at_head() {
+            true => self.save_file(file),
+            false => self.derived.unsaved.push(file),
+        }
+    }
+
+    /// Tries a line of the past on a copy first. Returns whether it changed nothing there, so that
+    /// its output is all that is needed.
+    pub(super) fn reads_past(&mut self, intent: &Intent) -> bool {
+        let (shell, line) = match intent {
+            Intent::Type(line) => (None, Some(line)),
+            Intent::Shell(shell, ShellInput::Type(line) | ShellInput::Send(line)) => {
+                (Some(*shell), Some(line))
+            }
+            // The Raft view reads its client's answers from the session.
+            Intent::Run(line) if !self.raft.is_open => (None, Some(line)),
+            _ if intent.is_command() => (None, None),
+            _ => return false,
+        };
+        let unsaved = std::mem::take(&mut self.derived.unsaved);
+        if let Some(line) = line {
+            self.session.settle();
+            if let Some(copy) = past::run_if_read_only(&self.session, &unsaved, shell, line) {
+                self.console.add_aside(&copy);
+                return true;
+            }
+        }
+        unsaved.into_iter().for_each(|file| self.save_file(file));
+        false
     }
 
     /// Runs a command line that reads these manifests of the library.
@@ -164,7 +201,7 @@ impl Presenter {
 
     /// Executes the terminal's input, and gives it time to run even while paused.
     pub(super) fn send_to_shell(&mut self, command: Command) {
-        let is_in_lesson = self.derived.inspector.lesson.is_some();
+        let is_in_lesson = self.derived.walkthrough.lesson.is_some();
         // The Raft view is where a write is stepped through, so it stays paused at the proposal.
         let is_stepped = self.raft.is_open
             && !self.has_lesson()

@@ -16,7 +16,7 @@ use crate::names::instant;
 use crate::playhead::playhead;
 use crate::raft::playback::Due;
 use crate::traffic::drawn_stream;
-use crate::walkthrough::{step_flights, step_highlights};
+use crate::walkthrough::ShownStep;
 use crate::work::Work;
 use crate::{branches, flight};
 
@@ -46,23 +46,24 @@ impl Presenter {
                 tutorial.run(budget, playhead!(self), &mut self.derived.consent)
             })
             .or_else(|| self.player().run_playback(budget))
-            .or_else(|| self.walkthrough().advance_autoplay(budget))
+            .or_else(|| self.walkthrough().advance(budget))
             .or_else(|| self.play_raft_steps(budget))
             .unwrap_or_else(|| playhead!(self).run_slice(budget));
         self.js_api.update_watches(&self.session);
         let seeks = self.send_deferred()
             | self.js_api.is_busy()
-            | self.walkthrough().stop_at_awaited_step()
             | self.derived.compare.catch_up(context!(self))
             | self.examine_failure()
             | self.panels.try_remedies(&|name| self.documents.library.named(name))
             | self.player().evaluate_task();
+        let is_narrating = self.narrate();
         let worked = before != (self.work, self.session.cluster().moment());
-        if worked {
+        if worked || is_narrating {
             self.refresh.request(if before.0 == self.work { Refresh::Due } else { Refresh::All });
         }
         // A slice's results are read in the next frame and emitted over several more.
-        let reads = worked || self.activity.is_behind(&self.session) || self.console.is_behind();
+        let is_behind = self.activity.is_behind(&self.session) || self.console.is_behind();
+        let reads = worked || is_narrating || is_behind;
         Slice { busy: slice.busy || seeks, is_catching_up: reads, ..slice }
     }
 
@@ -103,7 +104,7 @@ impl Presenter {
             self.continue_setup(tutorial);
             return Some(busy);
         }
-        self.walkthrough().continue_outline().then_some(Slice { is_loading: true, ..busy })
+        self.walkthrough().continue_story().then_some(Slice { is_loading: true, ..busy })
     }
 
     /// Plays by steps instead of in real time where that applies. A lesson with tasks, a tutorial
@@ -146,9 +147,9 @@ impl Presenter {
     fn update_player(&mut self) {
         let is_due = self.refresh != Refresh::None && !self.session.is_seeking();
         let Some(player) = self.derived.player.as_mut().filter(|_| is_due) else { return };
-        if let Some(lesson) = self.derived.inspector.lesson_steps(&self.session) {
+        if let Some(steps) = self.derived.walkthrough.lesson_steps(&self.session) {
             let cursor = self.derived.walkthrough.cursor(&self.session);
-            player.follow_reader(current_step(&lesson.steps, cursor).unwrap_or(0));
+            player.follow_reader(current_step(&steps, cursor).unwrap_or(0));
         }
         player.follow_fields(&self.session);
     }
@@ -178,7 +179,7 @@ impl Presenter {
             self.out.extend(console.into_iter().map(Change::Console));
         }
         let cx = context!(self);
-        let has_story = self.derived.story.is_some();
+        let has_story = self.derived.walkthrough.story.is_some();
         // A story only visits the past, so the blocks keep their output.
         if let Some(tutorial) = self.derived.tutorial.as_mut().filter(|_| dirty && !has_story) {
             tutorial.emit(cx, &self.derived.history, &mut self.out);
@@ -205,11 +206,13 @@ impl Presenter {
     }
 
     fn emit_changes(&mut self) {
-        let step = self.walkthrough().current_step();
-        let is_narrated =
-            step.as_ref().is_some_and(|it| matches!(it.content, StepContent::Lesson(_)));
-        let playing = self.work == Work::Play;
+        let step = self.walkthrough().shown();
+        self.emit_story();
         self.emit_picture();
+        if self.is_due(UpdateSlot::Caption) {
+            self.narrate();
+            self.derived.live.update(&self.session);
+        }
         let cx = context!(self);
         self.pod_cards.emit(cx, &mut self.out);
         self.out.extend(self.component.update(cx));
@@ -217,36 +220,9 @@ impl Presenter {
             self.derived.stored.hide_causes(self.hides_causes());
             self.derived.stored.update(&self.session, &self.pictures, &self.console, &mut self.out);
         }
+        self.emit_step(step.as_ref());
+        let cx = context!(self);
         let cluster = self.session.cluster();
-        if cx.is_full_update() || self.frame % FLIGHT_UPDATE_FRAMES == 1 {
-            let flights = if self.pictures.loads().is_some() {
-                // The large map draws no messages.
-                Vec::new()
-            } else if playing {
-                flight::while_playing(&self.session, self.speed)
-            } else {
-                flight::while_paused(cluster)
-            };
-            let flights = match &step {
-                // Outside the Raft view, unrelated traffic would distract from a lesson.
-                _ if is_narrated && !self.raft.is_open => Vec::new(),
-                Some(step) if !is_narrated => step_flights(&self.session, step, flights),
-                _ => flights,
-            };
-            self.out.push(Change::Flights(flights));
-        }
-        // In the Raft view, a step's sentence stays until the next step is found.
-        if self.is_due(UpdateSlot::Step) && !(self.raft.is_open && self.work.is_step()) {
-            // The Raft view describes single events even between the steps of a lesson.
-            let by_events = self.raft.is_open && self.step_size != StepSize::Walkthrough;
-            let update = match (&step, &self.derived.player) {
-                _ if by_events => self.step_view(),
-                (_, Some(player)) if is_narrated => player.highlights(parse_subject),
-                (Some(step), _) => step_highlights(step),
-                (None, _) => self.step_view(),
-            };
-            self.out.push(Change::Step(update));
-        }
         if self.is_due(UpdateSlot::Clock) {
             self.out.push(Change::Clock(self.clock()));
         }
@@ -273,8 +249,8 @@ impl Presenter {
             self.out.push(Change::Raft(self.derived.raft.update(cx, self.raft).into()));
         }
         if self.network.open && self.is_due(UpdateSlot::Network) {
-            let view = self.network.update(cx, &mut self.derived.inspector);
-            self.out.push(Change::Network(view.into()));
+            self.derived.told.network = self.network.update(cx, &mut self.derived.inspector).into();
+            self.out.push(Change::Network(self.derived.told.network.clone()));
         }
         let stream = drawn_stream(cluster, self.derived.interactive());
         let has_old_rates = self.traffic.emit(cx, stream, &mut self.out);
@@ -282,6 +258,40 @@ impl Presenter {
             self.app.emit(cx, stream, has_old_rates, &mut self.out);
         }
         self.inspect();
+        if self.is_due(UpdateSlot::Caption) {
+            self.emit_telling(step.as_ref());
+        }
+    }
+
+    /// Emits the messages in flight, and what the last step has changed.
+    fn emit_step(&mut self, shown: Option<&ShownStep>) {
+        let is_narrated = shown.is_some_and(|it| matches!(it.step.content, StepContent::Lesson(_)));
+        if context!(self).is_full_update() || self.frame % FLIGHT_UPDATE_FRAMES == 1 {
+            // The large map draws no messages, and unrelated ones would distract from a step.
+            let is_hidden =
+                self.pictures.loads().is_some() || shown.is_some() && !self.raft.is_open;
+            self.out.push(Change::Flights(match self.work {
+                _ if is_hidden => Vec::new(),
+                Work::Play => flight::while_playing(&self.session, self.speed),
+                _ => flight::while_paused(self.session.cluster()),
+            }));
+        }
+        // In the Raft view, a step's sentence stays until the next step is found.
+        if self.is_due(UpdateSlot::Step) && !(self.raft.is_open && self.work.is_step()) {
+            // The Raft view describes single events even between the steps of a lesson.
+            let by_events = self.raft.is_open && self.step_size != StepSize::Walkthrough;
+            let mut update = match (shown, &self.derived.player) {
+                _ if by_events => self.step_view(),
+                (_, Some(player)) if is_narrated => player.highlights(parse_subject),
+                (Some(shown), _) => shown.highlights(),
+                (None, _) => self.step_view(),
+            };
+            self.derived.told.event.clone_from(&update);
+            if update.changed.is_empty() {
+                self.mark_fresh(&mut update);
+            }
+            self.out.push(Change::Step(update));
+        }
     }
 
     fn emit_picture(&mut self) {

@@ -1,13 +1,15 @@
 //! `Presenter`: holds the session and the features, and lends each feature what it needs.
 //!
 //! `dispatch` takes intents, `execute` sends commands, `frame` shares out time and emits the views,
-//! and `session` replaces the session, with the state that is `derived` from it.
+//! of which `telling` has the stories and the caption. `session` replaces the session, with the
+//! state that is `derived` from it.
 
 mod derived;
 mod dispatch;
 mod execute;
 mod frame;
 mod session;
+mod telling;
 
 use orrery_cluster::{Config, Session};
 use orrery_i18n::Lang;
@@ -58,6 +60,8 @@ pub struct Presenter {
     pub(super) work: Work,
     pub(super) speed: Speed,
     step_size: StepSize,
+    /// Whether the beats of a story run, or only its last frames are shown.
+    has_motion: bool,
     pub(super) pictures: PictureTracker,
     pod_cards: PodCards,
     component: ComponentZoom,
@@ -99,6 +103,7 @@ impl Presenter {
             work: Work::Boot,
             speed: Speed::REAL,
             step_size: StepSize::default(),
+            has_motion: false,
             pictures: PictureTracker::default(),
             pod_cards: PodCards::default(),
             component: ComponentZoom::default(),
@@ -126,7 +131,8 @@ impl Presenter {
     fn walkthrough(&mut self) -> Walkthrough<'_> {
         Walkthrough {
             state: &mut self.derived.walkthrough,
-            story: &mut self.derived.story,
+            live: &mut self.derived.live,
+            has_motion: self.has_motion,
             inspector: &mut self.derived.inspector,
             step_size: &mut self.step_size,
             playhead: playhead!(self),
@@ -157,7 +163,7 @@ impl Presenter {
     /// Returns whether the simulation or a walkthrough is playing.
     fn is_running(&self) -> bool {
         self.work == Work::Play
-            || self.derived.walkthrough.is_autoplaying()
+            || self.derived.walkthrough.pacer.is_autoplaying()
             || self.derived.raft_playback.is_playing()
     }
 
@@ -196,6 +202,11 @@ impl Host for Presenter {
     }
 
     fn speed(&self) -> Option<Speed> {
+        let walkthrough = &self.derived.walkthrough;
+        if walkthrough.story.is_some() {
+            // A story is read at one speed, however fast time ran before it.
+            return walkthrough.pacer.is_running().then_some(Speed::REAL);
+        }
         let of_player = || self.derived.player.as_ref()?.speed(self.session.cluster().now());
         (self.is_running() && !self.is_loading()).then(|| of_player().unwrap_or(self.speed))
     }

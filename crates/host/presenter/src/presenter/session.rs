@@ -125,8 +125,8 @@ impl Presenter {
             Some(player) if player.is_narrated() && is_saved && selected.is_none() => {}
             Some(player) if player.is_narrated() => {
                 let outline = player.outline(&self.session);
-                let start = outline.as_ref().and_then(|it| Some(it.steps.first()?.seek_target()));
-                self.derived.inspector.lesson = outline;
+                let start = outline.as_ref().and_then(|it| Some(it.first()?.seek_target()));
+                self.derived.walkthrough.lesson = outline;
                 self.derived.player = Some(Box::new(player));
                 self.select(selected.filter(|_| is_saved));
                 if let Some(start) = start.filter(|_| !is_saved) {
@@ -254,7 +254,11 @@ impl Presenter {
     }
 
     pub(crate) fn handover(&mut self) -> Handover {
-        let settings = vec![Intent::SetSpeed(self.speed), Intent::SetGrain(self.step_size)];
+        let settings = vec![
+            Intent::SetSpeed(self.speed),
+            Intent::SetGrain(self.step_size),
+            Intent::Motion(self.has_motion),
+        ];
         self.documents.handover(self.seed(), settings)
     }
 
@@ -283,6 +287,7 @@ impl Presenter {
             Intent::Fold(self.raft.skips_heartbeats),
             Intent::ShowRepeats(self.raft.shows_repeats),
             Intent::PlayBySteps(self.raft.plays_by_steps),
+            Intent::Motion(self.has_motion),
             Intent::Overview(self.large_map.query),
         ];
         settings.extend(self.raft.is_open.then_some(Intent::Bench(true)));

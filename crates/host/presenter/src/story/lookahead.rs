@@ -1,143 +1,223 @@
-//! Finds a story's outline, by running a copy of the session from the command on.
+//! Works out the steps of a story: the narrator reads a copy of the session until the story is over.
 
 use orrery_api::Object;
-use orrery_cluster::{Cluster, Session};
-use orrery_sim::{Duration, Time};
-use orrery_terminal::RunState;
-use orrery_view::story::Actor;
-use orrery_view::subject::{ObjectId, Part};
-use orrery_view::walkthrough::Step;
+use orrery_cluster::{Limit, Session, Stepped};
+use orrery_diagnosis::{Context, Diagnosis};
+use orrery_i18n::{Lang, in_each};
+use orrery_sim::{Duration, RecordId, SharedSort, Time};
+use orrery_view::story::ActivityEvent;
+use orrery_view::subject::{ObjectId, Subject};
+use orrery_view::walkthrough::{Step, StepContent};
 
-use super::pod::FollowedPod;
-use super::{handle_event, is_line, steps};
-use crate::inspector::trace::{CommandTrace, TracedWrite};
-use crate::lookup;
-use crate::names::{key, resource_of};
+use super::{handle_event, hops, replication, source_lines};
+use crate::command_events::command_event;
+use crate::names::{id_of, instant};
+use crate::narrator::{self, Action, Narrator, Outline, Root, SETTLING, STEPS_MAX, Thread};
 
 /// Maximum number of events in one slice, and in all.
-const SLICE: u64 = 128;
-const EVENTS_MAX: u64 = 60_000;
-/// The time after the latest write in which a pod is expected.
-const POD_WAIT: Duration = Duration::from_secs(5);
-/// Maximum length of a chain of owners.
-const OWNERS_MAX: usize = 4;
+const SLICE: u64 = 256;
+const EVENTS_MAX: u64 = 250_000;
+/// The number of events after which the narrator reads. Pods come and go between its readings.
+const STRIDE: u64 = 4;
+/// How long a story waits for its next act: after a failure, for anything that is under way, and
+/// for the pods of a tainted node to be evicted.
+const RECOVERY_WAIT: Duration = Duration::from_secs(20);
+const PROGRESS_WAIT: Duration = Duration::from_secs(70);
+const EVICTION_WAIT: Duration = Duration::from_secs(310);
+/// The time before a story from which the narrator reads, so that it counts failed probes and knows
+/// what earlier commands have under way. It reads no more than so many events of that.
+const RUN_UP: Duration = Duration::from_secs(45);
+const RUN_UP_EVENTS_MAX: u64 = 20_000;
+/// The time by which an incident may be later than its subject says, in another version.
+const INCIDENT_SLACK: Duration = Duration::from_secs(5);
+/// The time in which a failure reaches the status that a diagnosis reads.
+const REPORT_WAIT: Duration = Duration::from_millis(1500);
 
 pub(super) struct Lookahead {
     session: Session,
-    trace: CommandTrace,
-    /// The number of the trace's writes that have happened, and the time of the latest.
-    written: usize,
-    written_at: Time,
+    subject: Subject,
+    /// The time at which the story begins.
+    begin: Time,
+    /// `None` while the copy is on its way there.
+    narrator: Option<Narrator>,
     last_position: u64,
-    pod: Option<FollowedPod>,
+    hides_causes: bool,
 }
 
 impl Lookahead {
-    /// Starts at a command; `None` unless it is a command line.
-    pub(super) fn new(session: &Session, command: usize) -> Option<Self> {
-        let at = session.commands().get(command).filter(|it| is_line(&it.command))?.at;
-        let mut session = session.clone();
-        let mut trace = CommandTrace::new(&session, command)?;
-        trace.update(&session);
-        session.seek_event(at.position);
-        let last_position = at.position + EVENTS_MAX;
-        Some(Self { session, trace, written: 0, written_at: at.time, last_position, pod: None })
+    pub(super) fn new(session: &Session, subject: &Subject, hides_causes: bool) -> Option<Self> {
+        let mut copy = session.clone();
+        let start = session.cluster().config().start;
+        let begin = match subject {
+            Subject::Command(number) => {
+                let at = session.commands().get(*number as usize)?.at;
+                let mut moments = session.commands().iter().map(|it| it.at);
+                let first = moments.find(|it| {
+                    at.time < it.time + RUN_UP && at.position < it.position + RUN_UP_EVENTS_MAX
+                });
+                // The event before it, so that the command is yet to come even at the head.
+                copy.seek_event(first.unwrap_or(at).position.saturating_sub(1));
+                at.time
+            }
+            Subject::Incident(millis) => {
+                let since_start = Duration::from_millis(*millis);
+                if since_start > session.head().time.since(start) {
+                    return None;
+                }
+                copy.seek(start + since_start.saturating_sub(RUN_UP));
+                start + since_start
+            }
+            _ => return None,
+        };
+        let subject = subject.clone();
+        Some(Self { session: copy, subject, begin, narrator: None, last_position: 0, hides_causes })
     }
 
-    /// Runs one slice. Returns the outline once it is known, which is empty if there is none.
-    /// `accepts_short` asks for one even if the command merely stored objects.
-    pub(super) fn run_slice(&mut self, accepts_short: bool) -> Option<Vec<Step>> {
-        if !self.session.seek_on(SLICE) || (0..SLICE).all(|_| self.advance()) {
-            return None;
-        }
-        Some(match self.pod.take() {
-            Some(pod) => pod.finish(&self.session),
-            None => self.without_pod(accepts_short).unwrap_or_default(),
-        })
+    pub(super) fn first_record(&self) -> RecordId {
+        self.thread().map_or(RecordId::NONE, |thread| thread.begin.record)
     }
 
-    /// Handles one event. Returns whether the story goes on.
-    fn advance(&mut self) -> bool {
-        let first = self.session.cluster().next_record();
-        let is_too_long = self.session.cluster().moment().position >= self.last_position;
-        if is_too_long || !handle_event(&mut self.session) {
+    /// Runs one slice. Returns whether the story is over.
+    pub(super) fn run_slice(&mut self) -> bool {
+        if !self.session.seek_on(SLICE) {
             return false;
         }
-        if let Some(pod) = &mut self.pod {
-            return pod.follow(&self.session, first);
-        }
-        self.trace.update(&self.session);
-        let cluster = self.session.cluster();
-        let has_happened = |write: &&TracedWrite| write.outcome < cluster.next_record();
-        while let Some(write) = self.trace.writes.get(self.written).filter(has_happened) {
-            self.written += 1;
-            self.written_at = cluster.now();
-            if self.pod.is_none() && write.is_creation && write.object.kind == "Pod" {
-                self.pod = self.follow(&write.object);
+        let narrator = self.narrator.get_or_insert_with(|| {
+            self.last_position = self.session.cluster().moment().position + EVENTS_MAX;
+            Narrator::new(&self.session, self.session.cluster().next_record())
+        });
+        for _ in 0..SLICE / STRIDE {
+            if !(0..STRIDE).all(|_| handle_event(&mut self.session)) {
+                return true;
             }
+            narrator.read(&self.session, u64::MAX);
         }
-        cluster.now() < self.written_at + POD_WAIT
-    }
-
-    fn follow(&self, pod: &ObjectId) -> Option<FollowedPod> {
-        let (workload, steps) = self.steps_to(pod)?;
-        Some(FollowedPod::new(stored(self.session.cluster(), pod)?, workload, steps))
-    }
-
-    /// Returns the owner of `id` that the command wrote, and the steps from there down to `id`.
-    fn steps_to(&self, id: &ObjectId) -> Option<(Object, Vec<Step>)> {
         let cluster = self.session.cluster();
-        let owner = |id: &ObjectId| {
-            let object = stored(cluster, id)?;
-            let owner = object.meta().controller()?;
-            Some(ObjectId::new(&owner.kind, &id.namespace, &owner.name))
+        let deadline = match self.thread() {
+            Some(thread) => (thread.progress_at + self.patience(thread)).max(proven_at(thread)),
+            None => self.begin + INCIDENT_SLACK,
         };
-        let owners = std::iter::successors(Some(id.clone()), owner).take(OWNERS_MAX);
-        let writes = &self.trace.writes[..self.written];
-        let mut chain: Vec<&TracedWrite> =
-            owners.filter_map(|id| writes.iter().find(|it| it.object == id)).collect();
-        chain.reverse();
-        let first = chain.first().filter(|it| matches!(it.writer, Actor::Client(_)))?;
-        let workload = stored(cluster, &first.object)?;
-        let mut all = vec![steps::sent(first, &self.trace.program)];
-        for write in &chain {
-            all.push(steps::written(&self.session, write, &workload)?);
-        }
-        Some((workload, all))
+        cluster.now() > deadline || cluster.moment().position >= self.last_position
     }
 
-    /// Returns the outline of a command that created no pod.
-    fn without_pod(&self, accepts_short: bool) -> Option<Vec<Step>> {
-        let writes = &self.trace.writes[..self.written];
-        // A client may retry after a conflict.
-        if let Some((write, reason)) = &self.trace.refusal
-            && writes.iter().all(|it| it.object != write.object)
-        {
-            let refusal = steps::refused(&self.session, write, reason)?;
-            return Some(vec![steps::sent(write, &self.trace.program), refusal]);
+    fn thread(&self) -> Option<&Thread> {
+        let mut threads = self.narrator.as_ref()?.threads();
+        match self.subject {
+            Subject::Incident(_) => {
+                threads.find(|it| it.root == Root::Incident && it.begin.time >= self.begin)
+            }
+            _ => threads.find(|it| it.subject == self.subject),
         }
-        let stuck = writes.iter().rev().find_map(|write| self.until_fault(write));
-        // What a failed command did store is not its story.
-        let run = self.session.runs().newest_first().next();
-        let accepts_short = accepts_short && run.is_some_and(|it| it.state == RunState::Exited(0));
-        stuck.or_else(|| Some(self.steps_to(&writes.first().filter(|_| accepts_short)?.object)?.1))
     }
 
-    /// Returns the steps that lead to a new workload which cannot create its pods.
-    fn until_fault(&self, write: &TracedWrite) -> Option<Vec<Step>> {
-        let object = stored(self.session.cluster(), &write.object)?;
-        if !write.is_creation || object.to_value().at("spec").at("template").is_null() {
+    /// Returns how long after its last progress a story may still go on.
+    fn patience(&self, thread: &Thread) -> Duration {
+        let has = |is_wanted: fn(&Action) -> bool| {
+            thread.groups.iter().any(|it| is_wanted(&it.first.action))
+        };
+        let is_tainted = has(|it| matches!(it, Action::Tainted(it) if it.ends_with("NoExecute")));
+        let run = self.session.cluster().terminal().runs().entered_by(thread.begin.record);
+        let is_running = run.is_some_and(|it| it.ended_by.is_none());
+        match thread.latest() {
+            _ if is_tainted && !has(|it| *it == Action::Evicted) => EVICTION_WAIT,
+            Some(act) if act.is_failure() && act.is_by_kubelet() && !is_tainted => RECOVERY_WAIT,
+            _ if is_running || thread.has_pods_in_transit() || !thread.hosts.is_empty() => {
+                PROGRESS_WAIT
+            }
+            _ => SETTLING,
+        }
+    }
+
+    /// Returns whether the command created a workload or a pod, and a pod came of that.
+    pub(super) fn has_made_pod(&self) -> bool {
+        let groups = self.thread().into_iter().flat_map(|thread| &thread.groups);
+        let created = groups.filter(|it| it.first.action == Action::Created).map(|it| &it.run_end);
+        let mut own = created.filter(|act| !act.object.id.is_system());
+        own.clone().any(|act| act.is_by_user() && narrator::runs_pods(&act.object.id))
+            && own.any(|act| act.is_about_pod())
+    }
+
+    pub(super) fn into_steps(mut self) -> Vec<Step> {
+        let Some(thread) = self.thread().cloned() else { return self.bare_command() };
+        let cluster = self.session.cluster();
+        let outline = Outline::new(&thread, u64::MAX);
+        let mut steps = outline.steps(cluster, true);
+        source_lines::mark(&self.session, &outline, &mut steps);
+        if matches!(thread.root, Root::Line(_)) {
+            let mut more = hops::of_line(&self.session, thread.begin.record, self.hides_causes);
+            more.extend(replication::of_line(&self.session, thread.begin.record));
+            if outline.has_prologue() && !more.is_empty() {
+                steps[0] = bare_line(&thread, &self.session);
+            }
+            more.retain(|it| it.position >= steps[0].position);
+            more.truncate((STEPS_MAX - 1).saturating_sub(steps.len()));
+            steps.extend(more);
+            steps.shared_sort_by_key(|step| step.position);
+        }
+        let epilogue = outline.epilogue(cluster, &steps);
+        let shown = steps.last().map_or(0, |step| step.position);
+        let problem = self.problem(&outline, shown);
+        steps.extend(problem.or(epilogue));
+        steps
+    }
+
+    /// Returns the one step of a command of which the narrator has nothing to say.
+    fn bare_command(&self) -> Vec<Step> {
+        let Subject::Command(number) = self.subject else { return Vec::new() };
+        let cluster = self.session.cluster();
+        let step = self.session.commands().get(number as usize).map(|issued| {
+            let event = command_event(&issued.command, cluster.topology());
+            Step::from_event(instant(cluster, issued.at.time), issued.at.position + 1, event)
+        });
+        Vec::from_iter(step)
+    }
+
+    /// Returns the step that says what is still wrong at the end with what the story is about.
+    fn problem(&mut self, outline: &Outline<'_>, shown: u64) -> Option<Step> {
+        let is_stalled = outline.scenes.last().is_some_and(|it| it.act.action == Action::Stalled);
+        let is_open =
+            !outline.has_recovered() && outline.scenes.iter().any(|it| it.act.is_failure());
+        if self.hides_causes || is_stalled || !is_open && !outline.thread.has_pods_in_transit() {
             return None;
         }
-        let (workload, mut all) = self.steps_to(&write.object)?;
-        steps::severity(&self.session, &workload)?;
-        let controllers = steps::leader(self.session.cluster(), Part::Controllers);
-        all.push(steps::fault(&self.session, &workload, controllers));
-        Some(all)
+        let acts = outline.scenes.iter().rev().map(|it| &it.act);
+        let candidates: Vec<&ObjectId> =
+            acts.flat_map(|it| [&it.object.id, &it.workload]).collect();
+        let at_end = problem_step(&self.session, &candidates)?;
+        // The story ends where the problem first shows, if it is the same by then.
+        self.session.seek_position(shown);
+        let limit = Limit { events: EVENTS_MAX, time: REPORT_WAIT };
+        while self.session.step(orrery_timeline::StepSize::Term, limit) == Stepped::Underway {}
+        Some(problem_step(&self.session, &candidates).unwrap_or(at_end))
     }
 }
 
-/// Returns an object as etcd has it, which is what the map shows.
-pub(super) fn stored(cluster: &Cluster, id: &ObjectId) -> Option<Object> {
-    lookup::stored(cluster.store()?.keys(), resource_of(&id.kind)?, &key(id)).cloned()
+/// Returns the time at which a pod that has come back from a failure has stayed up long enough.
+fn proven_at(thread: &Thread) -> Time {
+    let has_failed =
+        thread.groups.iter().any(|it| it.first.is_failure() && it.first.is_by_kubelet());
+    let comeback = thread.latest().filter(|act| has_failed && !act.is_failure());
+    let proven_at = comeback.map_or(thread.progress_at, |act| act.place.time + SETTLING);
+    proven_at.min(thread.progress_at + PROGRESS_WAIT)
+}
+
+fn bare_line(thread: &Thread, session: &Session) -> Step {
+    let at = instant(session.cluster(), thread.begin.time);
+    Step::from_event(at, thread.begin.position, ActivityEvent::Ran(thread.line.clone()))
+}
+
+/// Returns the step about the first of some objects that has a fault now, as *Why* words it.
+fn problem_step(session: &Session, candidates: &[&ObjectId]) -> Option<Step> {
+    let cluster = session.cluster();
+    let diagnose = |object: &Object, lang: Lang| {
+        let ctx = Context { cluster, session: Some(session), lang, is_brief: true };
+        orrery_diagnosis::diagnose(ctx, object).filter(Diagnosis::is_fault)
+    };
+    let objects = candidates.iter().filter_map(|id| narrator::stored(cluster, id));
+    let mut live = objects.filter(|it| it.meta().deletion_timestamp.is_none());
+    let object =
+        live.find(|it| narrator::runs_pods(&id_of(it)) && diagnose(it, Lang::En).is_some())?;
+    let cause = in_each(|lang| diagnose(object, lang).map(|it| it.cause).unwrap_or_default());
+    let content = StepContent::Story(Box::new(narrator::problem(object, cause)));
+    Some(Step::new(instant(cluster, cluster.now()), cluster.moment().position, content))
 }

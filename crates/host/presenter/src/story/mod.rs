@@ -1,86 +1,44 @@
-//! Stories: a command's trace, reduced to an outline that follows one pod.
+//! Stories: what followed from a command or an incident, as steps that can be played.
 //!
-//! `lookahead` runs a copy of the session to learn what will happen, `pod` follows the pod there,
-//! and `steps` words the result. A command without an outline is shown by its whole trace.
+//! `live` tells what has just happened while time runs on. To step through a story, `lookahead`
+//! lets the narrator read a copy of the session to the story's end, and adds the `hops` of the
+//! command's own requests and its `replication` in etcd. `first` decides which Apply plays unasked.
 //!
 //! Invariant: the session itself runs no further than the steps that were shown, and a story adds
 //! neither a command nor a branch.
 
+mod first;
+mod hops;
+pub(crate) mod live;
 mod lookahead;
-mod pod;
-mod steps;
+mod replication;
+mod source_lines;
 
 use std::sync::Arc;
 
-use orrery_cluster::{Command, Limit, Session, Stepped};
-use orrery_sim::Duration;
+use orrery_cluster::{Limit, Session, Stepped};
+use orrery_sim::{Duration, RecordId};
 use orrery_ui_model::intent::Intent;
 use orrery_ui_model::shells::ShellInput;
 use orrery_view::clock::{SeekTo, StepSize};
-use orrery_view::inspector::WalkthroughView;
-use orrery_view::picture::Picture;
 use orrery_view::story::StoryView;
 use orrery_view::subject::Subject;
 
+pub(crate) use first::FirstApply;
 use lookahead::Lookahead;
 
-/// The progress of a session toward the one Apply that plays its story unasked.
-#[derive(Clone, Copy, PartialEq, Eq, Default)]
-pub(crate) enum FirstApply {
-    /// The user has given no command yet.
-    #[default]
-    Unknown,
-    Awaited,
-    /// It is the latest command, and came after this many others.
-    Sent(usize),
-    /// It is over, or the session came with commands of its own.
-    Past,
-}
-
-impl FirstApply {
-    /// Notes an intent that is about to be handled.
-    pub(crate) fn note(&mut self, intent: &Intent, session: &Session) {
-        if !intent.is_command() {
-            return;
-        }
-        let mut commands = session.commands().iter();
-        *self = match self {
-            Self::Sent(_) | Self::Past => Self::Past,
-            Self::Unknown if commands.any(|it| is_line(&it.command)) => Self::Past,
-            _ if matches!(intent, Intent::Apply { .. }) => Self::Sent(session.done().len()),
-            _ => Self::Awaited,
-        };
-    }
-
-    /// Starts the story of the first Apply, unless the user already has pods.
-    pub(crate) fn story(self, session: &Session, picture: &Picture) -> Option<Story> {
-        let Self::Sent(before) = self else { return None };
-        let command = session.done().iter().rposition(|it| is_line(&it.command))?;
-        let is_new = command >= before && picture.pods.values().all(|pod| pod.is_system());
-        is_new.then(|| Story { is_first: true, ..Story::open(session, command as u32, true, true) })
-    }
-}
-
-const fn is_line(command: &Command) -> bool {
-    matches!(command, Command::Type { .. })
-}
-
-/// The open story.
+/// The open story of a command or an incident.
 pub(crate) struct Story {
-    pub command: u32,
-    /// Whether the first Apply started it.
+    pub subject: Subject,
+    /// Whether an Apply started it unasked.
     pub is_first: bool,
     pub was_playing: bool,
     /// The position to return to; `None` for the present.
     pub opened_at: Option<u64>,
-    outline: Outline,
-}
-
-enum Outline {
-    Pending(Box<Lookahead>),
-    Known(Arc<WalkthroughView>),
-    /// The command is selected, and the steps are those of its whole trace.
-    Absent,
+    /// The record from which the narrator has read it.
+    pub first_record: RecordId,
+    lookahead: Option<Box<Lookahead>>,
+    view: Option<Arc<StoryView>>,
 }
 
 /// How a story ends.
@@ -93,107 +51,90 @@ pub(crate) enum Interruption {
 }
 
 impl Story {
+    /// Starts to work a story out; `None` if the session has no such subject.
     pub(crate) fn open(
         session: &Session,
-        command: u32,
+        subject: Subject,
         was_playing: bool,
-        can_outline: bool,
-    ) -> Self {
-        let lookahead = can_outline.then(|| Lookahead::new(session, command as usize)).flatten();
+        hides_causes: bool,
+    ) -> Option<Self> {
+        let lookahead = Lookahead::new(session, &subject, hides_causes)?;
         let is_in_past = !session.is_at_head() && !session.is_seeking();
-        Self {
-            command,
+        Some(Self {
+            subject,
             is_first: false,
             was_playing,
             opened_at: is_in_past.then(|| session.cluster().moment().position),
-            outline: lookahead.map_or(Outline::Absent, |it| Outline::Pending(Box::new(it))),
-        }
+            first_record: RecordId::NONE,
+            lookahead: Some(Box::new(lookahead)),
+            view: None,
+        })
     }
 
-    /// Returns whether the story has an outline, or may yet get one.
-    pub(crate) const fn has_outline(&self) -> bool {
-        !matches!(self.outline, Outline::Absent)
+    /// Makes it the story of an Apply, which plays only if that makes a pod.
+    pub(crate) fn unasked(self) -> Self {
+        Self { is_first: true, ..self }
     }
 
-    pub(crate) fn outline(&self) -> Option<Arc<WalkthroughView>> {
-        match &self.outline {
-            Outline::Known(outline) => Some(outline.clone()),
-            Outline::Pending(_) | Outline::Absent => None,
-        }
+    /// Returns the steps, once they are known. There may be none.
+    pub(crate) fn view(&self) -> Option<Arc<StoryView>> {
+        self.view.clone()
     }
 
-    pub(crate) fn drop_outline(&mut self) {
-        self.outline = Outline::Absent;
-    }
-
-    pub(crate) fn view(&self) -> Arc<StoryView> {
-        let steps = self.outline().map(|it| it.steps.clone()).unwrap_or_default();
-        Arc::new(StoryView { command: self.command, steps })
-    }
-
-    /// Works on a pending outline for one slice, and returns whether that work is done.
+    /// Works on the steps for one slice, and returns whether that work is done.
     pub(crate) fn look_ahead(&mut self) -> Option<bool> {
-        let Outline::Pending(lookahead) = &mut self.outline else { return None };
-        let Some(steps) = lookahead.run_slice(self.is_first) else { return Some(false) };
-        let outline = WalkthroughView { title: Default::default(), steps, is_ongoing: false };
-        self.outline = match outline.steps.is_empty() {
-            true => Outline::Absent,
-            false => Outline::Known(Arc::new(outline)),
-        };
+        if !self.lookahead.as_mut()?.run_slice() {
+            return Some(false);
+        }
+        let lookahead = self.lookahead.take()?;
+        self.first_record = lookahead.first_record();
+        let is_wanted = !self.is_first || lookahead.has_made_pod();
+        let steps = if is_wanted { lookahead.into_steps() } else { Vec::new() };
+        self.view = Some(Arc::new(StoryView { subject: self.subject.clone(), steps }));
         Some(true)
-    }
-
-    /// Returns how an intent ends the story, if it does.
-    pub(crate) fn interruption(&self, intent: &Intent) -> Option<Interruption> {
-        let leaves = match intent {
-            _ if intent.is_command() => return Some(Interruption::Return),
-            Intent::Save { .. }
-            | Intent::Interrupt
-            | Intent::Shell(_, ShellInput::Interrupt)
-            | Intent::Seek(SeekTo::Now)
-            | Intent::SkipAhead(_)
-            | Intent::Branch(_)
-            | Intent::Open(_)
-            | Intent::Import(_)
-            | Intent::Bench(true)
-            | Intent::Network(true)
-            | Intent::Troupe(_)
-            | Intent::Player(_)
-            | Intent::Tutorial(_) => return Some(Interruption::Return),
-            Intent::Select(None) if !self.has_outline() => return Some(Interruption::Return),
-            Intent::Select(Some(subject)) => {
-                let is_on_map =
-                    matches!(subject, Subject::Object(_) | Subject::Place(_) | Subject::Message(_));
-                !self.has_outline() || !is_on_map
-            }
-            Intent::Seek(to) => self.has_outline() && !matches!(to, SeekTo::Step(_)),
-            Intent::Step { grain, .. } | Intent::SetGrain(grain) => {
-                self.has_outline() && *grain != StepSize::Walkthrough
-            }
-            _ => false,
-        };
-        leaves.then_some(Interruption::Stay)
     }
 }
 
-/// Returns whether an intent shows that the user wants to read at their own pace.
-pub(crate) const fn pauses(intent: &Intent) -> bool {
-    matches!(
-        intent,
-        Intent::Pause
-            | Intent::Step { .. }
-            | Intent::Beat { .. }
-            | Intent::Seek(_)
-            | Intent::Select(Some(_))
-            | Intent::Zoom(Some(_))
-            | Intent::ZoomComponent(_)
-    )
+/// Returns whether a subject is the story of a command or an incident.
+pub(crate) const fn is_story(subject: &Subject) -> bool {
+    matches!(subject, Subject::Command(_) | Subject::Incident(_))
+}
+
+/// Returns how an intent ends an open story, if it does.
+pub(crate) fn interruption(intent: &Intent) -> Option<Interruption> {
+    let leaves = match intent {
+        _ if intent.is_command() => return Some(Interruption::Return),
+        Intent::Save { .. }
+        | Intent::Interrupt
+        | Intent::Shell(_, ShellInput::Interrupt)
+        | Intent::Seek(SeekTo::Now)
+        | Intent::SkipAhead(_)
+        | Intent::Branch(_)
+        | Intent::Open(_)
+        | Intent::Import(_)
+        | Intent::Bench(true)
+        | Intent::Network(true)
+        | Intent::Troupe(_)
+        | Intent::Player(_)
+        | Intent::Tutorial(_) => return Some(Interruption::Return),
+        Intent::Select(Some(subject)) => {
+            let is_on_map =
+                matches!(subject, Subject::Object(_) | Subject::Place(_) | Subject::Message(_));
+            !is_on_map && !is_story(subject)
+        }
+        Intent::Seek(to) => !matches!(to, SeekTo::Step(_)),
+        Intent::Step { grain, .. } | Intent::SetGrain(grain) => *grain != StepSize::Walkthrough,
+        _ => false,
+    };
+    leaves.then_some(Interruption::Stay)
 }
 
 /// Moves to a position that may lie beyond the head. It is not sliced, because a frame on the way
 /// would contradict the caption.
 pub(crate) fn move_to(session: &mut Session, position: u64) {
-    session.seek_position(position);
+    if session.cluster().moment().position != position || session.is_seeking() {
+        session.seek_position(position);
+    }
     while session.cluster().moment().position < position && handle_event(session) {}
 }
 

@@ -48,8 +48,7 @@ fn a_typed_application_replaces_the_welcome_and_each_suggestion_works() {
 
     let trace = suggestion(&mut page, "Trace").unwrap();
     page.press(&trace);
-    assert!(page.details().title.contains("create deployment web"));
-    page.send(Intent::Select(None));
+    assert!(page.sentence().starts_with("You created the Deployment web."));
     page.seek(SeekTo::Now);
     let zoom = suggestion(&mut page, "Look inside").unwrap();
     assert!(matches!(zoom, ButtonAction::Send(Intent::Zoom(Some(id))) if id.kind == "Pod"));

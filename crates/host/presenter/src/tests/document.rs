@@ -35,7 +35,7 @@ fn saved_session_round_trips() {
     assert_eq!(open(&early.hash).1.files, workspace.drafts);
 
     page.send(Intent::Seek(SeekTo::Time(Duration::from_secs(9))));
-    page.run("kubectl get nodes");
+    page.run("kubectl create ns shop");
     let pod = Subject::from(ObjectId::new("Deployment", "default", "web"));
     let workspace =
         Workspace { terminal_input: "kubectl ".into(), selected: Some(pod), ..workspace };

@@ -20,10 +20,10 @@ fn a_paused_write_is_stepped_and_its_trace_has_the_same_steps() {
         page.perform(write);
         let captions = [vec![page.caption()], page.step_until("Response")].concat();
         assert_eq!(page.output.last().unwrap(), "OK");
-        page.send(Intent::Select(Some(Subject::Command(0))));
-        let steps = page.details().steps();
+        page.perform(Intent::Select(Some(Subject::Command(0))));
+        let steps = page.steps();
         let trace: Vec<String> =
-            steps[1..].iter().map(|it| plain(&story::step(&it.content, Lang::En))).collect();
+            steps[2..].iter().map(|it| plain(&story::step(&it.content, Lang::En))).collect();
         let mut stages: Vec<&str> = trace.iter().filter_map(|it| it.split(':').next()).collect();
         stages.dedup();
         assert_eq!(stages, STAGES);
@@ -171,11 +171,11 @@ fn an_autoscaler_that_overrides_a_scale_is_named() {
     let mut page = Page::new();
     page.run("kubectl create deployment web --image=nginx && kubectl autoscale deploy/web --max=2");
     page.run_for("kubectl scale deploy/web --replicas=5", 17);
-    let text = page.headline(&Topic::Outlook).unwrap().text;
-    assert_eq!(text, "Autoscaler `web` set the replicas to 2. Its range is 1 to 2.");
+    let text = page.sentence();
+    assert!(text.contains("HPA") && text.contains("web from 5 to 2"), "{text}");
     page.send(Intent::Select(Some(ObjectId::new("Deployment", "default", "web").into())));
     let causes = page.causes();
-    assert!(causes[2].contains("--replicas=5") && causes[4].contains("autoscaler"), "{causes:#?}");
+    assert!(causes[2].contains("--replicas=5") && causes[4].contains("HPA"), "{causes:#?}");
 }
 
 #[test]

@@ -2,8 +2,12 @@
 
 use orrery_i18n::story;
 use orrery_ui_model::panel::Panel;
+use orrery_ui_model::shells::ShellInput;
+use orrery_view::beat::Motion;
+use orrery_view::caption::{Caption, CaptionButton};
 use orrery_view::pod::PodId;
 use orrery_view::pod_card::{CloseUp, PodCardView};
+use orrery_view::story::{Narration, StoryView};
 
 use super::*;
 
@@ -25,6 +29,10 @@ pub(super) struct Page<H = Presenter> {
     pub in_container: bool,
     pub flights: Vec<Flight>,
     pub step: StepView,
+    pub story: Option<Arc<StoryView>>,
+    pub narration: Option<Arc<Narration>>,
+    pub motion: Arc<Motion>,
+    pub headline: Arc<Caption>,
     pub player: Option<Arc<orrery_view::player::PlayerView>>,
     pub overview: Option<Arc<orrery_view::overview::Overview>>,
     /// Number of "simulation is paused" notices received.
@@ -114,6 +122,10 @@ impl<H: Host> Page<H> {
             in_container: false,
             flights: Vec::new(),
             step: StepView::default(),
+            story: None,
+            narration: None,
+            motion: Arc::default(),
+            headline: Arc::default(),
             player: None,
             overview: None,
             paused_notices: 0,
@@ -171,6 +183,19 @@ impl<H: Host> Page<H> {
         self.send(Intent::Pause);
     }
 
+    /// Lets time pass without pressing anything.
+    pub(super) fn let_pass(&mut self, time: Duration) {
+        let mut budget = time;
+        while !budget.is_zero() {
+            let slice = self.host.run(budget);
+            self.drain();
+            if slice.simulated.is_zero() && !slice.has_more_work() {
+                return;
+            }
+            budget = budget.saturating_sub(slice.simulated);
+        }
+    }
+
     pub(super) fn drain(&mut self) {
         for change in self.host.changes() {
             self.log.iter_mut().for_each(|log| log.push(change.clone()));
@@ -200,6 +225,10 @@ impl<H: Host> Page<H> {
                 Change::CloseUp(close_up) => self.close_up = close_up,
                 Change::Component(view) => self.component = view,
                 Change::Step(step) => self.step = step,
+                Change::Story(story) => self.story = story,
+                Change::Narration(narration) => self.narration = narration,
+                Change::Motion(motion) => self.motion = motion,
+                Change::Caption(caption) => self.headline = caption,
                 Change::Notice(Notice::AppliedWhilePaused) => self.paused_notices += 1,
                 Change::Console(ConsoleChange::Clear) => self.output.clear(),
                 Change::Console(ConsoleChange::Lines(lines)) => {
@@ -245,6 +274,15 @@ impl<H: Host> Page<H> {
         self.perform(intent.clone());
     }
 
+    /// Presses the button of the caption that ends a wait.
+    pub(super) fn press_in_caption(&mut self) {
+        self.perform(match self.headline.buttons[0] {
+            CaptionButton::Skip(wait) => Intent::SkipAhead(wait),
+            CaptionButton::Interrupt(shell) => Intent::Shell(shell, ShellInput::Interrupt),
+            ref other => panic!("{other:?}"),
+        });
+    }
+
     pub(super) fn save(&self, open_at: OpenAt) -> SavedSession {
         self.host.save(&Workspace::default(), open_at)
     }
@@ -262,7 +300,17 @@ impl<H: Host> Page<H> {
         self.picture.pods.values().filter(|pod| !pod.is_system())
     }
 
-    /// Returns the caption in English.
+    /// Returns the sentence above the picture, in English.
+    pub(super) fn sentence(&self) -> String {
+        plain(&self.headline.text[0])
+    }
+
+    /// Returns the steps of the time bar.
+    pub(super) fn steps(&self) -> Vec<Step> {
+        self.story.as_ref().map(|it| it.steps.clone()).unwrap_or_default()
+    }
+
+    /// Returns the last event in English.
     pub(super) fn caption(&self) -> String {
         self.step.deed.as_ref().map(|it| plain(&story::event(it, Lang::En))).unwrap_or_default()
     }

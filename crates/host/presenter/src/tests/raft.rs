@@ -27,7 +27,7 @@ impl Page {
 
     /// Returns the current lesson step, counted from 1.
     fn current_step(&self) -> usize {
-        let steps = self.details().steps();
+        let steps = &self.steps();
         orrery_view::walkthrough::current_step(steps, self.clock.cursor()).map_or(0, |at| at + 1)
     }
 
@@ -130,7 +130,7 @@ fn every_lesson_steps_forward_and_back() {
     let lessons = groups.iter().find(|group| group.id == RAFT).expect("Raft lessons exist");
     for lesson in &lessons.examples {
         let mut page = Page::lesson(&lesson.id);
-        let step_count = page.details().steps().len();
+        let step_count = page.steps().len();
         let mut positions = vec![(page.clock.branch, page.clock.position)];
         for step in 2..=step_count {
             page.perform(Intent::Beat { back: false });

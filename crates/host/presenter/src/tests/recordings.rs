@@ -1,6 +1,7 @@
 //! Holds the recordings of lessons equal to the live engine, and leaves them for it.
 
-use orrery_protocol::recording::{Recording, STEP_DURATION, Views};
+use orrery_protocol::pacer::STEP_DURATION;
+use orrery_protocol::recording::{Recording, Views};
 use orrery_protocol::remote::{decode, encode};
 use orrery_view::library::RAFT;
 
@@ -171,4 +172,60 @@ fn only_a_narrated_lesson_can_be_recorded() {
     for name in ["first-pod", "deployment", "no-such-lesson"] {
         assert!(crate::record(&bundle(), name).is_err(), "{name}");
     }
+}
+
+/// Returns a page on which Apply was pressed while the engine downloads.
+fn applied_early() -> Page<Relay> {
+    let mut page = Page::waiting();
+    page.host.show_recording(crate::preview());
+    page.host.offer_story(decode(&encode(&crate::record_story(&bundle()).unwrap())));
+    let FileView { name, text } = library().first().unwrap();
+    page.send(Intent::Motion(true));
+    page.send(Intent::Play);
+    page.send(Intent::Apply { file: name, text });
+    page.send(Intent::Story(orrery_view::story::StoryAction::PlayFirst));
+    page
+}
+
+fn watch<H: Host>(
+    page: &mut Page<H>,
+    seconds: u64,
+) -> Vec<(String, Option<orrery_view::beat::Beat>)> {
+    let mut frames = Vec::new();
+    for _ in 0..seconds * 10 {
+        page.let_pass(Duration::from_millis(100));
+        frames.push((page.sentence(), page.motion.running.clone()));
+    }
+    frames.dedup();
+    frames
+}
+
+#[test]
+fn the_story_of_the_example_plays_alike_without_the_engine_and_when_it_takes_over() {
+    let mut recorded = applied_early();
+    let expected = watch(&mut recorded, 70);
+    assert!(expected.len() > 20 && recorded.host.shows_recording(), "{expected:#?}");
+    assert_eq!(recorded.ready("storefront"), 3);
+
+    let mut page = applied_early();
+    let mut frames = watch(&mut page, 8);
+    let mut page = page.connect();
+    frames.extend(watch(&mut page, 62));
+    frames.dedup();
+    assert!(!page.host.shows_recording() && page.clock.playing && page.story.is_none());
+    assert_eq!(frames[..expected.len()], expected);
+    assert_eq!(page.sentence(), "All 3 pods of storefront are ready.");
+}
+
+#[test]
+fn a_recorded_story_that_is_skipped_leaves_its_apply_for_the_engine() {
+    let mut page = applied_early();
+    watch(&mut page, 20);
+    assert!(page.own_pods().next().is_some());
+    page.send(Intent::Story(orrery_view::story::StoryAction::End));
+    assert!(page.story.is_none() && page.own_pods().next().is_none());
+    let mut page = page.connect();
+    page.work();
+    watch(&mut page, 10);
+    assert!(page.story.is_none() && page.ready("storefront") == 3, "{}", page.sentence());
 }

@@ -70,7 +70,7 @@ fn the_sixth_silent_node_has_a_countdown_too() {
     (1..6).for_each(|n| page.send(Intent::Fault(Fault::StopHost(format!("node-{n}").into()))));
     skip(&mut page, 70);
     page.send(Intent::Fault(Fault::StopHost("node-9".into())));
-    assert!(page.headline(&Topic::Outlook).unwrap().text.starts_with("`node-9` is silent"));
+    assert!(page.sentence().starts_with("node-9 is silent"));
 }
 
 #[test]
@@ -199,10 +199,7 @@ fn a_drain_that_a_budget_blocks_says_so_and_can_be_stopped() {
     page.run_for("kubectl drain node-1 --ignore-daemonsets", 32);
     let node = page.panel(&Topic::Diagnosis(Subject::node("node-1"))).blocks;
     assert!(format!("{node:?}").contains("kubectl uncordon node-1"), "{node:#?}");
-    let mut head = page.headline(&Topic::Outlook).unwrap();
-    assert!(head.text.contains("PodDisruptionBudget"), "{head:?}");
-    page.press(&head.buttons.remove(0).1);
-    assert!(
-        page.headline(&Topic::Outlook).is_none() && !page.host.session.cluster().terminal().busy()
-    );
+    assert!(page.sentence().starts_with("The drain waits"), "{}", page.sentence());
+    page.press_in_caption();
+    assert!(!page.sentence().contains("waits") && !page.host.session.cluster().terminal().busy());
 }

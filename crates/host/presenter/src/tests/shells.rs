@@ -126,8 +126,8 @@ fn a_write_belongs_to_the_command_of_its_own_shell() {
     let causes = &page.details().causes;
     assert_eq!(causes[0].event(), Some(&ActivityEvent::Ran(slow.into())));
     for (command, writes) in [(0, true), (2, false)] {
-        page.send(Intent::Select(Some(Subject::Command(command))));
-        let trace = format!("{:?}", page.details().walkthrough);
+        page.perform(Intent::Select(Some(Subject::Command(command))));
+        let trace = format!("{:?}", page.steps());
         assert_eq!(trace.contains("\"late\""), writes, "{trace}");
     }
 }

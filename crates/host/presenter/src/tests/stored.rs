@@ -97,7 +97,7 @@ fn the_last_command_follows_rewinding_and_branches() {
     page.run("kubectl create ns a");
     page.seek(SeekTo::Position(after_read));
     assert_eq!(label(&page), "read 6 Nodes");
-    page.run("kubectl delete ns a");
+    page.run("touch note; kubectl delete ns a");
     assert_eq!(label(&page), "404 not found");
     page.perform(Intent::Branch(BranchId(0)));
     assert_eq!(label(&page), "1 stored");

@@ -1,13 +1,14 @@
-//! Tests of stories, which hold each caption against what is highlighted and against the cluster.
+//! Tests of when a story plays, and of its player.
 
 use super::*;
 use orrery_api::Resource;
 use orrery_api::types::Pod;
 use orrery_i18n::story;
 use orrery_ui_model::caption::pods_state;
+use orrery_view::caption::CaptionKind;
 use orrery_view::story::StoryAction;
 
-const WHOLE: &str = "Send, Store, ReplicaSet, Pods, Schedule, Pull image, Start, Ready";
+const WHOLE: &str = "Send, ReplicaSet, Pods, Schedule, Start, Ready, Result";
 const CONFIG_MAP: &str = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: pages}\n";
 
 fn workload(kind: &str, replicas: u32, container: &str) -> String {
@@ -32,8 +33,13 @@ fn deployment(container: &str) -> String {
 
 /// Does what the Apply button does.
 fn press_apply(page: &mut Page, text: &str) {
+    press_apply_of(page, FileView { name: "app.yaml".into(), text: text.into() });
+}
+
+fn press_apply_of(page: &mut Page, file: FileView) {
+    page.send(Intent::Motion(true));
     page.send(Intent::Play);
-    page.send(Intent::Apply { file: "app.yaml".into(), text: text.into() });
+    page.send(Intent::Apply { file: file.name, text: file.text });
     page.perform(Intent::Story(StoryAction::PlayFirst));
 }
 
@@ -43,65 +49,21 @@ fn started(text: &str) -> Page {
     page
 }
 
-fn outline(page: &Page) -> Vec<Step> {
-    page.host.derived.story.as_ref().map(|it| it.view().steps.clone()).unwrap_or_default()
-}
-
 fn watch(page: &mut Page, seconds: u64) {
-    for _ in 0..seconds * 10 {
-        page.host.run(Duration::from_millis(100));
-        page.drain();
-    }
+    page.let_pass(Duration::from_secs(seconds));
 }
 
-/// Checks every step, forward and then backward, and returns their labels.
+/// Checks the open story, if there is one, and returns the labels of its steps.
 fn check_story(page: &mut Page) -> String {
-    let steps = outline(page);
-    assert!(steps.is_sorted_by_key(|step| step.position));
-    for at in (0..steps.len()).chain((0..steps.len()).rev()) {
-        page.send(Intent::Seek(SeekTo::Step(at)));
-        check_step(page, &steps[at]);
+    if page.story.is_some() {
+        story_truth::check_story(page);
     }
-    let objects = steps.iter().map(|step| &step.story().unwrap().object);
-    let mut pods: Vec<_> = objects.filter(|id| id.kind == "Pod").collect();
-    pods.dedup();
-    assert!(pods.len() <= 1, "{pods:?}");
-    let labels: Vec<String> =
-        steps.iter().map(|it| story::step_short(&it.content, Lang::En)).collect();
-    labels.join(", ")
-}
-
-fn check_step(page: &Page, step: &Step) {
-    let story = step.story().unwrap();
-    let text = &story.text[0];
-    let names = |name: &str| story.text.iter().all(|it| it.contains(&format!("`{name}`")));
-    assert_eq!(page.clock.position, step.position, "{text}");
-    assert_eq!(page.step.changed, [Subject::Object(story.object.clone())], "{text}");
-    assert!(names(&story.object.name) && page.flights.len() <= 1, "{text}");
-    let pod = page.picture.pods.values().find(|pod| pod.object() == story.object);
-    let exists = pod.is_some() || page.picture.objects.contains_key(&story.object);
-    let node = pod.and_then(|pod| pod.node.as_deref()).unwrap_or_default();
-    let state = pod.map(|pod| pod.look);
-    let acts = |part| matches!(page.step.parts[0], Location::Part(_, it) if it == part);
-    let on_node = |part| names(node) && page.step.parts.contains(&Location::part(node, part));
-    let holds = match story.label[0].as_str() {
-        "Send" => !exists && page.step.parts == [Location::Terminal],
-        "Refused" => !exists && acts(Part::Apiserver),
-        "Store" => exists && acts(Part::Apiserver),
-        "ReplicaSet" | "Pods" => exists && node.is_empty() && acts(Part::Controllers),
-        "Schedule" => names(node) && acts(Part::Scheduler) && page.flights[0].label.ends_with(node),
-        "Pull image" | "Init" | "Start" => {
-            on_node(Part::Runtime) && state != Some(PodDisplayState::Ready)
-        }
-        "Ready" => on_node(Part::Kubelet) && state == Some(PodDisplayState::Ready),
-        "Complete" => on_node(Part::Kubelet) && state == Some(PodDisplayState::Succeeded),
-        _ => story.is_failure && exists && state != Some(PodDisplayState::Ready),
-    };
-    assert!(holds, "{text}: {pod:?}, {:?}", page.step);
+    let label = |it: &Step| story::step_short(&it.content, Lang::En);
+    page.steps().iter().map(label).collect::<Vec<String>>().join(", ")
 }
 
 #[test]
-fn every_sentence_is_about_the_highlighted_pod() {
+fn a_deployment_of_any_size_has_the_same_steps() {
     for (seed, replicas) in [(1, 1), (2, 3), (3, 3), (4, 30), (5, 100)] {
         let mut page = Page::of(Config::teaching(seed));
         press_apply(&mut page, &workload("Deployment", replicas, "image: nginx"));
@@ -114,7 +76,7 @@ fn of_the_images_to_try_the_first_runs_and_the_second_fails() {
     let offered = |image: &str| orrery_ui_model::operations::images_to_try(image).unwrap();
     for [first, missing] in ["httpd", "nginx"].map(offered) {
         let [second, _] = offered(&first);
-        for (image, end) in [(first, "Ready"), (second, "Ready"), (missing, "Problem")] {
+        for (image, end) in [(first, "Result"), (second, "Result"), (missing, "Problem")] {
             let mut page = Page::of(Config::teaching(1));
             press_apply(&mut page, &workload("Deployment", 1, &format!("image: '{image}'")));
             assert!(check_story(&mut page).ends_with(end), "{image}");
@@ -133,11 +95,11 @@ fn other_kinds_have_their_own_steps() {
       restartPolicy: Never
       containers: [{name: once, image: busybox, command: [sleep, '3']}]";
     let check = |text: &str, labels| assert_eq!(check_story(&mut started(text)), labels);
-    check(pod, "Send, Store, Schedule, Pull image, Init, Start, Ready");
-    check(job, "Send, Store, Pods, Schedule, Pull image, Start, Ready, Complete");
+    check(pod, "Send, Schedule, Start, Ready, Result");
+    check(job, "Send, Pods, Schedule, Start, Ready, Complete, Complete, Result");
     let set = workload("StatefulSet", 2, "image: nginx");
-    check(&set, "Send, Store, Pods, Schedule, Pull image, Start, Ready");
-    check(CONFIG_MAP, "Send, Store");
+    check(&set, "Send, Pods, Schedule, Start, Ready, Result");
+    check(CONFIG_MAP, "");
     check(&format!("{CONFIG_MAP}---\n{}", deployment("image: nginx")), WHOLE);
     check("not: [yaml", "");
     check(&format!("{CONFIG_MAP}---\n{}", deployment("image: nginx").replace("/v1", "/v9")), "");
@@ -145,11 +107,7 @@ fn other_kinds_have_their_own_steps() {
 
 #[test]
 fn a_story_that_fails_stops_at_the_cause() {
-    let quota =
-        "apiVersion: v1\nkind: ResourceQuota\nmetadata: {name: small}\nspec: {hard: {pods: 0}}";
     for (text, cause) in [
-        (deployment("imagee: nginx"), "unknown field"),
-        (format!("{quota}\n---\n{}", deployment("image: nginx")), "small"),
         (deployment("image: nginx, resources: {requests: {cpu: 64}}"), "CPU"),
         (deployment("image: 'nginx:no-such-tag'"), "no-such-tag"),
         (deployment("image: nginx, envFrom: [{secretRef: {name: keys}}]"), "keys"),
@@ -157,9 +115,9 @@ fn a_story_that_fails_stops_at_the_cause() {
         (deployment("image: nginx, readinessProbe: {httpGet: {port: 81}}"), "readinessProbe"),
     ] {
         let mut page = started(&text);
-        watch(&mut page, 45);
-        let last = outline(&page).pop().expect(cause);
-        let sentence = &last.story().unwrap().text[0];
+        watch(&mut page, 90);
+        let last = page.steps().pop().expect(cause);
+        let sentence = page.sentence();
         assert!(last.is_failure() && sentence.contains(cause), "{sentence}");
         assert!(!page.clock.playing && page.clock.position == last.position, "{sentence}");
         check_story(&mut page);
@@ -167,23 +125,63 @@ fn a_story_that_fails_stops_at_the_cause() {
 }
 
 #[test]
-fn time_plays_on_after_the_story_and_trace_repeats_it() {
+fn time_plays_on_after_the_story_which_can_be_opened_again() {
     let mut page = started(&deployment("image: nginx"));
-    let first = outline(&page);
-    watch(&mut page, 10);
-    assert_eq!(page.clock.position, first[2].position);
+    let first = page.steps();
+    watch(&mut page, 8);
+    assert_eq!(page.headline.number, Some((2, first.len())));
     assert!(!page.clock.is_rewound());
-    watch(&mut page, 30);
-    assert!(page.host.derived.story.is_none() && page.clock.playing);
+    watch(&mut page, 55);
+    assert!(page.story.is_none() && page.clock.playing);
     assert_eq!(page.clock.grain, StepSize::Message);
+    assert_eq!(page.sentence(), "All 3 pods of web are ready.");
 
-    page.perform(Intent::Story(StoryAction::Open(1)));
-    assert_eq!(outline(&page), first);
-    assert!(!page.clock.playing && page.clock.position == first[0].position);
-    page.send(Intent::Select(Some(Subject::Command(1))));
-    assert!(outline(&page).is_empty() && page.inspector.is_some());
+    page.perform(Intent::Select(Some(Subject::Command(1))));
+    assert_eq!(page.steps(), first);
+    assert!(!page.clock.playing && page.inspector.is_none());
     page.perform(Intent::Story(StoryAction::End));
-    assert!(page.clock.playing && page.host.session.is_at_head() && page.inspector.is_none());
+    assert!(page.clock.playing && page.host.session.is_at_head() && page.story.is_none());
+}
+
+#[test]
+fn next_finishes_a_running_step_and_back_shows_a_last_frame() {
+    let mut page = started(&deployment("image: nginx"));
+    let mut press = |back| {
+        page.perform(Intent::Step { grain: StepSize::Walkthrough, back });
+        (page.headline.number.unwrap().0, page.motion.running.is_some(), page.motion.done.len())
+    };
+    assert_eq!(
+        [false, false, false, false, true].map(&mut press),
+        [(1, false, 1), (2, true, 0), (2, false, 3), (3, true, 0), (2, false, 3)]
+    );
+    assert!(page.host.speed().is_none());
+}
+
+#[test]
+fn without_motion_a_story_shows_last_frames_and_waits() {
+    let mut page = Page::new();
+    page.send(Intent::Play);
+    page.send(Intent::Apply { file: "app.yaml".into(), text: deployment("image: nginx") });
+    page.perform(Intent::Story(StoryAction::PlayFirst));
+    assert!(page.host.speed().is_none() && page.motion.running.is_none());
+    assert_eq!((page.headline.number.unwrap().0, page.motion.done.len()), (1, 1));
+}
+
+#[test]
+fn a_link_opens_the_story_of_a_command_or_an_incident() {
+    let mut page = Page::new();
+    page.run_for("kubectl run app --image=busybox -- sh -c 'sleep 30; exit 3'", 40);
+    let incident = page.narration.as_ref().unwrap().subject.clone();
+    assert!(matches!(incident, Subject::Incident(_)), "{incident:?}");
+    for subject in [Subject::Command(0), incident] {
+        page.perform(Intent::Story(StoryAction::Open(subject.clone())));
+        let workspace = Workspace { selected: Some(subject), ..Workspace::default() };
+        let mut other = Page::opened(page.host.save(&workspace, OpenAt::Current).hash);
+        assert_eq!(other.story, page.story);
+        assert_eq!(other.headline, page.headline);
+        other.perform(Intent::Story(StoryAction::End));
+        assert!(other.story.is_none());
+    }
 }
 
 #[test]
@@ -191,38 +189,53 @@ fn a_command_ends_the_story_without_a_branch() {
     let apply = Intent::Apply { file: "app.yaml".into(), text: CONFIG_MAP.into() };
     for command in [Intent::Type("kubectl get pods".into()), apply] {
         let mut page = started(&deployment("image: nginx"));
-        page.send(Intent::Seek(SeekTo::Step(7)));
+        page.send(Intent::Seek(SeekTo::Step(6)));
         page.send(Intent::Seek(SeekTo::Step(0)));
         page.send(command);
-        assert!(page.host.derived.story.is_none() && page.clock.playing);
+        assert!(page.story.is_none() && page.clock.playing);
         assert_eq!(page.host.session.branches().len(), 1);
     }
 }
 
 #[test]
-fn only_the_first_apply_of_a_new_session_plays_its_story() {
+fn the_first_apply_that_makes_a_pod_plays_and_so_does_the_first_of_ones_own() {
+    let named = |name: &str| deployment("image: nginx").replace("web", name);
     let mut page = Page::new();
     page.run("kubectl get nodes");
     let saved = page.save(OpenAt::Current);
+    press_apply(&mut page, &deployment("imagee: nginx"));
+    watch(&mut page, 1);
+    assert!(
+        page.story.is_none() && page.headline.kind == CaptionKind::Fault,
+        "{}",
+        page.sentence()
+    );
+    assert!(page.sentence().contains("unknown field"), "{}", page.sentence());
     press_apply(&mut page, CONFIG_MAP);
-    assert!(page.host.derived.story.is_some());
-    press_apply(&mut page, &deployment("image: nginx"));
-    assert!(page.host.derived.story.is_none());
+    assert!(page.story.is_none() && page.clock.playing);
+    for (example, plays) in [("deployment", true), ("pod", false)] {
+        press_apply_of(&mut page, library().named(example).unwrap());
+        assert_eq!(page.story.is_some(), plays, "{example}");
+    }
+    for (name, plays) in [("mine", true), ("second", false)] {
+        watch(&mut page, 1);
+        press_apply(&mut page, &named(name));
+        assert_eq!(page.story.is_some(), plays, "{name}");
+    }
     for document in [saved.hash, "example=first-pod".to_owned()] {
         page.open(document);
-        press_apply(&mut page, CONFIG_MAP);
-        assert!(page.host.derived.story.is_none());
+        press_apply(&mut page, &named("late"));
+        assert!(page.host.derived.walkthrough.story.is_none());
     }
 }
 
 #[test]
-fn a_command_without_a_pod_opens_its_whole_trace() {
+fn scaling_down_is_not_called_all_ready() {
     let mut page = Page::new();
-    page.run("kubectl get nodes");
-    page.perform(Intent::Story(StoryAction::Open(0)));
-    assert_eq!(page.clock.position, page.details().steps()[0].position);
-    page.perform(Intent::Select(None));
-    assert!(page.host.derived.story.is_none() && !page.clock.is_rewound());
+    page.run_for("kubectl create deployment web --image=nginx --replicas=60", 40);
+    page.run_for("kubectl scale deployment web --replicas=6", 1);
+    let count = pods_state(&page.picture, &Default::default()).unwrap().count.unwrap();
+    assert!(count.brief(Lang::En).ends_with("left, where `6` are wanted."), "{count:?}");
 }
 
 #[test]
@@ -232,7 +245,9 @@ fn the_sentence_on_the_state_counts_the_ready_pods() {
         page.run("kubectl create deployment web --image=nginx --replicas=5");
         let text = |page: &Page| {
             let rollouts = crate::map::rollouts::view(page.host.session.cluster(), &page.picture);
-            pods_state(&page.picture, &rollouts, Lang::En).unwrap().replace('`', "")
+            let state = pods_state(&page.picture, &rollouts).unwrap();
+            let sentences = state.count.into_iter().chain(state.problem);
+            sentences.map(|it| it.brief(Lang::En).replace('`', "")).collect::<Vec<_>>().join(" ")
         };
         for _ in 0..15 {
             page.play(1);

@@ -157,15 +157,16 @@ fn healthy_starts_and_rollouts_raise_no_alarm() {
 fn assert_sentences_hold(page: &mut Page) {
     let id = ObjectId::new("Deployment", "default", "web");
     let (ready, desired) = page.picture.objects[&id].ready.unwrap();
-    for topic in [Topic::Diagnosis(id.clone().into()), Topic::Outlook] {
-        let Some(Headline { title, text, .. }) = page.headline(&topic) else { continue };
+    let caption = Headline { text: page.sentence(), ..Headline::default() };
+    let why = page.headline(&Topic::Diagnosis(id.clone().into()));
+    for Headline { title, text, .. } in why.into_iter().chain([caption]) {
         if let Some((_, counts)) = text.split_once("Ready pods:") {
             assert_eq!(numbers(counts), [ready, desired].map(u64::from));
         }
         let all = format!("{title} {text}");
-        for node in
-            words(&all).filter(|it| it.starts_with("node-")).map(|it| &page.picture.workers[it])
-        {
+        // A later sentence may be about another node.
+        let all = all.split(". ").next().unwrap();
+        for node in words(all).filter_map(|it| page.picture.workers.get(it)) {
             let is_off = node.power == Power::Off;
             let states = [
                 ("powered off", is_off),
@@ -226,19 +227,19 @@ fn countdowns_end_when_they_say() {
         page.play(20 + 3 * seed);
         page.send(Intent::Fault(Fault::StopHost("node-2".into())));
         for (phrase, tolerance) in [("NotReady in about", 6), ("Eviction starts in", 2)] {
-            let head = page.headline(&Topic::Outlook).unwrap();
-            let [minutes, seconds] = numbers(&head.text)[..] else { panic!("{}", head.text) };
+            let text = page.sentence();
+            let left = text.split_once(phrase).expect(&text).1;
+            let [minutes, seconds, ..] = numbers(left)[..] else { panic!("{text}") };
             page.perform(Intent::SkipAhead(Duration::from_secs(
                 minutes * 60 + seconds - tolerance,
             )));
-            let head = page.headline(&Topic::Outlook).unwrap();
-            assert!(head.text.contains(phrase), "{}", head.text);
-            page.press(&head.buttons[0].1);
+            assert!(page.sentence().contains(phrase), "{}", page.sentence());
+            page.press_in_caption();
         }
         let lost = page.own_pods().find(|it| it.node.as_deref() == Some("node-2"));
         assert!(lost.unwrap().status == "Terminating" && !page.clock.playing);
-        assert!(page.headline(&Topic::Outlook).unwrap().text.contains("evicted from"));
+        assert!(page.sentence().contains("evicted from"));
         page.perform(Intent::SkipAhead(Duration::from_secs(30)));
-        assert!(page.headline(&Topic::Outlook).unwrap().text.starts_with("Replacements are ready"));
+        assert!(page.sentence().starts_with("Replacements are ready"));
     }
 }

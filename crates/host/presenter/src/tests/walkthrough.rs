@@ -1,38 +1,6 @@
-//! Tests of stepping through command traces, lessons and cause chains.
+//! Tests of stepping through lessons and cause chains.
 
 use super::*;
-use orrery_view::walkthrough::current_step;
-
-#[test]
-fn command_is_traced_step_by_step() {
-    let mut page = Page::new();
-    page.run("kubectl create deployment web --image=nginx");
-    page.send(Intent::Select(Some(Subject::Command(0))));
-    assert_eq!(page.clock.grain, StepSize::Walkthrough);
-    // Three steps have happened so far; the host plays until each of the others does.
-    for expected in 4..=8 {
-        page.send(Intent::Beat { back: false });
-        for _ in 0..10_000 {
-            if !page.host.run(Duration::from_millis(10)).busy && page.host.speed().is_none() {
-                break;
-            }
-        }
-        page.drain();
-        let walkthrough = page.details().walkthrough.clone().unwrap();
-        let here = current_step(&walkthrough.steps, page.clock.cursor());
-        let at: Vec<u64> = walkthrough.steps.iter().map(|step| step.position).collect();
-        assert!(here.is_some(), "{expected}: {} of {at:?}", page.clock.position);
-        assert_eq!(page.clock.position, walkthrough.steps[here.unwrap()].position);
-        assert!(page.flights.len() <= 6, "{:?}", page.flights);
-    }
-    let walkthrough = page.details().walkthrough.clone().unwrap();
-    assert_eq!(walkthrough.steps.len(), 8, "{walkthrough:#?}");
-    assert_eq!(page.clock.position, walkthrough.steps[7].position);
-    page.perform(Intent::Step { grain: StepSize::Walkthrough, back: true });
-    assert_eq!(page.clock.position, walkthrough.steps[6].position);
-    page.send(Intent::Select(None));
-    assert_eq!(page.clock.grain, StepSize::Message);
-}
 
 #[test]
 fn causes_stay_while_rewinding_along_them() {
@@ -49,23 +17,22 @@ fn causes_stay_while_rewinding_along_them() {
 #[test]
 fn lesson_starts_at_its_first_step_and_is_saved() {
     let mut page = Page::opened("example=spread");
-    let walkthrough = |page: &Page| page.details().walkthrough.clone().unwrap();
-    assert_eq!(walkthrough(&page).steps.len(), 5);
-    assert_eq!(page.clock.position, walkthrough(&page).steps[0].position);
+    assert_eq!(page.steps().len(), 5);
+    assert_eq!(page.clock.position, page.steps()[0].position);
     page.perform(Intent::Beat { back: false });
-    assert_eq!(page.clock.position, walkthrough(&page).steps[1].position);
+    assert_eq!(page.clock.position, page.steps()[1].position);
     let workspace = Workspace { selected: Some(Subject::Script), ..Workspace::default() };
     let saved = page.host.save(&workspace, OpenAt::Current);
-    let steps = walkthrough(&page).steps;
+    let steps = page.steps();
     let position = page.clock.position;
     let other = Page::opened(saved.hash);
-    assert_eq!((walkthrough(&other).steps, other.clock.position), (steps, position));
+    assert_eq!((other.steps(), other.clock.position), (steps, position));
 }
 
 #[test]
 fn autoplay_is_evenly_paced_and_stops_at_the_last_step() {
     let mut page = Page::opened("example=spread");
-    let walkthrough = page.details().walkthrough.clone().unwrap();
+    let walkthrough = page.story.clone().unwrap();
     page.send(Intent::Play);
     let mut positions = Vec::new();
     let frame = Duration::from_millis(100);

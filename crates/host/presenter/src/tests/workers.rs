@@ -112,8 +112,8 @@ fn components_take_part_in_traces() {
     page.run_for("kubectl expose deployment web --port=80", 10);
     page.run("kubectl run client --image=busybox --restart=Never -i -- wget -qO- web");
     let mut parts = |command| {
-        page.send(Intent::Select(Some(Subject::Command(command))));
-        let steps = page.inspector.clone().unwrap().walkthrough.unwrap().steps;
+        page.perform(Intent::Select(Some(Subject::Command(command))));
+        let steps = page.steps();
         let locations: Vec<_> = steps.into_iter().flat_map(|step| step.locations).collect();
         Part::WORKER.map(|part| {
             locations.iter().any(|it| matches!(it, Location::Part(_, at) if *at == part))

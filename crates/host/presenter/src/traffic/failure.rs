@@ -19,8 +19,8 @@ use super::hops;
 use super::repairs::Repairs;
 use crate::context::Context;
 use crate::inspector::HIDDEN_REASON;
-use crate::inspector::trace::error_texts;
 use crate::names::id_of;
+use crate::network::hop_texts::error_texts;
 
 /// The least time that a diagram shows before and after its events, in milliseconds.
 const MARGIN_MIN: i32 = 100;

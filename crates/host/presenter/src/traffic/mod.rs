@@ -70,6 +70,10 @@ pub(crate) fn drawn_stream<'a>(
 }
 
 impl TrafficState {
+    pub(crate) fn rollouts(&self) -> &Rollouts {
+        &self.rollouts
+    }
+
     pub(crate) fn view(&self) -> &TrafficView {
         &self.traffic
     }

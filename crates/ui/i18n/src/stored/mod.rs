@@ -7,7 +7,7 @@ use orrery_view::subject::ObjectId;
 
 use crate::{Lang, Message, Texts, story, texts};
 
-pub use command::{pill, sentence};
+pub use command::{OBJECT, pill, sentence};
 
 texts! {
     TITLE = "Objects in etcd", "etcd에 저장된 오브젝트";
@@ -66,7 +66,7 @@ pub fn phrase(phrase: Phrase, lang: Lang) -> String {
     message.brief(lang)
 }
 
-fn short_kind(kind: &str, lang: Lang) -> &str {
+pub fn short_kind(kind: &str, lang: Lang) -> &str {
     match kind {
         "PersistentVolumeClaim" => "PVC",
         "HorizontalPodAutoscaler" => "HPA",
@@ -87,7 +87,7 @@ fn plural(kind: &str) -> String {
     }
 }
 
-pub(crate) fn count_of(count: usize, noun: &str, lang: Lang) -> String {
+pub fn count_of(count: usize, noun: &str, lang: Lang) -> String {
     match (lang, count) {
         (Lang::Ko, _) => format!("{noun} {count}개"),
         (Lang::En, 1) => format!("1 {noun}"),

@@ -9,6 +9,14 @@ pub(super) fn controller(name: &str, lang: Lang) -> &str {
         "garbage-collector" | "generic-garbage-collector" => {
             return ["garbage collection", "가비지 수집"][lang];
         }
+        "horizontal-pod-autoscaler" => "HPA",
+        "persistentvolume-binder" => return ["volume binding", "볼륨 바인딩"][lang],
+        "persistentvolume-attach-detach" => return ["volume attachment", "볼륨 연결"][lang],
+        "pod-garbage-collector" => return ["pod garbage collection", "파드 가비지 수집"][lang],
+        "daemon-set" => "DaemonSet",
+        "statefulset" => "StatefulSet",
+        "job" => "Job",
+        "cronjob" => "CronJob",
         "deployment" => "Deployment",
         "replicaset" => "ReplicaSet",
         "replicationcontroller" => "ReplicationController",

@@ -1,4 +1,5 @@
-//! Recordings: the views that the engine showed at each step of a lesson, which the build stores.
+//! Recordings: the views that the engine showed at each step of a lesson or of the example's story,
+//! which the build stores.
 //!
 //! `views` sums changes up, and `playback` stands in for the engine while the reader only steps.
 //!
@@ -8,32 +9,31 @@
 mod playback;
 mod views;
 
-use std::time::Duration;
-
 use serde::{Deserialize, Serialize};
 
 use crate::host::Change;
 use orrery_ui_model::intent::Intent;
 use orrery_ui_model::panel::Topic;
 use orrery_view::document::OpenResult;
+use orrery_view::editor::FileView;
 
 pub(crate) use playback::{Playback, Progress, chooses_step};
 pub use views::Views;
 
-/// Time that autoplay shows each step, at real-time speed.
-pub const STEP_DURATION: Duration = Duration::from_secs(4);
-
-/// A narrated lesson, or the first cluster, as the engine showed it.
+/// A narrated lesson, the story of the example, or the first cluster, as the engine showed it.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 pub struct Recording {
-    /// The lesson's document, and the result of opening it; `None` for the first cluster.
+    /// The lesson's document, and the result of opening it.
     pub lesson: Option<(String, OpenResult)>,
+    /// The file whose Apply the story tells of.
+    pub applied: Option<FileView>,
     pub steps: Vec<RecordedStep>,
 }
 
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 pub struct RecordedStep {
-    /// The changes since the step before.
+    /// The changes before each beat, and then before the last frame.
+    pub beats: Vec<Vec<Change>>,
     pub changes: Vec<Change>,
     /// The intents that asked for the views of this step, such as its close-up.
     pub requests: Vec<Intent>,
@@ -42,13 +42,20 @@ pub struct RecordedStep {
 }
 
 impl Recording {
-    /// Returns the views of each step.
+    /// Returns the views of each step's last frame.
     pub fn views(&self) -> Vec<Views> {
+        self.frames().into_iter().filter_map(|mut frames| frames.pop()).collect()
+    }
+
+    /// Returns the views of each step: while each beat runs, and then its last frame.
+    pub fn frames(&self) -> Vec<Vec<Views>> {
         let mut views = Views::default();
-        let after = |step: &RecordedStep| {
-            views.apply_all(step.changes.clone());
+        let mut after = |changes: &Vec<Change>| {
+            views.apply_all(changes.clone());
             views.clone()
         };
-        self.steps.iter().map(after).collect()
+        let frames =
+            |it: &RecordedStep| it.beats.iter().chain([&it.changes]).map(&mut after).collect();
+        self.steps.iter().map(frames).collect()
     }
 }

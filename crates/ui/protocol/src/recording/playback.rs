@@ -1,32 +1,39 @@
-//! Plays a recorded lesson in place of the engine, and brings an engine to the same step.
+//! Plays a recorded lesson or story in place of the engine, and brings an engine to the same step.
 //!
 //! Invariant: an intent is either answered as the engine answered it, or returned for the engine.
 
 use std::mem::discriminant;
 use std::time::Duration;
 
-use super::{RecordedStep, Recording, STEP_DURATION, Views};
+use super::{RecordedStep, Recording, Views};
 use crate::host::{Change, Host, Slice};
+use crate::pacer::{Due, Pacer};
 use orrery_ui_model::intent::Intent;
 use orrery_ui_model::panel::Topic;
 use orrery_view::clock::{ClockView, SeekTo, Speed, StepSize};
 use orrery_view::player::PlayerAction;
+use orrery_view::story::StoryAction;
 use orrery_view::subject::Subject;
+use orrery_view::walkthrough::Step;
 
 pub(crate) struct Playback {
-    steps: Vec<(RecordedStep, Views)>,
+    /// Each step with the views of its frames.
+    recorded: Vec<(RecordedStep, Vec<Views>)>,
+    steps: Vec<Step>,
+    /// Whether it is the example's story, which the engine takes over as soon as it can.
+    is_story: bool,
     step: usize,
     /// Whether the reader has closed the step's close-up.
     is_zoomed_out: bool,
-    /// Remaining display time of the step; `None` unless autoplaying.
-    autoplay_remaining: Option<Duration>,
+    pacer: Pacer,
+    has_motion: bool,
     speed: Speed,
     /// The page's latest setting of each kind, in the order in which they came.
     settings: Vec<Intent>,
     /// Whether the reader has asked for anything that the recording lacks.
     needs_engine: bool,
-    /// The intent that opens the lesson, until an engine has it.
-    open: Option<Intent>,
+    /// The intents that open the lesson or the story, until an engine has them.
+    open: Vec<Intent>,
     /// The intents that last moved the engine to the reader's step.
     followed: Vec<Intent>,
     /// The engine's views, which stay hidden until it has arrived.
@@ -38,37 +45,76 @@ pub(crate) struct Playback {
 /// How far the engine has come on its way to the reader's step.
 pub(crate) enum Progress {
     Working(Slice),
+    /// The story has played to its end without the engine.
+    Ended,
     Arrived,
 }
 
 impl Playback {
-    /// Starts at the first step. Returns `None` for a recording without a lesson or without steps.
-    pub(crate) fn new(recording: Recording) -> Option<Self> {
-        let views = recording.views();
-        let (document, _) = recording.lesson.filter(|_| !views.is_empty())?;
+    /// Starts a lesson at its first step; `None` for any other recording.
+    pub(crate) fn of_lesson(recording: Recording) -> Option<Self> {
+        let (document, _) = recording.lesson.clone()?;
+        Self::new(recording, vec![Intent::Open(document)])
+    }
+
+    /// Starts the example's story, if `queue` asks for just that.
+    pub(crate) fn of_story(recording: &Recording, queue: &[Intent]) -> Option<Self> {
+        let file = recording.applied.clone()?;
+        let apply = Intent::Apply { file: file.name, text: file.text };
+        let open = vec![Intent::Play, apply, Intent::Story(StoryAction::PlayFirst)];
+        let (settings, actions): (Vec<&Intent>, Vec<&Intent>) =
+            queue.iter().partition(|it| is_setting(it));
+        if !actions.into_iter().eq(&open) {
+            return None;
+        }
+        let mut story =
+            Self { is_story: true, needs_engine: true, ..Self::new(recording.clone(), open)? };
+        settings.into_iter().for_each(|setting| story.set(setting.clone()));
+        if story.has_motion {
+            story.pacer.play();
+        }
+        story.enter(0);
+        Some(story)
+    }
+
+    fn new(recording: Recording, open: Vec<Intent>) -> Option<Self> {
+        let frames = recording.frames();
+        let steps = frames.first()?.last()?.whole().iter().find_map(|change| match change {
+            Change::Story(story) => Some(story.as_ref()?.steps.clone()),
+            _ => None,
+        });
         Some(Self {
-            steps: recording.steps.into_iter().zip(views).collect(),
+            steps: steps.filter(|steps| steps.len() == frames.len())?,
+            recorded: recording.steps.into_iter().zip(frames).collect(),
+            is_story: false,
             step: 0,
             is_zoomed_out: false,
-            autoplay_remaining: None,
+            pacer: Pacer::default(),
+            has_motion: false,
             speed: Speed::REAL,
             settings: Vec::new(),
             needs_engine: false,
-            open: Some(Intent::Open(document)),
+            open,
             followed: Vec::new(),
             live: Views::default(),
             events: Vec::new(),
         })
     }
 
+    pub(crate) const fn is_story(&self) -> bool {
+        self.is_story
+    }
+
     pub(crate) const fn needs_engine(&self) -> bool {
         self.needs_engine
     }
 
-    /// Stops autoplay, and asks for the engine.
-    pub(crate) const fn request_engine(&mut self) {
+    /// Asks for the engine. A lesson's autoplay stops for it; a story's engine is on its way anyway.
+    pub(crate) fn request_engine(&mut self) {
         self.needs_engine = true;
-        self.autoplay_remaining = None;
+        if !self.is_story {
+            self.pacer = Pacer::default();
+        }
     }
 
     /// Notes that the page reads a panel. The recording has only empty ones.
@@ -79,7 +125,7 @@ impl Playback {
     }
 
     fn recorded(&self) -> &RecordedStep {
-        &self.steps[self.step].0
+        &self.recorded[self.step].0
     }
 
     /// Handles an intent, or returns it for the engine. It must not overtake a queued one.
@@ -87,18 +133,26 @@ impl Playback {
         if is_setting(&intent) {
             self.set(intent);
         } else if !is_queue_empty || !self.answer(&intent) {
-            self.request_engine();
+            self.needs_engine = true;
+            self.pacer = Pacer::default();
             return Some(intent);
         }
         None
+    }
+
+    /// Gives the recording up, and returns the intents that it was played for.
+    pub(crate) fn into_intents(self) -> Vec<Intent> {
+        [self.settings, self.open].concat()
     }
 
     fn set(&mut self, setting: Intent) {
         if adds_view(&setting) && !self.recorded().requests.contains(&setting) {
             self.request_engine();
         }
-        if let Intent::SetSpeed(speed) = setting {
-            self.speed = speed;
+        match setting {
+            Intent::SetSpeed(speed) if !self.is_story => self.speed = speed,
+            Intent::Motion(has_motion) => self.has_motion = has_motion,
+            _ => {}
         }
         self.settings.retain(|old| discriminant(old) != discriminant(&setting));
         self.settings.push(setting);
@@ -106,18 +160,25 @@ impl Playback {
 
     /// Does what the engine would, if the recording has the result. Returns whether it has.
     fn answer(&mut self, intent: &Intent) -> bool {
+        let is_running = self.pacer.beat().is_some();
         match *intent {
-            Intent::Pause | Intent::Select(Some(Subject::Script)) => self.autoplay_remaining = None,
-            Intent::Play if self.has_more_steps() => {
-                self.autoplay_remaining.get_or_insert_default();
-            }
-            Intent::Seek(SeekTo::Step(step)) | Intent::Player(PlayerAction::GoTo(step)) => {
-                self.jump_to(step);
-            }
-            Intent::Player(PlayerAction::Next) => self.jump_to(self.step + 1),
+            Intent::Pause => self.pacer = Pacer::default(),
+            Intent::Play if is_running || self.has_more_steps() => self.pacer.play(),
+            Intent::Seek(SeekTo::Step(step)) => self.jump_to(step),
             Intent::Step { grain: StepSize::Walkthrough, back } | Intent::Beat { back } => {
-                self.jump_to(if back { self.step.saturating_sub(1) } else { self.step + 1 });
+                if back || is_running {
+                    self.enter(self.step.saturating_sub(usize::from(back)));
+                    self.pacer = Pacer::default();
+                } else if self.has_more_steps() || !self.is_story {
+                    self.jump_to(self.step + 1);
+                } else {
+                    return false;
+                }
             }
+            _ if self.is_story => return false,
+            Intent::Select(Some(Subject::Script)) => self.pacer = Pacer::default(),
+            Intent::Player(PlayerAction::GoTo(step)) => self.jump_to(step),
+            Intent::Player(PlayerAction::Next) => self.jump_to(self.step + 1),
             Intent::Zoom(None) => self.is_zoomed_out = true,
             _ if self.zoom() == Some(intent) => self.is_zoomed_out = false,
             _ => return false,
@@ -135,25 +196,31 @@ impl Playback {
     }
 
     fn jump_to(&mut self, step: usize) {
-        self.autoplay_remaining = None;
-        if step < self.steps.len() && step != self.step {
-            self.step = step;
-            self.is_zoomed_out = false;
-        }
+        self.pacer = Pacer::default();
+        self.enter(step);
+    }
+
+    fn enter(&mut self, to: usize) {
+        let Some(step) = self.steps.get(to) else { return };
+        self.pacer.enter(step, self.has_motion);
+        self.is_zoomed_out &= to == self.step;
+        self.step = to;
     }
 
     pub(crate) fn speed(&self) -> Option<Speed> {
-        self.autoplay_remaining.map(|_| self.speed)
+        (self.pacer.is_running() || self.pacer.is_autoplaying()).then_some(self.speed)
     }
 
     /// Returns what the page shows now.
     pub(crate) fn views(&self) -> Views {
-        let mut views = self.steps[self.step].1.clone();
+        let frames = &self.recorded[self.step].1;
+        let last = frames.len() - 1;
+        let mut views = frames[self.pacer.beat().unwrap_or(last).min(last)].clone();
         let clock = views.whole().iter().find_map(|change| match change {
             Change::Clock(clock) => Some(clock.clone()),
             _ => None,
         });
-        let playing = self.autoplay_remaining.is_some();
+        let playing = self.pacer.is_autoplaying();
         let clock = ClockView { playing, speed: self.speed, ..clock.unwrap_or_default() };
         views.apply(Change::Clock(clock));
         if self.is_zoomed_out {
@@ -162,29 +229,31 @@ impl Playback {
         views
     }
 
-    /// Autoplays for `owed`, or else gives the engine a slice.
+    /// Plays for `owed`, or else gives the engine a slice. An engine takes a story over between two
+    /// steps.
     pub(crate) fn run(&mut self, engine: Option<&mut Box<dyn Host>>, owed: Duration) -> Progress {
-        match (self.autoplay_remaining, engine) {
-            (Some(remaining), _) => Progress::Working(self.autoplay(remaining, owed)),
-            (None, Some(engine)) => self.lead(engine.as_mut()),
-            (None, None) => Progress::Working(Slice::default()),
+        if !self.pacer.is_running() {
+            return engine.map_or(Progress::Working(Slice::default()), |it| self.lead(it.as_mut()));
         }
-    }
-
-    fn autoplay(&mut self, remaining: Duration, owed: Duration) -> Slice {
-        if remaining > owed {
-            self.autoplay_remaining = Some(remaining - owed);
-            return Slice { simulated: owed, ..Slice::default() };
+        let (simulated, due) = self.pacer.advance(&self.steps[self.step], owed);
+        match due {
+            Due::NextStep if self.is_story && engine.is_some() => {}
+            Due::NextStep if self.has_more_steps() => self.enter(self.step + 1),
+            Due::NextStep if self.is_story => return Progress::Ended,
+            Due::NextStep => self.pacer = Pacer::default(),
+            Due::Frame | Due::Nothing => {}
         }
-        let has_more_steps = self.has_more_steps();
-        self.jump_to(self.step + 1);
-        self.autoplay_remaining = has_more_steps.then_some(STEP_DURATION);
-        Slice { simulated: remaining, busy: true, ..Slice::default() }
+        Progress::Working(Slice { simulated, busy: due != Due::Nothing, ..Slice::default() })
     }
 
     /// Moves the engine towards the reader's step, which may change meanwhile.
     fn lead(&mut self, engine: &mut dyn Host) -> Progress {
-        self.open.take().into_iter().for_each(|open| engine.send(open));
+        let working = Progress::Working(Slice { busy: true, is_loading: true, ..Slice::default() });
+        // A lesson brings its own cluster, and a story needs the first one to be up.
+        if self.is_story && !self.open.is_empty() && engine.run(Duration::ZERO).busy {
+            return working;
+        }
+        self.open.drain(..).for_each(|open| engine.send(open));
         let slice = engine.run(Duration::ZERO);
         if !slice.busy {
             let events = self.live.apply_all(engine.changes());
@@ -194,19 +263,23 @@ impl Playback {
         if !slice.has_more_work() {
             let intents = self.way_here();
             if intents == self.followed {
+                if self.pacer.is_autoplaying() {
+                    engine.send(Intent::Play);
+                    self.events.extend(self.live.apply_all(engine.changes()));
+                }
                 return Progress::Arrived;
             }
             intents.iter().cloned().for_each(|intent| engine.send(intent));
             self.followed = intents;
         }
-        Progress::Working(Slice { busy: true, is_loading: true, ..Slice::default() })
+        working
     }
 
     /// Returns the intents after which an engine with the lesson shows what the page shows.
     fn way_here(&self) -> Vec<Intent> {
         let zoom = self.zoom().filter(|_| !self.is_zoomed_out).cloned();
         let mut intents = self.settings.clone();
-        intents.push(Intent::Seek(SeekTo::Step(self.step)));
+        intents.push(Intent::Story(StoryAction::Show { step: self.step, beat: None }));
         intents.push(zoom.unwrap_or(Intent::Zoom(None)));
         intents
     }
@@ -244,6 +317,7 @@ const fn is_setting(intent: &Intent) -> bool {
             | Intent::Check { .. }
             | Intent::SetSpeed(_)
             | Intent::PlayBySteps(_)
+            | Intent::Motion(_)
             | Intent::Fold(_)
             | Intent::ShowRepeats(_)
     )

@@ -29,6 +29,17 @@ pub fn is_well(master: &MasterView, masters: &[MasterView], cuts: &[Cut]) -> boo
         && !masters.iter().any(is_cut)
 }
 
+/// Returns whether a master is unwell in a way that the control plane, drawn as one, cannot show. It
+/// can show that no master runs a scheduler, or a controller manager.
+pub fn differs(master: &MasterView, masters: &[MasterView], cuts: &[Cut]) -> bool {
+    let unless_all_stopped = |duty: fn(&MasterView) -> Option<Duty>| {
+        duty(master).or(masters.iter().all(|it| duty(it).is_none()).then_some(Duty::Standby))
+    };
+    let scheduler = unless_all_stopped(|it| it.scheduler);
+    let controllers = unless_all_stopped(|it| it.controllers);
+    !is_well(&MasterView { scheduler, controllers, ..master.clone() }, masters, cuts)
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -1,13 +1,16 @@
 //! The choices of the map that depend on counts and sizes. `style/map.css` places its parts.
 //!
 //! - `masters`: the masters as one control plane. `wire`: the wire that a message takes.
+//! - `route`: the way that a beat travels; `trails`: what is drawn of it, and where its words stand.
 //! - `seats`: which place each pod has on its node. `floor`: where those places are.
 //!
 //! Invariant: no choice depends on the selection.
 
 pub mod floor;
 pub mod masters;
+pub mod route;
 pub mod seats;
+pub mod trails;
 pub mod wire;
 
 /// Below this width, etcd does not fit beside the other parts at their full size.

@@ -176,7 +176,7 @@ pub(super) fn line(cx: Context, object: &StoredObject, is_terse: bool, rect: Rec
         };
         match area.w < NAME_MIN {
             true => figure.mark = "bad",
-            false => figure.write(area, "left", vec![cx.trouble(trouble)]),
+            false => figure.write(area, "left", cx.fitting_trouble(trouble, area.w)),
         }
     }
     figure

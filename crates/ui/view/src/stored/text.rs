@@ -121,12 +121,18 @@ impl Context<'_> {
     /// Returns as much of a top-level object's name as fits `room`.
     pub(super) fn name(self, object: &StoredObject, room: f64) -> Span {
         let others = self.contents.objects.iter().filter(|it| it.id.kind == object.id.kind);
-        strong(shorten(&object.id.name, room, &mut others.map(|it| it.id.name.as_str())))
+        // The map calls a pod by the end of its name.
+        let stem = object.id.name.rsplit_once('-').filter(|_| object.id.kind == "Pod");
+        let mut others = others.map(|it| it.id.name.as_str()).chain(stem.map(|(stem, _)| stem));
+        strong(shorten(&object.id.name, room, &mut others))
     }
 
-    pub(super) fn trouble(self, trouble: &Trouble) -> Span {
+    /// Words a trouble, without its reason if that does not fit `room`.
+    pub(super) fn fitting_trouble(self, trouble: &Trouble, room: f64) -> Vec<Span> {
         let style = if matches!(trouble, Trouble::Unschedulable(..)) { "waiting" } else { "bad" };
-        Span { style, text: self.say(Phrase::Trouble(trouble)) }
+        let whole = self.say(Phrase::Trouble(trouble));
+        let brief = whole.split(": ").next().unwrap_or_default().to_owned();
+        fitting([whole, brief].map(|text| vec![Span { style, text }]).into(), room)
     }
 
     pub(super) fn is_marked(self, object: &StoredObject) -> bool {

@@ -151,7 +151,8 @@ pub(super) fn draw(cx: Context, workload: &StoredObject, rect: Rect, out: &mut V
     let below = if has_footer { LINE } else { 0.0 };
     let area = Rect { y: rect.y + above, h: rect.h - above - below, ..rect };
     if let Some(trouble) = &workload.trouble {
-        arrows.write(Rect { y: area.bottom(), h: LINE, ..rect }, "left", vec![cx.trouble(trouble)]);
+        let footer = Rect { y: area.bottom(), h: LINE, ..rect };
+        arrows.write(footer, "left", cx.fitting_trouble(trouble, rect.w));
     }
     match rect.w < ACROSS_MIN {
         true => draw_down(cx, workload, area, &mut arrows, out),

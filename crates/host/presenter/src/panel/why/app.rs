@@ -6,8 +6,8 @@ use orrery_diagnosis::{Context, call_notes};
 use orrery_i18n::diagnosis as texts;
 use orrery_ui_model::panel::{Block, Cell, Headline};
 
-use crate::inspector::trace::error_texts;
 use crate::names::{backend_label, object_id};
+use crate::network::hop_texts::error_texts;
 
 pub(super) fn blocks(ctx: Context<'_>, object: &Object) -> Vec<Block> {
     let mut blocks = Vec::from_iter(backends(ctx, object));

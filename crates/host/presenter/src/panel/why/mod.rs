@@ -5,13 +5,11 @@ mod app;
 mod tests;
 
 use orrery_api::Object;
-use orrery_diagnosis::outlook::{Outlook, Shortcut};
 use orrery_diagnosis::{self as diagnosis, Context, Diagnosis, LabelComparison, LabelRow};
 use orrery_diagnosis::{ImageEdit, ObjectRef, Remedy, Severity};
 use orrery_i18n::{dashboards, diagnosis as texts, story};
 use orrery_ui_model::intent::Intent;
 use orrery_ui_model::panel::{Block, ButtonAction, Cell, Headline};
-use orrery_ui_model::shells::ShellInput;
 use orrery_view::editor::FileView;
 use orrery_view::pod::PodDisplayState;
 use orrery_view::story::Fault;
@@ -47,19 +45,6 @@ pub(super) fn blocks(ctx: Context<'_>, subject: &Subject, remedies: &mut Remedie
     let notes = object.into_iter().flat_map(|object| diagnosis::notes(ctx, object));
     let related = object.into_iter().flat_map(|object| app::blocks(ctx, object));
     fault.into_iter().flatten().chain(related).chain(notes.map(Block::Note)).collect()
-}
-
-/// Returns what the cluster waits for, with a button that ends the wait, or what it just did.
-pub(super) fn outlook(ctx: Context<'_>) -> Option<Block> {
-    let Outlook { text, shortcut } = diagnosis::outlook::outlook(ctx)?;
-    let button = shortcut.map(|shortcut| match shortcut {
-        Shortcut::Skip(wait) => (orrery_i18n::caption::SKIP, Intent::SkipAhead(wait)),
-        Shortcut::Interrupt(shell) => {
-            (texts::INTERRUPT, Intent::Shell(shell, ShellInput::Interrupt))
-        }
-    });
-    let button = button.map(|(label, intent)| (ctx.format(label), ButtonAction::Send(intent)));
-    Some(Block::Headline(Headline { text, buttons: Vec::from_iter(button), ..Headline::default() }))
 }
 
 /// Returns the tables that compare a Service's selector with the pods that nearly match it.

@@ -1,69 +1,16 @@
-//! Adds the network hops of a command's requests, and the rules of its Services, to its trace.
+//! Words the hops of a request between programs, and why one failed.
 
 use smol_str::{SmolStr, ToSmolStr, format_smolstr};
 
-use super::{CommandTrace, Traced};
-use crate::names::{component_location, hop_location};
-use orrery_addons::{self as addons, RoutingVerdict};
-use orrery_cluster::{CallError, Component, Hop};
+use orrery_addons::RoutingVerdict;
+use orrery_cluster::{CallError, Hop};
 use orrery_i18n::josa::Josa;
 use orrery_network_policy::{Refusal, Way};
-use orrery_proxy as proxy;
-use orrery_sim::HostId;
 use orrery_view::Bilingual;
-use orrery_view::walkthrough::TraceStep;
-
-/// Maximum number of triggers followed to attribute a hop to the command.
-const CAUSES_MAX: usize = 60;
-/// Number of steps after which a trace accepts no more hops.
-const STEPS_MAX: usize = 60;
-
-impl CommandTrace {
-    /// Adds a packet hop, if the command caused it.
-    pub(super) fn read_hop(&mut self, traced: Traced<'_>, host: HostId, hop: &Hop) {
-        if self.adopts(traced) {
-            let content = hop_step(traced.topology().name(host), hop);
-            self.steps.add_after(traced, hop_location(host, hop, traced.topology()), content);
-        }
-    }
-
-    /// Adds kube-proxy's sync of the rules of a Service that the command wrote.
-    pub(super) fn read_sync(&mut self, traced: Traced<'_>, host: HostId, payload: &proxy::Record) {
-        let proxy::Record::Wrote(services) = payload;
-        let location = component_location(Component::Proxy(host), traced.topology());
-        for service in services.iter().filter(|service| self.services.contains(*service)) {
-            let content = TraceStep::RulesSynced(service.name().into());
-            self.steps.add_after(traced, location.clone(), content);
-        }
-    }
-
-    /// Adds an add-on's routing decision for a request, if the command caused it.
-    pub(super) fn read_verdict(
-        &mut self,
-        traced: Traced<'_>,
-        host: HostId,
-        payload: &addons::Record,
-    ) {
-        let addons::RecordKind::Served(verdict) = &payload.kind else { return };
-        if self.adopts(traced) {
-            let location = component_location(Component::Addons(host), traced.topology());
-            let content = TraceStep::RouteChosen([verdict.to_smolstr(), korean_verdict(verdict)]);
-            self.steps.add_after(traced, location, content);
-        }
-    }
-
-    /// Returns whether the command caused a record that there is room for, and then notes that.
-    fn adopts(&mut self, traced: Traced<'_>) -> bool {
-        let mut chain = std::iter::successors(Some(traced), |it| it.trigger()).take(CAUSES_MAX);
-        let is_own = self.steps.all.len() < STEPS_MAX
-            && chain.any(|it| self.caused.contains(&it.record.causes.trigger));
-        self.caused.extend(is_own.then_some(traced.id));
-        is_own
-    }
-}
+use orrery_view::walkthrough::HopStep;
 
 /// Translates a routing decision into Korean. The English text is its `Display` output.
-fn korean_verdict(verdict: &RoutingVerdict) -> SmolStr {
+pub(crate) fn korean_verdict(verdict: &RoutingVerdict) -> SmolStr {
     match verdict {
         RoutingVerdict::Routed(rule, service, to) => {
             format_smolstr!("{rule} → 서비스 {service} → {to}")
@@ -99,13 +46,13 @@ fn korean_verdict(verdict: &RoutingVerdict) -> SmolStr {
 }
 
 /// Returns the step content for a hop of a packet sent by `host`.
-pub(crate) fn hop_step(host: &SmolStr, hop: &Hop) -> TraceStep {
+pub(crate) fn hop_step(host: &SmolStr, hop: &Hop) -> HopStep {
     match hop {
-        Hop::Found(name, ip) => TraceStep::Resolved(name.as_str().into(), ip.to_smolstr()),
-        Hop::Rule(rule) => TraceStep::Forwarded(host.clone(), vec![rule.as_str().into()]),
-        Hop::Reached(pod, port) => TraceStep::Delivered(pod.as_str().into(), *port),
-        Hop::Answered(server, code) => TraceStep::Responded(server.as_str().into(), *code),
-        Hop::Failed(error) => TraceStep::NoResponse(error_texts(error)),
+        Hop::Found(name, ip) => HopStep::Resolved(name.as_str().into(), ip.to_smolstr()),
+        Hop::Rule(rule) => HopStep::Forwarded(host.clone(), vec![rule.as_str().into()]),
+        Hop::Reached(pod, port) => HopStep::Delivered(pod.as_str().into(), *port),
+        Hop::Answered(server, code) => HopStep::Responded(server.as_str().into(), *code),
+        Hop::Failed(error) => HopStep::NoResponse(error_texts(error)),
     }
 }
 

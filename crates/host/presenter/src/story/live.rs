@@ -1,0 +1,150 @@
+//! What has just happened, while time runs on: the narrator reads the session itself.
+
+use std::sync::Arc;
+
+use orrery_cluster::Session;
+use orrery_i18n::{Bilingual, in_each};
+use orrery_sim::{Duration, RecordId, Time};
+use orrery_view::beat::{Beat, BeatKind};
+use orrery_view::story::{Narration, Sentence};
+use orrery_view::subject::{ObjectId, Subject};
+
+use crate::names::instant;
+use crate::narrator::{self, Action, Narrator, Outline, Root};
+
+/// The time for which the map lights the path of what has happened.
+pub(crate) const FRESH: Duration = Duration::from_secs(10);
+/// Maximum number of records that are read at once.
+const READ_MAX: u64 = 2000;
+/// The number of unread records from which the narrator skips them.
+const BACKLOG_MAX: u64 = 400_000;
+/// The age up to which the last command is told in a session or a branch that is new to the page.
+const CATCH_UP: Duration = Duration::from_secs(60);
+
+#[derive(Default)]
+pub(crate) struct Live {
+    narrator: Option<Narrator>,
+    latest: Option<Latest>,
+    /// The story that has played unasked, and need not be told again.
+    pub played: Option<Subject>,
+}
+
+/// The latest story at the moment shown.
+pub(crate) struct Latest {
+    /// What it was made from: the thread's first record and version, and the position if that is
+    /// before the thread's end.
+    inputs: (RecordId, u64, Option<u64>),
+    pub narration: Arc<Narration>,
+    /// How it began, and what says most about the rest.
+    pub headline: Bilingual<[Sentence; 2]>,
+    /// The sentence of a failure that it has not got past, and the workload that it concerns.
+    pub failure: Option<(Bilingual<Sentence>, ObjectId)>,
+    /// Whether it began with a fault or a repair.
+    pub is_of_fault: bool,
+    /// Whether the cluster began it by itself, without a failure.
+    pub is_unprompted: bool,
+    /// Whether it ends at a component that is not there.
+    pub is_stalled: bool,
+    /// The time of its latest act.
+    pub at: Time,
+}
+
+impl Live {
+    /// Reads some of the new records. Returns whether more are waiting.
+    pub(crate) fn read(&mut self, session: &Session) -> bool {
+        let is_usable =
+            |it: &Narrator| it.is_valid_for(session) && it.backlog(session) < BACKLOG_MAX;
+        if !self.narrator.as_ref().is_some_and(is_usable) {
+            self.restart(session, first_to_read(session));
+        }
+        let Some(narrator) = &mut self.narrator else { return false };
+        narrator.read(session, READ_MAX);
+        narrator.backlog(session) > 0
+    }
+
+    /// Forgets everything, while there is nothing that may be told.
+    pub(crate) fn stop(&mut self) {
+        self.narrator = None;
+        self.latest = None;
+    }
+
+    /// Makes sure that the narrator reads from a record on, such as the first of a link's story.
+    pub(crate) fn include(&mut self, session: &Session, first: RecordId) {
+        if first != RecordId::NONE && self.narrator.as_ref().is_none_or(|it| it.first() > first) {
+            self.restart(session, first);
+        }
+    }
+
+    fn restart(&mut self, session: &Session, first: RecordId) {
+        self.narrator = Some(Narrator::new(session, first));
+        self.latest = None;
+    }
+
+    pub(crate) const fn latest(&self) -> Option<&Latest> {
+        self.latest.as_ref()
+    }
+
+    /// Brings [`Self::latest`] to the moment shown.
+    pub(crate) fn update(&mut self, session: &Session) {
+        let cluster = session.cluster();
+        let position = cluster.moment().position;
+        let found = self.narrator.as_ref().and_then(|it| it.latest_at(position));
+        // A command that the session has yet to apply may have this position too.
+        let found = found.filter(|(thread, _)| thread.begin.record < cluster.next_record());
+        let Some((thread, at)) = found else { return self.latest = None };
+        let is_over = thread.latest().is_none_or(|act| act.place.position <= position);
+        let inputs = (thread.begin.record, thread.version, (!is_over).then_some(position));
+        if self.latest.as_ref().is_some_and(|it| it.inputs == inputs) {
+            return;
+        }
+        let outline = Outline::new(thread, position);
+        let subject = thread.subject.clone();
+        let steps = outline.steps(cluster, false);
+        let failure = outline.open_failure().map(|scene| {
+            (in_each(|lang| narrator::sentence(scene, lang)), scene.act.workload.clone())
+        });
+        let key = outline.key_scene().and_then(|key| {
+            let at = outline.scenes.iter().position(|it| std::ptr::eq(it, key))?;
+            Some(at + usize::from(outline.has_prologue()))
+        });
+        self.latest = Some(Latest {
+            inputs,
+            narration: Arc::new(Narration { subject, steps, key, at: instant(cluster, at) }),
+            headline: in_each(|lang| narrator::headline(&outline, lang)),
+            failure,
+            is_of_fault: matches!(thread.root, Root::Command(_)),
+            is_unprompted: thread.root == Root::Incident
+                && outline.scenes.first().is_some_and(|it| !it.act.is_failure()),
+            is_stalled: outline.open_failure().is_some_and(|it| it.act.action == Action::Stalled),
+            at,
+        });
+    }
+}
+
+impl Latest {
+    pub(crate) fn is_fresh(&self, now: Time) -> bool {
+        now < self.at + FRESH
+    }
+
+    /// Returns the beat that stands for each step on the map, with the step's number.
+    pub(crate) fn path(&self) -> Vec<(usize, Beat)> {
+        let is_outcome = |it: &&Beat| {
+            matches!(
+                it.kind,
+                BeatKind::Write | BeatKind::Refused | BeatKind::Missed | BeatKind::Call
+            )
+        };
+        let steps = (1..).zip(&self.narration.steps);
+        steps
+            .filter_map(|(number, it)| Some((number, it.beats.iter().rfind(is_outcome)?.clone())))
+            .collect()
+    }
+}
+
+fn first_to_read(session: &Session) -> RecordId {
+    let cluster = session.cluster();
+    let recent = session.done().last().filter(|it| cluster.now() < it.at.time + CATCH_UP);
+    let first = recent.map(|it| session.timeline().first_at(it.at.position));
+    let is_near = |first: &RecordId| cluster.next_record().0.saturating_sub(first.0) < BACKLOG_MAX;
+    first.filter(is_near).unwrap_or(cluster.next_record())
+}

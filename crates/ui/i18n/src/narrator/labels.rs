@@ -1,0 +1,71 @@
+//! The few words on a step of the time bar, on a traveller, and beside a program.
+
+crate::texts! {
+    SEND = "Send", "요청";
+    READ = "Read", "조회";
+    COMMAND = "Command", "명령";
+    FAULT = "Fault", "장애";
+    PODS = "Pods", "파드";
+    DELETE = "Delete", "삭제";
+    EVICT = "Evict", "축출";
+    CHANGE = "Change", "변경";
+    SCALE_UP = "Scale up", "확장";
+    SCALE_DOWN = "Scale down", "축소";
+    CORDON = "Cordon", "코든";
+    TAINT = "Taint", "테인트";
+    NOT_READY = "Not ready", "NotReady";
+    READY = "Ready", "준비 완료";
+    COMPLETE = "Complete", "완료";
+    BIND = "Bind", "바인딩";
+    ENDPOINTS = "Endpoints", "엔드포인트";
+    RULES = "Rules", "규칙";
+    SCHEDULE = "Schedule", "스케줄링";
+    PULL = "Pull image", "이미지 받기";
+    INIT = "Init", "초기화";
+    START = "Start", "시작";
+    RESTART = "Restart", "재시작";
+    EXIT = "Exit", "종료";
+    PROBE = "Probe", "프로브";
+    STOP = "Stop", "중지";
+    BACK_OFF = "Back-off", "백오프";
+    REFUSED = "Refused", "거부";
+    LEADER = "Leader", "리더";
+    PROBLEM = "Problem", "문제";
+    OUTCOME = "Result", "결과";
+
+    new(name: &str) = "new {name}", "새 {name}";
+    delete(name: &str) = "delete {name}", "{name} 삭제";
+    evict(name: &str) = "evict {name}", "{name} 축출";
+    deleted(name: &str) = "{name} deleted", "{name} 삭제됨";
+    changed(name: &str) = "{name} changed", "{name} 변경";
+    replicas(count: u32) = "replicas: {count}", "replicas: {count}";
+    ready_replicas(count: u32) = "ready: {count}", "준비됨: {count}";
+    TEMPLATE = "new template", "새 템플릿";
+    is_ready(name: &str) = "{name} is ready", "{name} 준비됨";
+    not_ready(name: &str) = "{name} not ready", "{name} NotReady";
+    completed(name: &str) = "{name} completed", "{name} 완료";
+    failed(name: &str) = "{name} failed", "{name} 실패";
+    endpoints(count: u32) = "{count} endpoint{s}", "엔드포인트 {count}개";
+    bindings(count: u32) = "{count} bindings", "바인딩 {count}개";
+    BOUND = "Bound", "Bound";
+    STATUS = "pod status", "파드 상태";
+    ANSWER = "answer", "응답";
+    refused(code: u16) = "refused: {code}", "거부: {code}";
+    CALL_PULL = "pull image", "이미지 받기";
+    CALL_START = "start", "시작";
+    CALL_STOP = "stop", "중지";
+
+    count(wanted: u32, present: u32) = "wanted {wanted}, present {present}", "목표 {wanted}, 현재 {present}";
+    NO_REPLICA_SET = "needs a ReplicaSet", "레플리카셋 필요";
+    NEEDS_NODE = "needs a node", "노드 필요";
+    NO_NODE_FITS = "no node fits", "맞는 노드 없음";
+    exit_code(code: i32) = "exit code {code}", "종료 코드 {code}";
+    probe_failed(times: u32) = "probe failed ×{times}", "프로브 실패 ×{times}";
+    NO_HEARTBEAT = "no heartbeat", "하트비트 없음";
+    NOT_TOLERATED = "not tolerated", "톨러레이션 없음";
+    TOLERATION_ENDED = "toleration ran out", "톨러레이션 만료";
+    load(percent: i64, target: i64) = "{percent} %, target {target} %", "{percent}%, 목표 {target}%";
+    DUE = "a run is due", "실행 시각";
+    PULL_FAILED = "pull failed", "이미지 받기 실패";
+    later(time: &str) = "{time} later", "{time} 뒤";
+}
